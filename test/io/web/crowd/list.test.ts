@@ -101,15 +101,13 @@ describe.skipIf(CHROMIUM === '')('300 alerts in a browser', () => {
     await expect.poll(silenced).toBe(before);
   });
 
-  it('narrows the silence of a filtered group, and otherwise says what else it covers', async () => {
+  it('narrows the silence of a filtered group, however many alerts it has', async () => {
     await open('#/alerts?by=alertname&q=api-1+restarts', 'hugo');
     await chooseAction(page.locator('tr.group', { hasText: '11 alerts' }), 'Silence');
     await textOf(page.getByRole('dialog')).toMatch(/instance=~.*No other firing alert/);
     await open('#/alerts?q=restarts&filter={instance!="api-1"}', 'hugo');
     await chooseAction(page.locator('tr.group', { hasText: '59 alerts' }), 'Silence');
-    await textOf(page.getByRole('dialog')).toContain(
-      'This also silences 1 other firing alert (KubePodCrashLooping).',
-    );
+    await textOf(page.getByRole('dialog')).toMatch(/instance=~.*No other firing alert/);
   });
 
   it('filters the alerts that reach nobody, and offers to send them somewhere', async () => {

@@ -25,6 +25,7 @@ import { go, linkTo } from '../../core/router.ts';
 import { theme, zone } from '../../core/settings.ts';
 import { localZone } from '../../core/time.ts';
 import { VIEWS } from '../../views.ts';
+import { silenceLink } from '../alerts/actions/silence-link.ts';
 import { editLink, KINDS } from '../definitions/kinds.ts';
 import { TABS } from '../definitions/tabs.ts';
 import type { Entry, Group } from './search.ts';
@@ -247,8 +248,8 @@ async function alertGroups(signal: AbortSignal): Promise<readonly Group[]> {
   const alreadyAcknowledged = shown
     .filter((_, i) => subjects[i]?.alerts.every(({ fingerprint }) => acked.has(fingerprint)))
     .map((entry): Entry => ({ ...entry, title: `Already acknowledged: ${entry.title}` }));
-  const toSilence = subjects.map(({ detail, id, labels, title }): Entry => {
-    const does = () => go(linkTo(['silences', 'new'], { filter: filterOf(labels) }));
+  const toSilence = subjects.map(({ alerts, detail, id, title }): Entry => {
+    const does = () => go(silenceLink(alerts));
     return { id, title: `Silence ${title}`, detail, icon: 'silences', does };
   });
   const toClose = subjects.flatMap(({ alerts, detail, id, title }): Entry[] => {

@@ -86,11 +86,14 @@ function Form({ title, draft }: FormProps) {
   };
   const named = filters.filter(({ name }) => name !== '');
   const texts = named.map(filterText);
-  const asked = useDebounced(
-    texts.length === 0 ? null : withQuery('tocsin/v1/silences/preview', { filter: texts }),
-  );
+  const wanted =
+    texts.length === 0 ? null : withQuery('tocsin/v1/silences/preview', { filter: texts });
+  const asked = useDebounced(wanted);
   const preview = useData<SilencePreview>(asked, ['alerts', 'silences']);
-  const matching = asked === null || preview.isOld ? null : (preview.value?.matching ?? null);
+  // The button must not name the count of the matchers from before the last edit.
+  const isCurrent =
+    asked !== null && asked === wanted && !preview.isOld && preview.problem === null;
+  const matching = isCurrent ? (preview.value?.matching ?? null) : null;
 
   const submit = async (event: Event): Promise<void> => {
     event.preventDefault();

@@ -1,6 +1,7 @@
 /** The dialog in which one tap on a duration silences an alert, a group, a host, or all alerts with a name. */
 
 import { useEffect, useMemo, useState } from 'preact/hooks';
+import { sentence } from '../../../../base/lib/text/message-words.ts';
 import type { SilenceIdAnswer } from '../../../../service/api/alertmanager.ts';
 import type { SilencePreview } from '../../../../service/api/silences.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
@@ -10,7 +11,7 @@ import { Labels } from '../../../components/labels.tsx';
 import { equalTo } from '../../../components/matchers/equal-to.ts';
 import { showMessage } from '../../../components/messages.tsx';
 import { Problem } from '../../../components/notices.tsx';
-import { isNamedAfterIntake } from '../../../components/notifications/alert-names.ts';
+import { isNamedAfterIntake, isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { titleOf } from '../../../components/notifications/alert-title.ts';
 import { showError } from '../../../components/show-error.ts';
 import { OtherTeams } from '../../../components/teams/other-teams.tsx';
@@ -30,6 +31,7 @@ import { scopesOf, withCount, type Scope } from './silence-scopes.ts';
 type LabelSet = Readonly<Record<string, string>>;
 
 const DURATIONS_MS = [0.5, 1, 2, 4, 8, 24].map((hours) => hours * 3_600_000);
+const BY_NAME = 'You can group the alerts by name, and silence each group.';
 const COMMENT = 'Silenced from the list of alerts';
 /**
  * The author of a silence if the user gives no name. The API requires an author, but requiring one here would slow the
@@ -49,7 +51,9 @@ export function Durations({ isSelection = false, rows, onClose }: DurationsProps
   const [cover, setCover] = useState<Cover | null>(null);
   useEffect(() => {
     if (isGroup)
-      coverOf(rows, isSelection).then(setCover, (error: unknown) => setProblem(messageOf(error)));
+      coverOf(rows, isSelection).then(setCover, (error: unknown) =>
+        setProblem(`${sentence(messageOf(error))} ${BY_NAME}`),
+      );
   }, [rows]);
   const [scopes, setScopes] = useState(() => scopesOf(labels));
   // Without the counts, the user can still choose a scope.
@@ -57,7 +61,7 @@ export function Durations({ isSelection = false, rows, onClose }: DurationsProps
   const [chosen, setChosen] = useState(-1);
   const scope = scopes[chosen];
   const chosenFilters = scope === undefined ? cover?.filters : [scope.filter];
-  const isReady = scope !== undefined || !isGroup || (cover !== null && cover.filters.length > 0);
+  const isReady = scope !== undefined || !isGroup || cover !== null;
   const [typed, setTyped] = useState('');
   const [problem, setProblem] = useState<string | null>(null);
   const [isSending, setSending] = useState(false);
@@ -92,30 +96,34 @@ export function Durations({ isSelection = false, rows, onClose }: DurationsProps
       setSending(false);
     }
   };
+  const others = cover?.others ? ` and ${counted(cover.others, 'other')}` : '';
+  const group = `These ${rows.length} alerts${others}`;
+  const what = scope?.title ?? (isGroup ? group : 'This alert');
   return (
     <Dialog
-      title={`Silence ${scope?.title.replace(/^./, (first) => first.toLowerCase()) ?? (isGroup ? `these ${rows.length} alerts` : 'this alert')}`}
+      title={`Silence ${what.replace(/^./, (first) => first.toLowerCase())}`}
       onClose={onClose}
     >
       <div class="quick-silence">
         {scopes.length > 0 && (
           <div class="scopes" role="radiogroup" aria-label="What to silence">
-            {[
-              { title: isGroup ? `These ${rows.length} alerts` : 'Only this alert' },
-              ...scopes,
-            ].map(({ count, title }: Pick<Scope, 'count' | 'title'>, i) => (
-              <label key={title}>
-                <input
-                  type="radio"
-                  name="scope"
-                  checked={chosen === i - 1}
-                  onChange={() => setChosen(i - 1)}
-                />
-                <bdi>{title}</bdi> {count !== undefined && <span class="soft">{count} firing</span>}
-              </label>
-            ))}
+            {[{ title: isGroup ? group : 'Only this alert' }, ...scopes].map(
+              ({ count, title }: Pick<Scope, 'count' | 'title'>, i) => (
+                <label key={title}>
+                  <input
+                    type="radio"
+                    name="scope"
+                    checked={chosen === i - 1}
+                    onChange={() => setChosen(i - 1)}
+                  />
+                  <bdi>{title}</bdi>{' '}
+                  {count !== undefined && <span class="soft">{count} firing</span>}
+                </label>
+              ),
+            )}
           </div>
         )}
+        {scope === undefined && cover !== null && cover.others > 0 && <OtherAlerts {...cover} />}
         <div class="field">
           <span>For how long</span>
           <div class="durations">
@@ -174,15 +182,15 @@ interface Cover extends Pick<SilencePreview, 'teams'> {
 }
 
 /**
- * Prefers the labels that the alerts share, because those also cover the next host or pod that fails in the same way. If
- * they select firing alerts outside the group, the differing labels narrow them.
+ * For alerts of one name, prefers the labels that they share, because those also cover the next host or pod that fails in
+ * the same way. If these labels select firing alerts outside the group, the differing labels narrow them.
  */
 async function coverOf(rows: readonly Row[], isSelection: boolean): Promise<Cover> {
   const firing = new Set(rows.flatMap(({ alert, pending }) => (pending ? [] : alert.fingerprint)));
   const previewed = async (filters: readonly Filter[]): Promise<Cover> => {
-    if (filters.length === 0) return { filters, others: 0, otherNames: [] };
     const path = withQuery('tocsin/v1/silences/preview', { filter: filters.map(filterText) });
-    const { alerts, matching, teams } = await read<SilencePreview>(path);
+    const { alerts, matching, problem, teams } = await read<SilencePreview>(path);
+    if (problem !== null) throw new Error('No label selects all these alerts.');
     const outside = alerts.filter(({ fingerprint }) => !firing.has(fingerprint));
     return {
       filters,
@@ -192,48 +200,52 @@ async function coverOf(rows: readonly Row[], isSelection: boolean): Promise<Cove
     };
   };
   const narrow = narrowMatchers(rows.map(({ alert }) => alert));
-  // Selected alerts may share only their severity, and a silence of that label would mute unrelated pages.
-  if (isSelection) return previewed(narrow);
-  // The shared labels of an intake's alerts would also cover every later problem of the tool.
-  if (rows.some(({ alert }) => isNamedAfterIntake(alert.labels))) return previewed(narrow);
-  const shared = await previewed(equalTo(commonLabels(rows)));
-  if (shared.filters.length > 0 && shared.others === 0) return shared;
-  return previewed(narrow);
+  const common = commonLabels(rows);
+  // Without a name for the problem, the shared labels would mute unrelated pages, such as every later critical alert.
+  const isOneProblem =
+    'alertname' in common &&
+    !isPageByHand(common) &&
+    !rows.some(({ alert }) => isNamedAfterIntake(alert.labels));
+  if (isSelection || !isOneProblem) return previewed(narrow);
+  const shared = await previewed(equalTo(common));
+  return shared.others === 0 ? shared : previewed(narrow);
 }
 
 const NAMED_MAX = 3;
 
-function Covered({ filters, otherNames, others, teams }: Cover) {
-  if (filters.length === 0)
-    return (
-      <Problem message="No label selects all these alerts. Group them by name, and silence each group." />
-    );
+function OtherAlerts({ otherNames, others }: Cover) {
   const names = otherNames.slice(0, NAMED_MAX).join(', ');
+  return (
+    <p>
+      <strong class="ink-warn">
+        This also silences {counted(others, 'other firing alert')}
+        {names !== '' && (
+          <bdi>
+            {' '}
+            ({names}
+            {otherNames.length > NAMED_MAX && ', …'})
+          </bdi>
+        )}
+        .
+      </strong>
+    </p>
+  );
+}
+
+function Covered({ filters, others, teams }: Cover) {
   return (
     <>
       <Matchers filters={filters} />
       <p>
-        {others === 0 ? (
-          'No other firing alert matches.'
-        ) : (
-          <strong class="ink-warn">
-            This also silences {counted(others, 'other firing alert')}
-            {names !== '' && (
-              <bdi>
-                {' '}
-                ({names}
-                {otherNames.length > NAMED_MAX && ', …'})
-              </bdi>
-            )}
-            .
-          </strong>
-        )}{' '}
-        New alerts that match are silenced too.
+        {others === 0 && 'No other firing alert matches. '}New alerts that match are silenced too.
       </p>
       <OtherTeams teams={teams} />
     </>
   );
 }
+
+/** The most characters of a matcher that the dialog shows. A longer list of values would hide the other matchers. */
+const SHOWN_MAX = 100;
 
 function Matchers({ filters }: Pick<Cover, 'filters'>) {
   return (
@@ -241,7 +253,7 @@ function Matchers({ filters }: Pick<Cover, 'filters'>) {
       {filters.map(({ name, operator, value }) => (
         <span key={name} class="label">
           <span class="name">{name + operator}</span>
-          <bdi>{value}</bdi>
+          <bdi>{value.length > SHOWN_MAX ? `${value.slice(0, SHOWN_MAX)}…` : value}</bdi>
         </span>
       ))}
     </span>

@@ -3,32 +3,39 @@
  * that differs becomes a regular expression of its values.
  */
 
+import { LIMITS } from '../../../../../commands/limits.ts';
 import { quoteMeta } from '../../../../base/lib/text/quote-meta.ts';
 import type { AlertAnswer } from '../../../../service/api/alertmanager.ts';
 import { isNamedAfterIntake } from '../../../components/notifications/alert-names.ts';
 import type { Filter } from '../../../core/filters.ts';
 
-/** A label with more distinct values than this gets no matcher, because its regular expression would be unreadable. */
-const VALUES_MAX = 20;
+/**
+ * The most characters of all regular expressions together. The server refuses a longer expression, and the preview sends
+ * them all in one URL. Beyond the limit, the longest lists of values get no matcher.
+ */
+const EXPRESSIONS_LENGTH_MAX = LIMITS.regexLength;
 
-/** Returns the narrowest matchers that select all these alerts and are still readable. */
-export function narrowMatchers(alerts: readonly AlertAnswer[]): readonly Filter[] {
-  const [first] = alerts;
-  const filters: Filter[] = [];
-  const names = new Set(Object.keys(first?.labels ?? {}));
-  // Only this label tells the problems of an intake apart. Without its matcher, the silence would cover the whole tool.
+/**
+ * Returns the narrowest matchers that select all these alerts. The labels that name the problems always get a matcher,
+ * even if the server then refuses the silence as too long. Without that matcher, the silence would mute every later problem.
+ */
+export function narrowMatchers(alerts: readonly Pick<AlertAnswer, 'labels'>[]): readonly Filter[] {
+  // If alerts are named after their intake, only `intake_id` tells their problems apart.
   const needsIds = alerts.some(({ labels }) => isNamedAfterIntake(labels));
-  if (needsIds) names.add('intake_id');
-  for (const name of names) {
+  const required = needsIds ? ['alertname', 'intake_id'] : ['alertname'];
+  const names = new Set([...required, ...alerts.flatMap(({ labels }) => Object.keys(labels))]);
+  const all = [...names].slice(0, LIMITS.matchersPerList).map((name): Filter => {
     const values = [...new Set(alerts.map(({ labels }) => labels[name] ?? ''))];
-    const [value = ''] = values;
-    if (values.length === 1) filters.push({ name, operator: '=', value });
-    else if (
-      (name === 'intake_id' && needsIds) ||
-      (values.length <= VALUES_MAX && !values.includes(''))
-    ) {
-      filters.push({ name, operator: '=~', value: values.map(quoteMeta).join('|') });
-    }
+    if (values.length === 1) return { name, operator: '=', value: values[0] ?? '' };
+    return { name, operator: '=~', value: values.map(quoteMeta).join('|') };
+  });
+  const rankOf = ({ name, value }: Filter): number => (required.includes(name) ? 0 : value.length);
+  const expressions = all.filter(({ operator }) => operator === '=~');
+  const leftOut = new Set<Filter>();
+  let length = 0;
+  for (const each of expressions.sort((a, b) => rankOf(a) - rankOf(b))) {
+    length += each.value.length;
+    if (length > EXPRESSIONS_LENGTH_MAX && !required.includes(each.name)) leftOut.add(each);
   }
-  return filters;
+  return all.filter((each) => !leftOut.has(each));
 }
