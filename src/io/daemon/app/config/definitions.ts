@@ -68,6 +68,7 @@ import { jsonOf } from '../../../config/files/json.ts';
 import { pathText } from '../../../config/problems.ts';
 import { providersIn } from '../../../config/providers.ts';
 import { checkTemplateFiles, type ReceiverText } from '../../../config/sections/templates.ts';
+import { otherTeamWarnings } from '../../../config/warnings/other-teams.ts';
 import { yieldWarnings } from '../../../config/warnings/yielding.ts';
 import { mayAct } from '../../../service/actions/may-act.ts';
 import { removedPeopleWarnings } from '../../../service/queries/accounts.ts';
@@ -220,6 +221,7 @@ export class DefinitionChanges implements Definitions {
       ...(await runInTurns(clock, deletedCoverWarnings(before, changes, now))),
       ...(await scheduleWarnings(before, changes, now, clock)),
       ...(await runInTurns(clock, invitationWarnings(before, changes, now))),
+      ...(await runInTurns(clock, otherTeamWarnings(before, changes))),
       ...prepared.warnings,
       ...teamGroupWarnings(
         changes.flatMap(({ definition }) => definition?.model.teams ?? []),
