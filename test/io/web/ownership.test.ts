@@ -64,6 +64,9 @@ it.skipIf(CHROMIUM === '')('a team owns what its members make', async () => {
   expect(await team.locator('option').allTextContents()).toEqual(['None', 'payments']);
   await lead.getByLabel('Name', { exact: true }).fill('Errors');
   await lead.getByRole('button', { name: 'Save' }).click();
+  // Payments has no policy yet, so the form has proposed the only policy that exists.
+  await lead.getByRole('dialog').getByText('the policy "find" of the team "search"').waitFor();
+  await lead.getByRole('button', { name: 'Save anyway' }).click();
   await expectMessage(lead, 'The check Errors is saved.');
   expect(await api('GET', 'checks/Errors')).toMatchObject({ team: 'payments' });
 

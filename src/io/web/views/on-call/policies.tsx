@@ -136,7 +136,7 @@ export function PolicySteps({ policy: { definition }, routing, schedules }: Poli
 type Routes = ReadonlyMap<number, ListedRoute>;
 
 /** Returns all matchers that an alert must satisfy on its way from the root to a route. */
-export function matchersOf(route: ListedRoute | undefined, routes: Routes): readonly Filter[] {
+function matchersOf(route: ListedRoute | undefined, routes: Routes): readonly Filter[] {
   if (route === undefined) return [];
   return [...matchersOf(routes.get(route.parent ?? -1), routes), ...route.matchers];
 }
@@ -145,7 +145,7 @@ export function matchersOf(route: ListedRoute | undefined, routes: Routes): read
  * Returns, for each policy, the routes at which alerts enter it. A route that only inherits the policy of its parent is
  * left out, and so is every route of a check but the first.
  */
-export function entriesOf(routes: Routes): ReadonlyMap<string, readonly ListedRoute[]> {
+function entriesOf(routes: Routes): ReadonlyMap<string, readonly ListedRoute[]> {
   const entries = new Map<string, ListedRoute[]>();
   for (const route of routes.values()) {
     const { escalation, ownRouteOf, parent, subscription } = route;

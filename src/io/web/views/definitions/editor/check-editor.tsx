@@ -4,6 +4,7 @@ import { useEffect, useId, useRef, useState } from 'preact/hooks';
 import { Button } from '../../../components/button.tsx';
 import { messageOf } from '../../../core/data.ts';
 import { isOtherTeam } from '../ownership.ts';
+import { FieldWarnings } from '../warnings/field-warnings.tsx';
 import { isMap, type Definition } from '../words.ts';
 import { CHECK_FORM, MORE } from './check-form.ts';
 import {
@@ -31,13 +32,13 @@ import { RenameNotice } from './renaming.tsx';
 import { hasStatus } from './requests.ts';
 import { SeriesField } from './series-field.tsx';
 import { SummaryField } from './summary-field.tsx';
-import { TeamField } from './team-field.tsx';
+import { TeamField, TeamWay } from './team-field.tsx';
 
 const MORE_KEYS = ['labels', 'annotations', ...MORE.map(([key]) => key)];
 
 export function CheckEditor(subject: Subject) {
-  // The preview shows the warnings that begin with a key.
-  const editing = useEditing({ ...subject, form: CHECK_FORM, ownNotices: /^\S+: / });
+  // The preview shows the warnings that begin with a key. It knows no teams.
+  const editing = useEditing({ ...subject, form: CHECK_FORM, ownNotices: /^(?!team: )\S+: / });
   const check = editing.definition;
   const isNew = editing.base === null;
   const [hours, setHours] = useState(24);
@@ -98,6 +99,8 @@ export function CheckEditor(subject: Subject) {
           <KeyField form={form} name="name" title="Name" isRequired />
           <RenameNotice editing={editing} />
           <TeamField form={form} />
+          <TeamWay editing={editing} />
+          <FieldWarnings editing={editing} path={['team']} />
           <SummaryField form={form} />
           <NotifyField form={form} isOfFile={editing.base?.owner === 'file'} />
           <More form={form} />

@@ -10,7 +10,13 @@ export const MORE = [
   ['when', 'Only when', 'count(series, 5m) > 3'],
 ] as const;
 
-const OTHERS = { series: 'Series', routes: 'Notify', labels: 'Labels', annotations: 'Annotations' };
+const OTHERS = {
+  series: 'Series',
+  team: 'Team',
+  routes: 'Notify',
+  labels: 'Labels',
+  annotations: 'Annotations',
+};
 
 /** The fields that a warning about a check can name. */
 export const CHECK_FORM: FormField = {

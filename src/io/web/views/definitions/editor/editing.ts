@@ -17,10 +17,11 @@ import { pastPoint } from '../../../core/past.ts';
 import { go, leaving } from '../../../core/router.ts';
 import { author } from '../../../core/settings.ts';
 import { KINDS, linkAfterEditing } from '../kinds.ts';
-import { isOtherTeam, withOwnTeam } from '../ownership.ts';
+import { isOtherTeam } from '../ownership.ts';
 import { confirmWarnings, showLateWarnings } from '../warnings/warnings.tsx';
 import { warningOf } from '../warnings/words.ts';
 import { keysText, type Definition } from '../words.ts';
+import { withChosenTeam, withOwnTeam } from './chosen-team.ts';
 import { fieldText } from './draft.ts';
 import { problemsOf, type KeyProblem } from './problems.ts';
 import type { readYaml } from './read-yaml.ts';
@@ -97,9 +98,8 @@ let parser: typeof readYaml | null = null;
 export function useEditing(subject: Subject) {
   const { first, form = NO_FIELDS, isCopy, item, kind, onStored, prepare, review } = subject;
   const [base, setBase] = useState(item);
-  const [draft, setDraft] = useState(
-    draftOf(item === null ? withOwnTeam(kind, first, isCopy) : first),
-  );
+  const [initial] = useState(() => (item === null ? withOwnTeam(kind, first, isCopy) : first));
+  const [draft, setDraft] = useState(draftOf(initial));
   const [conflict, setConflict] = useState<Conflict | null>(null);
   const [problems, setProblems] = useState<readonly KeyProblem[]>([]);
   const [isBusy, setBusy] = useState(false);
@@ -297,10 +297,14 @@ export function useEditing(subject: Subject) {
      */
     change: (edit: (before: Definition) => Definition, isSuggestion = false): void => {
       if (!isSuggestion) setProblems([]);
+      const edited = (before: Definition): Definition =>
+        base === null
+          ? withChosenTeam(kind, before, edit(before), isCopy ? null : initial)
+          : edit(before);
       setDraft((before) =>
         before.unreadable !== null || (isSuggestion && before.typed !== null)
           ? before
-          : { ...draftOf(edit(before.definition)), isTouched: before.isTouched || !isSuggestion },
+          : { ...draftOf(edited(before.definition)), isTouched: before.isTouched || !isSuggestion },
       );
     },
     prepareText: (): void => void loadParser().catch(() => undefined),

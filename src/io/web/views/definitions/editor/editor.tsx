@@ -16,9 +16,9 @@ import { randomKey } from '../forms/values.ts';
 import { proposeIntake, ToolChoice } from '../intakes/new-intake.tsx';
 import { toolNamed, type Tool } from '../intakes/tools.ts';
 import { KINDS } from '../kinds.ts';
-import { loadTeamLabels } from '../team-labels.ts';
 import type { Definition } from '../words.ts';
 import { CheckEditor } from './check-editor.tsx';
+import { loadTeamWays } from './chosen-team.ts';
 import { literalPattern } from './completions.ts';
 import { suggestedName } from './draft.ts';
 import { useEditing, type Subject } from './editing.ts';
@@ -50,7 +50,9 @@ function NewIntake({ tool }: { readonly tool: Tool }) {
     scrollTo({ top: 0 });
   }, []);
   const { error, isBusy, value } = useAnswer(`${tries}`, 0, () =>
-    loadAccess().then(() => proposeIntake(tool)),
+    loadAccess().then(
+      async () => (await Promise.all([proposeIntake(tool), loadTeamWays('intakes')]))[0],
+    ),
   );
   if (isBusy) return <Loading />;
   if (value === null)
@@ -65,12 +67,14 @@ function LoadedEditor({ kind, query }: EditorProps) {
     scrollTo({ top: 0 });
   }, []);
   const position = Number(query.get('position')) || 0;
-  const { error, isBusy, value } = useAnswer(`${tries}`, 0, () =>
-    // Whom a new check notifies at first depends on how far the cluster is set up. Its team is the user's team.
-    name === null
-      ? Promise.all([loadSetup(), loadAccess().then(loadTeamLabels)]).then(() => null)
-      : readItem(kind, name, position),
-  );
+  const { error, isBusy, value } = useAnswer(`${tries}`, 0, async () => {
+    // Whom a new check notifies at first depends on how far the cluster is set up, and on the user's team.
+    await Promise.all([
+      name === null && loadSetup(),
+      !query.has('name') && loadAccess().then(() => loadTeamWays(kind)),
+    ]);
+    return name === null ? null : readItem(kind, name, position);
+  });
   if (isBusy) return <Loading />;
   if (name !== null && value === null) {
     return (

@@ -1,12 +1,19 @@
-/** The field that chooses the team of a check. The forms of the other kinds get that field from the server. */
+/**
+ * The field that chooses the team of a check, and the line that says what the choice has added to a new source. The forms of
+ * the other kinds get the field from the server.
+ */
 
 import { useId } from 'preact/hooks';
 import type { DefinitionItem } from '../../../../service/api/definitions.ts';
 import { Options } from '../../../components/options.tsx';
 import { access } from '../../../core/access.ts';
 import { useData } from '../../../core/data.ts';
+import { filterText } from '../../../core/filters.ts';
+import { valueAt } from '../forms/values.ts';
 import { isOtherTeam } from '../ownership.ts';
+import { isSource, wayTo } from './chosen-team.ts';
 import { fieldText, withKey } from './draft.ts';
+import type { Editing } from './editing.ts';
 import { FieldErrors, type Form } from './fields.tsx';
 
 export function TeamField({ form }: { readonly form: Form }) {
@@ -37,5 +44,19 @@ export function TeamField({ form }: { readonly form: Form }) {
         With a team, only its members and admins can change this.
       </p>
     </div>
+  );
+}
+
+/** Names the labels that a new source has for its team, because the field Labels is folded away. */
+export function TeamWay({ editing: { base, definition, kind } }: { readonly editing: Editing }) {
+  const way = base === null && isSource(kind) ? wayTo(definition['team']) : undefined;
+  const labels = Object.entries(way?.labels ?? {})
+    .filter(([name, value]) => valueAt(definition, ['labels', name]) === value)
+    .map(([name, value]) => filterText({ name, operator: '=', value }));
+  if (labels.length === 0) return null;
+  return (
+    <p class="soft small">
+      Its alerts get the label <bdi>{labels.join(' and ')}</bdi>, which routes them to the team.
+    </p>
   );
 }

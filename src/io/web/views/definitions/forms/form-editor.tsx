@@ -22,6 +22,7 @@ import { useEditing, type Editing } from '../editor/editing.ts';
 import { Frame, TextPanel } from '../editor/frame.tsx';
 import { isMask, maskIn } from '../editor/masks.ts';
 import { RenameNotice } from '../editor/renaming.tsx';
+import { TeamWay } from '../editor/team-field.tsx';
 import { BodyPanel, useBodyPreview } from '../intakes/body-preview.tsx';
 import { newHeartbeatKey, rememberKey } from '../intakes/new-keys.ts';
 import { splitQuietRoute } from '../intakes/severities.ts';
@@ -111,7 +112,7 @@ function Loaded({ copy, form: given, item, kind, tool, trimmed }: LoadedProps) {
     kind,
     item,
     first: needsKey ? { ...first, key: randomKey() } : first,
-    isCopy: copy !== undefined,
+    isCopy: copy !== undefined && tool === undefined,
     form,
     ownNotices: OWN_NOTICES[kind],
     ...(kind === 'subscriptions' && { review: reviewSubscription(item) }),
@@ -142,6 +143,7 @@ function Loaded({ copy, form: given, item, kind, tool, trimmed }: LoadedProps) {
     ),
     notices: {
       name: <RenameNotice editing={editing} />,
+      team: <TeamWay editing={editing} />,
       people: kind === 'teams' && item !== null && <RemovedMembers {...editing} />,
       rotations: <RunningShiftNotice shift={shift} />,
       time_intervals: <RunningShiftNotice shift={shift} />,

@@ -39,6 +39,7 @@ const PHRASES: readonly (readonly [RegExp, string])[] = [
   [/has "otherwise"/, 'is a catch-all'],
   [/have "otherwise"/, 'are catch-alls'],
   [/a subscription with "otherwise"/, 'a catch-all'],
+  [/of the owner in routes/, 'of the owner under Notify'],
   [/narrow the matchers/, 'add a label'],
   [/no route uses the polic/, 'no alert leads to the polic'],
   [

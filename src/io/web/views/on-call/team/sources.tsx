@@ -7,7 +7,7 @@ import { Problem } from '../../../components/notices.tsx';
 import { Note } from '../../../components/signs.tsx';
 import { troubles } from '../../../core/attention.ts';
 import { useData } from '../../../core/data.ts';
-import { filtersText, filterText } from '../../../core/filters.ts';
+import { filterText } from '../../../core/filters.ts';
 import { linkTo } from '../../../core/router.ts';
 import { valueAt } from '../../definitions/forms/values.ts';
 import { notifiedBy } from '../../definitions/intakes/words.ts';
@@ -115,18 +115,7 @@ export function Sources(props: TeamProps) {
   const { cluster, routing, team } = props;
   const { policy } = cluster;
   const routes = routesTo(policy ? [policy] : [], routing);
-  const { matchers, selector } =
-    routes.sort((a, b) => a.selector.length - b.selector.length)[0] ?? {};
-  // A new source is critical. It gets the team's labels if they are enough to page the team. Otherwise it names the policy.
-  const takesCritical = matchers?.every(
-    ({ name, operator, value }) =>
-      name !== 'severity' || operator.startsWith('=') === value.includes('critical'),
-  );
-  const start =
-    takesCritical &&
-    selector?.every(({ name, operator }) => operator === '=' && name !== 'alertname')
-      ? { filter: filtersText(selector) }
-      : { escalation: policy?.name };
+  const selector = routes.sort((a, b) => a.selector.length - b.selector.length)[0]?.selector;
   return (
     <Section title="Sources">
       {selector && (
@@ -152,7 +141,7 @@ export function Sources(props: TeamProps) {
       {policy && maySave('checks', team.name) && (
         <div class="bar">
           {SOURCE_KINDS.map(({ action, kind }) => (
-            <ButtonLink key={kind} href={editorLink(team, kind, start)}>
+            <ButtonLink key={kind} href={editorLink(team, kind)}>
               {action}
             </ButtonLink>
           ))}
