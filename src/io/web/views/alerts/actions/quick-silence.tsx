@@ -1,7 +1,6 @@
 /** The dialog in which one tap on a duration silences an alert, a group, a host, or all alerts with a name. */
 
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { sentence } from '../../../../base/lib/text/message-words.ts';
 import type { SilenceIdAnswer } from '../../../../service/api/alertmanager.ts';
 import type { SilencePreview } from '../../../../service/api/silences.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
@@ -23,6 +22,7 @@ import { read, send } from '../../../core/request.ts';
 import { linkTo } from '../../../core/router.ts';
 import { author } from '../../../core/settings.ts';
 import { spanText } from '../../../core/time.ts';
+import { sentence } from '../../definitions/editor/problems.ts';
 import { commonLabels, type Row } from '../list/rows.ts';
 import './quick-silence.css';
 import { narrowMatchers } from './silence-matchers.ts';
