@@ -30,6 +30,7 @@ import { findSession, liveSession } from '../sign-in/sessions.ts';
 import { grantedScopes, type User } from '../sign-in/users.ts';
 import { FailureLimit } from './auth-failures.ts';
 import { Passwords, DigestCache } from './auth-passwords.ts';
+import { schemeAndCredentials } from './authorization.ts';
 import type { Caller, Identified, SignedIn, WhyRefused } from './caller.ts';
 import { hasKey, isFromHere, KEY_ACTOR, offerKey } from './local-key.ts';
 import { REFUSAL } from './origins.ts';
@@ -397,18 +398,6 @@ export class Access {
     const fields = why === 'limited' ? { address, rateLimited: true } : { address };
     this.#limitedLog.warn('authentication failed', fields);
   }
-}
-
-/**
- * Splits an `Authorization` header into its scheme and its credentials.
- *
- * A single regular expression is avoided on purpose. Any unauthenticated client can send this header, and with
- * thousands of spaces the match would take a third of a second.
- */
-export function schemeAndCredentials(header: string): readonly [string, string] {
-  const text = header.trim();
-  const end = text.search(/\s/);
-  return end < 0 ? [text, ''] : [text.slice(0, end), text.slice(end).trim()];
 }
 
 function isChangeOtherThanInput({ req }: Context<HttpEnv>, row: RouteRow | undefined): boolean {

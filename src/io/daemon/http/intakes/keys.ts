@@ -7,7 +7,7 @@ import { keyHashOf } from '../../../base/lib/key-hash.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
 import { fieldsOf, firstText } from '../../../connectors/intakes/draft.ts';
 import type { IntakeRoute } from '../../../connectors/intakes/translate.ts';
-import { schemeAndCredentials } from '../auth/auth.ts';
+import { schemeAndCredentials } from '../auth/authorization.ts';
 import { failureOfProposal, type Failure } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { IntakeBody } from './bodies.ts';

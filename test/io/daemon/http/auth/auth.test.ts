@@ -5,7 +5,7 @@
 
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { schemeAndCredentials } from '../../../../../src/io/daemon/http/auth/auth.ts';
+import { schemeAndCredentials } from '../../../../../src/io/daemon/http/auth/authorization.ts';
 import {
   OPEN,
   type Scope,
