@@ -1,6 +1,6 @@
 /**
  * Authenticates and authorises every request, against the web settings and the stored accounts and tokens. A client is
- * identified by a bearer token, a password, the headers of a proxy, the cookie of a session or the backup key.
+ * identified by a token, a password, the headers of a proxy, the cookie of a session or the backup key.
  *
  * No route runs unless the client has its scope, and a route without a listed scope requires `admin`. Password guessing
  * is rate-limited for each address and never blocks the event loop. Sessions, tokens, and passwords of the file that
@@ -30,11 +30,16 @@ import { findSession, liveSession } from '../sign-in/sessions.ts';
 import { grantedScopes, type User } from '../sign-in/users.ts';
 import { FailureLimit } from './auth-failures.ts';
 import { Passwords, DigestCache } from './auth-passwords.ts';
-import { schemeAndCredentials } from './authorization.ts';
+import {
+  basicCredentials,
+  schemeAndCredentials,
+  tokenIn,
+  type BasicCredentials,
+} from './authorization.ts';
 import type { Caller, Identified, SignedIn, WhyRefused } from './caller.ts';
 import { hasKey, isFromHere, KEY_ACTOR, offerKey } from './local-key.ts';
 import { REFUSAL } from './origins.ts';
-import { StoredCredentials, TOKEN_PREFIX } from './stored-credentials.ts';
+import { isStoredTokenForm, StoredCredentials, TOKEN_PREFIX } from './stored-credentials.ts';
 import { requiresAuthentication, OPEN, type Scope, type WebSettings } from './web-settings.ts';
 
 type Modules = Pick<HttpModules, 'backupKey' | 'clock' | 'logger' | 'node' | 'webApp'>;
@@ -143,7 +148,7 @@ export class Access {
         const why =
           scope === 'page' && typeof identified.why === 'object' ? 'nobody' : identified.why;
         if (why === 'nobody' && this.#takesLocalKey(row)) offerKey(c, this.#modules.backupKey);
-        const refusal = this.#refuse(c, why, takesKey, scope === 'page');
+        const refusal = this.#refuse(c, why, takesKey || scope === 'push', scope === 'page');
         if (scope !== 'page' || refusal.status !== 401) return refusal;
         c.set('refusedWith', 401);
         return next();
@@ -242,16 +247,22 @@ export class Access {
     const address = c.get('clientAddress');
     const proxied = this.#byProxy(c);
     // A proxy may pass on its own password or ID token. So only a token of this node outranks the proxy's user.
-    const caller = scheme === 'bearer' ? this.#callerWithToken(keyHashOf(credentials)) : null;
+    const basic = scheme === 'basic' ? basicCredentials(credentials) : null;
+    const token = scheme === 'bearer' ? credentials : basic && tokenIn(basic);
+    // The password of a user of the file comes first, because that password may also be a token with other scopes.
+    const isUserOfFile = basic !== null && this.#settings.users.has(basic.name);
+    const caller = token === null || isUserOfFile ? null : this.#callerWithToken(keyHashOf(token));
     if (caller !== null) return { ok: true, caller };
-    const mayBeStored = this.#settings.hasAccounts && credentials.startsWith(TOKEN_PREFIX);
+    const mayBeStored = this.#settings.hasAccounts && token?.startsWith(TOKEN_PREFIX) === true;
     if (proxied !== null && !mayBeStored) return proxied;
     if (scheme === 'bearer') return this.#byToken(address, credentials);
     if (scheme !== 'basic') return this.#bySession(c);
     // A browser also sends the password of a proxy, or an old password, and its user cannot stop that.
     const session = this.#settings.hasAccounts ? await this.#bySession(c) : null;
     if (session?.ok === true && session.caller.signedIn?.by === 'account') return session;
-    return this.#byPassword(address, credentials, takesKey);
+    return basic === null
+      ? { ok: false, why: 'wrong' }
+      : this.#byPassword(address, basic, takesKey);
   }
 
   /** Returns null unless the request comes from the proxy of `proxy_auth` and names a user. */
@@ -307,20 +318,26 @@ export class Access {
     return { actor: actorOf('token', known.name), scopes, tokenTeams: known.teams };
   }
 
-  async #byPassword(address: string, credentials: string, takesKey: boolean): Promise<Identified> {
-    const text = Buffer.from(credentials, 'base64').toString('utf8');
-    const colon = text.indexOf(':');
-    const name = text.slice(0, Math.max(colon, 0));
-    const password = text.slice(colon + 1);
+  async #byPassword(
+    address: string,
+    basic: BasicCredentials,
+    takesKey: boolean,
+  ): Promise<Identified> {
+    const [{ name, password }, token] = [basic, tokenIn(basic)];
     if (takesKey && password === '') return this.#byToken(address, name);
-    if (colon < 0) return { ok: false, why: 'wrong' };
     const { hasAccounts, users } = this.#settings;
-    if (!hasAccounts || users.has(name)) {
-      const ofFile = await this.#byUserOfFile(address, name, password);
-      // While a team moves from the file to accounts, one name can have a password in both.
-      if (ofFile.ok || ofFile.why !== 'wrong' || !hasAccounts || !this.stored.hasPassword(name))
-        return ofFile;
-    }
+    const ofFile =
+      !hasAccounts || users.has(name) ? await this.#byUserOfFile(address, name, password) : null;
+    if (ofFile?.ok === true) return ofFile;
+    const caller = this.#callerWithToken(keyHashOf(token));
+    if (caller !== null) return { ok: true, caller };
+    if (hasAccounts && isStoredTokenForm(token)) return this.#byToken(address, token);
+    // While a team moves from the file to accounts, one name can have a password in both.
+    if (
+      ofFile !== null &&
+      (ofFile.why !== 'wrong' || !hasAccounts || !this.stored.hasPassword(name))
+    )
+      return ofFile;
     return this.stored.byPassword(address, name, password);
   }
 
@@ -365,7 +382,8 @@ export class Access {
     return null;
   }
 
-  #refuse(c: Context<HttpEnv>, why: WhyRefused, takesKey: boolean, isPage = false): Response {
+  /** `isForSenders` says that programs use the route. Some programs send their password only when they are asked for it. */
+  #refuse(c: Context<HttpEnv>, why: WhyRefused, isForSenders: boolean, isPage = false): Response {
     const temporary = this.temporaryRefusal(c, why);
     if (temporary !== null) return temporary;
     const { hasAccounts, oidc, tokens, users } = this.#settings;
@@ -376,7 +394,7 @@ export class Access {
     const isWebApp = isPage || c.req.header('x-requested-with') === 'tocsin';
     const wantsPrompt = c.req.query('password') !== undefined;
     const offersChoice = (hasAccounts || oidc !== null) && isWebApp && !wantsPrompt;
-    const takesPasswords = users.size > 0 || takesKey || (hasAccounts && wantsPrompt);
+    const takesPasswords = users.size > 0 || isForSenders || (hasAccounts && wantsPrompt);
     if (takesPasswords && !(hasToken && takesTokens) && !offersChoice)
       c.header('WWW-Authenticate', 'Basic realm="tocsin", charset="UTF-8"');
     if (takesTokens) c.header('WWW-Authenticate', 'Bearer realm="tocsin"', { append: true });

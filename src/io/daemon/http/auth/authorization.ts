@@ -11,3 +11,23 @@ export function schemeAndCredentials(header: string): readonly [string, string] 
   const end = text.search(/\s/);
   return end < 0 ? [text, ''] : [text.slice(0, end), text.slice(end).trim()];
 }
+
+export interface BasicCredentials {
+  readonly name: string;
+  readonly password: string;
+}
+
+/** Decodes the credentials of basic authentication. Returns null if they lack the colon between name and password. */
+export function basicCredentials(credentials: string): BasicCredentials | null {
+  const text = Buffer.from(credentials, 'base64').toString('utf8');
+  const colon = text.indexOf(':');
+  return colon < 0 ? null : { name: text.slice(0, colon), password: text.slice(colon + 1) };
+}
+
+/**
+ * Returns the part of basic authentication that may be a token. Many senders can send only a user and a password, so a
+ * token can be the password of any user name, or the user name without a password.
+ */
+export function tokenIn({ name, password }: BasicCredentials): string {
+  return password === '' ? name : password;
+}

@@ -20,6 +20,11 @@ import type { Caller, Identified, SignedIn, WhyRefused } from './caller.ts';
 /** With this prefix, people and scanners recognize a token that has leaked. */
 export const TOKEN_PREFIX = 'tocsin_';
 
+/** Whether a text has the form of a token of the API. A password may begin with the prefix too. */
+export function isStoredTokenForm(text: string): boolean {
+  return text.startsWith(TOKEN_PREFIX) && /^[0-9a-f]{40}$/.test(text.slice(TOKEN_PREFIX.length));
+}
+
 type CheckedPassword =
   | { readonly ok: true; readonly person: string; readonly password: Credential }
   | { readonly ok: false; readonly why: WhyRefused };

@@ -38,7 +38,8 @@ export function watchSenders(
     const [program = ''] = /^[\w.-]{0,32}/.exec(c.req.header('user-agent') ?? '') ?? [];
     const sender = { input, program, address: c.get('clientAddress') };
     const reason = reasonOf(c, input, node.view().state);
-    const answersChallenge = c.get('login') !== undefined || c.get('actor') === KEY_ACTOR;
+    const answersChallenge =
+      /^basic /i.test(c.req.header('authorization') ?? '') || c.get('actor') === KEY_ACTOR;
     if (ok) senders.noteAccepted(sender, answersChallenge);
     else if (reason !== null) senders.noteRefused(sender, reason);
   };
