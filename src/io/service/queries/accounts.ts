@@ -12,6 +12,7 @@ import { lowerAscii } from '../../../projections/fold/state/store/lower-ascii.ts
 import { entries, get } from '../../../projections/fold/state/store/table.ts';
 import type { Account, Token } from '../../../projections/fold/state/tables/accounts.ts';
 import { listText } from '../../base/lib/text/message-words.ts';
+import { nameKey } from '../../base/lib/text/name-key.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
 import type { AccountRow, TokenRow } from '../api/people/accounts.ts';
 
@@ -52,14 +53,15 @@ const tokenIndex = cached((tokens: State['tokens']) => {
 const accountIndex = cached((accounts: State['accounts']) => {
   const index = {
     byInvitation: new Map<string, string>(),
-    byLowerName: new Map<string, string | null>(),
+    /** The person for each `nameKey`, or null if several accounts have that key. */
+    byNameKey: new Map<string, string | null>(),
     hasAdmin: false,
   };
   // oxlint-disable-next-line walks/interruptible -- the table has at most ACCOUNTS_MAX rows
   for (const [person, { invitation, password, role }] of entries(accounts)) {
     if (invitation !== undefined) index.byInvitation.set(invitation.hash, person);
-    const lower = lowerAscii(person);
-    index.byLowerName.set(lower, index.byLowerName.has(lower) ? null : person);
+    const key = nameKey(person);
+    index.byNameKey.set(key, index.byNameKey.has(key) ? null : person);
     index.hasAdmin ||= role === 'admin' && password !== undefined;
   }
   return index;
@@ -83,18 +85,19 @@ export function hasAdminAccount({ accounts }: Accounts): boolean {
 }
 
 /**
- * Returns the person whose name or e-mail address a user has typed. Phones add capitals and spaces, so these matter only
- * if two accounts differ in nothing else.
+ * Returns the person whose name or e-mail address a user has typed. Phones add capitals and spaces, and keyboards encode
+ * accents in different ways. So such differences matter only if two accounts differ in nothing else.
  */
 export function personSigningIn(
   { accounts, config }: Pick<State, 'accounts' | 'config'>,
   typed: string,
 ): string {
   if (get(accounts, typed) !== undefined) return typed;
-  const lower = lowerAscii(typed.trim());
+  const [key, address] = [nameKey(typed), lowerAscii(typed.trim())];
   return (
-    accountIndex(accounts).byLowerName.get(lower) ??
-    config?.command.config.receivers.find(({ email }) => email === lower)?.name ??
+    accountIndex(accounts).byNameKey.get(key) ??
+    config?.command.config.receivers.find(({ email }) => email === address || email === key)
+      ?.name ??
     typed
   );
 }

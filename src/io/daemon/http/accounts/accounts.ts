@@ -6,9 +6,9 @@ import type { Role } from '../../../../commands/cluster/roles.ts';
 import { LIMITS } from '../../../../commands/limits.ts';
 import { hasPerson } from '../../../../projections/fold/alerting/on-call/directory.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
-import { lowerAscii } from '../../../../projections/fold/state/store/lower-ascii.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import { keyHashOf } from '../../../base/lib/key-hash.ts';
+import { nameKey } from '../../../base/lib/text/name-key.ts';
 import { DAY_MS } from '../../../base/lib/time/durations.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
 import {
@@ -43,7 +43,8 @@ export async function postInvitation(
   const { access, node, options, random } = modules;
   const posted = readBody(c, postedInvitationSchema);
   if (posted instanceof Response) return posted;
-  const [person, { state: before }] = [c.req.param('name') ?? '', node.view()];
+  const { state: before } = node.view();
+  const person = personInPath(c, before);
   if (person.length > LIMITS.actorName)
     return problem(
       c,
@@ -101,12 +102,20 @@ export async function postInvitation(
   } satisfies InvitationAnswer);
 }
 
+/** Returns the name in the path, as its person has it. A letter such as `ë` has two encodings, which look the same. */
+function personInPath(c: Context<HttpEnv>, state: State): string {
+  const typed = c.req.param('name') ?? '';
+  if (hasPerson(state, typed)) return typed;
+  return peopleOf(state).find((name) => name.normalize() === typed.normalize()) ?? typed;
+}
+
 /** People sign in by their address too, and in any case of letters. A new person must not take such a name from them. */
 function mistakeInNewName({ config }: State, typed: string): string | null {
-  const lower = lowerAscii(typed.trim());
+  const key = nameKey(typed);
   const meant = config?.command.config.receivers.find(
     ({ email, isPerson, name }) =>
-      isPerson === true && (email === lower || lowerAscii(name) === lower),
+      isPerson === true &&
+      [name, email].some((each) => each !== undefined && nameKey(each) === key),
   );
   if (meant !== undefined)
     return `${JSON.stringify(typed)} means the person ${JSON.stringify(meant.name)} at a sign-in: invite that name, or choose another name for a new person`;
@@ -143,7 +152,8 @@ async function setRole(
   { access, node }: AccountModules,
   role: Role | null,
 ): Promise<Response> {
-  const [person, { state: before }] = [c.req.param('name') ?? '', node.view()];
+  const { state: before } = node.view();
+  const person = personInPath(c, before);
   if (get(before.accounts, person) === undefined)
     return problem(
       c,
