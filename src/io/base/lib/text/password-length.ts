@@ -1,4 +1,4 @@
-/** The only rule for the password of an account. The server enforces it, and forms say it in advance. */
+/** The length of the password of an account. The server enforces it, and forms say it in advance. */
 
 export const PASSWORD_CHARACTERS_MIN = 15;
 /** A password of this length still fits into the header of basic authentication. */

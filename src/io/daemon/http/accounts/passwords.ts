@@ -28,9 +28,12 @@ import { newSession } from '../sign-in/sessions.ts';
 import { personOf } from '../sign-in/users.ts';
 import { sessionsWhere } from '../tocsin/people/sessions.ts';
 import { accountCookie } from './client-root.ts';
+import { isGuessable } from './guessable-password.ts';
 import { flagWarnings, readBody, type AccountModules } from './requests.ts';
 
 const WRONG_PASSWORD = 'the name or the password is wrong';
+const GUESSABLE_PASSWORD =
+  'the password is too easy to guess, because it is little more than a common word, your name, a repetition or a row of keys: use a few unrelated words, or a password manager';
 const INVALID_LINK =
   'this link was used, has expired, or was replaced by a newer link: sign in, or ask an admin for a new link';
 
@@ -146,6 +149,9 @@ async function setPassword(
   const { access, random } = modules;
   const refusal = passwordProblem(password);
   if (refusal !== null) return problem(c, 400, refusal);
+  const people = modules.node.view().state.config?.command.config.receivers;
+  const email = people?.find(({ name }) => name === person)?.email ?? '';
+  if (isGuessable(password, [person, email])) return problem(c, 400, GUESSABLE_PASSWORD);
   const hash = await access.stored.hash(password);
   if (hash === null) return access.temporaryRefusal(c, 'busy');
   // The fold ends the sessions of the old password, but not the person's sessions of single sign-on.

@@ -21,7 +21,7 @@ it('signs in by name or address, and signs out', async () => {
 
 it('answers alike for an unknown name and a wrong password, and cuts no password short', async () => {
   const { invite, redeem, signIn } = await openSite();
-  const long = 'é'.repeat(100);
+  const long = `${PASSWORD} ${'é'.repeat(100)}`;
   await redeem(await invite('ana'), `${long}a`);
   const [wrong, unknown] = [await signIn('ana', `${long}b`), await signIn('nobody', long)];
   expect([wrong.status, wrong.text]).toEqual([401, unknown.text]);
