@@ -5,13 +5,12 @@
 
 import type { TLSSocket } from 'node:tls';
 import type { Context } from 'hono';
-import type { CookieOptions } from 'hono/utils/cookie';
 import type { NodeHandle } from '../../../base/ports/node.ts';
 import { hostOf } from '../auth/origins.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpOptions } from '../modules.ts';
 import { normalPrefix } from '../server/paths.ts';
-import { cookieName } from '../sign-in/sessions.ts';
+import { cookieName, type CookieSettings } from '../sign-in/sessions.ts';
 
 export type RootOptions = Pick<HttpOptions, 'externalUrl' | 'prefix'>;
 
@@ -41,7 +40,7 @@ export function accountCookie(
   c: Context<HttpEnv>,
   options: RootOptions,
   node: NodeHandle,
-): { readonly name: string; readonly options: CookieOptions } {
+): CookieSettings {
   const { pathname, protocol } = clientRoot(c, options, node);
   // If a proxy rewrites paths, the browser may use either path.
   const path = pathname === `${normalPrefix(options.prefix)}/` ? pathname : '/';

@@ -4,8 +4,7 @@
  */
 
 import type { Context } from 'hono';
-import { setCookie } from 'hono/cookie';
-import { actorOf, SESSION_MS } from '../../../../commands/actor.ts';
+import { actorOf } from '../../../../commands/actor.ts';
 import type { SetPassword } from '../../../../commands/cluster/accounts.ts';
 import type { Command } from '../../../../commands/command.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
@@ -24,7 +23,7 @@ import { accountUser } from '../auth/stored-credentials.ts';
 import { problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime } from '../modules.ts';
-import { newSession } from '../sign-in/sessions.ts';
+import { newSession, setSessionCookie } from '../sign-in/sessions.ts';
 import { personOf } from '../sign-in/users.ts';
 import { sessionsWhere } from '../tocsin/people/sessions.ts';
 import { accountCookie } from './client-root.ts';
@@ -183,8 +182,7 @@ async function commit(
   if (account?.password?.id !== id) return null;
   if (session !== null) {
     logger.info('user signed in', { user: person, address: c.get('clientAddress') });
-    const cookie = accountCookie(c, options, node);
-    setCookie(c, cookie.name, session.token, { ...cookie.options, maxAge: SESSION_MS / 1_000 });
+    setSessionCookie(c, node, session.token, accountCookie(c, options, node));
   }
   return c.json({
     person,

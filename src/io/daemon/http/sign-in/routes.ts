@@ -7,10 +7,8 @@
 
 import type { TLSSocket } from 'node:tls';
 import { Hono, type Context } from 'hono';
-import { deleteCookie, setCookie } from 'hono/cookie';
 import type { CookieOptions } from 'hono/utils/cookie';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
-import { SESSION_MS } from '../../../../commands/actor.ts';
 import { teamsByGroup } from '../../../../projections/fold/admin/definitions/teams.ts';
 import { ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
 import { LogLimiter } from '../../../base/lib/log-limiter.ts';
@@ -41,7 +39,15 @@ import {
   TOO_MANY_GROUPS,
   type Refusal,
 } from './refusals.ts';
-import { cookieName, newSession, ownCookies, randomToken, signOutOf } from './sessions.ts';
+import {
+  cookieName,
+  deleteSessionCookie,
+  newSession,
+  ownCookies,
+  randomToken,
+  setSessionCookie,
+  signOutOf,
+} from './sessions.ts';
 import { grantedScopes, needsGroups, type User } from './users.ts';
 
 /** The most callbacks that wait for the provider at once. Further callbacks get 503. */
@@ -212,7 +218,8 @@ class SignInFlow {
     }
     const ofAccount = accountCookie(c, this.#options, node);
     for (const name of new Set([cookieName(node), ...cookies.map((each) => each.name)])) {
-      deleteCookie(c, name, name === ofAccount.name ? ofAccount.options : this.#cookieOptions(c));
+      const options = name.endsWith(ofAccount.name) ? ofAccount.options : this.#cookieOptions(c);
+      deleteSessionCookie(c, { name, options });
     }
     return c.body(null, 204);
   }
@@ -238,8 +245,7 @@ class SignInFlow {
     const proposed = await node.propose(commands);
     if (!proposed.ok) return notStored(proposed.message);
     logger.info('user signed in', { user: user.name, address: c.get('clientAddress') });
-    const maxAge = SESSION_MS / 1_000;
-    setCookie(c, cookieName(node), token, { ...this.#cookieOptions(c), maxAge });
+    setSessionCookie(c, node, token, { name: cookieName(node), options: this.#cookieOptions(c) });
     return c.redirect(new URL(next, this.#root()).href);
   }
 

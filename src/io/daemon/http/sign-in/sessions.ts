@@ -7,9 +7,11 @@
 
 import { createHash, randomBytes } from 'node:crypto';
 import type { Context } from 'hono';
-import { getCookie } from 'hono/cookie';
+import { deleteCookie, getCookie, setCookie } from 'hono/cookie';
+import type { CookieOptions } from 'hono/utils/cookie';
 import { SESSION_MS, type SignOut } from '../../../../commands/actor.ts';
 import type { Command } from '../../../../commands/command.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import { isOfAccount } from '../../../../projections/fold/state/tables/accounts.ts';
 import type { Session } from '../../../../projections/fold/state/tables/sessions.ts';
@@ -26,6 +28,8 @@ import type { User } from './users.ts';
  * cookies between all ports of a host.
  */
 export const SESSION_COOKIE = 'tocsin_session_';
+/** Matches the prefixes with which a browser accepts a cookie only over HTTPS. */
+const SECURE_PREFIX = /^__(?:Host|Secure)-/;
 /** The most session cookies of one request that are looked up. A browser has one for each cluster on the host. */
 const COOKIES_MAX = 32;
 /**
@@ -40,13 +44,18 @@ export interface SessionCookie {
   readonly id: string;
 }
 
+export interface CookieSettings {
+  readonly name: string;
+  readonly options: CookieOptions;
+}
+
 export function sessionId(token: string): string {
   return createHash('sha256').update(token).digest('hex');
 }
 
 function sessionCookies(c: Context<HttpEnv>): readonly SessionCookie[] {
   return Object.entries(getCookie(c))
-    .filter(([name]) => name.startsWith(SESSION_COOKIE))
+    .filter(([name]) => name.replace(SECURE_PREFIX, '').startsWith(SESSION_COOKIE))
     .slice(0, COOKIES_MAX)
     .map(([name, token]) => ({ name, id: sessionId(token) }));
 }
@@ -59,6 +68,31 @@ export function ownCookies(c: Context<HttpEnv>, node: NodeHandle): readonly Sess
 
 export function cookieName(node: NodeHandle): string {
   return SESSION_COOKIE + sessionId(node.status().clusterId).slice(0, 8);
+}
+
+/**
+ * Gives the browser the cookie of a new session. A `Secure` cookie gets a prefix before `name`, because a browser lets no
+ * plain port replace a `Secure` cookie of the same name. A session through a proxy with TLS would otherwise block the
+ * sign-in at the member's own port.
+ */
+export function setSessionCookie(
+  c: Context<HttpEnv>,
+  node: NodeHandle,
+  token: string,
+  { name, options }: CookieSettings,
+): void {
+  const hasPrefix = options.secure === true && hasRule(node.view().state, 'secureCookieName');
+  const prefix = options.path === '/' ? '__Host-' : '__Secure-';
+  setCookie(c, hasPrefix ? prefix + name : name, token, { ...options, maxAge: SESSION_MS / 1_000 });
+}
+
+/** Deletes the cookie of a session. A name with a prefix requires certain attributes, whatever `options` says. */
+export function deleteSessionCookie(c: Context<HttpEnv>, { name, options }: CookieSettings): void {
+  deleteCookie(c, name, {
+    ...options,
+    ...(SECURE_PREFIX.test(name) && { secure: true }),
+    ...(name.startsWith('__Host-') && { path: '/' }),
+  });
 }
 
 export function randomToken(): string {

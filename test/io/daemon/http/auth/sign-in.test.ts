@@ -130,7 +130,7 @@ describe('oidc', () => {
     const ana = await signIn('ana', '?next=%23/on-call');
     expect(ana.answer.headers.get('location')).toBe(`${externalUrl}/#/on-call`);
     expect(ana.answer.headers.getSetCookie().at(-1)).toMatch(
-      /^tocsin_session_\w+=[\w-]{43}; Max-Age=43200; Path=\/ops\/; HttpOnly; Secure; SameSite=Lax$/,
+      /^__Secure-tocsin_session_\w+=[\w-]{43}; Max-Age=43200; Path=\/ops\/; HttpOnly; Secure; SameSite=Lax$/,
     );
     expect(await ana.me()).toEqual(ANA);
     const [token = ''] = ana.browser.cookies.values();
