@@ -22,12 +22,19 @@ export async function readSecretFile(setting: string, file: string): Promise<str
     const code = error.code ?? 'unreadable';
     throw new UnusableSetting(`${setting}: cannot read ${file} (${code})`, { cause: error });
   });
+  return secretIn(bytes, `${setting}: ${file}`);
+}
+
+/**
+ * Returns the secret in the content of a file or of stdin, without a byte order mark, and without whitespace at its ends.
+ * Throws {@link UnusableSetting} if the content is not text. `source` names the content in that error.
+ */
+export function secretIn(bytes: Buffer, source: string): string {
   const text = decodeText(bytes);
   if (text.ok) return text.value.trim();
   // A PEM file need not be UTF-8: only the comments around its blocks can contain non-ASCII bytes.
   if (bytes.includes('-----BEGIN ')) return bytes.toString('latin1').trim();
   // Do not show the invalid byte, because it is a part of the secret.
   const message = text.message.replace(/byte 0x\w+/, 'it');
-  const position = `${file}:${text.line}:${text.column}`;
-  throw new UnusableSetting(`${setting}: ${position}: ${message}; ${text.hint}`);
+  throw new UnusableSetting(`${source}:${text.line}:${text.column}: ${message}; ${text.hint}`);
 }

@@ -10,6 +10,7 @@ import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
 import { tlsOptionsFor, type TlsSettings } from '../../base/lib/net/trusted-roots.ts';
+import { secretIn } from '../../base/lib/secret-files.ts';
 import { decodeText, textProblemLine } from '../../base/lib/text/text.ts';
 import { httpConfig, withFilesIn, type HttpConfig } from '../../base/schema/http-config.ts';
 import { problemText } from '../../config/problems.ts';
@@ -122,12 +123,7 @@ function contents(
 ): string | null {
   if (isGiven(reference)) throw new Error(`the secret reference "${reference}" cannot be resolved`);
   if (isGiven(text)) return text;
-  if (!isGiven(file)) return null;
-  const read = decodeText(readFileSync(file));
-  if (read.ok) return read.value.trim();
-  // Invalid UTF-8 is acceptable in a PEM file, because OpenSSL ignores the text around the blocks.
-  if (read.lossy?.includes('-----BEGIN ') === true) return read.lossy;
-  throw new Error(textProblemLine(file, read));
+  return isGiven(file) ? secretIn(readFileSync(file), file) : null;
 }
 
 function versionOf(version: string): (typeof VERSIONS)[keyof typeof VERSIONS] {

@@ -138,3 +138,29 @@ it('another server on loopback never gets the key of a node', { timeout: 60_000 
 
   expect(received).not.toContain((await readFile(`${folder}/data/backup.key`, 'utf8')).trim());
 });
+
+it('reads one file of a password alike from stdin and as password_file', async () => {
+  const { folder, node } = await open('--accounts');
+  const [file, client] = [`${folder}/ana.password`, `${folder}/client.yml`];
+  await writeFile(client, `basic_auth: {username: ana, password_file: ${file}}`);
+  const run = (...args: readonly string[]) => inProcess(...args, '--url', node.url(''));
+  const redeem = async (content: string | Buffer) => {
+    await writeFile(file, content);
+    const link = (await run('invite', 'ana')).stdout.trim();
+    return command('sh', '-c', '"$@" < "$0"', file, ...PROGRAM, 'account', 'redeem', link);
+  };
+
+  // PowerShell writes UTF-16 with a byte order mark.
+  for (const content of [`\n${OLD}\n`, Buffer.from(`\uFEFF${NEW}\r\n`, 'utf16le')]) {
+    expect(await redeem(content)).toMatchObject({ code: 0 });
+    expect(await run('status', '--web-client-config', client)).toMatchObject({ code: 0 });
+  }
+  for (const [content, problem] of [
+    [`${NEW}\nand a remark\n`, 'stdin has 2 lines'],
+    [Buffer.from(OLD, 'latin1'), 'is not UTF-8'],
+  ] as const)
+    expect(await redeem(content)).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining(problem),
+    });
+}, 120_000);

@@ -85,8 +85,9 @@ admin.
 
 A password has at least ${PASSWORD_CHARACTERS_MIN} characters. On a terminal, password and redeem prompt for passwords.
 Otherwise they read lines from stdin: password reads the old and then the new password, and redeem
-reads the new password. To use your account with other commands, put your name and password under
-basic_auth in the file of --web-client-config.
+reads the new password. Spaces at the ends of a line are ignored, as in a password_file. To use your
+account with other commands, put your name and password under basic_auth in the file of
+--web-client-config.
 
 ${CLIENT_EXIT_CODES}
 

@@ -2,33 +2,70 @@
 
 import { createInterface } from 'node:readline';
 import { EXIT } from '../../../base/exit.ts';
+import { secretIn, UnusableSetting } from '../../../base/lib/secret-files.ts';
 import type { NodeResponse } from '../../shared/ask-node.ts';
 import type { Terminals } from '../../shared/command-io.ts';
 
-/** Reads one line for each of `names`. On a terminal, the last password must be typed twice. */
-export async function readPasswords(
+type Passwords = NodeResponse<readonly string[]>;
+
+/** Far more than two passwords of the greatest length. A longer input is refused, because it may never end. */
+const STDIN_BYTES_MAX = 65_536;
+
+/** Reads one password for each of `names`. */
+export function readPasswords(names: readonly string[], io: Terminals): Promise<Passwords> {
+  return process.stdin.isTTY ? promptForPasswords(names, io) : readLinesOfStdin(names);
+}
+
+/** The last password must be typed twice. */
+async function promptForPasswords(
   names: readonly string[],
   { stderr }: Terminals,
-): Promise<NodeResponse<readonly string[]>> {
-  const { isTTY } = process.stdin;
+): Promise<Passwords> {
   // Without an output stream, readline echoes nothing.
-  const reader = createInterface({ input: process.stdin, terminal: isTTY, historySize: 0 });
+  const reader = createInterface({ input: process.stdin, terminal: true, historySize: 0 });
   const lines = reader[Symbol.asyncIterator]();
   const typed: string[] = [];
   try {
-    for (const name of isTTY ? [...names, `${names.at(-1)} again`] : names) {
-      if (isTTY) stderr.write(`Enter the ${name}: `);
+    for (const name of [...names, `${names.at(-1)} again`]) {
+      stderr.write(`Enter the ${name}: `);
       const line = await lines.next();
-      if (isTTY) stderr.write('\n');
-      if (line.done === true) {
-        const missing = `the ${name} is missing: give it as line ${typed.length + 1} of stdin`;
-        return { ok: false, exit: EXIT.usage, message: isTTY ? 'cancelled' : missing };
-      }
+      stderr.write('\n');
+      if (line.done === true) return usageError('cancelled');
       typed.push(line.value);
     }
   } finally {
     reader.close();
   }
-  if (!isTTY || typed.at(-1) === typed.at(-2)) return { ok: true, value: typed };
+  if (typed.at(-1) === typed.at(-2)) return { ok: true, value: typed };
   return { ok: false, exit: EXIT.refused, message: 'the new passwords differ: try again' };
+}
+
+/** Reads stdin as a `password_file` is read, so that one file gives the same password in both places. */
+async function readLinesOfStdin(names: readonly string[]): Promise<Passwords> {
+  let bytes = Buffer.alloc(0);
+  for await (const chunk of process.stdin as AsyncIterable<Buffer>) {
+    bytes = Buffer.concat([bytes, chunk]);
+    if (bytes.length > STDIN_BYTES_MAX)
+      return usageError(
+        `stdin has over ${STDIN_BYTES_MAX} bytes: give only the ${names.join(' and the ')}`,
+      );
+  }
+  let text: string;
+  try {
+    text = secretIn(bytes, 'stdin');
+  } catch (error) {
+    if (error instanceof UnusableSetting) return usageError(error.message);
+    throw error;
+  }
+  const lines = text === '' ? [] : text.split('\n').map((line) => line.trim());
+  const missing = names[lines.length];
+  if (missing !== undefined)
+    return usageError(`the ${missing} is missing: give it as line ${lines.length + 1} of stdin`);
+  return lines.length > names.length
+    ? usageError(`stdin has ${lines.length} lines: give only the ${names.join(' and the ')}`)
+    : { ok: true, value: lines };
+}
+
+function usageError(message: string): Passwords {
+  return { ok: false, exit: EXIT.usage, message };
 }
