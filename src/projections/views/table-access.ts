@@ -81,3 +81,24 @@ export type TableWithSecrets = {
 export function isOpenTable(name: string): boolean {
   return TABLE_ACCESS[name as TableName] === READERS;
 }
+
+/** The kinds of timer in `foldTimers` that are about rows which not every reader may see, each with the table of these rows. */
+const TABLES_OF_TIMERS: ReadonlyMap<string, TableName> = new Map([
+  ['session', 'sessions'],
+  ['channelCode', 'channelCodes'],
+]);
+
+/** Returns the table whose scope a client needs to see the timer of `foldTimers` with this key. */
+export function tableOfTimer(key: string): TableName {
+  return TABLES_OF_TIMERS.get(key.slice(0, key.indexOf(':'))) ?? 'foldTimers';
+}
+
+/** The number of digits of a session's id that are shown. They tell two sessions apart, and the whole id is a hash. */
+const SESSION_ID_DIGITS = 8;
+
+/** Returns the key of a row or of a timer, with only the start of a session's id. */
+export function redactedKey(table: string, key: string): string {
+  const isOfSession =
+    table === 'sessions' || (table === 'foldTimers' && tableOfTimer(key) === 'sessions');
+  return isOfSession ? key.replace(/[0-9a-f]{64}/, (id) => id.slice(0, SESSION_ID_DIGITS)) : key;
+}

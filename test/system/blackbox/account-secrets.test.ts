@@ -1,4 +1,4 @@
-/** No route, tool or log shows a password, an invitation, a token or their hashes, not even to an admin. */
+/** No route, tool or log shows a password, an invitation, a token, a cookie or their hashes, not even to an admin. */
 
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
@@ -55,9 +55,11 @@ it('only the log, the snapshots and backups have the hashes, and nothing has the
       ...init,
       headers: { authorization: `Bearer ${ADMIN}`, 'content-type': 'application/json' },
     });
+  const cookies: string[] = [];
   const change = async (method: string, where: string, body: object, isOk = true) => {
     const answer = await ask(TOCSIN_API + where, { method, body: JSON.stringify(body) });
     const text = await answer.text();
+    cookies.push(...answer.headers.getSetCookie().map((each) => each.split(/[=;]/)[1] ?? ''));
     expect(answer.ok, `${where}: ${text}`).toBe(isOk);
     return JSON.parse(text) as { url: string; token: string };
   };
@@ -71,7 +73,7 @@ it('only the log, the snapshots and backups have the hashes, and nothing has the
   await change('POST', '/invitations/redeem', { secret, password: PASSWORD }, false);
   await change('POST', '/sign-in', { name: 'privat-ana', password: WRONG_PASSWORD }, false);
   const { token } = await change('POST', '/tokens', { name: 'privat-ci', scopes: ['read'] });
-  const keys = [secret, await invited(), token];
+  const keys = [secret, await invited(), token, ...cookies];
   await change('POST', '/definitions/people/privat-ana/rename', { name: 'privat-anna' });
   await change('POST', '/people/privat-ben/invitation', { createPerson: true });
   const [secrets, hashes] = [[...keys, PASSWORD, WRONG_PASSWORD], keys.map(keyHashOf)];
@@ -107,6 +109,8 @@ it('only the log, the snapshots and backups have the hashes, and nothing has the
   expect(await tool('snapshot', 'show', 'now', '-o', 'json', ...asReader)).not.toContain(
     'privat-ci',
   );
+  for (const line of ['show now -o wide', 'show now -o json', 'diff config:1 now -o json'])
+    expect(await tool('snapshot', ...line.split(' '), ...asReader)).not.toMatch(/session[: ]\w/);
   const refused = await inProcess('snapshot', 'show', 'now', '--table', 'accounts', ...asReader);
   expect(refused.stderr).toContain('needs the scope admin');
   const asAdmin = await remote(ADMIN);
@@ -123,6 +127,7 @@ it('only the log, the snapshots and backups have the hashes, and nothing has the
   expect(journal).toContain('redeemInvitation');
   inspect('the journal', journal);
   expect(await tool('snapshot', 'show', at('backup'), '-o', 'json')).toContain('privat-ci');
+  await tool('snapshot', 'diff', dataDir, 'config:1', 'latest', '-o', 'json');
   await tool('snapshot', 'verify', dataDir);
   await tool('restore', at('backup'), '--data-dir', at('restored'));
   await writeFile(

@@ -13,6 +13,7 @@ import {
   stateFrom,
   type StatePage,
 } from '../../../projections/fold/state/tables/snapshot-pages.ts';
+import { redactedKey } from '../../../projections/views/table-access.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { timeTextIn } from '../../base/lib/time/time-text.ts';
@@ -272,9 +273,10 @@ function changesBetween(before: Rows, after: Rows): readonly Change[] {
 }
 
 function redactChange(change: Change, redact: Redact): Change {
-  const { before, after, table } = change;
+  const { before, after, key, table } = change;
   return {
     ...change,
+    key: redactedKey(table, key),
     ...(before === undefined ? {} : { before: redactedRow(table, before, redact) }),
     ...(after === undefined ? {} : { after: redactedRow(table, after, redact) }),
   };

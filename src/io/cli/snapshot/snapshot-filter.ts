@@ -19,7 +19,7 @@ import type { Notification, State } from '../../../projections/fold/state/state.
 import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
 import { rowsOfPage, type StateRow } from '../../../projections/fold/state/store/page-rows.ts';
 import { rowAt, rowsOf } from '../../../projections/fold/state/store/paged-table.ts';
-import type { KeysAndRows } from '../../../projections/fold/state/store/row-page.ts';
+import type { KeysAndRows, RowPage } from '../../../projections/fold/state/store/row-page.ts';
 import { entries } from '../../../projections/fold/state/store/table.ts';
 import type { TableName } from '../../../projections/fold/state/tables.ts';
 import {
@@ -29,6 +29,7 @@ import {
   type StatePage,
 } from '../../../projections/fold/state/tables/snapshot-pages.ts';
 import { instancesOf } from '../../../projections/views/conditions/views.ts';
+import { tableOfTimer } from '../../../projections/views/table-access.ts';
 import { shellQuoted } from '../../base/lib/text/text.ts';
 import {
   isSelectedBy,
@@ -197,7 +198,7 @@ export class RowFilter {
   }
 
   has({ key, table }: Pick<StateRow, 'table' | 'key'>): boolean {
-    if (!this.shows(table)) return false;
+    if (!this.shows(table) || (table === 'foldTimers' && this.#isClosedTimer(key))) return false;
     return this.#where === null || (isAboutAlerts(table) && this.#keys[table].has(key));
   }
 
@@ -281,20 +282,42 @@ export class RowFilter {
   /** Returns the state with only the selected rows. A table that does not concern alerts is kept, unless it is closed. */
   narrow(state: State): State {
     if (this.#where === null && this.#closed.length === 0) return state;
-    return stateFrom([...pagesOf(state)].flatMap((each) => this.#keptOf(each)));
+    return stateFrom([...pagesOf(state)].flatMap((each) => this.narrowPage(each)));
   }
 
-  #keptOf(each: StatePage): readonly StatePage[] {
+  /** Returns the page with only the selected rows, or no page if none of its rows may be shown. */
+  narrowPage(each: StatePage): readonly StatePage[] {
     const { page, path } = each;
     const table = tableOf(path);
     if (this.#closed.includes(table)) return [];
+    if (table === 'foldTimers' && this.#closed.length > 0) {
+      const buckets = Object.entries(page as Readonly<Record<string, RowPage<number>>>)
+        .map(
+          ([bucket, timers]) =>
+            [
+              bucket,
+              keptRows(
+                timers,
+                timers.keys.map((key) => !this.#isClosedTimer(key)),
+              ),
+            ] as const,
+        )
+        .filter(([, { keys }]) => keys.length > 0);
+      return buckets.length === 0 ? [] : [{ path, page: Object.fromEntries(buckets) }];
+    }
     if (this.#where === null || !isAboutAlerts(table)) return [each];
     const isKept = Array.from(rowsOfPage(path, page), ({ key }) => this.#keys[table].has(key));
-    if (!isKept.includes(true)) return [];
-    const { keys, rows } = page as KeysAndRows;
-    const kept = (all: readonly unknown[]): readonly unknown[] => all.filter((_, i) => isKept[i]);
-    return [{ path, page: { keys: kept(keys), rows: kept(rows) } }];
+    return isKept.includes(true) ? [{ path, page: keptRows(page as KeysAndRows, isKept) }] : [];
   }
+
+  /** Whether a timer of `foldTimers` is about a row of a closed table. */
+  #isClosedTimer(key: string): boolean {
+    return this.#closed.includes(tableOfTimer(key));
+  }
+}
+
+function keptRows({ keys, rows }: KeysAndRows, isKept: readonly boolean[]): KeysAndRows {
+  return { keys: keys.filter((_, i) => isKept[i]), rows: rows.filter((_, i) => isKept[i]) };
 }
 
 function isAboutAlerts(table: string): table is TableAboutAlerts {

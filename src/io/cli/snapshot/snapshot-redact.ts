@@ -5,12 +5,15 @@
 
 import type { AppliedConfig, State } from '../../../projections/fold/state/state.ts';
 import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
-import type { KeysAndRows } from '../../../projections/fold/state/store/row-page.ts';
-import { changedTable, entries, type Table } from '../../../projections/fold/state/store/table.ts';
+import type { KeysAndRows, RowPage } from '../../../projections/fold/state/store/row-page.ts';
 import type { Account, Token } from '../../../projections/fold/state/tables/accounts.ts';
 import type { DefinitionRow } from '../../../projections/fold/state/tables/definitions.ts';
-import { tableOf } from '../../../projections/fold/state/tables/snapshot-pages.ts';
-import type { TableWithSecrets } from '../../../projections/views/table-access.ts';
+import {
+  pagesOf,
+  stateFrom,
+  tableOf,
+} from '../../../projections/fold/state/tables/snapshot-pages.ts';
+import { redactedKey, type TableWithSecrets } from '../../../projections/views/table-access.ts';
 import { maskedConfig } from '../../replay/masked-config.ts';
 
 const HIDDEN = '<secret>';
@@ -87,21 +90,26 @@ export function redactedRow(table: string, row: unknown, redact: Redact): unknow
 }
 
 export function redactedState(state: State, redact: Redact): State {
-  const tables = (Object.keys(MASKS) as TableWithSecrets[]).map((name) => {
-    if (name === 'config') return [name, state.config && redactedConfig(state.config, redact)];
-    const table: Table<unknown> = state[name];
-    const rows = Array.from(
-      entries(table),
-      ([key, row]) => [key, redactedRow(name, row, redact)] as const,
-    );
-    return [name, changedTable(table, rows)];
-  });
-  return { ...state, ...Object.fromEntries(tables) } as State;
+  return stateFrom(
+    Array.from(pagesOf(state), ({ page, path }) => ({
+      path,
+      page: redactedPage(path, page, redact),
+    })),
+  );
 }
 
 export function redactedPage(path: string, page: object, redact: Redact): object {
   if (path === 'config') return redactedConfig(page as AppliedConfig, redact);
   const table = tableOf(path);
+  const withKeys = (rows: object): object => ({
+    ...rows,
+    keys: (rows as RowPage<unknown>).keys.map((key) => redactedKey(table, key)),
+  });
+  if (table === 'sessions') return withKeys(page);
+  if (table === 'foldTimers')
+    return Object.fromEntries(
+      Object.entries(page).map(([bucket, rows]) => [bucket, withKeys(rows as object)]),
+    );
   if (MASKS[table] === undefined) return page;
   return {
     ...page,

@@ -55,7 +55,7 @@ export function showCommand(args: ShowArgs, io: SnapshotIo): Promise<ExitCode> {
     if (typeof manifest === 'number') return manifest;
     return args.path === null
       ? showState(session, manifest, args, io.redact)
-      : showPage(session, manifest, args.path, io.redact);
+      : showPage(session, manifest, { path: args.path, filter: args.filter }, io.redact);
   });
 }
 
@@ -71,7 +71,7 @@ async function showFolded(
   const state = redactedState(folded.state, redact);
   const head = { index, at, root, folded: true, chain: replay.chain };
   if (path !== null) {
-    const pages = [...pagesOf(state)].filter((each) => each.path === path);
+    const pages = [...pagesOf(filter.narrow(state))].filter((each) => each.path === path);
     await session.out.lines(pages.map(pageText));
     if (pages.length > 0) return exitOf(replay);
     await session.printNotice(`error: the state at ${name} has no page ${path}`);
@@ -159,7 +159,7 @@ function* wrapped(
 async function showPage(
   session: Session,
   manifest: Manifest,
-  path: string,
+  { filter, path }: Pick<ShowArgs, 'filter'> & { readonly path: string },
   redact: Redact,
 ): Promise<ExitCode> {
   const chunks = manifest.chunks.filter(([each]) => each === path);
@@ -171,7 +171,7 @@ async function showPage(
     return EXIT.refused;
   }
   const { pages } = await goodPages(session, { ...manifest, chunks }, redact);
-  await session.out.lines(pages.map(pageText));
+  await session.out.lines(pages.flatMap((each) => filter.narrowPage(each)).map(pageText));
   return EXIT.ok;
 }
 

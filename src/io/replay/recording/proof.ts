@@ -10,7 +10,7 @@ import { isSameData } from '../../../log/codec.ts';
 import type { KeptState, State } from '../../../projections/fold/state/state.ts';
 import { rowsOfPage } from '../../../projections/fold/state/store/page-rows.ts';
 import { pagesOf } from '../../../projections/fold/state/tables/snapshot-pages.ts';
-import { isOpenTable } from '../../../projections/views/table-access.ts';
+import { isOpenTable, redactedKey } from '../../../projections/views/table-access.ts';
 import { rootOf, type PageHashes } from '../../storage/snapshots/root.ts';
 import { Fold } from './fold.ts';
 import type { ManifestHead, Recording } from './recording.ts';
@@ -246,5 +246,10 @@ function rowDifference(id: string, recorded: unknown, replayed: unknown): RowDif
   const [table = '', ...key] = id.split(' ');
   const hidden = (row: unknown): unknown =>
     row === undefined ? null : isOpenTable(table) ? row : '<not shown>';
-  return { table, key: key.join(' '), recorded: hidden(recorded), replayed: hidden(replayed) };
+  return {
+    table,
+    key: redactedKey(table, key.join(' ')),
+    recorded: hidden(recorded),
+    replayed: hidden(replayed),
+  };
 }
