@@ -186,3 +186,36 @@ it.each([
   const plan = runToCompletion(planRename(situation, 'people', 'ana', 'anna'));
   expect('changes' in plan && plan.changes.at(-1)?.renamedTo).toBe(expected);
 });
+
+/** ana is an admin, and has invited ben. */
+function withLinkOfAna(reducers?: number): Scenario {
+  return new Scenario({ config: fileWith('ana', 'ben'), ...(reducers && { reducers }) }).append(
+    ...account('ana', 'p1', 'admin'),
+    { ...invite('ben', 'link', 'admin'), maker: 'ana' },
+  );
+}
+
+const isLinkValid = ({ state }: Scenario) =>
+  get(state.accounts, 'ben')?.invitation?.expiresAt !== 0;
+
+it.for([
+  ['a change of her role', setRole('ana', 'editor')],
+  ['an invitation with another role', invite('ana', 'again', 'viewer')],
+] as const)('the links of an admin end with %s', ([, demotion]) => {
+  expect(isLinkValid(withLinkOfAna().append(demotion))).toBe(false);
+});
+
+it('the links of a person stay unless she stops being an admin', () => {
+  const kept = [setRole('ana', 'admin'), invite('ana', 'again')];
+  expect(isLinkValid(withLinkOfAna().append(...kept))).toBe(true);
+  // Single sign-on can make somebody an admin whose account has another role.
+  const ofProvider = withLinkOfAna().append(setRole('ana', 'viewer'), {
+    ...invite('ben', 'second'),
+    maker: 'ana',
+  });
+  expect(isLinkValid(ofProvider.append(setRole('ana', 'editor')))).toBe(true);
+});
+
+it('the links of a demoted admin stay before version 13', () => {
+  expect(isLinkValid(withLinkOfAna(12).append(setRole('ana', 'viewer')))).toBe(true);
+});

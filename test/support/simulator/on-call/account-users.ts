@@ -13,6 +13,7 @@ import type { SimulatedCluster } from '../cluster.ts';
 /** Only a configuration with this person gets accounts, so that the pinned seeds of other configurations keep their runs. */
 export const ACCOUNT_HOLDER = 'eve';
 
+const PEOPLE = [ACCOUNT_HOLDER, 'ana', 'ben'];
 const PAUSE_MS_MAX = 2_000;
 
 export function startAccountUsers(cluster: SimulatedCluster, seed: number, untilMs: number): void {
@@ -27,7 +28,8 @@ export function startAccountUsers(cluster: SimulatedCluster, seed: number, until
     const others = [
       invite(person, id),
       session(id, person, secret.id),
-      setRole(person, 'viewer'),
+      { ...invite(pick(PEOPLE) ?? '', id), maker: person },
+      setRole(person, account?.role === 'admin' ? 'viewer' : 'admin'),
       setRole(person, null),
       { ...token('ci', id), maker: person },
       revoke('ci'),
@@ -36,7 +38,7 @@ export function startAccountUsers(cluster: SimulatedCluster, seed: number, until
   };
   const act = (): void => {
     if (cluster.time.nowMs > untilMs) return;
-    const person = pick([ACCOUNT_HOLDER, 'ana', 'ben']) ?? '';
+    const person = pick(PEOPLE) ?? '';
     for (const host of [pick(cluster.living()), pick(cluster.living())]) {
       const node = host?.process?.node;
       void node?.propose(commandsFor(node.view().state, person));

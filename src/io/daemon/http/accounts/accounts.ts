@@ -5,7 +5,9 @@ import { ACCOUNTS_MAX } from '../../../../commands/cluster/accounts.ts';
 import type { Role } from '../../../../commands/cluster/roles.ts';
 import { LIMITS } from '../../../../commands/limits.ts';
 import { hasPerson } from '../../../../projections/fold/alerting/on-call/directory.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import { keyHashOf } from '../../../base/lib/key-hash.ts';
 import { nameKey } from '../../../base/lib/text/name-key.ts';
@@ -82,6 +84,9 @@ export async function postInvitation(
   const account = get(state.accounts, person);
   if (account?.invitation?.id !== invitation.id)
     return problem(c, 409, 'somebody else changed this person at the same time: try again');
+  // The maker has lost her role before the invitation was committed, so the fold has not ended this link.
+  if (maker !== null && maker !== person && !c.get('mayStay')())
+    return problem(c, 403, 'your access has changed during this request: try again');
   // A browser sends the fragment to no server, so no proxy logs the secret.
   const linkBelow = (root: URL): string => `${root.origin}${root.pathname}#/invitation/${secret}`;
   const root = clientRoot(c, options, node);
@@ -98,8 +103,22 @@ export async function postInvitation(
       // The role does not limit an old password of the file.
       ...otherWaysIn({ ...access.settings, oidc: null, proxyAuth: null }, state, person),
       ...lastAdminWarnings(before, state),
+      ...(await c.get('work').steps(endedLinkWarnings(before, state, person, clientTime(node)))),
     ],
   } satisfies InvitationAnswer);
+}
+
+/** Returns a warning if a change of the person's account has ended links that the person had made for others. */
+function* endedLinkWarnings(
+  before: State,
+  after: State,
+  person: string,
+  now: number,
+): Interruptible<readonly string[]> {
+  const [was, is] = [before, after].map(({ accounts }) => get(accounts, person)?.role);
+  const isDemoted = was === 'admin' && is !== 'admin' && hasRule(after, 'linksEndWithRole');
+  if (is !== undefined && !isDemoted) return [];
+  return yield* voidedLinkWarnings(before, (each) => each === person, now);
 }
 
 /** Returns the name in the path, as its person has it. A letter such as `ë` has two encodings, which look the same. */
@@ -169,12 +188,10 @@ async function setRole(
   const warnings = [
     ...lastAdminWarnings(before, state),
     ...(role === 'admin' ? [] : tokens.warnings),
+    ...(await c.get('work').steps(endedLinkWarnings(before, state, person, clientTime(node)))),
   ];
   if (role === null) {
     warnings.push(
-      ...(await c
-        .get('work')
-        .steps(voidedLinkWarnings(before, (each) => each === person, clientTime(node)))),
       ...otherWaysIn(access.settings, state, person),
       ...topicWarnings(access.settings, state, person),
     );

@@ -16,10 +16,11 @@ import {
   type SetPassword,
   type SetRole,
 } from '../../../../commands/cluster/accounts.ts';
-import { DEFAULT_ROLE } from '../../../../commands/cluster/roles.ts';
+import { DEFAULT_ROLE, type Role } from '../../../../commands/cluster/roles.ts';
 import type { DefinitionChange } from '../../../../commands/config/definitions.ts';
 import { hasPerson } from '../../alerting/on-call/directory.ts';
 import { admin } from '../../state/audit.ts';
+import { hasRule } from '../../state/fold-rules.ts';
 import { compareStrings } from '../../state/store/compare-strings.ts';
 import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
 import { issuerOf, type Account } from '../../state/tables/accounts.ts';
@@ -29,7 +30,7 @@ import { endSession } from './sessions.ts';
 export function* foldCredential(tx: Transaction, command: CredentialCommand): Interruptible<void> {
   switch (command.kind) {
     case 'invite':
-      return invite(tx, command);
+      return yield* invite(tx, command);
     case 'password':
       return yield* setPassword(tx, command);
     case 'role':
@@ -44,7 +45,7 @@ export function* foldCredential(tx: Transaction, command: CredentialCommand): In
   }
 }
 
-function invite(tx: Transaction, command: Invite): void {
+function* invite(tx: Transaction, command: Invite): Interruptible<void> {
   const { expiresAt, hash, id, maker, person, role } = command;
   if (!hasPerson(tx, person)) return ignore(tx, command, 'there is no such person');
   if (maker !== undefined && !hasPerson(tx, maker))
@@ -56,6 +57,7 @@ function invite(tx: Transaction, command: Invite): void {
     tx.put('accounts', person, { id, role: DEFAULT_ROLE, at: tx.at, changedAt });
     tx.added.accounts++;
   }
+  if (role !== null) yield* endLinksOfDemotedAdmin(tx, person, role);
   const invited = tx.update('accounts', person, (account) => {
     if (role !== null && role !== account.role) account.changedAt.role = timeOf(tx, command);
     account.role = role ?? account.role;
@@ -91,11 +93,19 @@ function* setRole(tx: Transaction, command: SetRole): Interruptible<void> {
     yield* followMakers(tx, (maker) => (maker === person ? undefined : maker));
     return record(tx, command, 'endAccount');
   }
+  yield* endLinksOfDemotedAdmin(tx, person, role);
   tx.update('accounts', person, (account) => {
     account.role = role;
     account.changedAt.role = timeOf(tx, command);
   });
   record(tx, command, 'changeRole', role);
+}
+
+/** Call this before an account gets `role`. A former admin could otherwise become an admin again with one of her links. */
+function* endLinksOfDemotedAdmin(tx: Transaction, person: string, role: Role): Interruptible<void> {
+  const isDemoted = role !== 'admin' && tx.get('accounts', person)?.role === 'admin';
+  if (isDemoted && hasRule(tx, 'linksEndWithRole'))
+    yield* followMakers(tx, (maker) => (maker === person ? undefined : maker));
 }
 
 function createToken(tx: Transaction, command: CreateToken): void {

@@ -27,7 +27,7 @@ export interface Account {
   readonly password?: Credential;
   /**
    * Stays after it has expired, so that an admin sees why the person cannot sign in. `expiresAt` becomes 0 when the
-   * maker's account ends, or when the maker is removed.
+   * maker's account ends or loses the role `admin`, or when the maker is removed.
    */
   readonly invitation?: Credential & { readonly expiresAt: number; readonly maker?: string };
 }

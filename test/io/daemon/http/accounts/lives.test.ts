@@ -1,6 +1,7 @@
 /** Tests what happens to accounts and tokens when roles change, people go, or the leader is lost. */
 
 import { expect, it } from 'vitest';
+import { setRole } from '../../../../support/accounts.ts';
 import { NOON } from '../harness.ts';
 import { HOOK } from '../teams/company.ts';
 import { basic, KEY, openSite } from './site.ts';
@@ -159,4 +160,25 @@ it("ends the sessions of an account by its person's e-mail address", async () =>
   expect(await ok(KEY, 'DELETE sessions/Ana@example.com')).toMatchObject({ ended: 1 });
   expect((await send(ana, 'GET acks')).status).toBe(401);
   expect((await send(ben, 'GET acks')).status).toBe(200);
+});
+
+it.for(['PUT people/ana/account', 'POST people/ana/invitation'])(
+  'ends the links of an admin whom %s makes a viewer, and says so',
+  async (request) => {
+    const { join, ok, redeem } = await openSite();
+    const ana = await join('ana', 'admin');
+    const { url = '' } = await ok(ana, 'POST people/ben/invitation', { role: 'admin' });
+    expect(await ok(KEY, request, { role: 'viewer' })).toMatchObject({
+      warnings: expect.arrayContaining([expect.stringContaining('invitations for "ben" end')]),
+    });
+    expect((await redeem(url.split('/').at(-1) ?? '')).status).toBe(410);
+  },
+);
+
+it('shows no link to an admin who is demoted while her invitation is on its way', async () => {
+  const { join, node, send } = await openSite();
+  const ana = await join('ana', 'admin');
+  const propose = node.propose.bind(node);
+  node.propose = (commands) => propose([setRole('ana', 'viewer'), ...commands]);
+  expect((await send(ana, 'POST people/ben/invitation', { role: 'admin' })).status).toBe(403);
 });
