@@ -5,7 +5,7 @@
 
 import { nameKey } from '../../../base/lib/text/name-key.ts';
 
-/** A password needs this many pieces. A piece is a common word, a run, a repetition, or else a single character. */
+/** A password needs this many pieces. A piece is a common word, a year, a run, a repetition, or else a single character. */
 const PIECES_MIN = 8;
 /** A shorter run or repetition is chance, and counts as single characters. */
 const RUN_LENGTH_MIN = 3;
@@ -56,6 +56,7 @@ function pieceLength(text: string, position: number, words: readonly string[]): 
   while (end < text.length && isRunOrRepetition(text.slice(position, end + 1))) end++;
   return Math.max(
     end - position >= RUN_LENGTH_MIN ? end - position : 1,
+    /^(?:19|20)\d\d/.exec(text.slice(position))?.[0].length ?? 0,
     ...words.map((word) => (text.startsWith(word, position) ? word.length : 0)),
   );
 }
