@@ -31,7 +31,7 @@ export const SCREENS: readonly Screen[] = [
   PHONE,
 ];
 
-export function openBrowser(): Promise<Browser> {
+export function openBrowser(...flags: readonly string[]): Promise<Browser> {
   return chromium.launch({
     executablePath: CHROMIUM,
     // It has no business outside of this machine.
@@ -43,6 +43,7 @@ export function openBrowser(): Promise<Browser> {
       '--no-first-run',
       // Without this it emulates a graphics card.
       '--disable-gpu',
+      ...flags,
     ],
   });
 }

@@ -126,7 +126,7 @@ describe('oidc', () => {
 
   it('sets a protected cookie below the external URL, and stores only its hash', async () => {
     const externalUrl = 'https://tocsin.test/ops';
-    const { harness, signIn } = await openSite({ externalUrl, prefix: '/ops' });
+    const { harness, signIn } = await openSite({ externalUrl, prefix: '/ops', reducers: 13 });
     const ana = await signIn('ana', '?next=%23/on-call');
     expect(ana.answer.headers.get('location')).toBe(`${externalUrl}/#/on-call`);
     expect(ana.answer.headers.getSetCookie().at(-1)).toMatch(
