@@ -287,6 +287,16 @@ tests:
         eval_time: 10m
         exp_samples: [{labels: '{alertname="TocsinSecretFileUnusable"}', value: 1}]
 
+  - name: a member was started without --accounts
+    interval: 1m
+    input_series:
+      - {series: 'up{job="tocsin", instance="a"}', values: '1x30'}
+      - {series: 'tocsin_trouble{job="tocsin", instance="a", kind="accounts-flag-missing"}', values: '1x30'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", severity!="none"})
+        eval_time: 10m
+        exp_samples: [{labels: '{alertname="TocsinAccountsFlagMissing"}', value: 1}]
+
   - name: two members refuse a sender
     interval: 1m
     input_series:

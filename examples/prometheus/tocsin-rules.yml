@@ -121,6 +121,16 @@ groups:
             The notifications and polls that need the file fail. `tocsin status` names the key, the file and the members.
             Repair the file; no reload is needed.
 
+      - alert: TocsinAccountsFlagMissing
+        expr: count by (job) (tocsin_trouble{job="tocsin", kind="accounts-flag-missing"} == 1)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} members of Tocsin run without --accounts'
+          description: >-
+            Anybody who reaches these members can send alerts, readings and pings. `tocsin status` names the members.
+            Restart them with --accounts.
+
       - alert: TocsinAlertsOmitted
         expr: sum by (job, limit) (increase(tocsin_notification_alerts_omitted_total{job="tocsin"}[1h])) > 0
         labels: {severity: warning}

@@ -8,6 +8,7 @@ import type {
   SetPassword,
   SetRole,
 } from '../../src/commands/cluster/accounts.ts';
+import type { SetMember } from '../../src/commands/cluster/membership.ts';
 import type { Role } from '../../src/commands/cluster/roles.ts';
 import type { Command } from '../../src/commands/command.ts';
 import { issuerOf } from '../../src/projections/fold/state/tables/accounts.ts';
@@ -69,4 +70,10 @@ export function credentials(person: string, id: string): readonly Command[] {
     revoke('prometheus'),
     { ...token('prometheus', id), maker: person },
   ];
+}
+
+/** The announcement of a member that runs with `--accounts`. */
+export function memberWithAccounts(node = 'node-1'): SetMember {
+  const build = { version: '1', reducersMax: 13, configHash: '' };
+  return { kind: 'member', node, name: 'n1', peer: '', http: '', ...build, hasAccounts: true };
 }

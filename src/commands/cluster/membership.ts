@@ -10,27 +10,33 @@
  */
 
 import { LIMITS } from '../limits.ts';
-import { hexText, mintedId, record, text, whole, type TypeOf } from '../schema.ts';
+import { hexText, mark, mintedId, record, text, whole, type TypeOf } from '../schema.ts';
 
 /** A counter has 48 bits, like a time. */
 const counter = whole(0, 281_474_976_710_655);
 
 const foldVersion = whole(1, 1_000_000);
 
-export const setMemberSchema = record({
-  node: mintedId,
-  /** The name that people see. Two members may have the same name. */
-  name: text(LIMITS.name),
-  /** The addresses for peers and for HTTP clients, as HOST:PORT. */
-  peer: text(LIMITS.address),
-  http: text(LIMITS.address),
-  /** The version of the program. */
-  version: text(LIMITS.name),
-  /** The highest reducer version that the node supports. */
-  reducersMax: foldVersion,
-  /** The hash of the node's configuration file; empty if the node has no such file. */
-  configHash: hexText(LIMITS.hash),
-});
+export const setMemberSchema = record(
+  {
+    node: mintedId,
+    /** The name that people see. Two members may have the same name. */
+    name: text(LIMITS.name),
+    /** The addresses for peers and for HTTP clients, as HOST:PORT. */
+    peer: text(LIMITS.address),
+    http: text(LIMITS.address),
+    /** The version of the program. */
+    version: text(LIMITS.name),
+    /** The highest reducer version that the node supports. */
+    reducersMax: foldVersion,
+    /** The hash of the node's configuration file; empty if the node has no such file. */
+    configHash: hexText(LIMITS.hash),
+  },
+  {
+    /** Says that the node runs with `--accounts`. A node sends this only while the state does not remember that flag yet. */
+    hasAccounts: mark,
+  },
+);
 
 export type SetMember = { readonly kind: 'member' } & TypeOf<typeof setMemberSchema>;
 

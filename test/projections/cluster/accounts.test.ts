@@ -20,6 +20,7 @@ import {
   account,
   credentials,
   invite,
+  memberWithAccounts,
   password,
   revoke,
   session,
@@ -218,4 +219,20 @@ it('the links of a person stay unless she stops being an admin', () => {
 
 it('the links of a demoted admin stay before version 13', () => {
   expect(isLinkValid(withLinkOfAna(12).append(setRole('ana', 'viewer')))).toBe(true);
+});
+
+it('the state remembers a member with --accounts, also after that member has gone', () => {
+  const { hasAccounts: _, ...withoutFlag } = memberWithAccounts('node-2');
+  const scenario = company().append(withoutFlag);
+  expect(scenario.state.facts).not.toHaveProperty('hasRunWithAccounts');
+  scenario.append(memberWithAccounts('node-2')).append(withoutFlag);
+  scenario.append({ kind: 'forgetMember', node: 'node-2' });
+  expect(scenario.state.facts.hasRunWithAccounts).toBe(true);
+});
+
+it('a member announces no flag --accounts before version 13', () => {
+  const scenario = withLinkOfAna(12);
+  const readable = readableCommands(scenario.state, [memberWithAccounts()]);
+  expect(scenario.append(...readable).state.facts).not.toHaveProperty('hasRunWithAccounts');
+  expect(readable).toEqual([expect.not.objectContaining({ hasAccounts: true })]);
 });

@@ -122,6 +122,7 @@ export function canRead(index: number, command: Command): boolean {
   if (command.kind === 'flush' && (command.toCatchAll ?? command.fromCatchAll) !== undefined) {
     return reducersMax >= 12;
   }
+  if (command.kind === 'member' && command.hasAccounts !== undefined) return reducersMax >= 13;
   if (command.kind === 'ack' && command.take !== undefined) return reducersMax >= 10;
   if (command.kind === 'closePage' && command.closedBy !== undefined) return reducersMax >= 10;
   if (command.kind === 'forgetSeries' && command.byHand !== undefined) return reducersMax >= 10;

@@ -29,6 +29,7 @@ import {
   type Witness,
 } from './host.ts';
 import { SimulatedNetwork } from './network.ts';
+import { ACCOUNT_HOLDER } from './on-call/account-users.ts';
 import { openSnapshots, startProcess, type Process } from './process.ts';
 import {
   Receivers,
@@ -220,6 +221,7 @@ export class SimulatedCluster {
         identity: { clusterId: CLUSTER_ID, nodeId },
         founds: isFounder,
         hasOthers,
+        hasAccounts: config.receivers.some((each) => each.name === ACCOUNT_HOLDER),
         incarnation,
         tickMs: TICK_MS,
         startDelayMs: 0,

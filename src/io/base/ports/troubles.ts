@@ -1,4 +1,4 @@
-/** Declares a trouble: a problem of Tocsin itself that keeps a node from hearing, deciding, sending or writing its backups. */
+/** Declares a trouble: a problem of Tocsin itself that keeps a node from hearing, deciding, sending, writing its backups or checking who sends input. */
 
 /** The values of the label `kind` in the metrics, and of `kind` in the status. */
 export const TROUBLE_KINDS = [
@@ -9,6 +9,7 @@ export const TROUBLE_KINDS = [
   'refused-sender',
   'secret-file',
   'backup-failed',
+  'accounts-flag-missing',
 ] as const;
 
 export type TroubleKind = (typeof TROUBLE_KINDS)[number];

@@ -24,6 +24,7 @@ import { sendTest } from '../../connectors/notify/test-notification.ts';
 import type { Reach } from '../../service/api/forms.ts';
 import type { HistoryReach } from '../../service/api/status.ts';
 import { reportTest } from '../answers/obstacle-reports.ts';
+import { isFlagMissing, watchMissingFlag } from '../http/auth/missing-flag.ts';
 import { RefusedSenders } from '../http/auth/refused-senders.ts';
 import { OPEN } from '../http/auth/web-settings.ts';
 import { clientTime, type FailedReload, type HttpModules, type Reloaded } from '../http/modules.ts';
@@ -158,19 +159,23 @@ type TroubleModules = Required<Pick<HttpModules, 'refusedSenders' | 'troubles'>>
 
 /** Collects the troubles of all sources, and reports them in the log and the metrics. */
 function watchTroubles(
-  { name, shadow: isShadow }: DaemonOptions,
-  { cleanups, globalOf, logger, metrics, node, onSecretFiles }: HttpPortModules,
+  { accounts, name, shadow: isShadow }: DaemonOptions,
+  { cleanups, globalOf, logger, metrics, node, onSecretFiles, web }: HttpPortModules,
   { backups }: BackupModules,
 ): TroubleModules {
   const refusedSenders = new RefusedSenders(realClock);
   const secretFiles = new SecretFiles({ node, clock: realClock, globalOf, isShadow });
   cleanups.add('files of secrets', secretFiles.start());
   onSecretFiles(secretFiles);
+  const isMissing = (): boolean =>
+    !accounts && isFlagMissing(web?.settings ?? OPEN, node.view().state);
+  const missingFlag = watchMissingFlag(name, isMissing, realClock);
   const troubles = (): readonly Trouble[] => [
     ...node.troubles(),
     ...refusedSenders.troubles(name),
     ...secretFiles.troubles(name),
     ...(backups?.troubles() ?? []),
+    ...missingFlag(),
   ];
   metrics.watchTroubles(troubles);
   cleanups.add('log of troubles', logTroubles({ troubles, clock: realClock, logger }));

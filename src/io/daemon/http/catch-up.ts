@@ -22,6 +22,12 @@ import { routeKey, ROUTES } from './route-table.ts';
 /** The statuses with which a route rejects a request for something that the state lacks. */
 const REFUSALS_BY_STATE: readonly number[] = [400, 404, 409];
 
+const ACCESS_CHANGED: RefusedProposal = {
+  ok: false,
+  code: 'busy',
+  message: 'your access has changed while this member caught up with the leader',
+};
+
 /** Returns the middleware for all routes. `prefix` is the server's path prefix. */
 export function catchUpBeforeChanges(
   prefix: string,
@@ -37,7 +43,10 @@ export function catchUpBeforeChanges(
     const needsLog = row?.carriesAlerts === true || (!isRead && row?.catchUp === undefined);
     if (removal !== null && needsLog) return problem(c, 503, removal);
     if (isRead || row?.carriesAlerts === true || row?.catchUp === 'by-route') return next();
+    const wasAdmitted = c.get('mayStay')();
     const behind = await node.linearizableRead();
+    // A member that has just joined may learn only now that its cluster requires a login.
+    if (wasAdmitted && !c.get('mayStay')()) return refusalResponse(c, ACCESS_CHANGED);
     if (behind === null) return next();
     if (row?.catchUp !== 'if-possible') return refusalResponse(c, behind);
     await next();

@@ -151,7 +151,7 @@ const SHOWN: { readonly [Kind in CommandKind]: Shown<Extract<Command, { kind: Ki
   takeOver: [{ series: ['name', { alerts: ['fingerprint', 'value'] }] }],
   clock: [],
   lead: ['node', 'previousAt', 'stepMs'],
-  member: ['name', 'node', 'peer', 'http', 'version', 'reducersMax'],
+  member: ['name', 'node', 'peer', 'http', 'version', 'reducersMax', 'hasAccounts'],
   forgetMember: ['node'],
   request: ['node', 'incarnation', 'sequence'],
   reducers: ['version'],

@@ -63,7 +63,9 @@ export const accessSchema = z.object({
   actor: actorSchema.describe('The authenticated identity of the client.'),
   scopes,
   teams,
-  hasAccounts: trueOrAbsent.describe('Present if this member runs with `--accounts`.'),
+  hasAccounts: trueOrAbsent.describe(
+    'Present if this member accepts accounts, as it does with `--accounts`.',
+  ),
   role: z.enum(ROLES).optional().describe('Present if the client has signed in with an account.'),
   signedIn: z
     .object({ by: z.enum(['oidc', 'proxy', 'password', 'account']), person })

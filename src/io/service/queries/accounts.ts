@@ -206,14 +206,21 @@ export function* voidedLinkWarnings(
   ];
 }
 
+/** Continues a warning about the last admin, if that admin's account is what closes a member without `--accounts`. */
+function openPortClause({ facts }: Pick<State, 'facts'>): string {
+  return facts.hasRunWithAccounts === true
+    ? '; without such an admin, a member that has neither --accounts nor another login lets everybody in'
+    : '';
+}
+
 export function lastAdminWarnings(before: State, after: State): readonly string[] {
   if (!hasAdminAccount(before) || hasAdminAccount(after)) return [];
-  return [`no admin can sign in with an account now ${NEW_ADMIN_HINT}`];
+  return [`no admin can sign in with an account now${openPortClause(after)} ${NEW_ADMIN_HINT}`];
 }
 
 /** Returns a warning if removing the person leaves no admin. It needs no later state, so it also serves a dry run. */
 export function* onlyAdminWarnings(
-  state: Accounts,
+  state: Pick<State, 'accounts' | 'facts'>,
   person: string,
 ): Interruptible<readonly string[]> {
   for (const [name, { password, role }] of entries(state.accounts)) {
@@ -222,7 +229,7 @@ export function* onlyAdminWarnings(
   }
   return hasAdminAccount(state)
     ? [
-        `${JSON.stringify(person)} is the last admin who can sign in with an account ${NEW_ADMIN_HINT}`,
+        `${JSON.stringify(person)} is the last admin who can sign in with an account${openPortClause(state)} ${NEW_ADMIN_HINT}`,
       ]
     : [];
 }

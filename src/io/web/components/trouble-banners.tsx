@@ -22,6 +22,10 @@ const KINDS: Readonly<Record<string, readonly [sentence: string, section: string
     'the-file-of-a-secret-is-unusable',
   ],
   'backup-failed': ['The daily backup has failed.', 'a-backup-has-failed'],
+  'accounts-flag-missing': [
+    'This member takes alerts from anybody.',
+    'a-member-runs-without-accounts',
+  ],
 };
 
 export function TroubleBanners() {

@@ -46,7 +46,7 @@ export const FOLD_RULES = {
   /** The sign-in links that an admin has made end when that person stops being an admin. */
   linksEndWithRole: { since: 13 },
   /** The state records that a member has run with `--accounts`, so that a member without that flag stays closed. */
-  accountsRemembered: { since: 13 },
+  accountsRemembered: { since: 13, fields: ['hasAccounts'] },
   /** A session's cookie has a name of its own over HTTPS. A member of an earlier release would not read that name. */
   secureCookieName: { since: 13 },
 

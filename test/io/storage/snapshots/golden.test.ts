@@ -44,9 +44,11 @@ import {
 import { critical, Site } from '../../../projections/reload/site.ts';
 import { RELEASES } from '../../../released/from-git.ts';
 import {
+  account,
   credentials,
   HASH_MARK,
   invite,
+  memberWithAccounts,
   password,
   revoke,
   setRole,
@@ -99,6 +101,7 @@ const CURRENT = (
     { suffix: '-fold-12', reducers: 12, story: nightOfTwoTeams },
     { suffix: '-fold-12-accounts', reducers: 12, story: changedCredentials },
     { suffix: '-fold-13', reducers: 13, story: startWithFastClock },
+    { suffix: '-fold-13-accounts', reducers: 13, story: demotedAdmin },
   ] satisfies Golden[]
 ).map((each) => ({ ...each, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}${each.suffix}`) }));
 
@@ -646,6 +649,13 @@ function changedCredentials(reducers: number, onHalf: (scenario: Scenario) => vo
   onHalf(site.append(...credentials('ana', 'p1'), invite('cy', 'c1')));
   site.at('1:00').append(password('ana', 'p1', 'p2'), setRole('ana', 'admin'), setRole('cy', null));
   return site.append(invite('ben', 'b1', 'viewer'), revoke('prometheus'), token('ci'));
+}
+
+/** What version 13 keeps: that a member has run with `--accounts`, and the ended link of a demoted admin. */
+function demotedAdmin(reducers: number, onHalf: (scenario: Scenario) => void): Scenario {
+  const site = new Scenario({ reducers, config: config({ receivers: PEOPLE }) });
+  onHalf(site.append(...account('ana', 'p1', 'admin'), { ...invite('cy', 'c1'), maker: 'ana' }));
+  return site.at('1:00').append(memberWithAccounts(), setRole('ana', 'viewer'));
 }
 
 /** What version 13 keeps: an override that has expired only by a clock that is a year ahead. */

@@ -129,3 +129,53 @@ it('every member knows the same accounts and tokens', { timeout: PATIENCE_MS }, 
   ]);
   expect(answers).toEqual([[401], [503], [503, 503]]);
 });
+
+it(
+  'a member without --accounts stays closed, also after a restore',
+  { timeout: PATIENCE_MS },
+  async () => {
+    const site = await Site.open();
+    const n1 = await site.start('n1', '--accounts');
+    await until(() => isReady(n1));
+    const secret = (await run(n1, 'invite', 'ana', '--role=admin')).stdout.trim().split('/').at(-1);
+    await post(n1, '/tocsin/v1/invitations/redeem', { secret, password: PASSWORD });
+    const backup = `${site.folder}/backup`;
+    expect(await run(n1, 'backup', backup)).toMatchObject({ code: 0 });
+
+    // A new machine joins from an old template. A stranger tries a change from its first moment on.
+    const n2 = await site.start('n2', '--join', n1.addresses.peer);
+    const silence = {
+      matchers: [{ name: 'a', value: 'b', isRegex: false }],
+      comment: 'c',
+      createdBy: 'x',
+      startsAt: '2020-01-01T00:00:00Z',
+      endsAt: '2999-01-01T00:00:00Z',
+    };
+    const answers: number[] = [];
+    await until(async () => {
+      answers.push((await post(n2, '/api/v2/silences', silence)).status);
+      return answers.includes(401);
+    });
+    expect(answers.filter((status) => status !== 503)).toEqual([401]);
+    await until(() => isReady(n2));
+    expect((await post(n2, '/api/v2/alerts', [{ labels: { alertname: 'Down' } }])).status).toBe(
+      200,
+    );
+    await until(() => notificationsFor(site.receiver, 'Down').length > 0);
+    const metrics = await fetch(n2.url('/metrics'), { headers: basic('ana') });
+    expect(await metrics.text()).toContain('tocsin_trouble{kind="accounts-flag-missing"} 1');
+    expect((await run(n2, 'status')).stdout).toContain('n2 runs without --accounts');
+    expect(n2.log.join('\n')).not.toContain('lets everybody in');
+
+    // The backup is restored, and started by hand.
+    await Promise.all([n1.kill('SIGKILL'), n2.kill('SIGKILL')]);
+    expect(await inProcess('restore', backup, site.dataDir('n3'))).toMatchObject({ code: 0 });
+    const n3 = await site.start('n3');
+    await until(() => isReady(n3));
+    expect([...(await codes([n3], {})), ...(await codes([n3], basic('ana')))]).toEqual([401, 200]);
+
+    // The operator wants an open port.
+    expect((await run(n3, 'account', 'end', 'ana')).stderr).toContain('lets everybody in');
+    expect(await (await get(n3, '/status', {})).json()).not.toHaveProperty('troubles');
+  },
+);

@@ -12,7 +12,7 @@ export function mixedAccountsWarnings(members: readonly Member[]): readonly stri
   if (having.length === 0 || lacking.length === 0) return [];
   return [
     `--accounts is set on ${having.join(', ')}, but not on ${lacking.join(', ')}. ` +
-      'A member without that flag ignores accounts, and is open to everybody unless its --web-config requires a login: ' +
+      'Unless its --web-config requires a login, a member without that flag takes alerts from anybody, and may let everybody in: ' +
       `restart ${lacking.join(', ')} with --accounts`,
   ];
 }

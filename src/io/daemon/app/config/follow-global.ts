@@ -16,6 +16,7 @@ import type { Definitions, WantedChange } from '../../../base/ports/definitions.
 import type { NodeHandle } from '../../../base/ports/node.ts';
 import type { Logger } from '../../../base/ports/system.ts';
 import type { GlobalSettings } from '../../../base/schema/global.ts';
+import { settingsInForce } from '../../http/auth/missing-flag.ts';
 import { OPEN } from '../../http/auth/web-settings.ts';
 import type { DaemonOptions } from '../options.ts';
 import type { ConfigFile } from './config-file.ts';
@@ -42,7 +43,8 @@ export function startDefinitions(
   const { clock, node } = modules;
   const globalOf = (source: string) => file.globalOf(source);
   const withoutFile = { ...OPEN, hasAccounts: accounts };
-  const webSettings = () => modules.web?.settings ?? withoutFile;
+  const webSettings = () =>
+    settingsInForce(modules.web?.settings ?? withoutFile, node.view().state);
   const definitions = new DefinitionChanges({ ...modules, classicNames, globalOf, webSettings });
   const stopWatchingLogins = watchLogins(webSettings, modules);
   const seen = { parsed: 0, followed: '', isBusy: false, isStopped: false };

@@ -26,6 +26,7 @@ const LINES: Readonly<Record<TroubleKind, Lines>> = {
   'refused-sender': { level: 'error', lasts: 'a sender is refused' },
   'secret-file': { level: 'error', lasts: 'the file of a secret is unusable' },
   'backup-failed': { level: 'warn', lasts: 'backup failed' },
+  'accounts-flag-missing': { level: 'warn', lasts: 'this node lacks --accounts' },
 };
 
 interface Modules {

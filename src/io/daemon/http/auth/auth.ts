@@ -30,15 +30,11 @@ import { findSession, liveSession } from '../sign-in/sessions.ts';
 import { grantedScopes, type User } from '../sign-in/users.ts';
 import { FailureLimit } from './auth-failures.ts';
 import { Passwords, DigestCache } from './auth-passwords.ts';
-import {
-  basicCredentials,
-  schemeAndCredentials,
-  tokenIn,
-  type BasicCredentials,
-} from './authorization.ts';
+import { readAuthorization, tokenIn, type BasicCredentials } from './authorization.ts';
 import type { Caller, Identified, SignedIn, WhyRefused } from './caller.ts';
 import { hasKey, isFromHere, KEY_ACTOR, offerKey } from './local-key.ts';
-import { REFUSAL } from './origins.ts';
+import { settingsInForce } from './missing-flag.ts';
+import { isFromBrowser, REFUSAL } from './origins.ts';
 import { isStoredTokenForm, StoredCredentials, TOKEN_PREFIX } from './stored-credentials.ts';
 import { requiresAuthentication, OPEN, type Scope, type WebSettings } from './web-settings.ts';
 
@@ -54,7 +50,7 @@ export class Access {
   readonly #failureLog: LogLimiter;
   readonly #passwords = new Passwords();
   readonly #wrongTokens = new DigestCache();
-  #settings: WebSettings = OPEN;
+  #configured: WebSettings = OPEN;
   #proxyAuth: ProxyAuth | null = null;
   #headers: readonly (readonly [name: string, value: string])[] = [];
   #requestsLeft = 0;
@@ -71,17 +67,19 @@ export class Access {
 
   /** Replaces the settings. They apply from the next request on. */
   use(settings: WebSettings): void {
-    this.#settings = settings;
+    this.#configured = settings;
     this.#headers = Object.entries(settings.headers);
     this.#proxyAuth = settings.proxyAuth === null ? null : new ProxyAuth(settings.proxyAuth);
   }
 
+  /** The settings that apply now. */
   get settings(): WebSettings {
-    return this.#settings;
+    if (requiresAuthentication(this.#configured)) return this.#configured;
+    return settingsInForce(this.#configured, this.#modules.node.view().state);
   }
 
   needsCredentials(): boolean {
-    return requiresAuthentication(this.#settings);
+    return requiresAuthentication(this.settings);
   }
 
   close(): Promise<void> {
@@ -101,7 +99,7 @@ export class Access {
 
   /** Middleware that enforces the file's `rate_limit`, which applies to all clients together. */
   readonly rate: MiddlewareHandler<HttpEnv> = async (c, next) => {
-    const { rateLimit } = this.#settings;
+    const { rateLimit } = this.#configured;
     if (rateLimit === null) return next();
     const nowMs = this.#modules.clock.monotonicMs();
     const earned = (nowMs - this.#requestAtMs) / rateLimit.intervalMs;
@@ -128,9 +126,9 @@ export class Access {
       const address = this.#proxies.clientOf(c.env.incoming);
       c.set('clientAddress', address);
       c.set('actor', actorOf('address', address));
-      c.set('mayStay', () => !requiresAuthentication(this.#settings));
+      c.set('mayStay', () => !requiresAuthentication(this.settings));
       c.set('scopes', ['admin']);
-      if (!requiresAuthentication(this.#settings) || isPreflight(c)) return next();
+      if (!requiresAuthentication(this.settings) || isPreflight(c)) return next();
       if (c.get('ping')?.isKey === true || intakeRootOf(prefix, c.req.path) !== undefined)
         return next();
       const route = matchedRoutes(c).find(({ method }) => method !== 'ALL');
@@ -142,7 +140,11 @@ export class Access {
       if (scope === 'public') return next();
       // Clients of Hosted Graphite send their API key as the user name, with an empty password.
       const takesKey = c.req.path.startsWith(`${prefix}${HOSTED_GRAPHITE_API}/`);
-      const identified = this.#byLocalKey(c, row) ?? (await this.#identify(c, takesKey));
+      const isOpenInput =
+        scope === 'push' && !requiresAuthentication(this.#configured) && !isFromBrowser(c);
+      const identified = isOpenInput
+        ? this.#asAnySender(c)
+        : (this.#byLocalKey(c, row) ?? (await this.#identify(c, takesKey)));
       if (!identified.ok) {
         // An old cookie must not hide the page while there is no leader, because the page also accepts a token.
         const why =
@@ -231,7 +233,7 @@ export class Access {
   }
 
   #takesLocalKey(row: RouteRow | undefined): boolean {
-    return this.#settings.hasAccounts || row?.makesCredentials === true;
+    return this.settings.hasAccounts || row?.makesCredentials === true;
   }
 
   /** Returns null unless the backup key is the only credential of the request, and the route accepts that key. */
@@ -241,24 +243,35 @@ export class Access {
     return { ok: true, caller: { actor: KEY_ACTOR, scopes: () => ['admin'] } };
   }
 
+  /**
+   * Admits a sender at a member that only the state has closed. Its senders may have no token, and a refusal would lose
+   * their pages. A known token still identifies its sender, so that the token does not look unused.
+   */
+  #asAnySender(c: Context<HttpEnv>): Identified {
+    const { token } = readAuthorization(c.req.header('authorization'));
+    const known = token === null ? null : this.#callerWithToken(keyHashOf(token));
+    const mayPush = known !== null && grants(known.scopes() ?? [], 'push');
+    return {
+      ok: true,
+      caller: mayPush ? known : { actor: c.get('actor'), scopes: () => ['push'] },
+    };
+  }
+
   async #identify(c: Context<HttpEnv>, takesKey: boolean): Promise<Identified> {
-    const [written, credentials] = schemeAndCredentials(c.req.header('authorization') ?? '');
-    const scheme = written.toLowerCase();
+    const { basic, scheme, token } = readAuthorization(c.req.header('authorization'));
     const address = c.get('clientAddress');
     const proxied = this.#byProxy(c);
-    // A proxy may pass on its own password or ID token. So only a token of this node outranks the proxy's user.
-    const basic = scheme === 'basic' ? basicCredentials(credentials) : null;
-    const token = scheme === 'bearer' ? credentials : basic && tokenIn(basic);
     // The password of a user of the file comes first, because that password may also be a token with other scopes.
-    const isUserOfFile = basic !== null && this.#settings.users.has(basic.name);
+    const isUserOfFile = basic !== null && this.settings.users.has(basic.name);
     const caller = token === null || isUserOfFile ? null : this.#callerWithToken(keyHashOf(token));
     if (caller !== null) return { ok: true, caller };
-    const mayBeStored = this.#settings.hasAccounts && token?.startsWith(TOKEN_PREFIX) === true;
+    // A proxy may pass on its own password or ID token. So only a token of this node outranks the proxy's user.
+    const mayBeStored = this.settings.hasAccounts && token?.startsWith(TOKEN_PREFIX) === true;
     if (proxied !== null && !mayBeStored) return proxied;
-    if (scheme === 'bearer') return this.#byToken(address, credentials);
+    if (scheme === 'bearer') return this.#byToken(address, token ?? '');
     if (scheme !== 'basic') return this.#bySession(c);
     // A browser also sends the password of a proxy, or an old password, and its user cannot stop that.
-    const session = this.#settings.hasAccounts ? await this.#bySession(c) : null;
+    const session = this.settings.hasAccounts ? await this.#bySession(c) : null;
     if (session?.ok === true && session.caller.signedIn?.by === 'account') return session;
     return basic === null
       ? { ok: false, why: 'wrong' }
@@ -279,17 +292,17 @@ export class Access {
 
   async #bySession(c: Context<HttpEnv>): Promise<Identified> {
     const { node } = this.#modules;
-    if (this.#settings.oidc === null && !this.#settings.hasAccounts)
+    if (this.settings.oidc === null && !this.settings.hasAccounts)
       return { ok: false, why: 'nobody' };
-    const id = await findSession(c, this.#modules, this.#settings);
+    const id = await findSession(c, this.#modules, this.settings);
     if (typeof id !== 'string') return { ok: false, why: id ?? 'nobody' };
-    const session = liveSession(node, id, this.#settings);
+    const session = liveSession(node, id, this.settings);
     if (session === undefined) return { ok: false, why: 'nobody' };
-    const isLive = (): boolean => liveSession(node, id, this.#settings) !== undefined;
+    const isLive = (): boolean => liveSession(node, id, this.settings) !== undefined;
     if (isOfAccount(session))
       return { ok: true, caller: this.stored.callerOf('account', session, isLive) };
     return signedInCaller('oidc', session, () =>
-      isLive() ? (this.#settings.oidc?.grants ?? null) : null,
+      isLive() ? (this.settings.oidc?.grants ?? null) : null,
     );
   }
 
@@ -299,7 +312,7 @@ export class Access {
   async #byToken(address: string, token: string): Promise<Identified> {
     const digest = keyHashOf(token);
     // Another member may have just made the token.
-    const mayBeNew = this.#settings.hasAccounts && this.#callerWithToken(digest) === null;
+    const mayBeNew = this.settings.hasAccounts && this.#callerWithToken(digest) === null;
     const behind = mayBeNew ? await this.#modules.node.linearizableRead() : null;
     const caller = this.#callerWithToken(digest);
     if (caller !== null) return { ok: true, caller };
@@ -312,9 +325,9 @@ export class Access {
   }
 
   #callerWithToken(digest: string): Caller | null {
-    const known = this.#settings.tokens.get(digest);
-    if (known === undefined) return this.#settings.hasAccounts ? this.stored.byToken(digest) : null;
-    const scopes = () => this.#settings.tokens.get(digest)?.scopes ?? null;
+    const known = this.settings.tokens.get(digest);
+    if (known === undefined) return this.settings.hasAccounts ? this.stored.byToken(digest) : null;
+    const scopes = () => this.settings.tokens.get(digest)?.scopes ?? null;
     return { actor: actorOf('token', known.name), scopes, tokenTeams: known.teams };
   }
 
@@ -325,7 +338,7 @@ export class Access {
   ): Promise<Identified> {
     const [{ name, password }, token] = [basic, tokenIn(basic)];
     if (takesKey && password === '') return this.#byToken(address, name);
-    const { hasAccounts, users } = this.#settings;
+    const { hasAccounts, users } = this.settings;
     const ofFile =
       !hasAccounts || users.has(name) ? await this.#byUserOfFile(address, name, password) : null;
     if (ofFile?.ok === true) return ofFile;
@@ -342,7 +355,7 @@ export class Access {
   }
 
   async #byUserOfFile(address: string, name: string, password: string): Promise<Identified> {
-    const user = this.#settings.users.get(name);
+    const user = this.settings.users.get(name);
     const remembered = this.#passwords.known(name, password, user?.hash);
     // Repeating credentials that are known to be wrong does not count as a guess. Otherwise a client with an old
     // password would lock out the other clients at its address.
@@ -357,7 +370,7 @@ export class Access {
     }
     if (user === undefined) return { ok: false, why: 'wrong' };
     const scopes = (): readonly Scope[] | null => {
-      const current = this.#settings.users.get(name);
+      const current = this.settings.users.get(name);
       return current?.hash === user.hash ? current.scopes : null;
     };
     return { ok: true, caller: { actor: actorOf('user', name), scopes, login: name } };
@@ -386,7 +399,7 @@ export class Access {
   #refuse(c: Context<HttpEnv>, why: WhyRefused, isForSenders: boolean, isPage = false): Response {
     const temporary = this.temporaryRefusal(c, why);
     if (temporary !== null) return temporary;
-    const { hasAccounts, oidc, tokens, users } = this.#settings;
+    const { hasAccounts, oidc, tokens, users } = this.settings;
     const takesTokens = hasAccounts || tokens.size > 0;
     // A Basic challenge makes a browser prompt for a password. So it is omitted if the web interface has sent a token.
     const hasToken = /^\s*bearer\b/i.test(c.req.header('authorization') ?? '');

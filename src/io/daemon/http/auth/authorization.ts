@@ -18,7 +18,7 @@ export interface BasicCredentials {
 }
 
 /** Decodes the credentials of basic authentication. Returns null if they lack the colon between name and password. */
-export function basicCredentials(credentials: string): BasicCredentials | null {
+function basicCredentials(credentials: string): BasicCredentials | null {
   const text = Buffer.from(credentials, 'base64').toString('utf8');
   const colon = text.indexOf(':');
   return colon < 0 ? null : { name: text.slice(0, colon), password: text.slice(colon + 1) };
@@ -30,4 +30,20 @@ export function basicCredentials(credentials: string): BasicCredentials | null {
  */
 export function tokenIn({ name, password }: BasicCredentials): string {
   return password === '' ? name : password;
+}
+
+interface Authorization {
+  /** The scheme in lower case, or '' without the header. */
+  readonly scheme: string;
+  /** Null for another scheme, and for malformed credentials. */
+  readonly basic: BasicCredentials | null;
+  /** The part of the header that may be a token, or null if there is no such part. */
+  readonly token: string | null;
+}
+
+export function readAuthorization(header = ''): Authorization {
+  const [written, credentials] = schemeAndCredentials(header);
+  const scheme = written.toLowerCase();
+  const basic = scheme === 'basic' ? basicCredentials(credentials) : null;
+  return { scheme, basic, token: scheme === 'bearer' ? credentials : basic && tokenIn(basic) };
 }

@@ -158,3 +158,10 @@ function isOurs(hostname: string, names: ReadonlySet<string>): boolean {
 function hasHost(origin: string, host: string): boolean {
   return URL.canParse(origin) && new URL(origin).host === host;
 }
+
+/** Whether a browser has sent the request. `Accept` does not tell, because Java's HTTP client also asks for HTML. */
+export function isFromBrowser({ req }: Context<HttpEnv>): boolean {
+  return ['origin', 'sec-fetch-site', 'upgrade-insecure-requests'].some(
+    (name) => req.header(name) !== undefined,
+  );
+}

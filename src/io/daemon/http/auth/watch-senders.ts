@@ -12,6 +12,7 @@ import { HOSTED_GRAPHITE_API, HOSTED_GRAPHITE_ROUTES } from '../hosted-graphite/
 import { intakeRootOf } from '../intakes/paths.ts';
 import { routeKey } from '../route-table.ts';
 import { KEY_ACTOR } from './local-key.ts';
+import { isFromBrowser } from './origins.ts';
 import type { Input, Reason, RefusedSenders } from './refused-senders.ts';
 
 /** The routes that take input with a token or a password. Pings and intakes are recognized by their paths. */
@@ -34,6 +35,7 @@ export function watchSenders(
     const { ok } = c.res;
     if (ok && senders.isEmpty) return;
     const input = inputOf(c, prefix);
+    // A person at a browser sees the refusal.
     if (input === undefined || isFromBrowser(c)) return;
     const [program = ''] = /^[\w.-]{0,32}/.exec(c.req.header('user-agent') ?? '') ?? [];
     const sender = { input, program, address: c.get('clientAddress') };
@@ -50,16 +52,6 @@ function inputOf(c: Context<HttpEnv>, prefix: string): Input | undefined {
   if (intakeRootOf(prefix, c.req.path) !== undefined) return 'intake';
   const route = matchedRoutes(c).find(({ method }) => method !== 'ALL');
   return route && INPUT_ROUTES.get(routeKey(prefix, route.method, route.path));
-}
-
-/**
- * A person at a browser sees the refusal. `Accept` does not tell a browser from a program, because Java's HTTP client
- * also asks for HTML.
- */
-function isFromBrowser({ req }: Context<HttpEnv>): boolean {
-  return ['origin', 'sec-fetch-site', 'upgrade-insecure-requests'].some(
-    (name) => req.header(name) !== undefined,
-  );
 }
 
 /** Returns why the request was refused. Returns null if its credentials were not the reason, or if it has no target. */

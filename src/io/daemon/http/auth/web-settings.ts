@@ -14,7 +14,7 @@ import type {
 export type { Scope };
 
 export interface WebSettings {
-  /** Whether the node runs with `--accounts`. This comes from the flag, and not from the file or from the state. */
+  /** Whether the node accepts accounts. This comes from `--accounts`, or from `settingsInForce`, and never from the file. */
   readonly hasAccounts: boolean;
   /** Null for plain HTTP. */
   readonly tls: TlsSettings | null;

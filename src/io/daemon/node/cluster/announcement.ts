@@ -1,5 +1,5 @@
 /**
- * Announces this node to the cluster: its name, addresses, build and configuration file.
+ * Announces this node to the cluster: its name, addresses, build and configuration file, and its flag `--accounts`.
  *
  * Once there is a leader, the node's member record in the log is updated to match the node. Nothing is proposed while
  * they match, and only one announcement is in progress at a time. A refused configuration file is not announced, so the
@@ -10,6 +10,7 @@ import { actorOf } from '../../../../commands/actor.ts';
 import type { SetMember } from '../../../../commands/cluster/membership.ts';
 import type { Command } from '../../../../commands/command.ts';
 import type { ApplyConfig } from '../../../../commands/config/config.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
 import type { Build } from '../../../../projections/fold/state/reducers.ts';
 import type { Member, State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
@@ -18,7 +19,10 @@ import type { NodeId } from '../../../../raft/types.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';
 import type { NodeOptions } from '../options.ts';
 
-type AnnouncementOptions = Pick<NodeOptions, 'addresses' | 'configuration' | 'name' | 'version'>;
+type AnnouncementOptions = Pick<
+  NodeOptions,
+  'addresses' | 'configuration' | 'hasAccounts' | 'name' | 'version'
+>;
 
 export interface AnnouncementModules {
   readonly nodeId: NodeId;
@@ -137,6 +141,10 @@ export class Announcement {
   #record(state: State): SetMember {
     const { addresses, configuration, name, version } = this.#options;
     const { http, peer } = addresses();
+    const announcesAccounts =
+      this.#options.hasAccounts === true &&
+      state.facts.hasRunWithAccounts !== true &&
+      hasRule(state, 'accountsRemembered');
     return {
       kind: 'member',
       node: this.#modules.nodeId,
@@ -146,15 +154,18 @@ export class Announcement {
       version,
       reducersMax: this.#modules.build.reducersMax,
       configHash: configuration.hash(state),
+      ...(announcesAccounts && { hasAccounts: true }),
     };
   }
 }
 
 /** Whether a node's row in the state matches `record`. Called on every tick. */
 function isRecorded(row: Member, record: SetMember): boolean {
+  // A record has this field only while the state lacks that fact.
+  if (record.hasAccounts === true) return false;
   for (const field in record) {
     if (field === 'kind' || field === 'node') continue;
-    const said = field as Exclude<keyof SetMember, 'kind' | 'node'>;
+    const said = field as Exclude<keyof SetMember, 'hasAccounts' | 'kind' | 'node'>;
     if (row[said] !== record[said]) return false;
   }
   return true;

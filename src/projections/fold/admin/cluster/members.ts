@@ -13,13 +13,15 @@ import type { Transaction } from '../../state/transaction.ts';
 
 /** Folds a node's announcement, which replaces its previous announcement. */
 export function setMember(tx: Transaction, command: SetMember): void {
-  const { kind: _kind, node, ...said } = command;
+  const { hasAccounts, kind: _kind, node, ...said } = command;
   const before = tx.get('members', node);
   if (before?.removed === true) {
     const why = `${node} was removed for good`;
     tx.note({ kind: 'ignored', command: 'member', subject: node, why });
     return;
   }
+  // The field exists only under the fold rule `accountsRemembered`.
+  if (hasAccounts === true) tx.facts = { ...tx.facts, hasRunWithAccounts: true };
   tx.put('members', node, {
     ...said,
     since: before?.since ?? tx.at,

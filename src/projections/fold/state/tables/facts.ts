@@ -51,6 +51,8 @@ export interface Facts {
    * The definitions of the API that the current file has replaced with different definitions. Absent if there are none.
    */
   readonly replaced?: ReplacedDefinitions;
+  /** Present once any member has run with `--accounts`, and never removed. Absent before reducer version 13. */
+  readonly hasRunWithAccounts?: true;
 }
 
 export interface ReplacedDefinitions {
