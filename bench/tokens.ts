@@ -12,7 +12,7 @@ import { TOKENS_MAX } from '../src/commands/cluster/accounts.ts';
 import { BACKUP_KEY_FILE, BACKUP_KEY_HEADER } from '../src/io/service/api/backup-key.ts';
 import { startNode, type Member } from './cluster/members.ts';
 import { inScratch, kill, mainThreadMs } from './cluster/process.ts';
-import { BUNDLED_MAIN } from './cluster/program.ts';
+import { programToMeasure } from './cluster/program.ts';
 import { Pushes } from './cluster/pushes.ts';
 
 const RATIO_MAX = 1.05;
@@ -68,7 +68,7 @@ await inScratch(async (folder) => {
   await writeFile(config, 'route: {receiver: nobody, group_wait: 1h}\nreceivers: [{name: nobody}]');
   await writeFile(path.join(folder, 'token'), FILE_TOKEN, { mode: 0o600 });
   await writeFile(web, 'tokens: [{name: file, scopes: [push], token_file: token}]');
-  const node = await startNode({ folder, config, main: BUNDLED_MAIN }, 'n1', [
+  const node = await startNode({ folder, config, main: await programToMeasure() }, 'n1', [
     '--accounts',
     '--web-config',
     web,
