@@ -165,7 +165,7 @@ it(
     const metrics = await fetch(n2.url('/metrics'), { headers: basic('ana') });
     expect(await metrics.text()).toContain('tocsin_trouble{kind="accounts-flag-missing"} 1');
     expect((await run(n2, 'status')).stdout).toContain('n2 runs without --accounts');
-    expect(n2.log.join('\n')).not.toContain('lets everybody in');
+    expect(n2.log.join('\n')).not.toContain('there are accounts, but');
 
     // The backup is restored, and started by hand.
     await Promise.all([n1.kill('SIGKILL'), n2.kill('SIGKILL')]);
