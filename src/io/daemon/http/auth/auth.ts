@@ -30,7 +30,7 @@ import { findSession, liveSession } from '../sign-in/sessions.ts';
 import { grantedScopes, type User } from '../sign-in/users.ts';
 import { FailureLimit } from './auth-failures.ts';
 import { Passwords, DigestCache } from './auth-passwords.ts';
-import { readAuthorization, tokenIn, type BasicCredentials } from './authorization.ts';
+import { readAuthorization, type BasicCredentials } from './authorization.ts';
 import type { Caller, Identified, SignedIn, WhyRefused } from './caller.ts';
 import { hasKey, isFromHere, KEY_ACTOR, offerKey } from './local-key.ts';
 import { settingsInForce } from './missing-flag.ts';
@@ -333,18 +333,17 @@ export class Access {
 
   async #byPassword(
     address: string,
-    basic: BasicCredentials,
+    { name, password }: BasicCredentials,
     takesKey: boolean,
   ): Promise<Identified> {
-    const [{ name, password }, token] = [basic, tokenIn(basic)];
     if (takesKey && password === '') return this.#byToken(address, name);
     const { hasAccounts, users } = this.settings;
     const ofFile =
       !hasAccounts || users.has(name) ? await this.#byUserOfFile(address, name, password) : null;
     if (ofFile?.ok === true) return ofFile;
-    const caller = this.#callerWithToken(keyHashOf(token));
+    const caller = this.#callerWithToken(keyHashOf(password));
     if (caller !== null) return { ok: true, caller };
-    if (hasAccounts && isStoredTokenForm(token)) return this.#byToken(address, token);
+    if (hasAccounts && isStoredTokenForm(password)) return this.#byToken(address, password);
     // While a team moves from the file to accounts, one name can have a password in both.
     if (
       ofFile !== null &&

@@ -24,20 +24,15 @@ function basicCredentials(credentials: string): BasicCredentials | null {
   return colon < 0 ? null : { name: text.slice(0, colon), password: text.slice(colon + 1) };
 }
 
-/**
- * Returns the part of basic authentication that may be a token. Many senders can send only a user and a password, so a
- * token can be the password of any user name, or the user name without a password.
- */
-export function tokenIn({ name, password }: BasicCredentials): string {
-  return password === '' ? name : password;
-}
-
 interface Authorization {
   /** The scheme in lower case, or '' without the header. */
   readonly scheme: string;
   /** Null for another scheme, and for malformed credentials. */
   readonly basic: BasicCredentials | null;
-  /** The part of the header that may be a token, or null if there is no such part. */
+  /**
+   * The part of the header that may be a token, or null if there is no such part. Many senders can send only a user and a
+   * password, so a token can also be the password of any user name.
+   */
   readonly token: string | null;
 }
 
@@ -45,5 +40,5 @@ export function readAuthorization(header = ''): Authorization {
   const [written, credentials] = schemeAndCredentials(header);
   const scheme = written.toLowerCase();
   const basic = scheme === 'basic' ? basicCredentials(credentials) : null;
-  return { scheme, basic, token: scheme === 'bearer' ? credentials : basic && tokenIn(basic) };
+  return { scheme, basic, token: scheme === 'bearer' ? credentials : (basic?.password ?? null) };
 }

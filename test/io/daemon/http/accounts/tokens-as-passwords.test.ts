@@ -13,12 +13,7 @@ it("takes a token as the password of any user name, with exactly the token's rig
   const { join, ok, status } = await openSite();
   await join('ana', 'admin');
   const { token = '' } = await ok(KEY, 'POST tokens', { name: 'grafana', scopes: ['push'] });
-  const clients = [
-    basic('grafana', token),
-    basic('', token),
-    basic('ana', token),
-    basic(token, ''),
-  ];
+  const clients = [basic('grafana', token), basic('', token), basic('ana', token)];
   for (const client of clients) {
     expect(await status(client, 'POST /api/v2/alerts', ALERTS)).toBe(200);
     expect(await ok(client, 'GET me')).toMatchObject({ name: 'grafana', person: null });
