@@ -316,8 +316,12 @@ export class RowFilter {
   }
 }
 
-function keptRows({ keys, rows }: KeysAndRows, isKept: readonly boolean[]): KeysAndRows {
-  return { keys: keys.filter((_, i) => isKept[i]), rows: rows.filter((_, i) => isKept[i]) };
+function keptRows(
+  { keys, rows }: KeysAndRows,
+  isKept: readonly boolean[],
+): Record<'keys' | 'rows', readonly unknown[]> {
+  const kept = (all: readonly unknown[]): readonly unknown[] => all.filter((_, i) => isKept[i]);
+  return { keys: kept(keys), rows: kept(rows) };
 }
 
 function isAboutAlerts(table: string): table is TableAboutAlerts {
