@@ -4,7 +4,8 @@
  *
  * A law is broken if:
  * - an open alert has no next step;
- * - a step is lost or taken twice, or is taken early although the step before it can reach a person;
+ * - a step is lost, also for a person whom it names through a schedule;
+ * - a step is taken twice, or is taken early although the step before it can reach a person;
  * - an acknowledgement covers a later occurrence of its alert;
  * - a reload ends an escalation or repeats a notification.
  *
@@ -33,6 +34,7 @@ import { ClimbingLaw } from './on-call/climbing-law.ts';
 import { HoldLaws } from './on-call/hold-laws.ts';
 import { NoticeLaws } from './on-call/notice-laws.ts';
 import { OffCallLaw } from './on-call/off-call-law.ts';
+import { integrationsOf, StepRecipients } from './on-call/step-recipients.ts';
 import { TimeoutLaw } from './on-call/timeout-law.ts';
 import { UrgencyLaws } from './on-call/urgency-laws.ts';
 
@@ -74,6 +76,8 @@ interface Running {
   readonly pausedAt?: number;
   /** For each integration, the time of the first step that has not been delivered to it. */
   readonly undelivered: Map<string, number>;
+  /** The integrations in `undelivered` that are owed their step only while their person stays on call. */
+  readonly scheduled: Set<string>;
   /** For each integration, the last notification that was delivered to it since the last step or pause. */
   readonly delivered: Map<string, Delivered>;
   /** The time of the last step or pause. */
@@ -92,6 +96,7 @@ export class EscalationLaws {
   readonly #count: (condition: string) => void;
   readonly #furtherLaws: readonly Pick<EscalationLaws, 'applied'>[];
   readonly #bundles: BundleLaws;
+  readonly #recipients: StepRecipients;
   readonly #running = new Map<string, Running>();
   /**
    * These maps hold log indexes: when each alert began to fire, when it last became open, and when each group last
@@ -110,8 +115,8 @@ export class EscalationLaws {
   readonly #requested = new Set<string>();
   /** The alerts for which somebody has asked for the next step during a dip, until they fire again. */
   readonly #requestedInDip = new Set<string>();
-  /** For each group, the muted alerts of its last decision. */
-  readonly #muted = new Map<string, readonly string[]>();
+  /** For each group, its last decision. */
+  readonly #decisions = new Map<string, Flush>();
   readonly #acknowledged = new Set<string>();
   readonly #resolved = new Set<string>();
   /** Alerts that have resolved without an acknowledgement, or that a person has handed back during their dip. */
@@ -125,6 +130,7 @@ export class EscalationLaws {
     this.#config = config;
     this.#count = count;
     this.#bundles = new BundleLaws(count);
+    this.#recipients = new StepRecipients(cluster, localTimeIn);
     this.#furtherLaws = [
       this.#bundles,
       new ClimbingLaw(count),
@@ -143,11 +149,12 @@ export class EscalationLaws {
     const { batch, index, transitions } = entry;
     this.#at = batch.at;
     this.#state = state ?? this.#state;
-    for (const command of batch.commands) {
-      if (command.kind !== 'flush') continue;
-      const muted = command.muted.map(({ fingerprint }) => fingerprint);
-      this.#muted.set(command.group, muted);
-    }
+    for (const each of batch.commands)
+      if (each.kind === 'flush') this.#decisions.set(each.group, each);
+    this.#recipients.follow(batch.at, state);
+    for (const { scheduled, undelivered } of this.#running.values())
+      for (const each of scheduled)
+        if (!this.#recipients.isOnCall(each) && scheduled.delete(each)) undelivered.delete(each);
     const ticks = new Set<Flush>();
     for (const transition of transitions) {
       this.#follow(transition, index, batch.at);
@@ -315,7 +322,8 @@ export class EscalationLaws {
     const position = (each: { readonly round: number; readonly step: number }): number =>
       (each.round - 1) * steps.length + each.step;
     // A person may ask for the next step of a muted alert, which the escalation then does not list.
-    const alerts = [...escalation.alerts, ...(this.#muted.get(group) ?? [])];
+    const { muted = [], verdicts = [] } = this.#decisions.get(group) ?? {};
+    const alerts = [...escalation.alerts, ...muted.map(({ fingerprint }) => fingerprint)];
     const isRequested = alerts.filter((each) => this.#requested.delete(each)).length > 0;
     if (isRequested) this.#count('step requested');
     const to = position(escalation);
@@ -327,13 +335,26 @@ export class EscalationLaws {
       throw new LawBroken(ONCE, facts);
     // A step may be skipped only if it has nobody to notify, which can happen only with a schedule.
     for (let skipped = from; skipped < to - 1; skipped++) {
-      if (this.#integrationsOf(steps[skipped % steps.length]?.notify).length > 0)
+      const named = integrationsOf(this.#config, steps[skipped % steps.length]?.notify);
+      if (named.length + this.#recipients.scheduledIn(skipped % steps.length).length > 0)
         throw new LawBroken(NOT_LOST, facts);
       this.#count('step skipped');
     }
     const { startedAt = at, undelivered = new Map<string, number>() } = before ?? {};
-    for (const each of this.#integrationsOf(steps[step - 1]?.notify))
-      if (!undelivered.has(each)) undelivered.set(each, at);
+    const scheduled = before?.scheduled ?? new Set<string>();
+    // A step notifies an integration now, or soon if the integration is busy.
+    const notified = [
+      ...verdicts.filter(({ notify }) => notify),
+      ...escalation.reached.filter(({ dueAt }) => dueAt !== 0),
+    ].map(({ integration }) => recipientOf(this.#config, integration)?.integration.settings);
+    for (const each of this.#recipients.scheduledIn(step - 1)) {
+      if (!notified.includes(each)) throw new LawBroken(NOT_LOST, `${facts} without ${each}`);
+      if (!undelivered.has(each)) scheduled.add(each);
+      undelivered.set(each, undelivered.get(each) ?? at);
+      this.#count('step taken for a person on call');
+    }
+    for (const each of integrationsOf(this.#config, steps[step - 1]?.notify))
+      if (scheduled.delete(each) || !undelivered.has(each)) undelivered.set(each, at);
     this.#running.set(group, {
       startedAt,
       round,
@@ -341,6 +362,7 @@ export class EscalationLaws {
       nextAt,
       paged: escalation.reached.filter((each) => each.round === round && each.step === step),
       undelivered,
+      scheduled,
       delivered: new Map(),
       deliveredFrom: at,
     });
@@ -405,9 +427,9 @@ export class EscalationLaws {
     }
     // The carrier has refused a page that it had accepted, so that page may be sent again.
     if (row.status === 'rejected' && last?.index === decidedAt) running?.delivered.delete(settings);
-    const isExcused = ['escalation paused', 'off call', 'alerts changed'].includes(
-      givenUp?.cause ?? '',
-    );
+    const isOnCall = running?.scheduled.has(settings) === true && running.undelivered.has(settings);
+    const excuses = ['escalation paused', 'alerts changed', ...(isOnCall ? [] : ['off call'])];
+    const isExcused = excuses.includes(givenUp?.cause ?? '');
     const isDropped =
       row.reason === 'escalation step' && givenUp?.replacedBy === null && !isExcused;
     if (isDropped && row.decidedAt >= (running?.startedAt ?? Infinity))
@@ -448,19 +470,5 @@ export class EscalationLaws {
     const escalation = get(state.groups, group)?.escalation;
     if (escalation === undefined || escalation.pause !== undefined)
       throw new LawBroken(NEXT_STEP, `${open} in ${group} at ${index}`);
-  }
-
-  /** Returns the settings of the named receivers' integrations that a step notifies at once. */
-  #integrationsOf(names: readonly string[] = []): readonly string[] {
-    const ofPolicy = this.#config.escalations?.[0]?.urgency ?? 'high';
-    return this.#config.receivers
-      .filter(({ name }) => names.includes(name))
-      .flatMap(({ integrations }) =>
-        integrations
-          .filter(
-            ({ afterMs, urgency = ofPolicy }) => afterMs === undefined && urgency === ofPolicy,
-          )
-          .map(({ settings }) => settings),
-      );
   }
 }

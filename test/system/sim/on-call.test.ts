@@ -36,6 +36,7 @@ const RARE: Readonly<Record<number, readonly string[]>> = {
     'answer taken',
     'escalation moved',
     'page opened',
+    'step taken for a person on call',
     'step requested',
     'step requested in a dip',
     'acknowledgement withdrawn in a dip',

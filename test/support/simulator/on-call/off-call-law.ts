@@ -26,7 +26,14 @@ const ON_CALL = 'nobody who is off call gets a new firing alert';
  * How long after the end of a shift an attempt may still begin. The hand-over is a decision in the log, which takes
  * time.
  */
-const HAND_OVER_MS = 2_000;
+export const HAND_OVER_MS = 2_000;
+
+/** Returns the times that a leader may have believed at an entry: its log time and the true time, each by every clock. */
+export function believedTimes(cluster: SimulatedCluster, at: number): readonly number[] {
+  const wallMs = cluster.wallMs();
+  const errors = new Set([0, ...cluster.living().map(({ clock }) => clock.now() - wallMs)]);
+  return [...errors].flatMap((errorMs) => [at + errorMs, wallMs + errorMs]);
+}
 
 /**
  * Returns a key for a person that stays the same when a reload changes their name or the order of their integrations.
@@ -136,10 +143,7 @@ export class OffCallLaw {
    * Returns the people who were on call `agoMs` before an entry, by log time or by any clock that a leader may believe.
    */
   #onCall(state: State, at: number, agoMs: number): readonly string[] {
-    const wallMs = this.#cluster.wallMs();
-    const errors = new Set([0, ...this.#cluster.living().map(({ clock }) => clock.now() - wallMs)]);
-    const times = [...errors].flatMap((errorMs) => [at + errorMs, wallMs + errorMs]);
-    return times.flatMap((time) => [
+    return believedTimes(this.#cluster, at).flatMap((time) => [
       ...(state.config?.command.config.schedules ?? []).flatMap((schedule) =>
         peopleOnCall(state, schedule, Math.floor(time - agoMs), this.#localTimeIn),
       ),

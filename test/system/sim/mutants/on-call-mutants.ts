@@ -21,6 +21,12 @@ export const ON_CALL_MUTANTS: readonly Mutant[] = [
     'null',
   ),
   mutant(
+    'a later round skips the step that names a schedule',
+    'fold/alerting/on-call/step-targets',
+    '{ round: last.round + 1, step: 0 }',
+    '{ round: last.round + 1, step: 1 }',
+  ),
+  mutant(
     'each decision takes a step',
     'decisions/on-call/escalation-plan',
     'if (isStepDue) this.#takeStep();',
