@@ -64,6 +64,10 @@ export interface Alert {
   readonly labels: Readonly<Record<string, string>>;
   /** The periods in which the alert fires, in order. The time between two periods is a dip. */
   readonly firings: readonly Period[];
+  /** The `dedup_key` of an intake's alert. The default is the name of the machine. */
+  readonly dedupKey?: string;
+  /** The warning that an intake gets under the same `dedup_key` before the first firing. A warning need not page. */
+  readonly warning?: { readonly at: number; readonly summary: string };
 }
 
 export interface Absence extends Period {

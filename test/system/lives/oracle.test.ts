@@ -51,9 +51,16 @@ test.for(RELEASES)(
 );
 
 test('the oracle and the generator import nothing from the product', () => {
-  const files = ['episode', 'generate', 'life', 'oracle', 'reading', 'rota', 'shapes'].map(
-    (name) => `./${name}.ts`,
-  );
+  const files = [
+    'episode',
+    'field-episodes',
+    'generate',
+    'life',
+    'oracle',
+    'reading',
+    'rota',
+    'shapes',
+  ].map((name) => `./${name}.ts`);
 
   const imported = files.flatMap((file) => {
     const source = readFileSync(path.join(import.meta.dirname, file), 'utf8');

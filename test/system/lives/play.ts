@@ -69,6 +69,7 @@ class Player {
     await this.#company.setUp(this.#phones);
     const actions = [
       ...life.events.flatMap((event) => this.#actionsOf(event)),
+      ...life.alerts.flatMap((alert) => this.#actionsOfWarning(alert)),
       ...life.alerts.flatMap((alert) =>
         alert.firings.flatMap((firing): Action[] => [
           [firing.from, () => this.#report(alert, firing, true)],
@@ -138,26 +139,41 @@ class Player {
     ];
   }
 
+  #actionsOfWarning(alert: Alert): readonly Action[] {
+    const { warning } = alert;
+    if (warning === undefined) return [];
+    return [[warning.at, () => this.#sendToIntake(alert, 'trigger', warning.summary, 'warning')]];
+  }
+
+  #sendToIntake(
+    { dedupKey, machine }: Alert,
+    action: 'trigger' | 'resolve',
+    summary: string,
+    severity: 'warning' | 'critical',
+  ): Promise<string> {
+    return this.#post('/in/pagerduty/v2/enqueue', {
+      routing_key: KEY,
+      event_action: action,
+      dedup_key: dedupKey ?? machine,
+      payload: { summary, source: machine, severity },
+    });
+  }
+
   /** Sends what the alert's source sends when a firing begins or ends. */
-  #report({ labels, machine, problem }: Alert, firing: Period, isFiring: boolean): Promise<string> {
+  #report(alert: Alert, firing: Period, isFiring: boolean): Promise<string> {
+    const { labels, problem } = alert;
     if (problem.source === 'check')
       return this.#post('/tocsin/v1/observations', `${labels['series']} ${isFiring ? 99 : 0}\n`);
-    if (problem.source === 'intake') {
-      return this.#post('/in/pagerduty/v2/enqueue', {
-        routing_key: KEY,
-        event_action: isFiring ? 'trigger' : 'resolve',
-        dedup_key: machine,
-        payload: { summary: problem.name, source: machine, severity: 'critical' },
-      });
-    }
-    const alert = {
+    if (problem.source === 'intake')
+      return this.#sendToIntake(alert, isFiring ? 'trigger' : 'resolve', problem.name, 'critical');
+    const body = {
       labels: { alertname: problem.name, severity: 'critical', team: problem.team, ...labels },
       annotations: { summary: 'Users are affected' },
       startsAt: dateOf(firing.from),
       // A distant end stands for the pushes with which Prometheus would keep the alert firing.
       endsAt: dateOf(isFiring ? this.#life.until + HOUR : firing.until),
     };
-    return this.#post('/api/v2/alerts', [alert]);
+    return this.#post('/api/v2/alerts', [body]);
   }
 
   async #answer(at: number, { channel, problem }: Answer): Promise<void> {

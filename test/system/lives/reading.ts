@@ -11,6 +11,10 @@ const COUNTED = /\d+ more alerts? firing/;
 /** Matches what only a bundle says: a first line without an alert, or a number of alerts in place of their names. */
 const BUNDLE = /^FIRING \(\d+\)\n|\d+ alerts(?::| such as) |\d+ more alerts? firing/;
 
+/** The text of a call is XML, in which `&#34;` stands for a quotation mark. The listener hears no such codes. */
+const asHeard = (text: string): string =>
+  text.replace(/&#(\d+);/g, (_, code: string) => String.fromCodePoint(Number(code)));
+
 export const isBundle = ({ text }: Message): boolean => BUNDLE.test(text);
 
 /**
@@ -18,7 +22,7 @@ export const isBundle = ({ text }: Message): boolean => BUNDLE.test(text);
  * its machines. If a problem with the same name fires on that machine too, the same sentence must have the variant.
  */
 export function names(life: Life, { at, text }: Message, problem: Problem): boolean {
-  if (problem.source === 'intake') return text.includes(problem.name);
+  if (problem.source === 'intake') return asHeard(text).includes(problem.name);
   const isShared = (machine: string): boolean =>
     life.alerts.some(
       (other) =>

@@ -9,7 +9,7 @@ import type { Alert } from './life.ts';
 export type Shape = (variant: string, number: number) => Pick<Alert, 'labels' | 'machine'>;
 
 /** Kubernetes builds the suffixes of a pod's name from consonants and from the digits 2 and 4 to 9. */
-const suffixOf = (number: number): string =>
+export const suffixOf = (number: number): string =>
   `x2${String(number).replace(/\d/g, (digit) => 'bcdfghjklm'.charAt(Number(digit)))}`;
 
 /** Makes a shape from the name of the machine, and the labels that contain this name. */
