@@ -115,6 +115,7 @@ describe('at an intake', () => {
       { summary: 'api1: answers take 250 ms', entity: 'api1' },
       { summary: 'api2: answers take 900 ms', entity: 'api2' },
     ],
+    [{ summary: 'No answer on web-1' }, { summary: 'No answer on web-2' }],
   ])('one line has %o and %o, but each new id pages', ([a, b]) => {
     expect([isBundled(sent('a', a), sent('b', b)), isHeld(sent('a', a), sent('b', b))]).toEqual([
       true,
@@ -133,6 +134,8 @@ describe('at an intake', () => {
     ['summary', 'Error 500', 'Error 404'],
     ['summary', 'Port 5432 is closed', 'Port 6379 is closed'],
     ['summary', 'eth0 is down', 'eth1 is down'],
+    ['summary', 'Host ci-3 is down', 'Host db-3 is down'],
+    ['summary', 'Host 10.0.1.5 is down', 'Host 10.0.1.6 is down'],
     ['source', 'ci-runner-3', 'db-primary'],
     ['source', '10.0.1.5', '10.0.1.6'],
     ['source', 'https://wiki.example.com', 'https://shop.example.com'],

@@ -43,7 +43,7 @@ function slowStorm(reducers?: number): Scenario {
   for (let i = 0; i < 90; i++) {
     const own = problem(i, { alertname: 'zabbix', intake: 'zabbix', intake_id: `z${i}` });
     const labels = labelsFrom(Object.entries(own));
-    const annotations = ['source', `web-${i}`, 'summary', `Host web-${i} is unreachable`];
+    const annotations = ['summary', `Host web-${i} is unreachable`];
     const alerts = [{ labels, annotations, startsAt: scenario.now, endsAt: 0, generatorUrl: '' }];
     scenario.append({ kind: 'alerts', source: 'shard', alerts }).wait('20s');
     const told = scenario.notifications.flatMap(({ id }) => rowOf(scenario, id)?.firing ?? []);

@@ -45,6 +45,8 @@ const ANY_ADDRESS = '0.0.0.0';
 const EXPORTER_POD = /exporter|kube-state-metrics|cadvisor/;
 /** Matches the number of a measurement, such as `91%` or `250 ms`. Any other number may be an error code or a port. */
 const MEASUREMENT = /(?<![\w.])\d+(?:\.\d+)?(?= ?(?:%|(?:ms|[kKMGT]i?B)\b))/g;
+/** Matches a word that a sender writes before the name of a machine. */
+const BEFORE_HOST = /^(?:on|host|server|node)$/i;
 
 /** Returns the problem that an alert reports. */
 export function problemOf(alert: AlertTexts): Problem {
@@ -131,11 +133,17 @@ function hostWordsOf(alert: AlertTexts): ReadonlySet<string> {
   return new Set([...words, ...shortNames].filter((word) => word !== ''));
 }
 
-/** Returns a text without the alert's machine, which is compared by itself, and without the numbers of measurements. */
+/**
+ * Returns a text without the alert's machine, which is compared by itself, and without the numbers of measurements. If the
+ * alert names its machine nowhere else, the text may do so, as in `Host web-1 is down`.
+ */
 function alikeText(text: string, hostWords: ReadonlySet<string>): string {
   return text
     .replace(MEASUREMENT, '0')
     .split(WORD_SEPARATORS)
-    .map((word) => (hostWords.has(word) ? '*' : word))
+    .map((word, i, words) => {
+      if (hostWords.size > 0) return hostWords.has(word) ? '*' : word;
+      return BEFORE_HOST.test(words[i - 1] ?? '') ? alikeMachine(word) : word;
+    })
     .join(' ');
 }
