@@ -18,7 +18,7 @@ import { ask, configOf } from './incident.ts';
 
 const FILE = `
 global: {resolve_timeout: 1d}
-route: {receiver: chat, escalation: ops, group_by: [alertname, id], group_wait: 0s}
+route: {receiver: chat, escalation: ops, group_by: [alertname, host], group_wait: 0s}
 receivers: [{name: chat}]
 people:
   - {name: anabel, ntfy_configs: [{api_url: 'http://127.0.0.1:1/', topic: anabel}]}
@@ -61,12 +61,12 @@ async function fileWith(text: string): Promise<string> {
 test('explain shows the wait and the bundle, and says if the bundle only counted the alert', async () => {
   const folder = await recorded();
   const told = async (alert: string) => (await ask(explainCommand, folder, alert)).text;
-  expect(await told('id=7')).toMatch(
+  expect(await told('host=web-7')).toMatch(
     /anabel was paged by .*it waited 50s and left in bundle [\d.]+ of 25 alerts$/m,
   );
   expect(await told('Slow')).toContain('of 25 alerts, which only counted this alert');
   const waiting = await recorded(incident().at('0:30'));
-  expect((await ask(explainCommand, waiting, 'id=7', '--why-not', 'anabel')).text).toContain(
+  expect((await ask(explainCommand, waiting, 'host=web-7', '--why-not', 'anabel')).text).toContain(
     'waits for a bundle',
   );
 });
@@ -149,7 +149,7 @@ test.each([
 ])('tocsin test with "%s" sends %i pages singly', async (key, singles, last) => {
   const alerts = Array.from(
     { length: 7 },
-    (_, id) => `{at: 0s, labels: {alertname: Down, id: '${id}'}}`,
+    (_, id) => `{at: 0s, labels: {alertname: Down, host: web-${id}}}`,
   );
   const pages = [...Array(Math.min(6, singles)).fill('{to: anabel, at: 0s}'), last];
   const tests = await fileWith(`config: ${await fileWith(FILE)}

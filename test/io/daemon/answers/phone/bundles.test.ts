@@ -32,7 +32,7 @@ async function bundled(alerts: readonly object[], keys = '', answered = 'V-Z', r
   return { phone, text, acknowledged, path: /\/ack\/\w+/.exec(text)?.[0] ?? '' };
 }
 
-const HOSTS = ['a', 'b', 'c', 'd'].map((host) => ({
+const HOSTS = ['h1', 'h2', 'h3', 'h4'].map((host) => ({
   alertname: 'HostDown',
   severity: 'critical',
   host,
@@ -60,7 +60,9 @@ describe('the text of a bundle', () => {
     ).toEqual([
       'FIRING (5)',
       'DatabaseDown on db-1 (critical): no answer to <ping>',
-      expect.stringMatching(/^4 alerts: HostDown on \w, \w, \w and 1 more \(critical\): no answer/),
+      expect.stringMatching(
+        /^4 alerts: HostDown on h\d, h\d, h\d and 1 more \(critical\): no answer/,
+      ),
       `Ack: ${EXTERNAL}/ack/TOKEN`,
       'Reply CODE to acknowledge',
     ]);
@@ -98,10 +100,26 @@ describe('the text of a bundle', () => {
 
   test('does not let one problem in many namespaces hide another problem', async () => {
     const pods = [...Array(30).keys()].map((i) => ({ alertname: 'PodDown', namespace: `n${i}` }));
-    const payments = ['a', 'b'].map((host) => ({ alertname: 'PaymentsFailing', host }));
+    const payments = ['pay-1', 'pay-2'].map((host) => ({ alertname: 'PaymentsFailing', host }));
     const { text } = await bundled([...pods, ...payments]);
     expect(text).toContain('2 alerts: PaymentsFailing');
     expect(text).toContain('26 more alerts firing');
+  });
+
+  test('names the job of each line, also on its page, and its code answers no other job', async () => {
+    const jobs = ['wiki', 'blog', 'mail', 'shop', 'login', 'search', 'maps', 'checkout'];
+    const { acknowledged, path, phone, text } = await bundled([
+      ...jobs.map((job, i) => ({ alertname: 'ServiceDown', job, instance: `app-${i}:8080` })),
+      { alertname: 'B' },
+    ]);
+    const named = jobs.filter((job) => text.includes(`:8080 (${job})`));
+    expect(named).toHaveLength(4);
+    expect(text).toContain('4 more alerts firing');
+    const page = (await phone.harness.get(path)).text;
+    for (const job of jobs) expect(page).toContain(`(${job})`);
+    await phone.lead();
+    await phone.text(ANA, phone.twilio.codeOf(ANA));
+    expect(await acknowledged()).toHaveLength(5);
   });
 
   test('of a call says what a key leaves out', async () => {
@@ -156,13 +174,13 @@ describe('a bundle answers only the problems that its lines name', () => {
 
   test.for([
     ['Disk of db1 is 91% full', 'Disk of db22 is 99.5% full', 1],
-    ['alpha: no ping', 'beta: no ping', 1],
+    ['db1: error 500', 'db22: error 404', 2],
     ['S3 is down', 'EC2 is down', 2],
     [`${'x'.repeat(170)} is slow`, `${'x'.repeat(170)} is lost`, 2],
   ] as const)(
-    'where summaries differ in more than the host and numbers: case %#',
+    'where summaries differ in more than the host and measurements: case %#',
     async ([a, b, count]) => {
-      const alerts = ofIntake([a, b]).map((each, i) => ({ ...each, host: ['alpha', 'beta'][i] }));
+      const alerts = ofIntake([a, b]).map((each, i) => ({ ...each, host: ['db1', 'db22'][i] }));
       const { phone } = await bundled([...alerts, { alertname: 'B' }]);
       const [, bundle] =
         [...entries(phone.state.notifications)].find(([, row]) => row.carries) ?? [];
@@ -277,7 +295,7 @@ describe('an answer to a bundle', () => {
   test('moves the acknowledged sets to the end of its page', async () => {
     const { path, phone } = await bundled(SEVEN_SETS);
     const { text } = await post(phone, path);
-    expect(text).toMatch(/>Slow[^]*>4 alerts: HostDown[^]*For example: HostDown on \w: no answer/);
+    expect(text).toMatch(/>Slow[^]*>4 alerts: HostDown[^]*For example: HostDown on h\d: no answer/);
   });
 
   test('on its page warns of a newer alert in one of its groups', async () => {

@@ -116,6 +116,7 @@ escalations: [{name: ops, steps: [{notify: [ana], wait: 1d}, {notify: [ben], wai
         externalUrl: EXTERNAL,
         ackUrl: ackUrlOf(this.state, EXTERNAL, id, notification),
         interaction: interactionOf(this.state, id, notification),
+        state: () => this.state,
         confirm: () => Promise.resolve({ isFresh: () => true }),
       };
       const sent = await (this.notifiers.get('twilio') as Notifier).send(

@@ -69,10 +69,12 @@ describe('the API', () => {
   it('marks a held alert, and lets another author take over the incident', async () => {
     const escalations = (MODEL.escalations ?? []).map((each) => ({ ...each, ackHoldMs: HOUR }));
     const harness = await escalating({}, { ...MODEL, escalations });
-    await harness.post(ACKS, { alerts: [print('A')], author: 'ben' });
-    await push(harness, 'A', { labels: { alertname: 'A', host: 'b' } });
+    const first = fingerprint(['alertname', 'A', 'host', 'db-1']);
+    await push(harness, 'A', { labels: { alertname: 'A', host: 'db-1' } });
+    await harness.post(ACKS, { alerts: [first], author: 'ben' });
+    await push(harness, 'A', { labels: { alertname: 'A', host: 'db-2' } });
     const taken = await harness.post(ACKS, {
-      alerts: [print('A'), print('B')],
+      alerts: [first, print('B')],
       author: 'cy',
       take: true,
     });
