@@ -6,10 +6,11 @@
  * so the result does not depend on the speed of the machine.
  */
 
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { libfaketime, usrOf } from '../../support/libfaketime.ts';
 
 /** Cron sets the groups of each job, which only the real root may do. */
 export function canRunCron(): boolean {
@@ -84,18 +85,7 @@ export function runsOfCron(
 
 /** The paths of libfaketime and of cron, which are unpacked beside the programs `faketime` and `crontab`. */
 function tools(): readonly [string, string] {
-  const usrOf = (program: string): string =>
-    path.resolve(
-      execFileSync('sh', ['-c', `command -v ${program}`], { encoding: 'utf8' }),
-      '../..',
-    );
-  const lib = path.join(usrOf('faketime'), 'lib');
-  const library = fs
-    .readdirSync(lib)
-    .map((folder) => path.join(lib, folder, 'faketime/libfaketime.so.1'))
-    .find((file) => fs.existsSync(file));
-  if (library === undefined) throw new Error(`no libfaketime under ${lib}`);
-  return [library, path.join(usrOf('crontab'), 'sbin/cron')];
+  return [libfaketime(), path.join(usrOf('crontab'), 'sbin/cron')];
 }
 
 /** Waits until cron sleeps and all its jobs have ended. */
