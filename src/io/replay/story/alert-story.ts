@@ -13,6 +13,7 @@ import { get } from '../../../projections/fold/state/store/table.ts';
 import { GAP_MS } from '../../../projections/fold/state/time/gaps.ts';
 import { checkOfAlert } from '../../../projections/views/conditions/check-of-alert.ts';
 import type { WaitingAlert } from '../../../projections/views/sources/source.ts';
+import { isOfIntake } from '../../base/lib/text/alert-places.ts';
 import { timeOrNull, timeText } from '../../base/lib/time/time-text.ts';
 import { alertTexts } from '../../base/template/alert-texts.ts';
 import type { Story } from '../../service/api/stories.ts';
@@ -398,9 +399,12 @@ export class AlertStory {
   }
 
   /** Adds the line that the event's `storyLine` writes for this alert, if there is one. */
-  mention(event: TimelineEvent): void {
+  mention(event: TimelineEvent, state: AlertingState | null): void {
     if (this.#isIdle) return;
-    const alert = { labels: this.#labels, check: this.#check };
+    const kind = (state && get(state.alerts, this.fingerprint))?.origin?.kind ?? 'expression';
+    const needsReadings =
+      this.#check !== null && kind === 'expression' && !isOfIntake(this.#labels);
+    const alert = { labels: this.#labels, check: this.#check, needsReadings };
     const line = definitionOf(event).storyLine?.(event, alert) ?? null;
     if (line !== null) this.#lines.add(event, line);
   }

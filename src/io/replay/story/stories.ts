@@ -237,7 +237,7 @@ export class StoryCollector {
         return;
       default:
         if (definitionOf(event).storyLine === undefined) return;
-        for (const story of this.#stories.values()) story.mention(event);
+        for (const story of this.#stories.values()) story.mention(event, state);
     }
   }
 

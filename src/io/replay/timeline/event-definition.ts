@@ -69,6 +69,8 @@ export interface StoryAlert {
   readonly labels: Labels;
   /** The name of the alert's check; null for a pushed alert. */
   readonly check: string | null;
+  /** Whether readings decide the alert. That is so for a check, and not for an intake, a heartbeat or a rule. */
+  readonly needsReadings: boolean;
 }
 
 /** Turns a recorded cause of muting, such as `silence:ID`, into the text to show. */

@@ -123,10 +123,10 @@ export const lost = defineEvent(
     subject: ({ node }) => node,
     text: (event): string => lostText(event),
     concerns: anySelected,
-    storyLine: (event, { check }): LineContent | null =>
-      check === null
-        ? null
-        : { what: 'lost', text: `the node ${event.node}: ${lostText(event)}`, key: 'lost' },
+    storyLine: (event, { needsReadings }): LineContent | null =>
+      needsReadings
+        ? { what: 'lost', text: `the node ${event.node}: ${lostText(event)}`, key: 'lost' }
+        : null,
     fromTransition: {
       lost({ losses, node, withinMs }, position) {
         const count = losses.reduce((sum, each) => sum + each.count, 0);
