@@ -177,6 +177,25 @@ const zabbix = [
 ];
 
 /**
+ * The monitoring tools that follow the manual's recipes in the long run, and the programs that their tests need. All
+ * are unpacked into the folder `monitors`, where `file` is the path of the program.
+ */
+const monitors = [
+  ['usr/sbin/zabbix_server', 'zabbix-server-pgsql'],
+  ['usr/lib/postgresql/15/bin/initdb', 'postgresql-15'],
+  ['usr/lib/postgresql/15/bin/postgres', 'postgresql-15'],
+  ['usr/lib/postgresql/15/bin/psql', 'postgresql-client-15'],
+  ['usr/sbin/nagios4', 'nagios4-core'],
+  ['usr/lib/*/icinga2/sbin/icinga2', 'icinga2-bin'],
+  ['usr/sbin/netdata', 'netdata-core', 'netdata-plugins-bash'],
+].map(([file, ...packages]) => ({
+  program: path.basename(file),
+  file,
+  packages,
+  shows: 'a real monitoring tool that follows its recipe loses no page',
+}));
+
+/**
  * Chromium without its own windows and toolbars, which would cost more processor time than the tested pages. It is fetched
  * with the libraries that this machine lacks.
  */
@@ -214,6 +233,7 @@ export async function ensureDebianTools() {
   return [
     ...(await ensure(tools)),
     ...(await ensure(zabbix, (packages) => fetchWithLibraries('zabbix_js', packages))),
+    ...(await ensure(wantsLater ? monitors : [], fetchMonitors)),
     ...(await ensure(wantsLater ? laterTools : [], fetchLater)),
     ...(await ensure(wantsLater ? longTools : [], fetchLong)),
     ...(await ensure(wantsLater ? condaTools : [], fetchConda)),
@@ -309,29 +329,40 @@ function fetchGlewlwyd(packages) {
   return fetchWithLibraries('glewlwyd', packages, ['dbconfig-no-thanks']);
 }
 
+/** Fetches all {@link monitors}, because they share a folder. */
+function fetchMonitors() {
+  const packages = monitors.flatMap((each) => each.packages);
+  const files = monitors.map((each) => each.file);
+  return fetchWithLibraries('monitors', packages, [], files);
+}
+
 /**
- * Unpacks a program into a folder with its name, with the libraries that this machine lacks, and writes the script that
- * starts the program there. `choices` are the packages that apt should take where a dependency has alternatives.
+ * Unpacks packages into the folder `name`, with the libraries that this machine lacks. For each program among `files`,
+ * writes the script that starts the program there. `choices` are the packages that apt should take where a dependency
+ * has alternatives.
  */
-async function fetchWithLibraries(program, packages, choices = []) {
+async function fetchWithLibraries(name, packages, choices = [], files = [`usr/bin/${name}`]) {
   const lacking = await resolved([...packages, ...choices]);
   const failure = await fetchPackages(
     [...new Set([...packages, ...lacking])],
-    path.join(cache, program),
+    path.join(cache, name),
   );
   if (failure !== undefined) return failure;
   mkdirSync(toolsPath, { recursive: true });
-  writeFileSync(path.join(toolsPath, program), startScriptOf(program), { mode: 0o755 });
+  for (const file of files) {
+    const script = path.join(toolsPath, path.basename(file));
+    writeFileSync(script, startScriptOf(name, file), { mode: 0o755 });
+  }
   return undefined;
 }
 
-function startScriptOf(program) {
+function startScriptOf(name, file) {
   return `#!/bin/sh
-# Starts the unpacked ${program} with the libraries that are unpacked beside it.
-own=$(CDPATH= cd -- "$(dirname -- "$0")/../../${program}" && pwd)
+# Starts the unpacked ${path.basename(file)} with the libraries that are unpacked beside it.
+own=$(CDPATH= cd -- "$(dirname -- "$0")/../../${name}" && pwd)
 for folder in "$own"/usr/lib/*-linux-gnu*; do LD_LIBRARY_PATH="$folder\${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"; done
 export LD_LIBRARY_PATH
-exec "$own/usr/bin/${program}" "$@"
+exec "$own"/${file} "$@"
 `;
 }
 

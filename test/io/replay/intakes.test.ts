@@ -32,6 +32,19 @@ async function recordHalfHour(): Promise<void> {
   folder = await recorded(scenario, [snapshotAt]);
 }
 
+test("the history of an intake's alert names no lost readings, and calls a warning no refusal", async () => {
+  const scenario = site().at('1:00').sends('trigger', 'private-disk', says('private disk is full'));
+  const losses = [{ reason: 'queue-full', count: 32 }];
+  scenario.append({ kind: 'lost', node: 'n1', withinMs: 60_000, losses });
+  const refusal = 'accepted, but a page can be lost';
+  scenario.append({ kind: 'intake', intake: 'zabbix', format: 'opsgenie', events: [], refusal });
+
+  const { lines } = await ask(explainCommand, await recorded(scenario), 'intake_id=private-disk');
+
+  expect(lines.join('\n')).toContain('a page can be lost');
+  expect(lines.join('\n')).not.toMatch(/readings lost|refused/);
+});
+
 describe('the history', () => {
   beforeEach(recordHalfHour);
 

@@ -12,6 +12,7 @@ import {
   unknownInstancesText,
   unmatchedText,
 } from '../../base/lib/text/evaluation-text.ts';
+import { isWarning } from '../../base/lib/text/refusal-text.ts';
 import {
   checkStatusSchema,
   DEFINITION_KINDS,
@@ -220,7 +221,10 @@ function intakeWords(status: IntakeStatus): Words {
   const detail = `${open} open, last event ${lastEvent?.at ?? 'never'}`;
   if (open >= maxOpen) return ['FULL', detail];
   if (lastRefusal !== null && (hasRecentRefusal || lastRefusal.at >= (lastEvent?.at ?? '')))
-    return ['REFUSED', `at ${lastRefusal.at}: ${lastRefusal.reason}`];
+    return [
+      isWarning(lastRefusal.reason) ? 'WARNING' : 'REFUSED',
+      `at ${lastRefusal.at}: ${lastRefusal.reason}`,
+    ];
   if (lastEvent === null) return ['new', detail];
   const warning = lastEvent.warning === undefined ? '' : `. ${lastEvent.warning}`;
   return [open > 0 ? 'firing' : 'ok', detail + warning];

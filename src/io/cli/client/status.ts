@@ -358,8 +358,8 @@ function attentionWarnings({ attention }: NodeAnswer): readonly string[] {
     [attention.unknownChecks, 'check has no value', 'checks have no value', 'checks'],
     [
       attention.refusingIntakes,
-      'intake has refused a request within 24 hours',
-      'intakes have refused a request within 24 hours',
+      'intake has a refusal or a warning within 24 hours',
+      'intakes have a refusal or a warning within 24 hours',
       'intakes',
     ],
     [attention.failingMonitors, 'monitor fails', 'monitors fail', 'monitors'],

@@ -11,6 +11,7 @@
 import type { Mapping } from '../../../commands/input/intakes.ts';
 import { fieldsOf, firstText, itemsOf, wordOf, type Draft, type Fields } from './draft.ts';
 import { INTAKE_LIMITS } from './limits.ts';
+import { printedTimeOf } from './mapping.ts';
 import { withGroupMembers } from './sender-groups.ts';
 
 export interface Message {
@@ -206,6 +207,18 @@ export function withKindOfApiSender(draft: Draft): Draft {
   if (draft.action !== 'trigger') return draft;
   if (KUMA_NOTICE.test(draft.id)) return { ...draft, id: '' };
   return withGroupMembers(draft);
+}
+
+/**
+ * Gives a trigger the start of its problem, if its format has none. Any sender can add Tocsin's own field `changed`.
+ * Sensu's details say when the check was last OK.
+ */
+export function withProblemStart(draft: Draft, nowMs: number): Draft {
+  const { action, data, details = {}, senderAt = 0 } = draft;
+  if (action !== 'trigger' || senderAt !== 0) return draft;
+  const start = firstText(data['changed'], fieldsOf(details['check'])['last_ok']);
+  if (start === '') return draft;
+  return { ...draft, senderAt: start === 'now' ? nowMs : printedTimeOf(start) };
 }
 
 /** Applies what is known of Grafana's legacy alerting, in which the rules of different dashboards may share a name. */

@@ -39,9 +39,13 @@ export function readTexts(body: Fields, text: (key: keyof Mapping) => string): R
   ];
 }
 
-/** Parses seconds or milliseconds since 1970, or a date and time, which is in UTC unless it has a zone. Otherwise 0. */
-function printedTimeOf(text: string): number {
-  if (/^\d{10}(?:\d{3})?$/.test(text)) return Number(text.padEnd(13, '0'));
+/**
+ * Parses seconds or milliseconds since 1970, or a date and time, which is in UTC unless it has a zone. Returns 0 for any
+ * other text. The fraction of a number is ignored.
+ */
+export function printedTimeOf(text: string): number {
+  const digits = /^(\d{10}(?:\d{3})?)(?:\.\d+)?$/.exec(text)?.[1];
+  if (digits !== undefined) return Number(digits.padEnd(13, '0'));
   const written = text.replace(' ', 'T');
   return timeOf(written) || timeOf(`${written}Z`);
 }

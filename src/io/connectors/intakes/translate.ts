@@ -14,13 +14,19 @@ import { TemplateError } from '../../base/template/errors.ts';
 import { hasAlertList, readAlertmanager } from './alertmanager.ts';
 import type { Draft, Fields, Read } from './draft.ts';
 import { eventOf, lengthOfEvent, storableId, type EventRules } from './event.ts';
-import { KIND_ANNOTATION, withKindOfApiSender, withKindOfLegacyGrafana } from './kinds.ts';
+import {
+  KIND_ANNOTATION,
+  withKindOfApiSender,
+  withKindOfLegacyGrafana,
+  withProblemStart,
+} from './kinds.ts';
 import { readKnownSender } from './known-senders.ts';
 import { INTAKE_LIMITS } from './limits.ts';
 import { readMapping, type Render } from './mapping.ts';
 import { readOnCall } from './oncall.ts';
 import { readOpsgenieAction, readOpsgenieAlert, type OpsgenieAction } from './opsgenie.ts';
 import { readPagerDuty } from './pagerduty.ts';
+import { riskOf } from './risky-senders.ts';
 import { isConfirmation, isSns, readSns, unwrapped } from './sns.ts';
 
 /** The kinds of URL that an intake has. For a webhook, the intake and the body decide the format. */
@@ -65,6 +71,8 @@ export interface Translation {
   readonly events: readonly IntakeEvent[];
   /** The first failure of each template. The events were made as if these templates were empty. */
   readonly failures: readonly TemplateFailure[];
+  /** Set if the body shows that the settings of its sender can lose a page. It says what to change. */
+  readonly warning?: string | undefined;
 }
 
 const NO_OBJECT = 'the body is not a JSON object: send one object, such as {"title": "Disk full"}';
@@ -94,9 +102,11 @@ export function* translate(
   if ('refusal' in read) return refused(read.refusal);
   const events: IntakeEvent[] = [];
   let length = 0;
+  let warning: string | undefined;
   for (const plain of read) {
     if (events.length > 0) yield;
     const draft = rules.isBeforeKinds === true ? plain : withKind(plain, format, rules.nowMs);
+    warning ??= riskOf(draft);
     const identified = draft.id === '' ? { ...draft, id: rules.newId(events.length) } : draft;
     const own = eventOf(identified, intake, rendererOf(draft.data), rules);
     const event = own.action === 'trigger' ? own : withFormerId(own, draft, rules);
@@ -107,12 +117,14 @@ export function* translate(
     const isUnclosable = draft.id === '' && received.route === 'webhook';
     events.push(isUnclosable ? { ...event, hasNewId: true } : event);
   }
-  return { format, refusal: null, events, failures };
+  return { format, refusal: null, events, failures, warning };
 }
 
 function withKind(draft: Draft, format: IntakeFormat, nowMs: number): Draft {
-  if (format === 'pagerduty' || format === 'opsgenie') return withKindOfApiSender(draft);
-  return format === 'oncall' ? withKindOfLegacyGrafana(draft, nowMs) : draft;
+  if (format === 'pagerduty' || format === 'opsgenie')
+    return withProblemStart(withKindOfApiSender(draft), nowMs);
+  if (format !== 'oncall') return draft;
+  return withProblemStart(withKindOfLegacyGrafana(draft, nowMs), nowMs);
 }
 
 /** Directs an event, such as a close, to the alert that was opened under another id before reducer version 12. */

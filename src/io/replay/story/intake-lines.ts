@@ -1,5 +1,6 @@
 /** Writes the lines of a history for the events of an intake that neither fire nor end the alert. */
 
+import { isWarning } from '../../base/lib/text/refusal-text.ts';
 import { effectText } from '../../service/queries/explain/intakes.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import type { LineContent } from './story-lines.ts';
@@ -13,6 +14,8 @@ export function intakeLine(event: IntakeEvent): LineContent | null {
 }
 
 function textOf(event: IntakeEvent): string | null {
+  if (event.what === 'intakeRefusal' && isWarning(event.reason))
+    return `a request to its intake was ${event.reason}`;
   if (event.what === 'intakeRefusal')
     return `its intake refused a request, which may have been about another alert: ${event.reason}`;
   const { action, effect } = event;

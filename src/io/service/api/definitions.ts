@@ -157,7 +157,9 @@ export const intakeStatusSchema = z.lazy(() =>
     lastRefusal: z
       .object({ at: z.string(), reason: z.string() })
       .nullable()
-      .describe('The last request with the right key that a member has refused.'),
+      .describe(
+        'The last request with the right key that a member has refused. A reason that begins with `accepted, but` is only a warning.',
+      ),
     hasRecentRefusal: z
       .boolean()
       .optional()

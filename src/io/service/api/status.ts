@@ -262,7 +262,7 @@ export const attentionSchema = z.lazy(() =>
     refusingIntakes: namesSchema
       .optional()
       .describe(
-        'Other intakes that have refused a request within the last 24 hours. Absent if there are none.',
+        'Other intakes that have refused a request, or warned of a request, within the last 24 hours. Absent if there are none.',
       ),
     unknownIntakeKeys: unknownIntakeKeysSchema
       .optional()

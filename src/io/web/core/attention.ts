@@ -20,7 +20,12 @@ const KINDS = [
   ['checks', 'unmatchedChecks', 'check matches nothing', 'checks match nothing'],
   ['checks', 'unknownChecks', 'check has no value', 'checks have no value'],
   ['intakes', 'fullIntakes', 'intake is full', 'intakes are full'],
-  ['intakes', 'refusingIntakes', 'intake has refused a request', 'intakes have refused a request'],
+  [
+    'intakes',
+    'refusingIntakes',
+    'intake has a refusal or a warning',
+    'intakes have a refusal or a warning',
+  ],
   ['monitors', 'failingMonitors', 'monitor fails', 'monitors fail'],
   ['rules', 'failingRules', 'rule fails', 'rules fail'],
 ] as const;

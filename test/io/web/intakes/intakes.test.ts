@@ -84,7 +84,7 @@ describe.skipIf(CHROMIUM === '')('intakes, in a browser', { timeout: 300_000 }, 
     const send = (body: object, withKey = key) =>
       post(url, body, { headers: { Authorization: `GenieKey ${withKey}` } });
     await send({ alias: '17' });
-    await textOf(page.locator('.sign')).toMatch(/A request was refused.*message/);
+    await textOf(page.locator('.sign')).toMatch(/A request .* was refused: message/);
     await send({ alias: '17', message: 'Disk full on db-1' });
     await textOf(page.locator('.sign')).toMatch(/An event arrived.*opened an alert/);
     await expect.poll(() => channel.ledger).toEqual(['/ana firing zabbix']);

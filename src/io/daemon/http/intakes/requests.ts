@@ -13,6 +13,7 @@ import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import { CLUSTER_HEADER } from '../../../base/lib/cluster-header.ts';
 import { isObject } from '../../../base/lib/text/json-values.ts';
+import { WARNING_START } from '../../../base/lib/text/refusal-text.ts';
 import { fieldsOf, wordOf, type Fields } from '../../../connectors/intakes/draft.ts';
 import { heartbeatNameOf } from '../../../connectors/intakes/opsgenie.ts';
 import {
@@ -182,7 +183,7 @@ export class IntakeRequests {
       const translation = await c
         .get('work')
         .steps(task, Number(c.req.header('content-length')) || Infinity);
-      const { events, failures, format, refusal } = translation;
+      const { events, failures, format, refusal, warning } = translation;
       if (refusal !== null) {
         const message = failures.length === 0 ? refusal : `${refusal}; ${failuresText(failures)}`;
         return this.#refuse(request, { status: 400, message }, format);
@@ -190,11 +191,8 @@ export class IntakeRequests {
       const failure = await commitEvents(node, intake, translation, attempt > 1);
       if (failure === null) {
         if (failures.length > 0)
-          await this.#refusals.record(
-            intake.name,
-            format,
-            `accepted, but ${failuresText(failures)}`,
-          );
+          await this.#refusals.record(intake.name, format, WARNING_START + failuresText(failures));
+        else if (warning !== undefined) await this.#refusals.warn(intake.name, format, warning);
         counters.intakeRequest(intake.name, 'accepted');
         const sent = sentIdOf(received);
         const isRepeatable = sent !== '' && sent.length <= REPEATED_ID_MAX;

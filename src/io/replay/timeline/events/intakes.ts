@@ -10,6 +10,7 @@ import {
 import type { Labels } from '../../../../commands/labels.ts';
 import { openAlertKey } from '../../../../projections/fold/state/config/intakes.ts';
 import { INTAKE_EFFECTS } from '../../../../projections/fold/state/tables/intakes.ts';
+import { isWarning, refusalText } from '../../../base/lib/text/refusal-text.ts';
 import { effectText } from '../../../service/queries/explain/intakes.ts';
 import { defineEvent } from '../event-definition.ts';
 import { labelsField, storedAs } from '../event-fields.ts';
@@ -71,9 +72,10 @@ export const refusal = defineEvent(
     concerns: ({ intake }, alerts) =>
       alerts.select(['alertname', intake, INTAKE_LABEL, intake]) ||
       alerts.isMatchedBy([{ name: INTAKE_LABEL, op: '=', value: intake }]),
-    label: () => 'refused',
-    text: ({ format, reason }) => `a request was refused (${format}): ${reason}`,
-    shortText: ({ reason }) => `sent a request that Tocsin refused: ${reason}`,
+    label: ({ reason }) => (isWarning(reason) ? 'warning' : 'refused'),
+    text: ({ format, reason }) =>
+      `a request was ${isWarning(reason) ? `${reason} (${format})` : `refused (${format}): ${reason}`}`,
+    shortText: ({ reason }) => `sent a request that Tocsin ${refusalText(reason)}`,
     fromTransition: {
       intakeRefusal: ({ kind, ...refused }, position) => [{ ...position, what: kind, ...refused }],
     },

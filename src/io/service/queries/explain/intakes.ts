@@ -11,6 +11,7 @@ import type { Origin } from '../../../../projections/fold/state/tables/alerts.ts
 import type { LastEvent } from '../../../../projections/fold/state/tables/intakes.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { nearestName } from '../../../base/lib/text/edit-distance.ts';
+import { refusalText } from '../../../base/lib/text/refusal-text.ts';
 import { durationText } from '../../../base/lib/time/durations.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
 import { replacementOf } from '../why-not/replacement.ts';
@@ -94,7 +95,7 @@ export function intakeText(state: State, name: string): string | undefined {
   const refusal =
     lastRefusal === null
       ? ''
-      : `. It last refused a request at ${timeText(lastRefusal.at)}: ${lastRefusal.reason}`;
+      : `. At ${timeText(lastRefusal.at)}, a request was ${refusalText(lastRefusal.reason)}`;
   return `The intake ${name} has ${alerts}. ${event}${warning}${refusal}`;
 }
 

@@ -25,12 +25,13 @@ export function* intakesInTrouble(
     yield;
     const { lastRefusal = null, open = 0 } = get(state.intakes, name) ?? {};
     if (open >= maxOpen) full.push(name);
-    else if (isRecent(lastRefusal, now)) refusing.push(name);
+    else if (isRecentRefusal(lastRefusal, now)) refusing.push(name);
   }
   return { full, refusing };
 }
 
-function isRecent(refusal: { readonly at: number } | null, now: number): boolean {
+/** Whether a refusal still needs attention. */
+export function isRecentRefusal(refusal: { readonly at: number } | null, now: number): boolean {
   return refusal !== null && refusal.at >= now - REFUSAL_SHOWN_MS;
 }
 
@@ -46,6 +47,6 @@ export function intakeStatus(state: State, name: string, now: number): IntakeSta
     maxOpen: intake.maxOpen,
     lastEvent: withTime(lastEvent && withWarning(lastEvent)),
     lastRefusal: withTime(lastRefusal),
-    ...(isRecent(lastRefusal, now) && { hasRecentRefusal: true }),
+    ...(isRecentRefusal(lastRefusal, now) && { hasRecentRefusal: true }),
   };
 }

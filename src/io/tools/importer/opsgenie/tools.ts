@@ -39,7 +39,7 @@ export function toolOf(type: string, emailAddress: string): Tool {
   if (/^(nagios|icinga|op5)/.test(word))
     return {
       ...script,
-      advice: `Replace Opsgenie's plugin with a script. ${recipe('Nagios and Icinga')}`,
+      advice: "Replace Opsgenie's plugin with a script. See docs/guides/intake-scripts.md.",
     };
   switch (word) {
     case 'api':
@@ -75,7 +75,8 @@ export function toolOf(type: string, emailAddress: string): Tool {
     case 'netdata':
       return {
         ...script,
-        advice: `Replace Netdata's method for Opsgenie with a script. ${recipe('Netdata')}`,
+        advice:
+          "Replace Netdata's method for Opsgenie with a script. See docs/guides/intake-scripts.md.",
       };
     case 'sensu':
     case 'sensugo':

@@ -1,6 +1,7 @@
 /** The list of intakes. It shows what each tool last sent, whom its alerts notify, and how to connect the tool. */
 
 import { useEffect } from 'preact/hooks';
+import { isWarning, refusalText } from '../../../base/lib/text/refusal-text.ts';
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import { Fact } from '../../components/fact.tsx';
 import { Mark } from '../../components/mark.tsx';
@@ -90,7 +91,11 @@ function State(intake: Intake) {
   const [tone, icon, word] = isFull(intake)
     ? (['bad', 'warning', 'full'] as const)
     : showsRefusal(intake)
-      ? (['warn', 'warning', 'refused'] as const)
+      ? ([
+          'warn',
+          'warning',
+          isWarning(status.lastRefusal?.reason ?? '') ? 'warning' : 'refused',
+        ] as const)
       : status.open > 0
         ? (['bad', 'firing', `${status.open.toLocaleString('en')} open`] as const)
         : status.lastEvent === null
@@ -125,7 +130,8 @@ function Line(intake: Intake) {
           lastRefusal !== null &&
           showsRefusal(intake) && (
             <span class="bad">
-              A request was refused <Time at={lastRefusal.at} />: <bdi>{lastRefusal.reason}</bdi>
+              A request <Time at={lastRefusal.at} /> was{' '}
+              <bdi>{refusalText(lastRefusal.reason)}</bdi>
               {open > 0 && ` · ${counted(open, 'open alert')}`}
             </span>
           )
@@ -182,7 +188,7 @@ function Details(intake: Intake) {
             </Fact>
           )}
           {lastRefusal !== null && (
-            <Fact name="last refusal">
+            <Fact name={isWarning(lastRefusal.reason) ? 'last warning' : 'last refusal'}>
               <Time at={lastRefusal.at} as="exact" />: <bdi>{lastRefusal.reason}</bdi>
             </Fact>
           )}

@@ -1,10 +1,13 @@
-/** Reads the code blocks of the two pages of the manual about intakes. */
+/** Reads the code blocks of the pages of the manual about intakes. */
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { parse } from 'yaml';
 
-type PageName = 'guides/intakes.md' | 'guides/intake-recipes.md';
+export type PageName =
+  | 'guides/intakes.md'
+  | 'guides/intake-recipes.md'
+  | 'guides/intake-scripts.md';
 
 /** Returns the section with this heading, or else the whole page. */
 export function sectionOf(page: PageName, heading?: string): string {
@@ -31,12 +34,23 @@ function isForTocsin(yaml: string): boolean {
 }
 
 /** Returns the intake at the top of the recipes, with the keys that one recipe adds in a block or in a sentence. */
-export function intakeOf(heading: string, key: string): Readonly<Record<string, unknown>> {
-  const page = 'guides/intake-recipes.md';
-  const [intake] = parse(blocksOf(page, 'yaml')[0] ?? '').intakes;
+export function intakeOf(
+  heading: string,
+  key: string,
+  page: PageName = 'guides/intake-recipes.md',
+): Readonly<Record<string, unknown>> {
+  const [intake] = parse(blocksOf('guides/intake-recipes.md', 'yaml')[0] ?? '').intakes;
   const added = [
     ...blocksOf(page, 'yaml', heading).filter(isForTocsin),
     ...(sectionOf(page, heading).match(/(?<=`)labels: [^`]+/g) ?? []),
   ];
   return { ...intake, key, ...parse(added.join('\n')) };
+}
+
+/** Returns the parameters in the table of the recipe for Zabbix, by their names. */
+export function zabbixParameters(): Readonly<Record<string, string>> {
+  const rows = sectionOf('guides/intake-recipes.md', 'Zabbix').matchAll(
+    /^\| `(\w+)` \| `(.*)` \|$/gm,
+  );
+  return Object.fromEntries([...rows].map(([, name = '', value = '']) => [name, value]));
 }

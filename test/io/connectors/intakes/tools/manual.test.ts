@@ -5,7 +5,7 @@ import { parse, stringify } from 'yaml';
 import { problemText } from '../../../../../src/io/config/problems.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import { toolNamed } from '../../../../../src/io/web/views/definitions/intakes/tools.ts';
-import { blocksOf, intakeOf, sectionOf } from './manual-blocks.ts';
+import { blocksOf, intakeOf, sectionOf, zabbixParameters } from './manual-blocks.ts';
 
 const guide = blocksOf('guides/intakes.md', 'yaml');
 const { escalations } = parse(blocksOf('guides/intakes.md', 'yaml', 'Routing')[0] ?? '');
@@ -34,4 +34,9 @@ it.for([
   ['pagerduty', 'Sensu'],
 ] as const)('the web interface gives %s the labels of the recipe for %s', ([tool, heading]) => {
   expect(intakeOf(heading, 'KEY')).toHaveProperty('labels', toolNamed(tool)?.labels ?? {});
+});
+
+it('the web interface gives Zabbix the parameters of its recipe', () => {
+  const settings = toolNamed('zabbix')?.settings('https://tocsin.example.com', 'KEY') ?? [];
+  expect(Object.fromEntries(settings)).toEqual(zabbixParameters());
 });

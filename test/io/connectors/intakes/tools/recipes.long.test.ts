@@ -3,72 +3,14 @@
  * page shows them. For a tool that cannot run here, the test posts the body that the tool's source builds.
  */
 
-import { writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { parse, stringify } from 'yaml';
-import { hasTool } from '../../../../support/tools.ts';
-import {
-  command,
-  configFile,
-  Receiver,
-  scratch,
-  start,
-  until,
-} from '../../../../system/blackbox/program.ts';
+import { parse } from 'yaml';
+import { command } from '../../../../system/blackbox/program.ts';
 import { Alertmanager, hasAlertmanager } from './alertmanager.ts';
-import { blocksOf, intakeOf } from './manual-blocks.ts';
-import { firingAlerts } from './team.ts';
+import { blocksOf } from './manual-blocks.ts';
+import { follow, followScript, hasShellTools, KEY, SCRIPTS } from './recipe.ts';
 
 const PAGE = 'guides/intake-recipes.md';
-const KEY = '0123456789abcdef0123456789abcdef';
-const PLACEHOLDER = 'https://tocsin.example.com';
-const hasShellTools = hasTool('curl') && hasTool('jq');
-
-/** Starts a node with the intake of a recipe. */
-async function follow(heading: string) {
-  const [folder, ana] = [await scratch(), await Receiver.listen()];
-  const steps = [{ notify: ['ana'], wait: '1h' }];
-  const team = stringify({
-    route: { receiver: 'team' },
-    receivers: [{ name: 'team' }],
-    people: [{ name: 'ana', webhook_configs: [{ url: ana.url }] }],
-    escalations: [
-      { name: 'urgent', steps },
-      { name: 'can-wait', urgency: 'low', steps },
-    ],
-    intakes: [intakeOf(heading, KEY)],
-  });
-  const config = await configFile(folder, team);
-  const node = await start({ config, dataDir: `${folder}/data` });
-  await firingAlerts(node);
-  return {
-    folder,
-    /** Returns a block of a recipe with the node's URL and the key. Fails if the block would reach another address. */
-    aimed(code = ''): string {
-      const changed = code.replaceAll(PLACEHOLDER, node.url('')).replaceAll(/\bKEY\b/g, KEY);
-      expect(new Set(changed.match(/https?:\/\/[^/]*/g))).toEqual(new Set([node.url('')]));
-      return changed;
-    },
-    async post(path: string, body: unknown): Promise<void> {
-      const response = await fetch(node.url(path), {
-        method: 'POST',
-        headers: path.startsWith('/in/opsgenie/') ? { authorization: `GenieKey ${KEY}` } : {},
-        body: typeof body === 'string' ? body : JSON.stringify(body),
-      });
-      if (!response.ok) throw new Error(`${response.status}: ${await response.text()}`);
-    },
-    /** Expects that exactly one alert is open, and waits until Ana is notified: quietly for `info` and `warning`. */
-    async expectPage(summary: unknown, severity = 'critical'): Promise<void> {
-      expect(await firingAlerts(node)).toMatchObject([
-        { annotations: { summary }, labels: { severity } },
-      ]);
-      await until(() => ana.notifications.length > 0);
-      const escalation = ['info', 'warning'].includes(severity) ? 'can-wait' : 'urgent';
-      expect(ana.notifications[0]).toMatchObject({ tocsin: { escalation } });
-    },
-    alerts: () => firingAlerts(node),
-  };
-}
 
 const WEBHOOK = `/in/webhook/${KEY}`;
 const PAGERDUTY = '/in/pagerduty/v2/enqueue';
@@ -203,6 +145,13 @@ const PLAYED: readonly Played[] = [
     summary: 'cpu is CRITICAL',
   },
   {
+    tool: 'Kapacitor',
+    path: WEBHOOK,
+    trigger: { id: 'cpu:host=db-1', message: 'cpu is CRITICAL', level: 'CRITICAL' },
+    close: { id: 'cpu:host=db-1', message: 'cpu is OK', level: 'OK' },
+    summary: 'cpu is CRITICAL',
+  },
+  {
     tool: 'Sensu',
     path: PAGERDUTY,
     trigger: sensu('trigger', 'critical'),
@@ -240,6 +189,7 @@ it.for(PLAYED)('the bodies of $tool page once, and close the alert', async (play
   await recipe.post(played.path, played.trigger);
   await recipe.expectPage(played.summary);
   expect(await recipe.alerts()).toMatchObject([{ labels: played.labels ?? {} }]);
+  expect(await recipe.warning()).toBeUndefined();
 
   await recipe.post(played.closePath ?? played.path, played.close);
   expect(await recipe.alerts()).toEqual([]);
@@ -303,74 +253,14 @@ it("the program for Opsgenie's SDK opens an alert", async () => {
   await recipe.expectPage('The backup of db-1 has failed');
 });
 
-/** Installs the page's script into the test's folder. `run` runs commands that call the script. */
-async function followScript() {
-  const recipe = await follow('A shell script');
-  const [script, usage = ''] = blocksOf(PAGE, 'sh', 'A shell script');
-  await writeFile(`${recipe.folder}/tocsin-event`, recipe.aimed(script), { mode: 0o755 });
-  const run = async (lines = ''): Promise<void> => {
-    const moved = lines.replaceAll('/usr/local/bin', recipe.folder);
-    const ended = await command('bash', '-ec', `PATH='${recipe.folder}':$PATH\n${moved}`);
-    expect(ended).toMatchObject({ code: 0, stderr: '' });
-  };
-  return { ...recipe, run, usage: usage.split('\n') };
-}
-
 it.runIf(hasShellTools)('the shell script opens and closes an alert', async () => {
-  const { run, usage, ...recipe } = await followScript();
+  const recipe = await followScript();
+  const [, usage = ''] = blocksOf(SCRIPTS, 'sh', 'A shell script');
+  const [open, close] = usage.split('\n').map((line) => `${recipe.folder}/${line}`);
 
-  await run(usage[0]);
+  expect(await command('sh', '-c', open ?? '')).toMatchObject({ code: 0, stderr: '' });
   await recipe.expectPage('The RAID of db-1 is degraded');
 
-  await run(usage[1]);
+  expect(await command('sh', '-c', close ?? '')).toMatchObject({ code: 0, stderr: '' });
   expect(await recipe.alerts()).toEqual([]);
 });
-
-it.runIf(hasShellTools)("Netdata's function opens and closes an alert", async () => {
-  const { run, ...recipe } = await followScript();
-  const send = (status: string) =>
-    run(`${blocksOf(PAGE, 'sh', 'Netdata')[0]}
-      host=db-1 chart=disk_space._ name=disk_space_usage alarm='disk space usage = 91%'
-      status=${status} status_message='needs attention'
-      custom_sender tocsin`);
-
-  await send('WARNING');
-  await recipe.expectPage('db-1 needs attention: disk space usage = 91%', 'warning');
-
-  await send('CLEAR');
-  expect(await recipe.alerts()).toEqual([]);
-});
-
-it.runIf(hasShellTools).for([
-  ['Nagios', 'service', 'CRITICAL', 'OK', 'disk on db-1: C:\\ is "full"'],
-  ['Nagios', 'host', 'DOWN', 'UP', 'db-1 is DOWN: C:\\ is "full"'],
-  ['Icinga', 'service', 'CRITICAL', 'OK', 'disk on db-1: C:\\ is "full"'],
-  ['Icinga', 'host', 'DOWN', 'UP', 'db-1 is DOWN: C:\\ is "full"'],
-] as const)(
-  "%s's command for a %s opens and closes an alert",
-  async ([tool, kind, bad, good, summary]) => {
-    const { run, ...recipe } = await followScript();
-    const [nagios = '', icinga = ''] = blocksOf(PAGE, 'text', 'Nagios and Icinga');
-    const lines =
-      tool === 'Nagios'
-        ? nagios.match(/(?<=command_line ).*/g)
-        : icinga
-            .match(/(?<=command = \[ ).*(?= \])/g)
-            ?.map((list) => list.replaceAll('",', '"').replaceAll('"', "'"));
-    const send = (state: string) =>
-      run(
-        (lines?.[kind === 'service' ? 0 : 1] ?? '')
-          .replaceAll(/\$(host|service)\.?state\$/gi, state)
-          .replaceAll(/\$(host|service)\.?output\$/gi, 'C:\\ is "full"')
-          .replaceAll(/\$host\.?name\$/gi, 'db-1')
-          .replaceAll(/\$SERVICEDESC\$|\$service\.name\$/g, 'disk'),
-      );
-
-    await send(bad);
-    await recipe.expectPage(summary);
-    expect(await recipe.alerts()).toMatchObject([{ labels: { host: 'db-1' } }]);
-
-    await send(good);
-    expect(await recipe.alerts()).toEqual([]);
-  },
-);

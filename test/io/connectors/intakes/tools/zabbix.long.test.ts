@@ -1,8 +1,7 @@
 /** Zabbix's own scripts for Opsgenie and PagerDuty report the life of a problem to a real node. */
 
 import { describe, expect, it } from 'vitest';
-import { toolNamed } from '../../../../../src/io/web/views/definitions/intakes/tools.ts';
-import { intakeOf, sectionOf } from './manual-blocks.ts';
+import { intakeOf } from './manual-blocks.ts';
 import { acknowledgers, firingAlerts, KEYS, teamWithNode } from './team.ts';
 import { hasZabbix, sendFromZabbix, ZABBIX_URL } from './zabbix.ts';
 
@@ -98,34 +97,21 @@ describe.runIf(hasZabbix)("Zabbix's script for PagerDuty", () => {
 });
 
 describe.runIf(hasZabbix).for(['Opsgenie', 'PagerDuty'] as const)('with %s, Zabbix', (media) => {
-  it('names the host and the problem, and keeps one id for a trigger that flaps, if set up by the recipe', async () => {
+  it('names the host and the problem, also when a trigger flaps, if set up by the recipe', async () => {
     const { team, node } = await teamWithNode();
     const key = 'c'.repeat(32);
     const { labels } = intakeOf('Zabbix', key);
     await node.define('intakes/recipe', { key, labels, routes: [{ escalation: 'urgent' }] });
-    const settings = (toolNamed('zabbix')?.settings('', key) ?? []).filter(([name]) =>
-      name.endsWith('_id'),
-    );
-    for (const [name, value] of settings)
-      expect(sectionOf('guides/intake-recipes.md', 'Zabbix')).toContain(
-        `| \`${name}\` | \`${value}\` |`,
-      );
-    const parameters = Object.fromEntries(
-      settings.map(([name, value]) => [
-        media === 'PagerDuty' ? name.replace('_', '') : name,
-        value,
-      ]),
-    );
-    const to = { node, key, parameters };
+    const to = { node, key };
 
     await sendFromZabbix(media, to, 'problem');
     const [first] = await firingAlerts(node);
     expect(first?.labels).toMatchObject({
       host: 'db-1',
       problem: 'MySQL: Service is down',
-      intake_id: '22391',
+      intake_id: '4711',
     });
-    expect(first?.generatorURL.split('#')[0]).toBe(EVENT_URL);
+    expect(first?.generatorURL).toBe(EVENT_URL);
     expect(await team.sms(1)).toEqual([expect.stringContaining('is down (recipe, error, db-1)')]);
 
     await sendFromZabbix(media, to, 'acknowledgement');
@@ -133,11 +119,10 @@ describe.runIf(hasZabbix).for(['Opsgenie', 'PagerDuty'] as const)('with %s, Zabb
     await sendFromZabbix(media, to, 'recovery');
     expect(await firingAlerts(node)).toEqual([]);
 
-    // With the same labels, every silence of the first problem also matches its return.
+    // A silence by `host` and `problem` also matches the next problem of the trigger.
     await sendFromZabbix(media, to, 'problem', { '{EVENT.ID}': '4712' });
     const [second] = await firingAlerts(node);
-    expect(second?.labels).toEqual(first?.labels);
-    expect(second?.generatorURL).toContain('&eventid=4712#');
+    expect(second?.labels).toEqual({ ...first?.labels, intake_id: '4712' });
   });
 
   it('reports no failure for the recovery of a problem that Tocsin has never seen', async () => {

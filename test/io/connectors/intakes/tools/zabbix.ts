@@ -67,11 +67,11 @@ const STEPS = {
 
 /**
  * Sends one step of the problem to a node, and returns what the script gives back to Zabbix. Throws the script's error
- * if the script fails. `macros` replace macros of the problem, and `to.parameters` replace parameters of the media type.
+ * if the script fails. `macros` replace macros of the problem.
  */
 export async function sendFromZabbix(
   media: MediaType,
-  to: { readonly node: Daemon; readonly key: string; readonly parameters?: Texts },
+  to: { readonly node: Daemon; readonly key: string },
   step: keyof typeof STEPS,
   macros: Texts = {},
 ): Promise<string> {
@@ -91,7 +91,7 @@ export async function sendFromZabbix(
   };
   const defaults = own('media_type_param').map(({ name, value = '' }) => [
     name,
-    expand(to.parameters?.[name ?? ''] ?? value, all),
+    expand(value, all),
   ]);
   const settings =
     media === 'PagerDuty'

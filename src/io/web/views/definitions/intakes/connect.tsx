@@ -2,6 +2,7 @@
 
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
+import { refusalText } from '../../../../base/lib/text/refusal-text.ts';
 import type { DefinitionItem } from '../../../../service/api/definitions.ts';
 import type { Reach } from '../../../../service/api/forms.ts';
 import { Button } from '../../../components/button.tsx';
@@ -181,7 +182,7 @@ function Arrival({ intake: { name, status } }: { readonly intake: Intake }) {
   if (refusal !== null && isRefusing(status)) {
     return (
       <Sign state="failing">
-        A request was refused <Time at={refusal.at} />: <bdi>{refusal.reason}</bdi>
+        A request <Time at={refusal.at} /> was <bdi>{refusalText(refusal.reason)}</bdi>
       </Sign>
     );
   }

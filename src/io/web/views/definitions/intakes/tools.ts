@@ -71,15 +71,14 @@ export const TOOLS: readonly Tool[] = [
     settings: (url, key) => [
       ['opsgenie_api', `${url}/in/opsgenie/v2/alerts`],
       ['opsgenie_token', key],
-      ['opsgenie_web', url],
-      ['event_id', '{TRIGGER.ID}'],
-      // The script appends `&eventid=` and the parameter `event_id` to the link. After `#`, that ending has no effect.
-      ['trigger_id', '{TRIGGER.ID}&eventid={EVENT.ID}#'],
+      // The script appends `/alert/detail/ID` to make the link of a problem. After `&`, that ending has no effect.
+      ['opsgenie_web', `${url}/#/alerts?filter=intake_id={EVENT.ID}&`],
     ],
     advice: [
       'Set the global macro {$ZABBIX.URL}, give a dedicated user this media type, and let an action notify that user.',
       'Give the action a recovery operation. Otherwise Zabbix closes no alert.',
-      'With these values of event_id and trigger_id, a trigger that flaps stays one alert, so a silence holds. Leave both parameters unchanged if a trigger generates multiple problem events, or if the action is not for triggers.',
+      'Leave the parameter event_id at {EVENT.ID}. Otherwise a late recovery can close the alert of the next problem.',
+      'Raise Attempts under Options. Zabbix tries three times, ten seconds apart, and then never again.',
       'To see the host in each alert, change the subject of the message template Problem to {EVENT.NAME} on {HOST.NAME}.',
     ],
     recipe: { page: 'intake-recipes', section: 'zabbix' },
@@ -92,6 +91,7 @@ export const TOOLS: readonly Tool[] = [
     settings: (url, key) => [['URL', webhook(url, key)]],
     advice: [
       'Leave “Disable resolved message” off, and “Max Alerts” at 0. Otherwise alerts stay open, or never open.',
+      'Set close_after of the intake to three times Grafana’s repeat interval. An alert then ends even if its recovery is not sent.',
       'Grafana’s button Test opens a real alert. Close that alert here by hand.',
     ],
     recipe: { page: 'intake-recipes', section: 'grafana' },
@@ -110,6 +110,7 @@ export const TOOLS: readonly Tool[] = [
     advice: [
       'Do not set max_alerts, or send_resolved: false. Otherwise alerts stay open, or never open.',
       'Do not route Watchdog to this receiver. That alert always fires, so it would page without end.',
+      'Set close_after of the intake to three times repeat_interval. Alertmanager sends no recovery for an alert that is silenced there.',
     ],
     recipe: { page: 'intake-recipes', section: 'alertmanager' },
   },
@@ -130,6 +131,7 @@ export const TOOLS: readonly Tool[] = [
       'SNS reaches only public addresses.',
       'The first event asks you to confirm the subscription, and pages like any alert. Check that the link of that alert leads to amazonaws.com, open the link, and close the alert.',
       'Let each alarm notify the topic in both states, In alarm and OK. Otherwise no alert is closed.',
+      'Give the subscription a delivery policy with more retries. SNS retries only three times, and CloudWatch does not repeat an alarm.',
     ],
     recipe: { page: 'intake-recipes', section: 'cloudwatch' },
   },
@@ -176,6 +178,7 @@ export const TOOLS: readonly Tool[] = [
       ['In place of https://events.pagerduty.com/v2/enqueue', `${url}/in/pagerduty/v2/enqueue`],
     ],
     advice: [
+      'Nagios, Icinga and Netdata need the script tocsin-event, from the manual’s page “A script for intakes”.',
       'Choose the Events API v2. Tocsin does not accept v1, for which tools ask for a service key.',
       'Many tools close no alert unless you tell them to. Try a problem and its recovery.',
     ],
@@ -193,16 +196,17 @@ export const TOOLS: readonly Tool[] = [
         postCommand(
           url,
           key,
-          '{"alert_uid": "raid/db-1", "title": "The RAID of db-1 is degraded"}',
+          '{"alert_uid": "raid/db-1", "title": "The RAID of db-1 is degraded", "changed": "now"}',
         ),
       ],
       ['Close the alert', postCommand(url, key, '{"alert_uid": "raid/db-1", "state": "ok"}')],
     ],
     advice: [
-      'Give each problem its own alert_uid. A repeat with the same alert_uid pages nobody.',
+      'Give each problem its own alert_uid.',
+      'With "changed": "now", the first command pages even if the last close was lost, unless it ran within the last two minutes. If your script repeats that command while a problem lasts, send the time at which the problem began in place of now.',
       'A script that no longer runs sends nothing. Watch a scheduled job with a heartbeat instead.',
     ],
-    recipe: { page: 'intake-recipes', section: 'a-shell-script' },
+    recipe: { page: 'intake-scripts' },
   },
   OTHER_JSON,
 ];
