@@ -1,6 +1,6 @@
 /** A group that Alertmanager or Grafana sends as one event pages again when it has a new member. */
 
-import { describe, expect, it } from 'vitest';
+import { describe, it } from 'vitest';
 import { GROUP_MEMBERS_MAX } from '../../../src/commands/input/intakes.ts';
 import { pagerDuty, type Sent } from '../../io/connectors/intakes/kind-bodies.ts';
 import { Site } from '../reload/site.ts';

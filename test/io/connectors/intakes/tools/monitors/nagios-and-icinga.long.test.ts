@@ -68,11 +68,11 @@ for (const [name, start, isThere] of [
       expect(await acknowledgers(recipe.node)).toEqual(['ana']);
 
       await tell(service(OK));
-      await expect.poll(recipe.summaries).toEqual([]);
+      await expect.poll(() => recipe.summaries()).toEqual([]);
       await tell(host(DOWN, 'no answer'));
       await recipe.pagedFor('db-1 is DOWN: no answer');
       await tell(host(UP));
-      await expect.poll(recipe.summaries).toEqual([]);
+      await expect.poll(() => recipe.summaries()).toEqual([]);
     });
 
     it('pages for the next problem after a recovery while notifications were disabled', async () => {
@@ -105,7 +105,7 @@ describe.runIf(hasNagios)('Nagios', () => {
     await tell(service(OK));
     await tell('DEL_SVC_DOWNTIME;1');
 
-    await expect.poll(recipe.summaries).toEqual([]);
+    await expect.poll(() => recipe.summaries()).toEqual([]);
     await expectNextProblemToPage(site);
   });
 

@@ -54,9 +54,16 @@ export async function startNagios(recipe: Recipe): Promise<Tell> {
   ];
   const settings = [
     ...files.map((name) => `${name}=${folder}/${name}`),
-    ...[`cfg_file=${folder}/objects.cfg`, `temp_path=${folder}`, `check_result_path=${folder}`],
-    ...[`nagios_user=${user()}`, `nagios_group=${group()}`, 'use_syslog=0', 'check_for_updates=0'],
-    ...['check_external_commands=1', 'interval_length=1', 'retain_state_information=0'],
+    `cfg_file=${folder}/objects.cfg`,
+    `temp_path=${folder}`,
+    `check_result_path=${folder}`,
+    `nagios_user=${user()}`,
+    `nagios_group=${group()}`,
+    'use_syslog=0',
+    'check_for_updates=0',
+    'check_external_commands=1',
+    'interval_length=1',
+    'retain_state_information=0',
     'illegal_macro_output_chars=`~$&|\'"<>',
   ];
   await writeFile(`${folder}/objects.cfg`, objects.join('\n'));
@@ -84,7 +91,8 @@ export async function startIcinga(recipe: Recipe): Promise<Tell> {
   const folders = ['Config', 'Data', 'Log', 'Cache', 'Spool', 'InitRun', 'Zones'];
   const constants = [
     ...folders.map((name) => `${name}Dir=${folder}`),
-    ...[`RunAsUser=${user()}`, `RunAsGroup=${group()}`],
+    `RunAsUser=${user()}`,
+    `RunAsGroup=${group()}`,
   ].map((constant) => `-DConfiguration.${constant}`);
   const args = ['daemon', '--no-stack-rlimit', ...constants, '-c', `${folder}/icinga2.conf`];
   return commandsTo(startServer('icinga2', args), folder);

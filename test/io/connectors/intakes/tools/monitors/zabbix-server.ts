@@ -67,9 +67,17 @@ export async function startZabbix(parameters: Readonly<Record<string, string>>):
   );
   query([shipped('schema'), ...rows, SITE, ...updates].join('\n'));
   const settings = [
-    ...['LogType=console', 'AllowRoot=1', 'ListenIP=127.0.0.1', `ListenPort=${port}`],
-    ...[`PidFile=${folder}/pid`, `SocketDir=${folder}`, `DBHost=${folder}`],
-    ...['DBName=postgres', 'DBUser=zabbix', 'StartTrappers=1', 'StartDBSyncers=1'],
+    'LogType=console',
+    'AllowRoot=1',
+    'ListenIP=127.0.0.1',
+    `ListenPort=${port}`,
+    `PidFile=${folder}/pid`,
+    `SocketDir=${folder}`,
+    `DBHost=${folder}`,
+    'DBName=postgres',
+    'DBUser=zabbix',
+    'StartTrappers=1',
+    'StartDBSyncers=1',
     ...POLLERS.map((name) => `Start${name}=0`),
   ];
   writeFileSync(`${folder}/zabbix.conf`, `${settings.join('\n')}\n`);
