@@ -153,7 +153,7 @@ export class StoryCollector {
         return;
       }
       case 'held':
-        this.#storyOf(fingerprint(event.labels), event.labels, state)?.mention(event);
+        this.#storyOf(fingerprint(event.labels), event.labels, state)?.mention(event, state);
         return;
       case 'dropped':
         this.#storyOf(event.fingerprint, event.labels, state)?.onDropped(event);
