@@ -1,6 +1,6 @@
 /** A real Netdata follows the manual's recipe. After a restart that hides a recovery, the next problem pages. */
 
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, rename, writeFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { expect, it } from 'vitest';
 import { libfaketime } from '../../../../../support/libfaketime.ts';
@@ -17,9 +17,10 @@ echo "DIMENSION used '' absolute 1 1"
 while printf 'BEGIN disk.usage\\nSET used = %s\\nEND\\n' "$(cat ${folder}/usage)"; do sleep 1; done
 `;
 
+/** `$used_raw` is the number as it was reported. `$used` can be interpolated between two reports. */
 const ALARM = `alarm: usage
 on: disk.usage
-calc: $used
+calc: $used_raw
 units: %
 every: 1s
 warn: $this > 80
@@ -74,18 +75,24 @@ it.runIf(hasShellTools && hasTool('netdata') && hasTool('faketime'))(
   async () => {
     const recipe = await followScript();
     await install(recipe);
-    const setUsage = (percent: number): Promise<void> =>
-      writeFile(`${recipe.folder}/usage`, `${percent}`);
+    const setUsage = async (percent: number): Promise<void> => {
+      // The plugin must never read an empty file.
+      await writeFile(`${recipe.folder}/next`, `${percent}`);
+      await rename(`${recipe.folder}/next`, `${recipe.folder}/usage`);
+    };
     const report = async (percent: number): Promise<void> => {
       await setUsage(percent);
       await until(async () => (await recipe.summaries()).join().includes(`usage = ${percent}%`));
     };
-    await setUsage(95);
+    // Netdata may be stopped before it has recorded its last notification. The warning is certainly on its record.
+    await setUsage(85);
     const twoHoursAgo = startNetdata(recipe, {
       LD_PRELOAD: libfaketime(),
       FAKETIME: '-2h',
       FAKETIME_DONT_FAKE_MONOTONIC: '1',
     });
+    await recipe.pagedFor('usage = 85%');
+    await setUsage(95);
     await recipe.pagedFor('db-1 is critical: usage = 95%');
     await acknowledgeAll(recipe.node);
 
