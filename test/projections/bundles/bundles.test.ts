@@ -171,6 +171,13 @@ describe('a bundle', () => {
     expect(linesAt(12)).toEqual({ lines: 1, answered: 8 });
   });
 
+  it('names fewer problems if their jobs need the space', () => {
+    const scenario = storm(stormScenario(), 0, 5);
+    for (const [i, env] of ['a', 'b', 'c', 'd', 'e'].entries())
+      storm(scenario, 10 + i, 11 + i, { alertname: 'A'.repeat(100), env, job: env.repeat(40) });
+    expect(lastRow(scenario.at('1:00')).onCall.bundle.sets).toHaveLength(4);
+  });
+
   it('buries no problem of an intake under one summary on unlike hosts', () => {
     const scenario = storm(stormScenario(), 0, 5);
     const hosts = ['mail', 'wiki', 'shop', 'ldap', 'proxy', 'vault', 'db'];
