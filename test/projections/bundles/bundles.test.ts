@@ -178,25 +178,31 @@ describe('a bundle', () => {
     expect(lastRow(scenario.at('1:00')).onCall.bundle.sets).toHaveLength(4);
   });
 
-  it('buries no problem of an intake under one summary on unlike hosts', () => {
-    const scenario = storm(stormScenario(), 0, 5);
-    const hosts = ['mail', 'wiki', 'shop', 'ldap', 'proxy', 'vault', 'db'];
-    for (const host of hosts) {
-      const own = { alertname: 'zabbix', host, intake: 'zabbix', intake_id: host };
-      const annotations = [
-        'summary',
-        host === 'db' ? 'Database is corrupt' : `${host} is unreachable`,
-      ];
-      const alert = { labels: labelsFrom(Object.entries(own)), annotations, generatorUrl: '' };
-      const alerts = [{ ...alert, startsAt: scenario.now, endsAt: 0 }];
-      scenario.append({ kind: 'alerts', source: 'shard', alerts }).wait('1s');
-    }
-    const named = scenario
-      .at('1:00')
-      .notifications.at(-1)
-      .alerts.map(({ labels }) => labelValue(labels, 'host'));
-    expect(named).toEqual(['mail', 'wiki', 'shop', 'ldap', 'db']);
-  });
+  it.for(['host', 'env'])(
+    'buries no problem of an intake under one summary with many values of %s',
+    (label) => {
+      const scenario = storm(stormScenario(), 0, 5);
+      const hosts = ['mail', 'wiki', 'shop', 'ldap', 'proxy', 'vault', 'db'];
+      for (const host of hosts) {
+        const own = {
+          alertname: 'zabbix',
+          host: `web-${hosts.indexOf(host)}`,
+          [label]: host,
+          intake: 'zabbix',
+          intake_id: host,
+        };
+        const annotations = ['summary', host === 'db' ? 'Database is corrupt' : 'No answer'];
+        const alert = { labels: labelsFrom(Object.entries(own)), annotations, generatorUrl: '' };
+        const alerts = [{ ...alert, startsAt: scenario.now, endsAt: 0 }];
+        scenario.append({ kind: 'alerts', source: 'shard', alerts }).wait('1s');
+      }
+      const { alerts } = storm(scenario, 9, 10, { alertname: 'Late', [label]: 'late' })
+        .at('1:00')
+        .notifications.at(-1);
+      const named = alerts.map(({ labels }) => labelValue(labels, label));
+      expect(named.toSorted()).toEqual(['db', 'late', 'mail', 'shop', 'wiki']);
+    },
+  );
 
   it('has only the alerts that are still open', () => {
     const scenario = storm(stormScenario(), 0, 5);

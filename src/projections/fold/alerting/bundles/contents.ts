@@ -175,31 +175,42 @@ function hasEnded({ state }: AlertSet): boolean {
 }
 
 /**
- * Returns the sets in the order in which they get a line. Among equally urgent sets, news comes first. Then each `alertname`,
- * and each summary of an intake, gets a line before any gets a second. Otherwise one alert in five namespaces, or on five
- * unlike hosts, would hide all other problems.
+ * Returns the sets in the order in which they get a line. Among equally urgent sets, news comes first. Then each `alertname`
+ * gets a line before any gets a second, and within an `alertname` each summary of an intake does. Otherwise one alert in five
+ * namespaces, or on five unlike hosts, would hide all other problems.
  */
 function* rankedSets(
   tx: Transaction,
   sets: readonly AlertSet[],
   isNews: (alert: NotifiedAlert) => boolean,
 ): Interruptible<readonly AlertSet[]> {
-  const turns = new Map<string, number>();
-  const ranked: { set: AlertSet; known: number; turn: number; place: number }[] = [];
-  for (const [place, set] of sets.entries()) {
-    const known = isNews(set.alerts[0]) ? 0 : 1;
-    const summary = hasRule(tx, 'sameProblem') ? summaryWithoutMachine(set.alerts[0]) : '';
-    const key = `${known} ${set.state} ${set.gravity} ${set.alertname}\n${summary}`;
-    const turn = turns.get(key) ?? 0;
-    turns.set(key, turn + 1);
-    yield void ranked.push({ set, known, turn, place });
-  }
-  const sorted = yield* sortInterruptibly(
-    ranked,
-    (a, b) =>
-      compareUrgency(a.set, b.set) || a.known - b.known || a.turn - b.turn || a.place - b.place,
+  const known = new Set<AlertSet>();
+  for (const set of sets) yield void (isNews(set.alerts[0]) || known.add(set));
+  const nameOf = (set: AlertSet): string =>
+    `${known.has(set)} ${set.state} ${set.gravity} ${set.alertname}`;
+  const bySummary = hasRule(tx, 'sameProblem')
+    ? yield* inTurns(sets, (set) => `${nameOf(set)}\n${summaryWithoutMachine(set.alerts[0])}`)
+    : sets;
+  return yield* sortInterruptibly(
+    yield* inTurns(bySummary, nameOf),
+    (a, b) => compareUrgency(a, b) || Number(known.has(a)) - Number(known.has(b)),
   );
-  return sorted.map(({ set }) => set);
+}
+
+/** Returns the first set of each key, then the second set of each key, and so on. Within a turn, the sets keep their order. */
+function* inTurns(
+  sets: readonly AlertSet[],
+  keyOf: (set: AlertSet) => string,
+): Interruptible<readonly AlertSet[]> {
+  const counts = new Map<string, number>();
+  const turns: AlertSet[][] = [];
+  for (const set of sets) {
+    const key = keyOf(set);
+    const turn = counts.get(key) ?? 0;
+    counts.set(key, turn + 1);
+    yield void (turns[turn] ??= []).push(set);
+  }
+  return turns.flat();
 }
 
 /** Returns as many of the first sets as the message has space for, and at least one. */
