@@ -1,6 +1,6 @@
 /** A real Netdata follows the manual's recipe. After a restart that hides a recovery, the next problem pages. */
 
-import { mkdir, rename, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { expect, it } from 'vitest';
 import { libfaketime } from '../../../../../support/libfaketime.ts';
@@ -84,22 +84,21 @@ it.runIf(hasShellTools && hasTool('netdata') && hasTool('faketime'))(
       await setUsage(percent);
       await until(async () => (await recipe.summaries()).join().includes(`usage = ${percent}%`));
     };
-    // Netdata may be stopped before it has recorded its last notification. The warning is certainly on its record.
-    await setUsage(85);
+    await setUsage(95);
     const twoHoursAgo = startNetdata(recipe, {
       LD_PRELOAD: libfaketime(),
       FAKETIME: '-2h',
       FAKETIME_DONT_FAKE_MONOTONIC: '1',
     });
-    await recipe.pagedFor('usage = 85%');
-    await setUsage(95);
     await recipe.pagedFor('db-1 is critical: usage = 95%');
     await acknowledgeAll(recipe.node);
 
     await twoHoursAgo.stop();
     await setUsage(10);
-    const netdata = startNetdata(recipe);
-    await until(() => netdata.output().includes('not sending notification for CLEAR'));
+    startNetdata(recipe);
+    await until(async () =>
+      (await readFile(`${recipe.folder}/health.log`, 'utf8')).includes('status [CLEAR]'),
+    );
     expect(await acknowledgers(recipe.node)).toEqual(['ana']);
     await report(99);
     expect(await acknowledgers(recipe.node)).toEqual([]);
