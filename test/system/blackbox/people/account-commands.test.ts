@@ -163,4 +163,10 @@ it('reads one file of a password alike from stdin and as password_file', async (
       code: 2,
       stderr: expect.stringContaining(problem),
     });
+  // This pipe stays open until the program has ended, and has the password twice.
+  const script = 'mkfifo "$0.pipe"; exec 3<>"$0.pipe"; cat "$0" >&3; "$@" <&3';
+  await writeFile(file, `${NEW}\n${NEW}\n`);
+  const link = (await run('invite', 'ana')).stdout.trim();
+  const redeemed = await command('sh', '-c', script, file, ...PROGRAM, 'account', 'redeem', link);
+  expect(redeemed).toMatchObject({ code: 0 });
 }, 120_000);

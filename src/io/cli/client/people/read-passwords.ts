@@ -49,6 +49,9 @@ async function readLinesOfStdin(names: readonly string[]): Promise<Passwords> {
       return usageError(
         `stdin has over ${STDIN_BYTES_MAX} bytes: give only the ${names.join(' and the ')}`,
       );
+    // Under `ssh` or `docker exec -i`, stdin stays open after the last line.
+    const endedLines = bytes.toString('latin1').split('\n').slice(0, -1);
+    if (endedLines.filter((line) => /[^\s\0]/.test(line)).length >= names.length) break;
   }
   let text: string;
   try {
@@ -61,9 +64,10 @@ async function readLinesOfStdin(names: readonly string[]): Promise<Passwords> {
   const missing = names[lines.length];
   if (missing !== undefined)
     return usageError(`the ${missing} is missing: give it as line ${lines.length + 1} of stdin`);
-  return lines.length > names.length
+  // A script may repeat the last password, as a person does at the prompt.
+  return lines.slice(names.length).some((line) => line !== lines[names.length - 1])
     ? usageError(`stdin has ${lines.length} lines: give only the ${names.join(' and the ')}`)
-    : { ok: true, value: lines };
+    : { ok: true, value: lines.slice(0, names.length) };
 }
 
 function usageError(message: string): Passwords {
