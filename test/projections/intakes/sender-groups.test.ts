@@ -120,6 +120,14 @@ describe('a trigger that does not list all members', () => {
     ]);
   });
 
+  it('pages nobody if only a measurement in its text changes', () => {
+    const group = inOpsgenie((firing) => `Disk is ${firing.join()} full`);
+    play(new Site(FILE), [
+      [group(['90%']), 'pages 1'],
+      [group(['91.5%']), 'quiet 1'],
+    ]);
+  });
+
   it('pages for any change of the members of a group that is too large to store', () => {
     const many = Array.from({ length: GROUP_MEMBERS_MAX }, (_, i) => `job-${i}`);
     play(new Site(FILE), [

@@ -5,13 +5,14 @@
 
 import { GROUP_MEMBERS_MAX } from '../../../commands/input/intakes.ts';
 import { fingerprint } from '../../../commands/labels.ts';
+import { withoutMeasurements } from '../../../projections/fold/alerting/alerts/same-problem.ts';
 import { firingMembersOf } from '../../base/lib/text/alertmanager-group.ts';
 import { firstText, textOf, type Draft } from './draft.ts';
 import { jsonText } from './json.ts';
 import { INTAKE_LIMITS } from './limits.ts';
 
 /** The most alerts that are read from a list, because an event is translated without a pause. A longer list counts as incomplete. */
-const LISTED_MAX = 4 * GROUP_MEMBERS_MAX;
+const LISTED_MAX = 2 * GROUP_MEMBERS_MAX;
 
 /** Returns a trigger with the number and the members of its group. Any other trigger is returned as it is. */
 export function withGroupMembers(draft: Draft): Draft {
@@ -29,10 +30,10 @@ export function withGroupMembers(draft: Draft): Draft {
   const isComplete = !isCut && members.length === (hasCount ? count : listed.length);
   const counted = hasCount ? { ...draft, firingCount: count } : draft;
   // A complete list is the only evidence that no member is new. Without it, one hash of the texts stands for the
-  // members, so that any trigger but an exact repeat pages.
+  // members, so that any change of the texts pages, apart from a change of a measurement.
   if (!isComplete) {
     const texts = [summary.slice(0, groupList), list, textOf(details)];
-    return { ...counted, members: [fingerprint(texts)] };
+    return { ...counted, members: [fingerprint(texts.map(withoutMeasurements))] };
   }
   return {
     ...counted,

@@ -133,13 +133,17 @@ function hostWordsOf(alert: AlertTexts): ReadonlySet<string> {
   return new Set([...words, ...shortNames].filter((word) => word !== ''));
 }
 
+/** Returns one text for all texts that differ only in the numbers of measurements. */
+export function withoutMeasurements(text: string): string {
+  return text.replace(MEASUREMENT, '0');
+}
+
 /**
  * Returns a text without the alert's machine, which is compared by itself, and without the numbers of measurements. If the
  * alert names its machine nowhere else, the text may do so, as in `Host web-1 is down`.
  */
 function alikeText(text: string, hostWords: ReadonlySet<string>): string {
-  return text
-    .replace(MEASUREMENT, '0')
+  return withoutMeasurements(text)
     .split(WORD_SEPARATORS)
     .map((word, i, words) => {
       if (hostWords.size > 0) return hostWords.has(word) ? '*' : word;
