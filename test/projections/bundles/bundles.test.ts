@@ -171,6 +171,23 @@ describe('a bundle', () => {
     expect(linesAt(12)).toEqual({ lines: 1, answered: 8 });
   });
 
+  it('answers no problem whose line would only repeat another line', () => {
+    const route = { ...stormConfig().route, groupBy: ['host', 'intake_id'] };
+    const scenario = storm(stormScenario(stormConfig({}, { route })), 0, 5);
+    for (const end of ['slow', 'lost']) {
+      const own = { alertname: 'zabbix', intake: 'zabbix', intake_id: end, host: 'db-1' };
+      const annotations = ['summary', `${'x'.repeat(170)} is ${end}`];
+      const alert = { labels: labelsFrom(Object.entries(own)), annotations, generatorUrl: '' };
+      scenario.append({
+        kind: 'alerts',
+        source: 'shard',
+        alerts: [{ ...alert, startsAt: scenario.now, endsAt: 0 }],
+      });
+    }
+    const { firing, unnamed } = lastRow(storm(scenario, 9, 10).at('1:00'));
+    expect([firing.length, unnamed.length]).toEqual([2, 1]);
+  });
+
   it('names fewer problems if their jobs need the space', () => {
     const scenario = storm(stormScenario(), 0, 5);
     for (const [i, env] of ['a', 'b', 'c', 'd', 'e'].entries())

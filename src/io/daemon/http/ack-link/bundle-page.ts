@@ -38,8 +38,9 @@ export function* bundlePage(data: PageData): Interruptible<string> {
     .map(([first = '']) => existing(state.alerts, first));
   const telling = tellingLabelsOf(state, firsts);
   const textOf = (alert: Alert, compared: readonly Alert[]): string => {
-    const [text, values] = [summaryOf(data, alert, compared), valuesText(alert.labels, telling)];
-    return text.includes(values) ? text : `${text} (${values})`;
+    const text = summaryOf(data, alert, compared);
+    const values = valuesText(alert.labels, telling, text);
+    return values === '' ? text : `${text} (${values})`;
   };
   for (const [part, members] of sets) {
     const compared = members.slice(0, COMPARED_MAX).map((each) => existing(state.alerts, each));

@@ -213,7 +213,10 @@ function* inTurns(
   return turns.flat();
 }
 
-/** Returns as many of the first sets as the message has space for, and at least one. */
+/**
+ * Returns as many of the first sets as the message has space for, and at least one. A set gets no line that would only
+ * repeat an earlier line, because the reader could not know what the answer covers.
+ */
 function setsThatFit(
   tx: Transaction,
   sets: readonly AlertSet[],
@@ -223,10 +226,13 @@ function setsThatFit(
     tx,
     sets.map((set) => set.alerts[0]),
   );
-  const lines = sets.map(
-    (set) => statePrefixOf(set) + shortestLineOf(set.alerts.length, set.alerts[0], telling),
-  );
-  return sets.filter((_, i) => i === 0 || hasSpaceFor(medium, lines.slice(0, i + 1)));
+  const lineOf = (set: AlertSet): string =>
+    statePrefixOf(set) + shortestLineOf(set.alerts.length, set.alerts[0], telling);
+  const distinct = hasRule(tx, 'sameProblem')
+    ? sets.filter((set) => sets.find((first) => lineOf(first) === lineOf(set)) === set)
+    : sets;
+  const lines = distinct.map(lineOf);
+  return distinct.filter((_, i) => i === 0 || hasSpaceFor(medium, lines.slice(0, i + 1)));
 }
 
 type Line = Omit<AlertSet, 'alerts'> & { readonly alerts: readonly NotifiedAlert[] };

@@ -48,16 +48,10 @@ const PREFIX_WORDS = {
   ended: 'Ended without a recovery',
 };
 
-/** The labels that a line shows as the severity, the environment or the place, or that only repeat the summary. */
-const SHOWN_LABELS = new Set([
-  ...ENVIRONMENT_LABELS,
-  ...HOST_LABELS,
-  ...ID_LABELS,
-  ...TEXT_LABELS,
-  'pod',
-  'series',
-  'severity',
-]);
+/** The labels that every line shows, or that only repeat the summary. */
+const SHOWN_LABELS = new Set([...ENVIRONMENT_LABELS, ...TEXT_LABELS, 'severity']);
+/** The labels that say where a problem is. A line shows one of them anyway, so other differences come first. */
+const PLACE_LABELS = new Set([...HOST_LABELS, ...ID_LABELS, 'pod', 'series']);
 /** The most further labels that a line shows. More would crowd out the problem. */
 const TELLING_LABELS_MAX = 2;
 
@@ -96,16 +90,21 @@ export function tellingLabelsOf(
     const name = labelValue(labels, 'alertname');
     const namesakes = all.filter((other) => labelValue(other, 'alertname') === name);
     for (const [label, value] of labelPairs(labels)) {
-      if (SHOWN_LABELS.has(label) || names.size === TELLING_LABELS_MAX) continue;
+      if (SHOWN_LABELS.has(label)) continue;
       if (namesakes.some((other) => labelValue(other, label) !== value)) names.add(label);
     }
   }
-  return [...names];
+  return [...names]
+    .sort((a, b) => Number(PLACE_LABELS.has(a)) - Number(PLACE_LABELS.has(b)))
+    .slice(0, TELLING_LABELS_MAX);
 }
 
-/** Returns the values that an alert has in some labels, such as `checkout, /var`. */
-export function valuesText(labels: Labels, names: readonly string[]): string {
-  return names.flatMap((name) => cut(labelValue(labels, name), 'place') || []).join(', ');
+/** Returns the values that an alert has in some labels, such as `checkout, /var`. It leaves out the values that `shown` has. */
+export function valuesText(labels: Labels, names: readonly string[], shown: string): string {
+  return names
+    .map((name) => cut(labelValue(labels, name), 'place'))
+    .filter((value) => !shown.includes(value.replace(/…$/, '')))
+    .join(', ');
 }
 
 /**
@@ -127,7 +126,7 @@ export function shortestLineOf(
   const context = [
     cut(labelValue(labels, 'severity'), 'word'),
     cut(environmentText(labels), 'environment'),
-    valuesText(labels, tellingLabels),
+    valuesText(labels, tellingLabels, place),
     problem.includes(place) ? '' : place,
   ].filter((part) => part !== '');
   const start = count === 1 ? '' : `${count} alerts such as `;

@@ -200,6 +200,23 @@ describe('a bundle answers only the problems that its lines name', () => {
     expect(text).toContain(`${6 - covered(phone).length} more alerts firing`);
   });
 
+  test.for<[string, (name: string) => object, number]>([
+    ['a URL', (name) => ({ instance: `https://${name}.example.com/${'health/'.repeat(20)}` }), 4],
+    [
+      'a host beside a pod',
+      (name) => ({ pod: `${'node-'.repeat(30)}exporter`, instance: `${name}:9100` }),
+      4,
+    ],
+    ['the end of a long URL', (name) => ({ instance: `https://${'a'.repeat(150)}/${name}` }), 1],
+  ])('in the shortest lines, for problems that differ in %s', async ([, labelsOf, count]) => {
+    const names = ['wiki', 'blog', 'mail', 'shop'];
+    const alerts = names.map((name) => ({ alertname: 'Down', summary: name, ...labelsOf(name) }));
+    const { phone, text } = await bundled([...alerts, { alertname: 'B', summary: 'B' }]);
+    const answered = covered(phone).filter((each) => each !== 'B');
+    expect(answered).toHaveLength(count);
+    expect(new Set(text.split('\n').filter((line) => line.startsWith('Down'))).size).toBe(count);
+  });
+
   test('in a call, whose speech is limited in bytes', async () => {
     const alerts = [...five('デ'.repeat(100)), { alertname: 'B', severity: 'info' }];
     const { phone } = await bundled(alerts, 'type: call');
