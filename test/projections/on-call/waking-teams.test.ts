@@ -191,6 +191,22 @@ describe('the catch-all, for a team that is paged and does not answer,', () => {
     ]);
   });
 
+  it('hears of the further hosts that its answer holds, and is paged when the first host recovers', () => {
+    const site = siteOf({ steps, keys: ', ack_hold: 4h' })
+      .push(A)
+      .at('22:00')
+      .acknowledge(A, 'ana');
+    expect(fire(site.at('25:00'), B).at('1:05:00').ledger('ana').at(-1)).toMatch(
+      /^1:00:30\S* ana covered by acknowledgement/,
+    );
+    expect(
+      pages(site.resolve(A).at('2:05:00'))
+        .slice(4)
+        .map((each) => each.split(' ')[1])
+        .toSorted(),
+    ).toEqual(['ana', 'gita']);
+  });
+
   it('waits for the round of a second team, and not a moment longer', () => {
     const joinedAt = (policy: string) => {
       const more = `  - {name: second, matchers: ['team=payments'], escalation: second}`;

@@ -315,7 +315,7 @@ const REASSIGNMENT_ENDS: Readonly<Record<ReassignmentEndCause, string>> = {
   deleted: 'was deleted',
   lowered: 'has only low urgency',
   unstaffed: 'has nobody on call who can be reached',
-  unanswered: 'got no answer for a whole round',
+  unanswered: 'got no acknowledgement in its first round',
 };
 
 export function reassignmentText(
@@ -325,9 +325,9 @@ export function reassignmentText(
   if (cause === undefined) return reassignedSentence(event, policy);
   const catchAll = policy === '' ? 'the catch-all' : `the catch-all's policy ${policy}`;
   if (cause === 'team-unreachable')
-    return `it went to ${catchAll} too, because its team could wake nobody`;
+    return `it went to ${catchAll} too, because its team could not be reached`;
   if (cause === 'team-unanswered')
-    return `it went to ${catchAll} too, because its team had not answered for a whole round`;
+    return `it went to ${catchAll} too, because nobody had acknowledged it in the first round`;
   if (cause === 'team-reachable')
     return `it left ${catchAll}, because its acknowledgement had run out, and its team could wake somebody`;
   return `it went back to its routes, because the policy ${policy} ${REASSIGNMENT_ENDS[cause]}`;

@@ -37,7 +37,7 @@ import {
   runningHolds,
   type Likeness,
 } from './held-alerts.ts';
-import { mutedAmong } from './pauses.ts';
+import { mutedAmong, scheduleExtraTick } from './pauses.ts';
 
 /** The most holds in one group. A further acknowledgement covers only its own alerts. */
 export const ACK_HOLDS_MAX = 256;
@@ -229,6 +229,10 @@ export function* tickHolds(
     .filter((hold) => alive.has(hold))
     .map((hold) => (endsWithAcks ? { ...hold, begunBy: alive.get(hold) ?? [] } : hold));
   yield* keepHolds(tx, key, kept);
+  // The tick of another group may have released the held alerts after this tick was decided.
+  const hasEnded = endsWithAcks && kept.length < holds.length;
+  if (hasEnded && firing.some((each) => tx.get('acks', each) === undefined))
+    scheduleExtraTick(tx, key);
 }
 
 /**

@@ -21,7 +21,7 @@ import {
   type Routing,
 } from '../../../state/match/routing.ts';
 import { catchAllsOf } from '../../../state/match/subscriptions.ts';
-import type { Alert, Group } from '../../../state/state.ts';
+import type { Alert, AlertingState, Group } from '../../../state/state.ts';
 import { compareStrings } from '../../../state/store/compare-strings.ts';
 import { sortInterruptibly, type Interruptible } from '../../../state/store/interruptible.ts';
 import { get } from '../../../state/store/table.ts';
@@ -85,9 +85,13 @@ export class CatchAlls {
     next: Pick<Escalation, 'name' | 'round'> | undefined,
   ): Interruptible<readonly string[]> {
     const { state } = this.#staff;
-    const hasHadRound = this.#routing.yielding.isTaker(node) && isBeyondFirstRound(state, next);
-    const isUnreachable = this.#isUnreachableTaker(node);
-    if (!isUnreachable && !hasHadRound) return [];
+    if (!this.#routing.yielding.isTaker(node)) return [];
+    const [hasHadRound, isUnreachable] = [
+      isBeyondFirstRound(state, next),
+      this.#isUnreachableTaker(node),
+    ];
+    const isHeldForCatchAll = yield* hasHoldWithCatchAll(state, group);
+    if (!isUnreachable && !hasHadRound && !isHeldForCatchAll) return [];
     const { acks, alerts } = state;
     // A held alert counts as answered only once somebody has been told of it.
     const announced = new Set(group.ackHolds?.flatMap((hold) => hold.announced));
@@ -97,10 +101,11 @@ export class CatchAlls {
       if (joining.length === MOVED_MAX) break;
       const [alert, ack] = [get(alerts, fingerprint), get(acks, fingerprint)];
       if (alert === undefined || alert.isWithCatchAll || !escalatesIn(alert, group)) continue;
-      const isUnheard = isUnreachable && ack?.isHeld === true && !announced.has(fingerprint);
-      if (ack !== undefined && !isUnheard) continue;
+      const isUnannounced = ack?.isHeld === true && !announced.has(fingerprint);
+      if (ack !== undefined && !isUnannounced) continue;
+      const hasTeamFailed = isUnannounced ? isHeldForCatchAll : hasHadRound;
       const isUnanswered = (each: RouteNode): boolean =>
-        each === node ? hasHadRound : this.#isUnanswered(each, alert.labels);
+        each === node ? hasTeamFailed : this.#isUnanswered(each, alert.labels);
       if (this.areNeeded(alert.labels, ownRoutesOf(this.#routing, alert), isUnanswered))
         joining.push(fingerprint);
     }
@@ -109,8 +114,8 @@ export class CatchAlls {
 
   /**
    * Returns the alerts that a decision about a catch-all's group leaves to their teams again: their acknowledgement has run
-   * out, the catch-all has not paged for them since, and their team may keep them for a further round. A reassigned alert stays, because
-   * neither its team nor its catch-all escalates it.
+   * out, the catch-all has not paged for them since, and their team may keep them for a further round. A reassigned
+   * alert stays, because neither its team nor its catch-all escalates it.
    */
   *leaving(group: Group, node: RouteNode): Interruptible<readonly string[]> {
     if (!this.#routing.yielding.isOtherwise(node)) return [];
@@ -156,6 +161,21 @@ export class CatchAlls {
     this.#canWakeByPolicy.set(escalation, result);
     return result;
   }
+}
+
+/**
+ * Whether a hold of a team's group began with an alert that the catch-all had joined. The person who answered may then belong
+ * to the catch-all, and would hear nothing of the held alerts through the team's policy.
+ */
+function* hasHoldWithCatchAll(
+  state: AlertingState,
+  { ackHolds = [] }: Group,
+): Interruptible<boolean> {
+  for (const { begunBy } of hasRule(state, 'oneRound') ? ackHolds : []) {
+    yield;
+    if (begunBy.some((each) => get(state.alerts, each)?.isWithCatchAll === true)) return true;
+  }
+  return false;
 }
 
 function withoutCatchAll({ isWithCatchAll: _ended, ...alert }: Alert): Alert {
