@@ -104,7 +104,7 @@ describe.skipIf(CHROMIUM === '')('a form does what it says', () => {
     await api('PUT', 'tocsin/v1/definitions/checks/Old', check);
     await open('checks?edit=checks&name=Old', PHONE);
     await chooseTeam('search');
-    const warning = /would page the policy "platform".*Add the label team="search".*under Notify/s;
+    const warning = /would go to the policy "platform".*Add the label team="search".*under Notify/s;
     await textOf(page.getByRole('group', { name: 'Its alerts' })).toMatch(warning);
     await expectUsable(page);
     await press('Save');

@@ -87,7 +87,7 @@ export function* otherTeamWarnings(
     const team =
       ownerOf(paged) === undefined ? '' : ` of the team ${JSON.stringify(ownerOf(paged))}`;
     return [
-      `team: ${alerts} would page the policy ${JSON.stringify(paged)}${team}, and no policy of its owner ${JSON.stringify(owner)} (hint: ${addLabel}name a policy of the owner in routes)`,
+      `team: ${alerts} would go to the policy ${JSON.stringify(paged)}${team}, and to no policy of its owner ${JSON.stringify(owner)} (hint: ${addLabel}name a policy of the owner in routes)`,
     ];
   }
   return [];

@@ -50,7 +50,7 @@ it.each([
   });
   const warnings = await company.put(path, definition);
 
-  expect(/^team: .* would page (.*?), and /m.exec(warnings.join('\n'))?.[1]).toBe(paged);
+  expect(/^team: .* would go to (.*?), and /m.exec(warnings.join('\n'))?.[1]).toBe(paged);
   expect(planned.warnings).toEqual(warnings);
 });
 
