@@ -171,6 +171,21 @@ describe.skipIf(CHROMIUM === '')('a form does what it says', () => {
     expect(await silencedCount()).toBe(300);
   });
 
+  it("silences only the hosts of a group with one name, and no other team's later alert", async () => {
+    const full = { alertname: 'DiskFull', severity: 'major' };
+    await fire(['a', 'b', 'c'].map((instance) => ({ ...full, instance })));
+    const before = await silencedCount();
+    await open(`alerts?by=severity&filter=${encodeURIComponent('{severity="major"}')}`);
+    await chooseAction(page.locator('tr.group', { hasText: '3 alerts' }), 'Silence');
+    await textOf(page.getByRole('dialog')).toContain('No other firing alert');
+    await press('1h');
+    await expectMessage(page, '3 alerts are silenced for 1h.');
+
+    await fire([{ ...full, instance: 'pay-db', team: 'payments' }]);
+
+    expect(await silencedCount()).toBe(before + 3);
+  });
+
   it('counts in its title the other alerts that the matchers of a group select', async () => {
     const both = ['Slow', 'Full'].flatMap((alertname, i) =>
       ['a', 'b'].map((host, j) => ({

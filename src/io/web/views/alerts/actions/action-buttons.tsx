@@ -42,7 +42,7 @@ function mainActionOf(rows: readonly Row[]): readonly [OpenMenu['main'], number]
   return [rows.every(canClose) ? 'Close' : 'Silence', rows.length];
 }
 
-interface ActionButtonsProps extends Pick<OpenMenu, 'details' | 'isSelection' | 'rows'> {
+interface ActionButtonsProps extends Pick<OpenMenu, 'details' | 'rows'> {
   /** Whether the buttons must fit into a row of the list. */
   readonly isShort?: boolean;
   /** A button that replaces the main action. The menu then has all actions. */
@@ -50,13 +50,13 @@ interface ActionButtonsProps extends Pick<OpenMenu, 'details' | 'isSelection' | 
 }
 
 export function ActionButtons(props: ActionButtonsProps) {
-  const { children, details, isSelection, isShort, rows } = props;
+  const { children, details, isShort, rows } = props;
   const [main, count] = children ? [null, 0] : mainActionOf(rows);
   const isOne = rows.length === 1;
   const what = isOne ? 'this alert' : counted(count, 'alert');
   const open = ({ currentTarget }: MouseEvent, form: OpenMenu['form']): void => {
     const anchor = (currentTarget as Element).getBoundingClientRect();
-    const menu = { anchor, details, form, isSelection, main, rows };
+    const menu = { anchor, details, form, main, rows };
     loadMenu().then(() => (openMenu.value = menu), showNotLoaded);
   };
   const runMain = (event: MouseEvent): void => {

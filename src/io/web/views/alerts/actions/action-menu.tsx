@@ -28,8 +28,6 @@ import { SendTo } from './send-to.tsx';
 export interface OpenMenu {
   /** The alerts as they were when the menu opened. No action takes an alert that joins their group later. */
   readonly rows: readonly Row[];
-  /** Whether the user has selected the alerts by hand. */
-  readonly isSelection?: boolean | undefined;
   /** The details of the alert. They are used only if `rows` has a single alert. */
   readonly details?: AlertDetails | undefined;
   /** The action that has its own button beside the menu. */

@@ -10,7 +10,6 @@ import { Labels } from '../../../components/labels.tsx';
 import { equalTo } from '../../../components/matchers/equal-to.ts';
 import { showMessage } from '../../../components/messages.tsx';
 import { Problem } from '../../../components/notices.tsx';
-import { isNamedAfterIntake, isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { titleOf } from '../../../components/notifications/alert-title.ts';
 import { showError } from '../../../components/show-error.ts';
 import { OtherTeams } from '../../../components/teams/other-teams.tsx';
@@ -41,17 +40,16 @@ const NOBODY = 'anonymous';
 
 interface DurationsProps {
   readonly rows: readonly Row[];
-  readonly isSelection?: boolean | undefined;
   readonly onClose: () => void;
 }
 
-export function Durations({ isSelection = false, rows, onClose }: DurationsProps) {
+export function Durations({ rows, onClose }: DurationsProps) {
   const labels = useMemo(() => commonLabels(rows), [rows]);
   const isGroup = rows.length > 1;
   const [cover, setCover] = useState<Cover | null>(null);
   useEffect(() => {
     if (isGroup)
-      coverOf(rows, isSelection).then(setCover, (error: unknown) =>
+      coverOf(rows).then(setCover, (error: unknown) =>
         setProblem(`${sentence(messageOf(error))} ${BY_NAME}`),
       );
   }, [rows]);
@@ -181,34 +179,20 @@ interface Cover extends Pick<SilencePreview, 'teams'> {
   readonly otherNames: readonly string[];
 }
 
-/**
- * For alerts of one name, prefers the labels that they share, because those also cover the next host or pod that fails in
- * the same way. If these labels select firing alerts outside the group, the differing labels narrow them.
- */
-async function coverOf(rows: readonly Row[], isSelection: boolean): Promise<Cover> {
+/** Returns the narrowest matchers for these alerts. To cover the next host too, the user chooses all alerts with the name. */
+async function coverOf(rows: readonly Row[]): Promise<Cover> {
   const firing = new Set(rows.flatMap(({ alert, pending }) => (pending ? [] : alert.fingerprint)));
-  const previewed = async (filters: readonly Filter[]): Promise<Cover> => {
-    const path = withQuery('tocsin/v1/silences/preview', { filter: filters.map(filterText) });
-    const { alerts, matching, problem, teams } = await read<SilencePreview>(path);
-    if (problem !== null) throw new Error('No label selects all these alerts.');
-    const outside = alerts.filter(({ fingerprint }) => !firing.has(fingerprint));
-    return {
-      filters,
-      teams,
-      others: Math.max(outside.length, matching - firing.size),
-      otherNames: [...new Set(outside.flatMap(({ labels }) => labels['alertname'] ?? []))],
-    };
+  const filters = narrowMatchers(rows.map(({ alert }) => alert));
+  const path = withQuery('tocsin/v1/silences/preview', { filter: filters.map(filterText) });
+  const { alerts, matching, problem, teams } = await read<SilencePreview>(path);
+  if (problem !== null) throw new Error('No label selects all these alerts.');
+  const outside = alerts.filter(({ fingerprint }) => !firing.has(fingerprint));
+  return {
+    filters,
+    teams,
+    others: Math.max(outside.length, matching - firing.size),
+    otherNames: [...new Set(outside.flatMap(({ labels }) => labels['alertname'] ?? []))],
   };
-  const narrow = narrowMatchers(rows.map(({ alert }) => alert));
-  const common = commonLabels(rows);
-  // Without a name for the problem, the shared labels would mute unrelated pages, such as every later critical alert.
-  const isOneProblem =
-    'alertname' in common &&
-    !isPageByHand(common) &&
-    !rows.some(({ alert }) => isNamedAfterIntake(alert.labels));
-  if (isSelection || !isOneProblem) return previewed(narrow);
-  const shared = await previewed(equalTo(common));
-  return shared.others === 0 ? shared : previewed(narrow);
 }
 
 const NAMED_MAX = 3;

@@ -25,7 +25,7 @@ export function Selection({ rows, onClear }: SelectionProps) {
           {[...owners].map(([owner, count]) => `${count} of ${owner}`).join(' · ')}
         </bdi>
       )}
-      <ActionButtons rows={rows} isSelection />
+      <ActionButtons rows={rows} />
       <Button kind="quiet" onClick={onClear}>
         Clear
       </Button>
