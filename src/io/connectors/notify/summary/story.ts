@@ -348,7 +348,7 @@ export function ownerLines(story: Story): readonly string[] {
   const hasIt = `${whoHas(owners, notification)} it.`;
   if (onCall?.heldUntil === undefined) return [hasIt];
   const until = timeText(onCall.heldUntil, decidedAt, story.phrases.zone);
-  return [`${hasIt} It pages at ${until} at the latest.`];
+  return [`${hasIt} It is held until ${until} at most.`];
 }
 
 /** Returns words such as `ben has` or `ana, ben have`, and `You have` if the reader is the only owner. */
@@ -406,7 +406,7 @@ export function otherLines(story: Story, max: number): readonly string[] {
   const endOfHold =
     hasHeld && story.owners === ''
       ? [
-          `Held alerts page at ${timeText(heldUntil, story.notification.decidedAt, phrases.zone)} at the latest, unless somebody acknowledges them.`,
+          `Held alerts page at ${timeText(heldUntil, story.notification.decidedAt, phrases.zone)}, or sooner if the acknowledged alerts end, unless somebody acknowledges them.`,
         ]
       : [];
   const isAboutFiring = topic === 'firing' || topic === 'downgraded';

@@ -138,7 +138,9 @@ function bodyLines(story: Story, delivery: Summarized): readonly string[] {
       ...(story.comment === '' ? [] : [`Comment: ${story.comment}`]),
       ...note,
       ...(isHeld
-        ? ['It pages sooner if the acknowledged alerts end. To prevent a page, acknowledge it too.']
+        ? [
+            'It pages then, or as soon as the acknowledged alerts end. To prevent a page, acknowledge it too.',
+          ]
         : []),
       ...otherLines(story, extent.alerts),
       ...flappingAdvice(story, delivery),
