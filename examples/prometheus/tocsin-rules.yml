@@ -128,7 +128,7 @@ groups:
         annotations:
           summary: '{{ $value }} members of Tocsin run without --accounts'
           description: >-
-            Anybody who reaches these members can send alerts, readings and pings. `tocsin status` names the members.
+            Anybody who reaches these members can fire and resolve alerts. `tocsin status` names the members.
             Restart them with --accounts.
 
       - alert: TocsinAlertsOmitted

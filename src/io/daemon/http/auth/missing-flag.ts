@@ -47,7 +47,7 @@ export function watchMissingFlag(
         since,
         problem: `${member} runs without --accounts, although its cluster uses accounts.`,
         consequence:
-          'It requires a login anyway, but anybody who reaches its port can send alerts, readings and pings. It lets everybody in once no admin has an account.',
+          'It requires a login anyway, but anybody who reaches its port can fire and resolve alerts, and send readings and pings. It lets everybody in once no admin has an account.',
         remedy:
           "Restart it with --accounts. If you want a port without a login, end each admin's account with tocsin account end NAME.",
       },
