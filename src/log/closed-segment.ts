@@ -21,6 +21,20 @@ export interface SegmentRef {
   readonly packed: boolean;
   /** The size of the segment's file. */
   readonly bytes: number;
+  /** Whether the compressed file stores its readings by series. */
+  readonly isBySeries?: boolean;
+}
+
+export interface SegmentInfo {
+  readonly file: string;
+  readonly sequence: number;
+  /** The entries for which the segment is authoritative. There are none if `lastIndex` is below `firstIndex`. */
+  readonly firstIndex: number;
+  readonly lastIndex: number;
+  readonly bytes: number;
+  readonly closed: boolean;
+  readonly compressed: boolean;
+  readonly isBySeries: boolean;
 }
 
 /** A closed segment in memory. */
@@ -41,6 +55,34 @@ export function lastIndexes(firstIndexes: readonly number[], lastIndex: number):
       return own;
     })
     .toReversed();
+}
+
+/** Describes the segments of a log. `lasts` is the result of {@link lastIndexes}, and the last segment is the active one. */
+export function describeSegments(
+  segments: readonly SegmentRef[],
+  lasts: readonly number[],
+  activeBytes: number,
+): SegmentInfo[] {
+  return segments.map(({ bytes, header, isBySeries = false, packed }, i) => {
+    const closed = i < segments.length - 1;
+    return {
+      file: nameOf(header, packed),
+      sequence: header.sequence,
+      firstIndex: header.previous.index + 1,
+      lastIndex: itemAt(lasts, i),
+      bytes: closed ? bytes : activeBytes,
+      closed,
+      compressed: packed,
+      isBySeries,
+    };
+  });
+}
+
+/** Returns the damage of a segment that is part of the log, but whose file is gone. */
+export function missingFile({ header, packed }: SegmentRef): LogDamage {
+  const { index } = header.previous;
+  const file = nameOf(header, packed);
+  return { file, offset: 0, what: 'the file is gone', index: index + 1, intactUpTo: index };
 }
 
 /** Returns the item at `position` of a list that has one item per segment. Throws if there is none, which is a bug. */
@@ -74,7 +116,7 @@ export async function loadClosed(
   const damage = (offset: number, what: string): LogDamage => {
     return { file, offset, index: intactUpTo + 1, intactUpTo, what };
   };
-  const fault = loaded.fault ?? scan.fault;
+  const fault = loaded.isWhole ? scan.fault : (loaded.fault ?? scan.fault);
   if (fault !== undefined) return damage(fault.offset, fault.what);
   if (scan.tail.index < upTo) return damage(scan.end, `entry ${scan.tail.index + 1} is missing`);
   const joint = later.find(({ header }) => header.previous.index === upTo)?.header.previous;

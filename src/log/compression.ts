@@ -1,14 +1,15 @@
 /**
- * Replaces the plain file of a closed segment with its compressed form.
+ * Replaces the plain file of a closed segment with its compressed form, and later that file with the form by series.
  *
- * At every moment, at least one of the two files is complete and durable. The compressed file is read back and compared
- * before the plain file is deleted, so a fault of the compressor or the disk is detected.
+ * At every moment, at least one file of the segment is complete and durable. A new file is read back and compared
+ * before it replaces the old file, so a fault of the compressor or the disk is detected.
  */
 
+import { isSameBytes } from './by-series/numbers.ts';
 import type { SegmentRef } from './closed-segment.ts';
-import type { DiskFile, LogModules } from './disk.ts';
-import { pack, unpacksTo } from './packed.ts';
-import { nameOf, UNFINISHED } from './segment-file.ts';
+import type { LogModules, Repacked } from './disk.ts';
+import { IMAGE_BYTES_MAX, pack, unpacksTo } from './packed.ts';
+import { nameOf, readOrNothing, UNFINISHED, UNREADABLE, withFile } from './segment-file.ts';
 
 /**
  * The buffer is this fraction larger than the segment that it is allocated for, because segments differ a little in
@@ -35,17 +36,59 @@ export function forCompression(modules: LogModules, pause?: () => Promise<void>)
 }
 
 /** Writes the compressed file beside the plain file. Returns its size. */
-export async function writePacked(
+export function writePacked(
   { header }: SegmentRef,
   image: Uint8Array,
   modules: LogModules,
 ): Promise<number> {
-  const { disk } = modules;
-  const name = nameOf(header, true);
+  const isRight = (written: Uint8Array): Promise<boolean> => unpacksTo(written, image, modules);
+  return writeChecked(nameOf(header, true), pack(image, modules), isRight, modules);
+}
+
+/** Computes the form by series of a compressed segment, and writes nothing. */
+export async function repackedFile(
+  segment: SegmentRef | undefined,
+  { disk, repack }: LogModules,
+): Promise<Repacked> {
+  if (repack === undefined || segment?.packed !== true || segment.isBySeries === true)
+    return { outcome: 'postponed' };
+  const bytes = await withFile(disk, nameOf(segment.header, true), async (file) =>
+    readOrNothing(file, 0, Math.min(await file.size(), IMAGE_BYTES_MAX)),
+  ).catch((error: unknown) => error as Error);
+  // Nothing was changed, so an error such as a lack of file descriptors need not end the node.
+  if (bytes instanceof Error) return { outcome: 'failed', problem: bytes.message };
+  // The file was pruned meanwhile.
+  if (bytes === undefined) return { outcome: 'postponed' };
+  return bytes.length === 0 ? { outcome: 'damaged', problem: UNREADABLE } : repack(bytes);
+}
+
+/** Replaces the compressed file of a segment. Both files have the same name, so one rename does that. */
+export async function writeRepacked(
+  segment: SegmentRef,
+  bytes: Uint8Array,
+  modules: LogModules,
+): Promise<SegmentRef> {
+  const isRight = (written: Uint8Array): boolean => isSameBytes(written, bytes);
+  await writeChecked(nameOf(segment.header, true), [bytes], isRight, modules);
+  return { ...segment, bytes: bytes.length, isBySeries: true };
+}
+
+/** Writes a file under a temporary name, syncs it, reads it back, and only then gives it its name. Returns its size. */
+async function writeChecked(
+  name: string,
+  parts: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  isRight: (written: Uint8Array) => Promise<boolean> | boolean,
+  { disk }: LogModules,
+): Promise<number> {
   const file = await disk.create(name + UNFINISHED);
   try {
-    const size = await writeBlocks(file, image, modules);
-    if (!(await unpacksTo(await file.read(0, size), image, modules))) {
+    let size = 0;
+    for await (const part of parts) {
+      await file.write(size, part);
+      size += part.length;
+    }
+    await file.sync();
+    if (!(await isRight(await file.read(0, size)))) {
       throw new Error(`${name} did not read back as it was written`);
     }
     await disk.rename(name + UNFINISHED, name);
@@ -54,18 +97,4 @@ export async function writePacked(
   } finally {
     await file.close();
   }
-}
-
-async function writeBlocks(
-  file: DiskFile,
-  image: Uint8Array,
-  modules: LogModules,
-): Promise<number> {
-  let size = 0;
-  for await (const part of pack(image, modules)) {
-    await file.write(size, part);
-    size += part.length;
-  }
-  await file.sync();
-  return size;
 }

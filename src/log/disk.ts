@@ -88,4 +88,17 @@ export interface LogModules extends ReadModules {
   readonly witness?: Disk;
   /** Set if the segments that a snapshot replaces are to be kept as former segments. Otherwise they are deleted. */
   readonly keepsFormer?: true;
+  /**
+   * Runs `repack` of `by-series/repack.ts` on the bytes of a file, which it may take over. A node does that in a worker
+   * thread. Without this function, no segment is packed by series.
+   */
+  readonly repack?: (file: Uint8Array) => Promise<Repacked>;
 }
+
+/** The result of packing a compressed segment by series. Its file stays, unless the outcome is `repacked`. */
+export type Repacked =
+  | { readonly outcome: 'repacked'; readonly bytes: Uint8Array }
+  /** `postponed` means that nothing was tried, for example for lack of memory, so a later attempt may succeed. */
+  | { readonly outcome: 'no-smaller' | 'postponed' }
+  /** The old file is `damaged`, or the new file has `failed` its comparison or could not be made. */
+  | { readonly outcome: 'damaged' | 'failed'; readonly problem: string };

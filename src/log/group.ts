@@ -200,6 +200,20 @@ export function entryAt(image: Uint8Array, view: DataView, offset: number): LogE
   };
 }
 
+/**
+ * Like {@link entryAt}, but for a frame that cannot be verified because it lacks readings. It never throws if the
+ * frame's header lies inside the image.
+ */
+export function payloadAt(image: Uint8Array, offset: number): Omit<LogEntry, 'index'> {
+  const view = new DataView(image.buffer, image.byteOffset + offset, ENTRY_FRAME_BYTES);
+  const start = offset + ENTRY_FRAME_BYTES;
+  return {
+    term: getUint64(view, FRAME_AT.term) ?? 0,
+    type: view.getUint8(FRAME_AT.type),
+    data: image.subarray(start, start + view.getUint32(FRAME_AT.length, true)),
+  };
+}
+
 /** Returns the chain hash stored in the entry frame at `offset`, as a view and not a copy. */
 export function chainOfFrame(image: Uint8Array, offset: number): Uint8Array {
   return image.subarray(offset + FRAME_AT.chain, offset + ENTRY_FRAME_BYTES);

@@ -7,21 +7,14 @@
  */
 
 import type { Append } from './append.ts';
+import type { SegmentInfo } from './closed-segment.ts';
 import type { LogFailed } from './damage.ts';
+import type { Repacked } from './disk.ts';
 import type { HardState, LogEntry, LogIdentity, TermRun } from './entry.ts';
 import type { FormerSegment } from './former-segments.ts';
 import type { QuarantinedFile } from './quarantine.ts';
 
-export interface SegmentInfo {
-  readonly file: string;
-  readonly sequence: number;
-  /** The entries for which the segment is authoritative. There are none if `lastIndex` is below `firstIndex`. */
-  readonly firstIndex: number;
-  readonly lastIndex: number;
-  readonly bytes: number;
-  readonly closed: boolean;
-  readonly compressed: boolean;
-}
+export type { SegmentInfo };
 
 export interface CompressionReport {
   readonly segments: number;
@@ -81,6 +74,11 @@ export interface Log {
    * its slices of work.
    */
   compressClosed(pause?: () => Promise<void>): Promise<CompressionReport>;
+  /**
+   * Replaces the compressed segment with this sequence number by its form by series, if that is smaller. Earlier
+   * releases cannot read that form. Appends, pruning and closing do not wait while the new file is computed.
+   */
+  repack(sequence: number): Promise<Repacked>;
   /**
    * Durably records that the log again holds everything it has acknowledged. Does nothing if the log is not healing.
    */

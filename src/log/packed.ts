@@ -1,6 +1,6 @@
 /**
- * Encodes and decodes the compressed form of a closed segment: the unchanged header, then compressed blocks, then an
- * end block.
+ * Encodes and decodes the first compressed form of a closed segment: the unchanged header, then compressed blocks, then
+ * an end block. The folder `by-series` has the second form.
  *
  * Blocks are small, so that packing needs little memory and never occupies a worker thread for long. Each block has
  * checksums of its header and its packed bytes. They are verified first, because a decompressor must not be fed damaged
@@ -34,7 +34,7 @@ const AT = {
   packedCrc: 24,
 } as const;
 
-type Codec = Pick<ReadModules, 'compressor' | 'digest' | 'yieldToEventLoop'>;
+export type Codec = Pick<ReadModules, 'compressor' | 'digest' | 'yieldToEventLoop'>;
 
 export interface Unpacked {
   /** The bytes that could be unpacked. After a fault, they may be shorter than the original segment. */
@@ -59,20 +59,27 @@ export async function* pack(image: Uint8Array, codec: Codec): AsyncGenerator<Uin
   yield encodeBlockHeader(end, codec.digest);
 }
 
-/** Whether the bytes of a file are a compressed segment. A plain segment has the masked start of a group here. */
+/** Whether the bytes of a file are a segment in this form. A plain segment has the masked start of a group here. */
 export function isPacked(bytes: Uint8Array): boolean {
   const hasBlock = bytes.length >= HEADER_BYTES + BLOCK_HEADER_BYTES;
   return hasBlock && viewOf(bytes).getUint32(HEADER_BYTES + AT.magic, true) === BLOCK_MAGIC;
 }
 
-/** Unpacks the bytes of a whole file. */
-export async function unpack(bytes: Uint8Array, codec: Codec): Promise<Unpacked> {
+/** Unpacks the bytes of a whole file. A block whose range of the plain segment `isWanted` rejects stays zero. */
+export async function unpack(
+  bytes: Uint8Array,
+  codec: Codec,
+  isWanted: (from: number, to: number) => boolean = () => true,
+): Promise<Unpacked> {
   const layout = readLayout(bytes, codec.digest);
+  const wanted = layout.blocks.filter((it) =>
+    isWanted(it.plainOffset, it.plainOffset + it.plainBytes),
+  );
   const image = new Uint8Array(layout.plainBytes);
   image.set(bytes.subarray(0, HEADER_BYTES));
   let { fault } = layout;
-  for (let first = 0; first < layout.blocks.length; first += BLOCKS_AT_ONCE) {
-    const blocks = layout.blocks.slice(first, first + BLOCKS_AT_ONCE);
+  for (let first = 0; first < wanted.length; first += BLOCKS_AT_ONCE) {
+    const blocks = wanted.slice(first, first + BLOCKS_AT_ONCE);
     const plains = await Promise.all(blocks.map((block) => unpackBlock(bytes, block, codec)));
     for (const [i, { at, plainOffset }] of blocks.entries()) {
       const plain = plains[i];
@@ -81,6 +88,11 @@ export async function unpack(bytes: Uint8Array, codec: Codec): Promise<Unpacked>
     }
   }
   return { image, fault };
+}
+
+/** Returns the size of the plain segment that {@link unpack} would return, without unpacking anything. */
+export function plainBytesOf(bytes: Uint8Array, digest: Digest): number {
+  return readLayout(bytes, digest).plainBytes;
 }
 
 /** Whether {@link unpack} would return `image`. It keeps only one block in memory at a time. */

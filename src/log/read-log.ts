@@ -9,13 +9,14 @@
  * decides whether a node may use the log.
  */
 
+import type { PartialEntry } from './by-series/partial-entry.ts';
+import type { UnpackedSegment } from './by-series/unpack.ts';
 import { itemAt, lastIndexes } from './closed-segment.ts';
 import type { LogDamage } from './damage.ts';
 import type { Digest, ReadModules } from './disk.ts';
 import { readMark, type DurablePosition } from './durable-mark.ts';
 import { FRESH_HARD_STATE, type HardState, type LogEntry } from './entry.ts';
 import { chainOfFrame, decodeFrame, decodeGroupHeader, GROUP_HEADER_BYTES } from './group.ts';
-import type { Unpacked } from './packed.ts';
 import { loadImage, segmentFileName, sortSegments, type SegmentName } from './segment-file.ts';
 import { decodeHeader, HEADER_BYTES } from './segment-header.ts';
 import { findLaterGroup, tailBefore, viewOf, walkGroup, type WalkTail } from './segment.ts';
@@ -29,8 +30,11 @@ export interface LogRange {
 
 export type LogItem =
   | { readonly kind: 'entry'; readonly entry: LogEntry; readonly chain: Uint8Array }
-  /** A fault that no crash explains. Entries may be missing between it and the next returned entry. */
-  | { readonly kind: 'damage'; readonly damage: LogDamage }
+  /**
+   * A fault that no crash explains. Entries may be missing between it and the next returned entry. A damaged block of
+   * readings is reported for each entry that has lost readings, and `remains` is then what is left of that entry.
+   */
+  | { readonly kind: 'damage'; readonly damage: LogDamage; readonly remains?: PartialEntry }
   /** Bytes at the end that are not a complete group. They are being written right now, or were cut off by a crash. */
   | {
       readonly kind: 'tail';
@@ -59,6 +63,10 @@ export async function* readLog(
     const loaded = await loadEitherForm(name, modules);
     // If a segment has vanished, it was pruned meanwhile, along with all segments before it.
     if (loaded === undefined) continue;
+    if (loaded.entries !== undefined) {
+      yield* walkIncomplete(name, loaded, { from, to: Math.min(to, lastIndex) }, modules.digest);
+      continue;
+    }
     const required = requiredOf(name, i === names.length - 1, lastIndex, mark);
     for (const item of walk(name, loaded, required, modules.digest)) {
       if (item.kind !== 'entry') yield item;
@@ -85,7 +93,8 @@ export async function loadEntries(
   const lasts = lastIndexes(firsts, Number.MAX_SAFE_INTEGER);
   const name = names.find(({ firstIndex }, i) => firstIndex === from && itemAt(lasts, i) >= to);
   const loaded = name === undefined ? undefined : await loadEitherForm(name, modules);
-  if (name === undefined || loaded === undefined || loaded.fault !== undefined) return null;
+  if (name === undefined || loaded === undefined) return null;
+  if (loaded.fault !== undefined && !loaded.isWhole) return null;
   const { image } = loaded;
   const { digest } = modules;
   const view = viewOf(image);
@@ -152,7 +161,7 @@ function requiredOf(
 /** Yields everything in a segment. After damage, it skips to the next intact group. */
 function* walk(
   name: SegmentName,
-  loaded: Unpacked,
+  loaded: UnpackedSegment,
   required: Wanted,
   digest: Digest,
 ): Generator<LogItem> {
@@ -191,6 +200,34 @@ function* walk(
   }
 }
 
+/**
+ * Yields a range of a segment by series that has lost some readings. It goes entry by entry, and not group by group, so
+ * that an entry with lost readings does not take the other entries of its group with it.
+ */
+function* walkIncomplete(
+  name: SegmentName,
+  { entries = [], fault, image }: UnpackedSegment,
+  { from, to }: Required<LogRange>,
+  digest: Digest,
+): Generator<LogItem> {
+  const view = viewOf(image);
+  for (const [i, { offset, remains }] of entries.entries()) {
+    const index = name.firstIndex + i;
+    if (index < from || index > to) continue;
+    const frame = decodeFrame(image, view, offset, image.length, digest);
+    if (typeof frame !== 'string' && frame.kind === 'entry' && frame.entry.index === index) {
+      yield { kind: 'entry', entry: frame.entry, chain: chainOfFrame(image, offset) };
+      continue;
+    }
+    const left = remains?.();
+    const item = damaged(name, fault?.offset ?? 0, fault?.what ?? '', index - 1);
+    yield left?.index === index ? { ...item, remains: left } : item;
+  }
+  const end = name.firstIndex + entries.length - 1;
+  if (end < to && to < Number.MAX_SAFE_INTEGER)
+    yield damaged(name, image.length, `the file ends before entry ${to}, which it held`, end);
+}
+
 /** Returns the tail from which a segment starts. If the header is unreadable, it is derived from the file name. */
 function readHeader(
   name: SegmentName,
@@ -217,12 +254,17 @@ function readHeader(
 async function loadEitherForm(
   name: SegmentName,
   modules: ReadModules,
-): Promise<Unpacked | undefined> {
+): Promise<UnpackedSegment | undefined> {
   const listed = await loadImage(segmentFileName(name), modules);
   return listed ?? loadImage(segmentFileName({ ...name, packed: true }), modules);
 }
 
-function damaged(name: SegmentName, offset: number, what: string, intactUpTo: number): LogItem {
+function damaged(
+  name: SegmentName,
+  offset: number,
+  what: string,
+  intactUpTo: number,
+): Extract<LogItem, { readonly kind: 'damage' }> {
   const file = segmentFileName(name);
   return { kind: 'damage', damage: { file, offset, what, index: intactUpTo + 1, intactUpTo } };
 }

@@ -259,7 +259,7 @@ async function readSegmentRef(
     const what = `it holds segment ${header.sequence}, which begins at entry ${header.previous.index + 1}`;
     return corrupt({ ...damage, what }, directory);
   }
-  return { header, packed: name.packed, bytes: found.bytes };
+  return { header, packed: name.packed, bytes: found.bytes, isBySeries: decoded.isBySeries };
 }
 
 /** Returns the header bytes of a segment and the size of its file, or a message if they cannot be read. */

@@ -2,12 +2,13 @@
  * Names, creates and loads segment files.
  *
  * File names sort in the order of writing. A loaded segment, called its image, is unmasked and decompressed, so other
- * modules need not know in which of the two forms it is stored.
+ * modules need not know in which form it is stored.
  */
 
+import { unpackSegment, type UnpackedSegment } from './by-series/unpack.ts';
 import type { DiskFile, LogModules, ReadableDisk, ReadableFile, ReadModules } from './disk.ts';
 import { applyMask } from './mask.ts';
-import { IMAGE_BYTES_MAX, unpack, type Unpacked } from './packed.ts';
+import { IMAGE_BYTES_MAX, type Unpacked } from './packed.ts';
 import { encodeHeader, HEADER_BYTES, type SegmentHeader } from './segment-header.ts';
 
 /** The parts of a segment's file name. */
@@ -80,10 +81,13 @@ export function nameOf(header: SegmentHeader, packed: boolean): string {
 const PIECE_BYTES = 2 * 1024 * 1024;
 
 /** Reads a whole segment. Returns undefined if the file is gone. A bad sector is returned as a fault. */
-export async function loadImage(file: string, modules: ReadModules): Promise<Unpacked | undefined> {
+export async function loadImage(
+  file: string,
+  modules: ReadModules,
+): Promise<UnpackedSegment | undefined> {
   const bytes = await withFile(modules.disk, file, (opened) => readWhole(opened, modules));
   if (bytes === undefined || 'fault' in bytes) return bytes;
-  if (parseSegmentFileName(file)?.packed === true) return unpack(bytes, modules);
+  if (parseSegmentFileName(file)?.packed === true) return unpackSegment(bytes, modules);
   for (let at = HEADER_BYTES; at < bytes.length; at += PIECE_BYTES) {
     if (at > HEADER_BYTES) await modules.yieldToEventLoop?.();
     applyMask(bytes.subarray(at, at + PIECE_BYTES), at);

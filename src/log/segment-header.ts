@@ -31,13 +31,17 @@ export interface SegmentHeader extends LogIdentity {
 }
 
 export type DecodedHeader =
-  | { readonly ok: true; readonly header: SegmentHeader }
+  | { readonly ok: true; readonly header: SegmentHeader; readonly isBySeries: boolean }
   | { readonly ok: false; readonly code: 'corrupt' | 'newer-format'; readonly what: string };
 
 export const HEADER_BYTES = 256;
 
-/** Must be increased whenever a reader of the older version would misread the new format. */
-export const FORMAT_VERSION = 1;
+/** The format version of plain segments, and of the first compressed form. Every release reads these files. */
+const FIRST_VERSION = 1;
+/** The format version of a segment by series. Only such a file has it, so that earlier releases read all other files. */
+export const BY_SERIES_VERSION = 2;
+/** The highest version that this build reads. A form that an older reader would misread needs a new version. */
+export const FORMAT_VERSION = BY_SERIES_VERSION;
 
 // The magic, the version and the CRC keep their positions in every later version, so that an old
 // program can distinguish a newer store from a damaged one.
@@ -63,7 +67,7 @@ export function encodeHeader(header: SegmentHeader, digest: Digest): Uint8Array 
   const bytes = new Uint8Array(HEADER_BYTES);
   const view = new DataView(bytes.buffer);
   bytes.set(MAGIC);
-  view.setUint16(AT.version, FORMAT_VERSION, true);
+  view.setUint16(AT.version, FIRST_VERSION, true);
   bytes[AT.begunBy] = BEGUN_BY.indexOf(header.begunBy);
   bytes[AT.isHealing] = Number(header.isHealing);
   putUint64(view, AT.sequence, header.sequence);
@@ -76,6 +80,16 @@ export function encodeHeader(header: SegmentHeader, digest: Digest): Uint8Array 
   putId(bytes, AT.hardVote, storedVote(header.hardState.vote));
   putId(bytes, AT.clusterId, header.clusterId);
   putId(bytes, AT.nodeId, header.nodeId);
+  view.setUint32(AT.crc, digest.crc32(bytes.subarray(0, AT.crc)), true);
+  return bytes;
+}
+
+/** Returns a copy of an encoded header with another format version. */
+export function withVersion(header: Uint8Array, version: number, digest: Digest): Uint8Array {
+  const bytes = new Uint8Array(HEADER_BYTES);
+  const view = new DataView(bytes.buffer);
+  bytes.set(header);
+  view.setUint16(AT.version, version, true);
   view.setUint32(AT.crc, digest.crc32(bytes.subarray(0, AT.crc)), true);
   return bytes;
 }
@@ -98,7 +112,7 @@ export function decodeHeader(bytes: Uint8Array, digest: Digest): DecodedHeader {
   const header = readFields(bytes, view);
   return header === undefined
     ? corrupt('the segment header holds values that no log has')
-    : { ok: true, header };
+    : { ok: true, header, isBySeries: version === BY_SERIES_VERSION };
 }
 
 /** Returns the UTF-8 bytes of an id. Throws if they do not fit the id's field. */

@@ -9,18 +9,20 @@ import { ActiveSegment } from './active-segment.ts';
 import { AppendQueue, contentOf, type RenewedAs, type Waiting } from './append-queue.ts';
 import { appendBytes, checkAppend, cutsLog, type Append, type Expected } from './append.ts';
 import {
+  describeSegments,
   entriesOf,
   findSegment,
   itemAt,
   lastIndexes,
   loadClosed,
+  missingFile,
   pointAt,
   type LoadedSegment,
   type SegmentRef,
 } from './closed-segment.ts';
-import { forCompression, writePacked } from './compression.ts';
+import { forCompression, repackedFile, writePacked, writeRepacked } from './compression.ts';
 import { LogDamaged, LogFailed } from './damage.ts';
-import type { LogModules } from './disk.ts';
+import type { LogModules, Repacked } from './disk.ts';
 import type { DurableMark, DurablePosition } from './durable-mark.ts';
 import type { HardState, LogEntry, LogIdentity, LogPoint, TermRun } from './entry.ts';
 import { listFormer, retireSegments, type FormerSegment } from './former-segments.ts';
@@ -29,7 +31,7 @@ import { checkMarkRises, checkSegments, checkSuffix } from './invariants.ts';
 import type { CompressionReport, Log, SegmentInfo } from './log.ts';
 import type { QuarantinedFile } from './quarantine.ts';
 import type { OpenedLog } from './recovery.ts';
-import { createSegment, nameOf, removeSegments } from './segment-file.ts';
+import { createSegment, removeSegments } from './segment-file.ts';
 import { HEADER_BYTES, type SegmentHeader } from './segment-header.ts';
 import { noteTerm } from './segment.ts';
 import { isSameVote, writeVoteRecord, type Vote } from './vote-record.ts';
@@ -184,19 +186,7 @@ export class SegmentedLog implements Log {
   }
 
   segments(): readonly SegmentInfo[] {
-    const lasts = this.#lastIndexes();
-    return this.#segments.map(({ header, packed, bytes }, i) => {
-      const closed = i < this.#segments.length - 1;
-      return {
-        file: nameOf(header, packed),
-        sequence: header.sequence,
-        firstIndex: header.previous.index + 1,
-        lastIndex: lasts[i] ?? this.lastIndex,
-        bytes: closed ? bytes : this.#active.end,
-        closed,
-        compressed: packed,
-      };
-    });
+    return describeSegments(this.#segments, this.#lastIndexes(), this.#active.end);
   }
 
   formerSegments(): Promise<readonly FormerSegment[]> {
@@ -238,6 +228,19 @@ export class SegmentedLog implements Log {
       report.bytesAfter += bytes;
     }
     return report;
+  }
+
+  async repack(sequence: number): Promise<Repacked> {
+    const segment = this.#segments.find(({ header }) => header.sequence === sequence);
+    const result = await repackedFile(segment, this.#modules);
+    if (segment === undefined || result.outcome !== 'repacked') return result;
+    return this.#takeTurn(async () => {
+      // The segment may have been dropped meanwhile. Writing its file then would bring it back.
+      if (this.#isClosed || !this.#segments.includes(segment)) return { outcome: 'postponed' };
+      const written = await this.#guard(() => writeRepacked(segment, result.bytes, this.#modules));
+      this.#segments = this.#segments.map((each) => (each === segment ? written : each));
+      return result;
+    });
   }
 
   async close(): Promise<void> {
@@ -467,10 +470,7 @@ export class SegmentedLog implements Log {
     const position = this.#segments.findIndex(({ header }) => header.sequence === sequence);
     if (position === -1) throw new RangeError(`entry ${previous.index + 1} is no longer kept`);
     if (this.#segments[position] !== gone) return this.#loadFromDisk(position);
-    const what = 'the file is gone';
-    const damage = { file: nameOf(gone.header, gone.packed), offset: 0, what };
-    const intact = { index: previous.index + 1, intactUpTo: previous.index };
-    throw new LogDamaged({ ...damage, ...intact }, this.#modules.disk.directory);
+    throw new LogDamaged(missingFile(gone), this.#modules.disk.directory);
   }
 
   /** Compresses one segment and returns its new size, or undefined if it was dropped meanwhile. */

@@ -206,10 +206,10 @@ describe('a file', () => {
     const node = await openLog({ ...SMALL, nodeId: 'node-2' }, on(disk));
     expect(node).toMatchObject({ refusal: { code: 'other-node' } });
 
-    const newer = await openLog(SMALL, on(createSimulatedDisk({}, ofVersion(2))));
+    const newer = await openLog(SMALL, on(createSimulatedDisk({}, ofVersion(3))));
     expect(newer).toMatchObject({ refusal: { code: 'newer-format' } });
     expect(!newer.ok && newer.refusal.message).toMatch(
-      /log format 2.*reads up to 1.*newer program/,
+      /log format 3.*reads up to 2.*newer program/,
     );
   });
 });

@@ -6,7 +6,14 @@
  */
 
 import { promisify } from 'node:util';
-import { brotliCompress, brotliDecompress, constants } from 'node:zlib';
+import {
+  brotliCompress,
+  brotliCompressSync,
+  brotliDecompress,
+  brotliDecompressSync,
+  constants,
+  type BrotliOptions,
+} from 'node:zlib';
 import type { Compressor } from '../../../log/disk.ts';
 import { MINUTE_MS } from '../../base/lib/time/durations.ts';
 import type { Clock } from '../../base/ports/system.ts';
@@ -29,6 +36,12 @@ const THOROUGH: Settings = {
 /** A node compresses this many bytes a minute thoroughly, which is one segment. A flood needs the processor more. */
 const THOROUGH_BYTES_MAX = 16 * 1024 * 1024;
 
+/**
+ * A result up to this size is decompressed on the calling thread, in under a millisecond. Handing it to the thread pool
+ * would cost more than the work, and a query of a hundred series decompresses thousands of such parts.
+ */
+const BLOCKING_BYTES_MAX = 128 * 1024;
+
 /** A window of 1 MiB. The log compresses blocks of that size, so a larger window would only cost memory. */
 const WINDOW_BITS = 20;
 
@@ -41,29 +54,43 @@ export function createNodeCompressor(clock: Pick<Clock, 'monotonicMs'>): Compres
       const nowMs = clock.monotonicMs();
       if (nowMs - minuteBeganMs >= MINUTE_MS) [minuteBeganMs, bytesInMinute] = [nowMs, 0];
       bytesInMinute += bytes.length;
-      return compressWith(bytesInMinute <= THOROUGH_BYTES_MAX ? THOROUGH : FAST, bytes);
+      return compress(
+        bytes,
+        optionsFor(bytesInMinute <= THOROUGH_BYTES_MAX ? THOROUGH : FAST, bytes),
+      );
     },
   };
 }
 
 export const brotliCompressor: Compressor = {
-  compress: (bytes) => compressWith(FAST, bytes),
-  decompress: (bytes, sizeMax) => {
-    // Node.js rejects a limit of 0, but an empty result is valid.
-    return decompress(bytes, {
-      maxOutputLength: Math.max(1, sizeMax),
-      chunkSize: chunkOf(sizeMax),
-    });
-  },
+  compress: (bytes) => compress(bytes, optionsFor(FAST, bytes)),
+  decompress: (bytes, sizeMax) =>
+    sizeMax <= BLOCKING_BYTES_MAX
+      ? blockingCompressor.decompress(bytes, sizeMax)
+      : decompress(bytes, limitedTo(sizeMax)),
 };
 
-function compressWith(settings: Settings, bytes: Uint8Array): Promise<Uint8Array> {
+/**
+ * Compresses thoroughly, and blocks the calling thread. It is for the thread that packs segments by series. That thread
+ * has a low priority, and must not occupy the thread pool, in which the node's writes wait for their turn.
+ */
+export const blockingCompressor: Compressor = {
+  compress: async (bytes) => brotliCompressSync(bytes, optionsFor(THOROUGH, bytes)),
+  decompress: async (bytes, sizeMax) => brotliDecompressSync(bytes, limitedTo(sizeMax)),
+};
+
+function limitedTo(sizeMax: number): BrotliOptions {
+  // Node.js rejects a limit of 0, but an empty result is valid.
+  return { maxOutputLength: Math.max(1, sizeMax), chunkSize: chunkOf(sizeMax) };
+}
+
+function optionsFor(settings: Settings, bytes: Uint8Array): BrotliOptions {
   const params = {
     ...settings,
     [constants.BROTLI_PARAM_LGWIN]: WINDOW_BITS,
     [constants.BROTLI_PARAM_SIZE_HINT]: bytes.length,
   };
-  return compress(bytes, { params, chunkSize: chunkOf(bytes.length / 2) });
+  return { params, chunkSize: chunkOf(bytes.length / 2) };
 }
 
 /**

@@ -8,6 +8,8 @@
 
 import { readFile, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
+import { startsBySeries } from '../../../../log/by-series/file.ts';
+import { unpackSegment } from '../../../../log/by-series/unpack.ts';
 import { entriesOf, pointAt, type LoadedSegment } from '../../../../log/closed-segment.ts';
 import { decodeBatch } from '../../../../log/codec.ts';
 import type { ReadModules } from '../../../../log/disk.ts';
@@ -15,7 +17,7 @@ import type { LogEntry } from '../../../../log/entry.ts';
 import { committedUpTo } from '../../../../log/former-segments.ts';
 import { encodeGroup } from '../../../../log/group.ts';
 import { applyMask } from '../../../../log/mask.ts';
-import { isPacked, pack, unpack } from '../../../../log/packed.ts';
+import { isPacked, pack } from '../../../../log/packed.ts';
 import { nameOf } from '../../../../log/segment-file.ts';
 import {
   decodeHeader,
@@ -111,9 +113,11 @@ async function readSegment(file: string, checkpoint: Checkpoint): Promise<ReadSe
   const decoded = decodeHeader(bytes, nodeDigest);
   if (!decoded.ok) return decoded.what;
   const { header } = decoded;
-  const wasPacked = isPacked(bytes);
+  const wasPacked = isPacked(bytes) || startsBySeries(bytes);
   if (!wasPacked) applyMask(bytes.subarray(HEADER_BYTES), HEADER_BYTES);
-  const unpacked = wasPacked ? await unpack(bytes, codec) : { image: bytes, fault: undefined };
+  const unpacked = wasPacked
+    ? await unpackSegment(bytes, codec)
+    : { image: bytes, fault: undefined };
   const scan = await scanSegment(unpacked.image, header, codec);
   return { header, image: unpacked.image, scan, wasPacked, fault: unpacked.fault ?? scan.fault };
 }
