@@ -62,8 +62,8 @@ const LEVEL_BYTES = [8 * MB, 95 * MB, 1_000 * MB];
 const TABLE_BYTES = 8 * MB;
 /** LevelDB has no compaction left if its list of files stays the same for this long. */
 const SETTLED_MS = 1_000;
-/** Retention begins to drop at 7/8 of what the journal and the plots leave of `--retention`, if that is under 8 GB. */
-const DROPPED_FROM_PART = (7 / 8) * (29 / 32);
+/** Retention begins to drop at 7/8 of what the journal leaves of `--retention`, if that is under 8 GB. */
+const DROPPED_FROM_PART = (7 / 8) * (15 / 16);
 /** What retention reserves for compaction and for writes in progress. */
 const RESERVED_BYTES = 176 * 2 ** 20;
 

@@ -64,7 +64,6 @@ const settings = workerData as HistorySettings;
 const past = new Past(settings.dataDirectory, (node) => pastRoutesOf(settings, node));
 const queries = new HistoryQueries(settings);
 const running = new Map<number, Running>();
-let isRollingUp = false;
 
 function say(message: FromThread): void {
   parentPort?.postMessage(message);
@@ -175,19 +174,6 @@ async function answer(job: Running, asked: QueryContext): Promise<void> {
   }
 }
 
-/** Precomputes summaries that speed up later queries. Runs only while no query is pending. */
-async function rollUp(): Promise<void> {
-  if (isRollingUp) return;
-  isRollingUp = true;
-  try {
-    while (running.size === 0 && (await withEnd((ended) => queries.rollUp(ended)))) continue;
-  } catch {
-    // The error can be ignored here: the next query reads the log itself and reports the problem.
-  } finally {
-    isRollingUp = false;
-  }
-}
-
 try {
   // On Linux this sets the priority of this thread only.
   if (process.platform === 'linux') setPriority(0, NICE);
@@ -205,7 +191,6 @@ async function run(job: Running): Promise<void> {
     say({ kind: 'end', id, error: (error as Error).message });
   }
   running.delete(id);
-  await rollUp();
 }
 
 parentPort?.on('message', (message: ToThread) => {

@@ -14,11 +14,15 @@ import { brotliCompressor } from '../../../src/io/storage/disk/compressor.ts';
 import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import { createRealDisk } from '../../../src/io/storage/disk/real-disk.ts';
 import { openSnapshotStore } from '../../../src/io/storage/snapshots/open.ts';
+import { packBySeries as packSegment } from '../../../src/log/by-series/encode.ts';
 import { decodeBatch } from '../../../src/log/codec.ts';
-import type { Disk, DiskFile } from '../../../src/log/disk.ts';
+import type { Disk, DiskFile, Repacked } from '../../../src/log/disk.ts';
 import type { LogEntry } from '../../../src/log/entry.ts';
 import type { Log } from '../../../src/log/log.ts';
 import { openLog } from '../../../src/log/open-log.ts';
+import { unpack } from '../../../src/log/packed.ts';
+import { decodeHeader } from '../../../src/log/segment-header.ts';
+import { scanSegment } from '../../../src/log/segment.ts';
 import { Projection } from '../../../src/projections/fold/projection.ts';
 import { INITIAL_STATE } from '../../../src/projections/fold/state/initial.ts';
 import { reducerVersionOf } from '../../../src/projections/fold/state/reducers.ts';
@@ -131,12 +135,33 @@ async function logIn(
       create: true,
       ...(segmentBytesMax === undefined ? {} : { segmentBytesMax }),
     },
-    { disk, digest: nodeDigest, compressor: brotliCompressor },
+    { disk, ...CODEC, repack: repackAnySize },
   );
   if (!result.ok) throw new Error(result.refusal.message);
   const { log } = result;
   onTestFinished(() => log.close());
   return log;
+}
+
+const CODEC = { digest: nodeDigest, compressor: brotliCompressor };
+
+/** Packs a segment by series even if that makes it larger, as it does with the small segments of tests. */
+async function repackAnySize(file: Uint8Array): Promise<Repacked> {
+  const [decoded, { image }] = [decodeHeader(file, nodeDigest), await unpack(file, CODEC)];
+  if (!decoded.ok) throw new Error(decoded.what);
+  const { header } = decoded;
+  const scan = await scanSegment(image, header, CODEC);
+  return { outcome: 'repacked', bytes: await packSegment({ header, image, scan }, CODEC) };
+}
+
+/** Compresses the closed segments, and packs the chosen segments by series. Returns the names of the files by series. */
+export async function packBySeries(
+  log: Log,
+  isChosen: (sequence: number) => boolean = () => true,
+): Promise<readonly string[]> {
+  await log.compressClosed();
+  for (const { sequence } of log.segments()) if (isChosen(sequence)) await log.repack(sequence);
+  return log.segments().flatMap(({ file, isBySeries }) => (isBySeries ? [file] : []));
 }
 
 /** Changes one byte in the middle of the nth segment; returns the name of its file. */

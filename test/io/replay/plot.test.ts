@@ -1,17 +1,14 @@
 /** The readings of a series for a plot, read from a real log: the same whichever way they are found. */
 
-import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
-import { RollupFiles } from '../../../src/io/daemon/app/history/rollup-files.ts';
 import { readingsOf, type ReadingsOptions } from '../../../src/io/replay/readings/readings.ts';
-import { minutesIn } from '../../../src/io/replay/readings/segment-readings.ts';
 import { identityOf } from '../../../src/io/replay/readings/series-identity.ts';
 import { openRecording, type Recording } from '../../../src/io/replay/recording/recording.ts';
 import { encodeBatch } from '../../../src/log/codec.ts';
 import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
-import { flipByte, record, temporaryFolder } from '../cli/recording.ts';
+import { flipByte, packBySeries, record, temporaryFolder } from '../cli/recording.ts';
 
 const BEGIN = 1_700_000_000_000 - (1_700_000_000_000 % 60_000);
 const SECOND_MS = 1_000;
@@ -52,7 +49,6 @@ const batches = Array.from({ length: ENTRIES }, (_, second) =>
 
 function options(over: Partial<ReadingsOptions> = {}): ReadingsOptions {
   return {
-    rollups: null,
     begins: new Map(),
     found: new Map(),
     committedIndex: ENTRIES,
@@ -73,22 +69,23 @@ function expected(id: number, fromS: number, toS: number, stepS: number) {
     min: Array.from(steps.values(), (each) => Math.min(...each)),
     max: Array.from(steps.values(), (each) => Math.max(...each)),
     last: Array.from(steps.values(), (each) => each.at(-1)),
+    damages: [],
   };
 }
 
 describe('a plot of a series', () => {
-  it('is the same from segments, packed or not, from an earlier answer and from rollups', async () => {
+  it('is the same from segments in each packing, and from an earlier answer', async () => {
     const { folder, log } = await recorded(batches, [90]);
     const series = { name: 's.7', id: 7, owns: () => true };
     const to = BEGIN + 179 * SECOND_MS;
     const minutes = { series, from: BEGIN + MINUTE_MS, to, stepMs: MINUTE_MS };
     const seconds = { series, from: BEGIN + 65 * SECOND_MS, to, stepMs: 5 * SECOND_MS };
-    for (const isPacked of [false, true]) {
-      if (isPacked) await log.compressClosed();
+    for (const packing of ['plain', 'compressed', 'by series']) {
+      if (packing === 'compressed') await log.compressClosed();
+      if (packing === 'by series') expect((await packBySeries(log)).length).toBeGreaterThan(5);
       const recording = await opened(folder);
       expect(recording.segments.length).toBeGreaterThan(5);
-      const rollups = new RollupFiles(path.join(folder, `readings-${isPacked}`), 1e9);
-      const asked = options({ rollups });
+      const asked = options();
       const first = await readingsOf(recording, minutes, asked);
       expect(first).toEqual(expected(7, 60, 179, 60));
       expect(await readingsOf(recording, seconds, asked)).toEqual(expected(7, 65, 179, 5));
@@ -101,12 +98,10 @@ describe('a plot of a series', () => {
         },
       };
       expect(await readingsOf(counting, minutes, asked)).toEqual(first);
-      for (let next = rollups.takeWanted(); next !== null; next = rollups.takeWanted()) {
-        await rollups.save(next, await minutesIn(recording, next, () => undefined));
-      }
-      expect(await readingsOf(counting, minutes, options({ rollups }))).toEqual(first);
       expect(reads.count).toBe(0);
-      expect((await readdir(path.join(folder, `readings-${isPacked}`))).length).toBeGreaterThan(3);
+      // Without the earlier answer, only a segment by series need not be loaded whole.
+      expect(await readingsOf(counting, minutes, options())).toEqual(first);
+      expect(reads.count === 0).toBe(packing === 'by series');
     }
   });
 
@@ -120,6 +115,9 @@ describe('a plot of a series', () => {
     expect(plot.at).toHaveLength(ENTRIES - 1);
     const missing = expected(7, 0, ENTRIES - 1, 1).at.filter((at) => !plot.at.includes(at));
     expect(missing).toHaveLength(1);
+    expect(plot.damages).toEqual([
+      expect.stringMatching(/^readings may be missing, because .* damaged/),
+    ]);
   });
 
   it('never shows the readings of a forgotten series as those of the one that has its id now', async () => {

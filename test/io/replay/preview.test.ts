@@ -29,7 +29,7 @@ import { define, ownRoute, put } from '../../support/scenario-definitions.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { override, PEOPLE, rotation } from '../../support/schedules.ts';
 import { thorough } from '../../support/thorough.ts';
-import { record, temporaryFolder } from '../cli/recording.ts';
+import { packBySeries, record, temporaryFolder } from '../cli/recording.ts';
 import { recorded, scenarioWith as scenarioOfFile } from './incident.ts';
 
 const iso = (at: number): string => new Date(at).toISOString();
@@ -222,6 +222,10 @@ describe('the preview of a check that ran', () => {
         const preview = await previewOf(scenario, change, { folder, from });
         expect(sorted(preview)).toEqual(sorted(happened(scenario, change.name)));
         expect(preview.warnings).toEqual([]);
+        const packed = await temporaryFolder();
+        const sketch = { batches: scenario.log, snapshotsAt, segmentBytesMax: 3_000 };
+        await packBySeries(await record(packed, sketch), (sequence) => sequence % 4 > 0);
+        expect(await previewOf(scenario, change, { folder: packed, from })).toEqual(preview);
         notified += Object.keys(preview.notifications).length;
       },
     );

@@ -220,6 +220,7 @@ function recordingOf({ disk }: Host): Recording {
     logFolder: 'log',
     read: (range) => readLog(range, modules),
     load: (range) => loadEntries(range, modules),
+    selectSeries: () => () => Promise.resolve(null),
     exportedFrom: null,
     exportedLeader: null,
     clock: new BelievedClock(),

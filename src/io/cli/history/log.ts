@@ -140,7 +140,9 @@ async function printLog(
     return routine === null;
   };
   async function* batches() {
-    for await (const all of readings ? scan.rows(readings.decode) : scan.rows(commandRows(kind))) {
+    for await (const all of readings
+      ? scan.rows(readings.decode, readings.selection)
+      : scan.rows(commandRows(kind))) {
       count += all.length;
       const rows = [...all].filter(isShown);
       if (rows.length === 0) continue;

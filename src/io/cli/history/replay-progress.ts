@@ -107,6 +107,18 @@ export function withProgress(
         yield item;
       }
     },
+    selectSeries: (selection) => {
+      const [read, progress] = [
+        recording.selectSeries(selection),
+        new Progress(stream, recording, to),
+      ];
+      return async (range) => {
+        const entries = await read(range);
+        // A read of only one entry is a lookup here too.
+        if (entries !== null && range.to > range.from) progress.at(range.to, pass);
+        return entries;
+      };
+    },
   };
 }
 

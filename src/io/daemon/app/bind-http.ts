@@ -38,7 +38,6 @@ import { warnOfLinkPrefix } from './config/link-prefix.ts';
 import { exposure, type WebAccess } from './config/web-access.ts';
 import { writeBackupKey } from './data/backup-key.ts';
 import { HistoryThread } from './history/history-thread.ts';
-import { rollupBytesOf } from './history/rollup-bytes.ts';
 import { httpFormats } from './http-formats.ts';
 import { backupFor } from './journal/backups.ts';
 import { historyReachOf } from './journal/status-json.ts';
@@ -285,15 +284,13 @@ async function listen(
 }
 
 function historyOf(
-  { classicNames, dataDirectory, memoryLimitBytes, programs, retentionBytes }: DaemonOptions,
+  { classicNames, dataDirectory, memoryLimitBytes, programs }: DaemonOptions,
   { externalUrl, logger, metrics, node, snapshots }: HttpPortModules,
 ): HistoryThread {
   const settings = {
     dataDirectory: path.resolve(dataDirectory),
     classicNames,
     version: VERSION,
-    rollupFolder: path.resolve(dataDirectory, 'readings'),
-    rollupBytesMax: rollupBytesOf(retentionBytes),
   };
   const { historyHeapBytes, historyUntilBytes } = memoryShares(memoryLimitBytes);
   const memory = {

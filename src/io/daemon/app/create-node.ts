@@ -13,7 +13,6 @@ import type { ConfigFile } from './config/config-file.ts';
 import { finalizeInMs } from './data/release-time.ts';
 import type { Storage } from './data/storage.ts';
 import { warnOfFailedAttempts } from './failed-attempts.ts';
-import { rollupBytesOf } from './history/rollup-bytes.ts';
 import type { Instruments } from './instruments.ts';
 import { journalBytesOf } from './journal/limits.ts';
 import { shareJournal } from './journal/members.ts';
@@ -97,8 +96,7 @@ export async function createNode(
       sendsMax: Math.min(connectionShares(options).sends, memory.sends),
       queueBytesMax: memory.queueBytes,
       retentionMs,
-      retentionBytes:
-        retentionBytes - rollupBytesOf(retentionBytes) - journalBytesOf(retentionBytes),
+      retentionBytes: retentionBytes - journalBytesOf(retentionBytes),
       tickMs: TICK_MS,
       snapshotEntries: SNAPSHOT_ENTRIES,
       snapshotMs: SNAPSHOT_MS,

@@ -1,10 +1,10 @@
 /** Turns the entries of the log into the rows of `tocsin log`: one row for each command, or for each wanted reading. */
 
-import { COMMAND_KINDS, tagOf } from '../../../commands/command.ts';
+import { COMMAND_KINDS, tagOf, type Batch } from '../../../commands/command.ts';
 import { NO_TIME, sentTimes, type Observe } from '../../../commands/input/observe.ts';
+import type { SelectedEntry, SeriesSelection } from '../../../log/by-series/select.ts';
 import { decodeBatch } from '../../../log/codec.ts';
 import { takeEncoded } from '../../../log/encoded-readings.ts';
-import type { LogEntry } from '../../../log/entry.ts';
 import { decodeConfState } from '../../../raft/confchange.ts';
 import { COMMANDS } from '../recording/fold.ts';
 import type { Recording } from '../recording/recording.ts';
@@ -28,21 +28,26 @@ export interface CommandRow {
 }
 
 /** Returns a decoder for the commands of these kinds, or of all kinds if `kinds` is undefined. */
-export function commandRows(kinds?: ReadonlySet<string>): (entry: LogEntry) => Decoded<CommandRow> {
+export function commandRows(
+  kinds?: ReadonlySet<string>,
+): (entry: SelectedEntry) => Decoded<CommandRow> {
   const isWanted = (kind: string): boolean => kinds?.has(kind) ?? true;
   const tags = new Set(COMMAND_KINDS.filter(isWanted).map(tagOf));
-  return ({ data, index, term, type }) => {
+  return (entry) => {
+    const { index } = entry;
     const rowsOf = (at: number, kind: string, content: Content) => (): readonly CommandRow[] =>
       isWanted(kind) ? [{ index, at, kind, content }] : [];
-    if (type !== COMMANDS) {
+    if ('data' in entry && entry.type !== COMMANDS) {
+      const { data, term, type } = entry;
       const kind = raftKindOf(type);
       if (kind === 'newLeader') return { at: null, rows: rowsOf(0, kind, { term }) };
       const { learners, voters, votersOutgoing } = decodeConfState(data);
       return { at: null, rows: rowsOf(0, kind, { voters, votersOutgoing, learners }) };
     }
-    const passedAt = isWanted(EMPTY) ? null : takeEncoded(data, () => undefined, tags);
+    const canPass = 'data' in entry && !isWanted(EMPTY);
+    const passedAt = canPass ? takeEncoded(entry.data, () => undefined, tags) : null;
     if (passedAt !== null) return { at: passedAt };
-    const { at, commands } = decodeBatch(data);
+    const { at, commands } = 'data' in entry ? decodeBatch(entry.data) : entry;
     if (commands.length === 0) return { at, rows: rowsOf(at, EMPTY, {}) };
     const wanted = commands.filter(({ kind }) => isWanted(kind));
     const rows = () =>
@@ -72,14 +77,19 @@ export class ReadingRows {
   readonly names: SeriesNames;
   /** The number of readings whose series cannot be known, because earlier entries or snapshots are missing. */
   unnamed = 0;
+  /** What `decode` needs from a segment by series. */
+  readonly selection: SeriesSelection;
   readonly #isWanted: (name: string) => boolean;
 
   constructor(recording: Recording, isWanted: (name: string) => boolean) {
     this.names = new SeriesNames(recording, isWanted);
+    this.selection = { ids: (segment) => this.names.candidates(segment), hasName: isWanted };
     this.#isWanted = isWanted;
   }
 
-  readonly decode = ({ data, index, type }: LogEntry): Decoded<ReadingRow> => {
+  readonly decode = (entry: SelectedEntry): Decoded<ReadingRow> => {
+    if (!('data' in entry)) return this.#decoded(entry, entry.index);
+    const { data, index, type } = entry;
     if (type !== COMMANDS && raftKindOf(type)) return { at: null };
     // Nearly all entries have only readings of other series. Finding that out needs no decoding.
     let mayBeWanted = false as boolean;
@@ -89,10 +99,14 @@ export class ReadingRows {
         mayBeWanted = known[ids[i] as number] !== null;
     });
     if (encodedAt !== null && !mayBeWanted) return { at: encodedAt };
-    const { at, commands } = decodeBatch(data);
+    return this.#decoded(decodeBatch(data), index);
+  };
+
+  #decoded({ at, commands }: Batch, index: number): Decoded<ReadingRow> {
+    if (commands.length === 0) return { at };
     const observes = commands.filter((each) => each.kind === 'observe');
     return { at, rows: () => this.#rowsOf(observes, index, at) };
-  };
+  }
 
   async #rowsOf(observes: readonly Observe[], index: number, at: number): Promise<ReadingRow[]> {
     const rows: ReadingRow[] = [];

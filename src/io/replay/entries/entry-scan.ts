@@ -3,7 +3,8 @@
  * replay it needs no state, so an unknown part ends with the last missing entry.
  */
 
-import type { LogEntry } from '../../../log/entry.ts';
+import type { SelectedEntry, SeriesSelection } from '../../../log/by-series/select.ts';
+import type { LogItem } from '../../../log/read-log.ts';
 import { isAfter, isBefore, type Range } from '../recording/point.ts';
 import { knownUntil, type Recording } from '../recording/recording.ts';
 import { isInRange } from '../recording/run.ts';
@@ -15,6 +16,9 @@ export interface Decoded<Row> {
   /** Is called only if the entry lies in the range. Absent if the entry has nothing to show. */
   readonly rows?: () => readonly Row[] | Promise<readonly Row[]>;
 }
+
+/** An item of the log, or the entries of a segment by series with only the selected readings. */
+type Item = LogItem | { readonly kind: 'selected'; readonly entries: Iterable<SelectedEntry> };
 
 /** Rows are handed on when this many wait, or after this time, so that a rare row does not wait for further rows. */
 const BATCH = { rows: 200, ms: 200 } as const;
@@ -32,6 +36,8 @@ export class EntryScan {
   readonly #unknown: Unknown[] = [];
   /** The number of unknown parts whose end has a time. The next entry with a time ends the other parts. */
   #timedParts = 0;
+  /** The first entry that the latest damage may have affected. */
+  #damagedAt = 0;
   /** The last entry that was read, or the position from which reading starts. */
   #last: { readonly index: number; readonly at: number };
 
@@ -53,22 +59,25 @@ export class EntryScan {
     return all.filter((each) => touches(this.#range, each));
   }
 
-  /** Yields the rows of the range in order, in batches. `decode` throws if it cannot read an entry. Call this once. */
-  async *rows<Row>(decode: (entry: LogEntry) => Decoded<Row>): AsyncGenerator<readonly Row[]> {
+  /**
+   * Yields the rows of the range in order, in batches. `decode` throws if it cannot read an entry. With a `selection`,
+   * it may get entries that have only the selected readings. Call this once.
+   */
+  async *rows<Row>(
+    decode: (entry: SelectedEntry) => Decoded<Row>,
+    selection?: SeriesSelection,
+  ): AsyncGenerator<readonly Row[]> {
     const { to } = this.#range;
     let [waiting, dueMs] = [[] as Row[], performance.now() + BATCH.ms];
-    let [isOver, damagedAt] = [false, 0];
+    let isOver = false;
     /** Raft's entries directly before the range. They have no time, so they belong to the range if the next entry does. */
     let leading: Decoded<Row>[] = [];
-    for await (const item of this.#recording.read({ from: this.#last.index + 1 })) {
-      if (item.kind === 'tail') {
-        this.tail = `${item.file} ends in an incomplete write of ${item.bytes} bytes at ${item.offset}`;
-      } else if (item.kind === 'damage') {
-        const { file, index, offset, what } = item.damage;
-        this.damages.add(`${this.#recording.logFolder}/${file} at byte ${offset}: ${what}`);
-        damagedAt = index;
-      } else {
-        const decoded = this.#take(item.entry, decode);
+    const from = this.#last.index + 1;
+    for await (const item of selection
+      ? this.#selected(from, selection)
+      : this.#recording.read({ from })) {
+      for (const entry of this.#entriesOf(item)) {
+        const decoded = this.#take(entry, decode);
         const { at, index } = this.#last;
         if (isInRange(this.#range, index, at)) {
           for (const { rows } of [...leading.splice(0), decoded]) {
@@ -77,17 +86,63 @@ export class EntryScan {
           }
         } else leading = decoded.at === null && decoded.rows ? [...leading, decoded] : [];
         if ((isOver = to !== null && isBefore(to, index + 1, at))) break;
+        if (waiting.length >= BATCH.rows) yield waiting.splice(0);
       }
-      if (waiting.length < BATCH.rows && (waiting.length === 0 || performance.now() < dueMs))
-        continue;
+      if (isOver) break;
+      if (waiting.length === 0 || performance.now() < dueMs) continue;
       yield waiting;
       [waiting, dueMs] = [[], performance.now() + BATCH.ms];
     }
-    if (!isOver) this.#markEnd(damagedAt > this.#last.index);
+    if (!isOver) this.#markEnd(this.#damagedAt > this.#last.index);
     yield waiting;
   }
 
-  #take<Row>(entry: LogEntry, decode: (entry: LogEntry) => Decoded<Row>): Decoded<Row> {
+  /** Yields each segment by series as one item, and the other segments entry by entry. */
+  async *#selected(from: number, selection: SeriesSelection): AsyncGenerator<Item> {
+    const recording = this.#recording;
+    const readSeries = recording.selectSeries(selection);
+    const starts = new Set(recording.segments);
+    let next = Math.max(from, recording.segments[0] ?? 1);
+    /** Selects from the entry `next` to the end of its segment. If that succeeds, it moves `next` beyond the segment. */
+    const selectNext = async (): Promise<Item | null> => {
+      const end = recording.segments.find((first) => first > next);
+      const entries = end === undefined ? null : await readSeries({ from: next, to: end - 1 });
+      if (end !== undefined && entries !== null) next = end;
+      return entries && { kind: 'selected', entries };
+    };
+    for (let selected = await selectNext(); ; selected = await selectNext()) {
+      for await (const item of selected === null ? recording.read({ from: next }) : []) {
+        yield item;
+        if (item.kind !== 'entry' || !starts.has(item.entry.index + 1)) continue;
+        next = item.entry.index + 1;
+        if ((selected = await selectNext()) !== null) break;
+      }
+      if (selected === null) return;
+      yield selected;
+    }
+  }
+
+  /** Returns the entries of an item, and takes note of damage and of the log's tail. */
+  #entriesOf(item: Item): Iterable<SelectedEntry> {
+    switch (item.kind) {
+      case 'selected':
+        return item.entries;
+      case 'entry':
+        return [item.entry];
+      case 'tail':
+        this.tail = `${item.file} ends in an incomplete write of ${item.bytes} bytes at ${item.offset}`;
+        return [];
+      case 'damage': {
+        const { file, index, offset, what } = item.damage;
+        this.damages.add(`${this.#recording.logFolder}/${file} at byte ${offset}: ${what}`);
+        this.#damagedAt = index;
+        // Another directory may have supplied the whole entry already.
+        return item.remains !== undefined && index > this.#last.index ? [item.remains] : [];
+      }
+    }
+  }
+
+  #take<Row>(entry: SelectedEntry, decode: (entry: SelectedEntry) => Decoded<Row>): Decoded<Row> {
     const { index } = entry;
     if (index > this.#last.index + 1) {
       const isStart = index <= (this.#recording.segments[0] ?? 1);

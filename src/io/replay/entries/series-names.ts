@@ -6,6 +6,7 @@
  * Only if neither neighbouring snapshot proves the name, the log is folded from the earlier snapshot.
  */
 
+import type { SeriesOfSegment } from '../../../log/by-series/select.ts';
 import { seriesGenerationOf } from '../../../projections/fold/sources/series/series-ids.ts';
 import type { KeptState, State } from '../../../projections/fold/state/state.ts';
 import { rowAt } from '../../../projections/fold/state/store/paged-table.ts';
@@ -45,36 +46,80 @@ export class SeriesNames {
    * cannot be known. Call it in the order of the log.
    */
   async find(id: number, generation: number, index: number): Promise<string | null | undefined> {
-    const name = this.#proven(id, generation) ?? (await this.#search(id, generation, index));
-    if (name === undefined) return undefined;
+    const generations = { min: generation, max: generation };
+    const name = this.#proven(id, generations) ?? (await this.#search(id, generation, index));
+    return name === undefined ? undefined : this.#remember(id, generation, name);
+  }
+
+  /**
+   * Returns the ids of a segment whose readings may be wanted. It leaves out an id only if a snapshot proves that the id
+   * belongs to an unwanted series throughout the segment. {@link find} decides about the other ids.
+   */
+  async candidates({ generations, ids, lastIndex }: SeriesOfSegment): Promise<readonly number[]> {
+    const isOneGeneration = generations.min === generations.max;
+    const known = isOneGeneration ? this.known(generations.min) : [];
+    const neighbours = this.#neighboursOf(lastIndex);
+    const unloaded = [...neighbours];
+    const candidates: number[] = [];
+    for (const id of ids) {
+      if (id < 0 || known[id] === null) continue;
+      let name = known[id] ?? this.#proven(id, generations);
+      while (name === undefined && unloaded.length > 0) {
+        await this.#hold(unloaded.shift() as ManifestHead, neighbours);
+        name = this.#proven(id, generations);
+      }
+      const isWanted =
+        name === undefined ||
+        (isOneGeneration
+          ? this.#remember(id, generations.min, name) !== null
+          : this.#isWanted(name));
+      if (isWanted) candidates.push(id);
+    }
+    return candidates;
+  }
+
+  /** Adds a name to {@link known}. Returns the name, or null if the series is not wanted. */
+  #remember(id: number, generation: number, name: string | null): string | null {
     this.known(generation);
     // An array that is filled far beyond its end becomes a slow dictionary.
     while (this.#names.length < id && name !== null) this.#names.push(undefined);
     return (this.#names[id] = name !== null && this.#isWanted(name) ? name : null);
   }
 
-  #proven(id: number, generation: number): string | undefined {
+  /** Returns the name that an id had in all these generations, if a loaded snapshot proves it. */
+  #proven(id: number, { max, min }: SeriesOfSegment['generations']): string | undefined {
     for (const state of this.#snapshots.values()) {
-      if (state === null || seriesGenerationOf(state.facts) < generation) continue;
-      const name = nameIn(state, id, generation);
+      if (state === null || seriesGenerationOf(state.facts) < max) continue;
+      const name = nameIn(state, id, min);
       if (name !== undefined) return name;
     }
     return undefined;
   }
 
+  /** Returns the snapshot at or after the entry `index`, and then the snapshot before it, as far as they exist. */
+  #neighboursOf(index: number): readonly ManifestHead[] {
+    const { manifests } = this.#recording;
+    const before = manifests.findLastIndex((each) => each.index < index);
+    return [manifests[before + 1], manifests[before]].filter((each) => !!each);
+  }
+
+  /** Loads the tables of one of the `neighbours`, unless they are loaded. It drops the tables of all other snapshots. */
+  async #hold(manifest: ManifestHead, neighbours: readonly ManifestHead[]): Promise<void> {
+    if (this.#snapshots.has(manifest.index)) return;
+    for (const held of this.#snapshots.keys())
+      if (!neighbours.some((each) => each.index === held)) this.#snapshots.delete(held);
+    this.#snapshots.set(manifest.index, await this.#load(manifest, TABLES));
+  }
+
   /** Returns null if the fold has ignored the reading, because its series was forgotten while it was on its way. */
   async #search(id: number, generation: number, index: number): Promise<string | null | undefined> {
-    const { manifests } = this.#recording;
-    const earlier = manifests.filter((each) => each.index < index);
-    const neighbours = [manifests[earlier.length], earlier.at(-1)].filter((each) => !!each);
+    const neighbours = this.#neighboursOf(index);
     for (const manifest of neighbours) {
-      if (this.#snapshots.has(manifest.index)) continue;
-      for (const held of this.#snapshots.keys())
-        if (!neighbours.some((each) => each.index === held)) this.#snapshots.delete(held);
-      this.#snapshots.set(manifest.index, await this.#load(manifest, TABLES));
-      const name = this.#proven(id, generation);
+      await this.#hold(manifest, neighbours);
+      const name = this.#proven(id, { min: generation, max: generation });
       if (name !== undefined) return name;
     }
+    const earlier = this.#recording.manifests.filter((each) => each.index < index);
     const base = earlier.at(-1)?.index ?? 0;
     if (this.#follower?.base !== base) this.#follower = { base, ...(await this.#follow(earlier)) };
     const state = await stateBefore(this.#follower, index);

@@ -5,7 +5,7 @@
 
 import type { Command } from '../../../commands/command.ts';
 import { sentTimes } from '../../../commands/input/observe.ts';
-import type { LogEntry } from '../../../log/entry.ts';
+import type { SelectedEntry } from '../../../log/by-series/select.ts';
 import type { Alert, KeptState, State } from '../../../projections/fold/state/state.ts';
 import { rowAt, rowsOf } from '../../../projections/fold/state/store/paged-table.ts';
 import { entries, get } from '../../../projections/fold/state/store/table.ts';
@@ -41,7 +41,13 @@ export class FoldingReader extends Reader {
     for (const [key, alert] of entries(state.alerts)) this.#trackInhibitor(this.at, key, alert);
   }
 
-  protected take(entry: LogEntry): number | null {
+  protected selection(): null {
+    return null;
+  }
+
+  protected take(entry: SelectedEntry): number | null {
+    if (!('data' in entry))
+      throw new Error(`entry ${entry.index} is partial, and cannot be folded`);
     const folded = this.#fold.entry(entry);
     if (folded === null || folded.before === null || folded.after === null) return null;
     const { after, batch, before, transitions } = folded;

@@ -5,7 +5,7 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LogEntry } from '../../../log/entry.ts';
+import type { SelectedEntry, SeriesSelection } from '../../../log/by-series/select.ts';
 import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
 import type { State } from '../../../projections/fold/state/state.ts';
 import { earliestKnown } from '../recording/range.ts';
@@ -82,7 +82,10 @@ export abstract class Reader {
   }
 
   /** Adds the inputs found in an entry. Returns the entry's time, or null for a Raft entry without commands. */
-  protected abstract take(entry: LogEntry): number | null;
+  protected abstract take(entry: SelectedEntry): number | null;
+
+  /** Returns the part of the log that `take` needs, or null if it needs whole entries. */
+  protected abstract selection(): SeriesSelection | null;
 
   protected isDone(): boolean {
     return this.inputs.full !== null || this.isAtHole;
@@ -92,7 +95,7 @@ export abstract class Reader {
     let hasTime = true;
     const shouldContinue = (): boolean =>
       hasTime && this.index < lastIndex && this.at <= to && !this.isDone();
-    const take = (entry: LogEntry): void => {
+    const take = (entry: SelectedEntry): void => {
       if (entry.index <= this.index || !shouldContinue()) return;
       // Set the flag first, so that an entry for which `take` throws also counts as a hole.
       this.isAtHole = true;
@@ -103,10 +106,14 @@ export abstract class Reader {
       if (entry.index % PROGRESS_ENTRIES === 0) hasTime = !isLate();
     };
     const pass = async (): Promise<void> => {
+      const selection = this.selection();
+      const readSeries = selection && recording.selectSeries(selection);
       for (const [i, from] of recording.segments.entries()) {
         const last = Math.min((recording.segments[i + 1] ?? Infinity) - 1, lastIndex);
         if (last <= this.index || !shouldContinue()) continue;
-        (await recording.load({ from, to: last }))?.(take);
+        const selected = await readSeries?.({ from, to: last });
+        if (selected) for (const entry of selected) take(entry);
+        else (await recording.load({ from, to: last }))?.(take);
         if (last <= this.index || !shouldContinue()) continue;
         for await (const item of recording.read({ from: this.index + 1, to: last })) {
           if (item.kind === 'entry') take(item.entry);

@@ -9,7 +9,7 @@
 import { tagOf, type Command } from '../../../commands/command.ts';
 import { unpackTimes } from '../../../commands/input/observe.ts';
 import { LIMITS } from '../../../commands/limits.ts';
-import type { LogEntry } from '../../../log/entry.ts';
+import type { SelectedEntry, SeriesSelection } from '../../../log/by-series/select.ts';
 import { seriesGenerationOf } from '../../../projections/fold/sources/series/series-ids.ts';
 import { rowsOf } from '../../../projections/fold/state/store/paged-table.ts';
 import type { PresentSeries, PreviewQuery } from '../../base/ports/preview.ts';
@@ -87,8 +87,18 @@ export class Scanner extends Reader {
     return this.isUncertain || super.isDone();
   }
 
-  protected take(entry: LogEntry): number | null {
-    return readEntry(entry, this.#addReadings, this.#others);
+  /** A series gets its id either from the starting snapshot, or later from the present state. */
+  protected selection(): SeriesSelection {
+    const ids = Array.from(this.#present.values(), ({ id }) => id);
+    for (let id = 0; id < this.#positions.length; id++) if (this.#positions[id] !== 0) ids.push(id);
+    return { ids: () => ids, hasName: this.#selects, tags: DECODED_TAGS };
+  }
+
+  protected take(entry: SelectedEntry): number | null {
+    const before = this.readings;
+    const at = readEntry(entry, this.#addReadings, this.#others);
+    if ('readings' in entry) this.readings = before + entry.readings;
+    return at;
   }
 
   readonly #addReadings: ReadingsHandler = (at, count, ids, values, fields) => {

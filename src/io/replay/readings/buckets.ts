@@ -1,6 +1,7 @@
 /** Aggregates readings into the time buckets of a plot. Each bucket is `stepMs` wide. */
 
-import { MINUTE_MS, type Minutes } from './columns.ts';
+import { MINUTE_MS } from '../../base/lib/time/durations.ts';
+import type { Reading } from './segment-readings.ts';
 import type { SeriesIdentity } from './series-identity.ts';
 
 /** The buckets of a plot, as columns of equal length. Buckets without a reading are left out. */
@@ -17,6 +18,25 @@ interface Bucket {
   max: number;
   last: number;
   lastAt: number;
+}
+
+/** The readings of one minute. `lastAt` is the start of the minute. */
+export type Minute = Readonly<Bucket>;
+
+/** Aggregates readings by minute. They must be in the order of the log. */
+export function minutesOf(readings: readonly Reading[]): readonly Minute[] {
+  const minutes: Bucket[] = [];
+  for (const { at, value } of readings) {
+    const [minute, lastAt] = [minutes.at(-1), at - (at % MINUTE_MS)];
+    if (minute?.lastAt !== lastAt) {
+      minutes.push({ min: value, max: value, last: value, lastAt });
+      continue;
+    }
+    minute.min = Math.min(minute.min, value);
+    minute.max = Math.max(minute.max, value);
+    minute.last = value;
+  }
+  return minutes;
 }
 
 export class PlotBuckets {
@@ -36,12 +56,10 @@ export class PlotBuckets {
   }
 
   /** Adds the minutes that overlap the range, except minutes in which the id belonged to another series. */
-  addMinutes({ last, max, min, minute }: Minutes, series: SeriesIdentity): void {
-    for (let i = 0; i < minute.length; i++) {
-      const at = (minute[i] as number) * MINUTE_MS;
-      if (at + MINUTE_MS <= this.#from || at > this.#to || !series.owns(at)) continue;
-      const bucket = { min: min[i] as number, max: max[i] as number, last: last[i] as number };
-      this.#merge(at, { ...bucket, lastAt: at });
+  addMinutes(minutes: readonly Minute[], series: SeriesIdentity): void {
+    for (const minute of minutes) {
+      const at = minute.lastAt;
+      if (at + MINUTE_MS > this.#from && at <= this.#to && series.owns(at)) this.#merge(at, minute);
     }
   }
 

@@ -2,9 +2,9 @@
 
 import type { Command } from '../../../commands/command.ts';
 import type { Observe } from '../../../commands/input/observe.ts';
+import type { SelectedEntry } from '../../../log/by-series/select.ts';
 import { decodeBatch } from '../../../log/codec.ts';
 import { takeEncoded } from '../../../log/encoded-readings.ts';
-import type { LogEntry } from '../../../log/entry.ts';
 import { COMMANDS } from '../recording/fold.ts';
 
 /**
@@ -31,14 +31,16 @@ export interface OtherCommands {
  * Most entries are read without being decoded, which is much faster.
  */
 export function readEntry(
-  { data, type }: LogEntry,
+  entry: SelectedEntry,
   handle: ReadingsHandler,
   others?: OtherCommands,
 ): number | null {
-  if (type !== COMMANDS) return null;
-  const encodedAt = takeEncoded(data, handle, others?.tags);
-  if (encodedAt !== null) return encodedAt;
-  const { at, commands } = decodeBatch(data);
+  if ('data' in entry) {
+    if (entry.type !== COMMANDS) return null;
+    const encodedAt = takeEncoded(entry.data, handle, others?.tags);
+    if (encodedAt !== null) return encodedAt;
+  }
+  const { at, commands } = 'data' in entry ? decodeBatch(entry.data) : entry;
   for (const command of commands) {
     if (command.kind !== 'observe') others?.handle(at, command);
     else handle(at, command.ids.length, command.ids, command.values, command);

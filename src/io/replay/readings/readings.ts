@@ -1,25 +1,21 @@
 /**
  * Reads one series from the recorded log for a plot: the minimum, the maximum and the last value in each time bucket.
  *
- * A query extracts only its own series, and reports the segments for which a rollup would have helped. Series ids are
- * reused, so a reading counts only if its id belonged to this series at the time.
+ * A query extracts only its own series. Series ids are reused, so a reading counts only if its id belonged to this
+ * series at the time.
  */
 
+import { MINUTE_MS } from '../../base/lib/time/durations.ts';
 import { firstTimeIn } from '../recording/first-entry.ts';
 import type { Recording } from '../recording/recording.ts';
-import { PlotBuckets, type PlotColumns } from './buckets.ts';
-import { MINUTE_MS, MinuteColumns, type Minutes } from './columns.ts';
-import type { Rollup } from './rollup.ts';
-import { readingsIn, type SegmentRange } from './segment-readings.ts';
+import { minutesOf, PlotBuckets, type Minute, type PlotColumns } from './buckets.ts';
+import {
+  readingsIn,
+  type SegmentFindings,
+  type SegmentRange,
+  type SeriesSource,
+} from './segment-readings.ts';
 import type { SeriesIdentity } from './series-identity.ts';
-
-/** The store for the rollups of closed segments. */
-export interface Rollups {
-  /** Returns the rollup of a segment, or null if it is missing or damaged. */
-  load(segment: SegmentRange): Promise<Rollup | null>;
-  /** Reports that a query had to read the segment itself, so a rollup of it is worth making. */
-  want(segment: SegmentRange): void;
-}
 
 export interface ReadingsQuery {
   readonly series: SeriesIdentity;
@@ -30,15 +26,14 @@ export interface ReadingsQuery {
 }
 
 export interface ReadingsOptions {
-  /** If null, every query reads the log. */
-  readonly rollups: Rollups | null;
   /**
    * A cache of each segment's start time, keyed by its first index. Queries fill it; pass the same map to the next
    * query.
    */
   readonly begins: Map<number, number>;
   /**
-   * A cache of the minutes read from closed segments that have no rollup. It serves the next query for the same series.
+   * A cache of the minutes read from closed segments. It serves the next query for the same series, which matters most
+   * for segments that are not packed by series.
    */
   readonly found: Map<string, FoundMinutes>;
   /** Entries after this index may still change, so a segment that reaches beyond it is never cached. */
@@ -47,32 +42,39 @@ export interface ReadingsOptions {
   readonly onProgress: () => void;
 }
 
-/** The minutes of one series in a segment, and the time of the segment's last entry. */
-export interface FoundMinutes {
-  readonly minutes: readonly Minutes[];
-  readonly toAt: number;
+/** The minutes of one series in a segment. */
+export interface FoundMinutes extends SegmentFindings {
+  readonly minutes: readonly Minute[];
 }
 
+/** The most damaged segments that a plot names. */
+const DAMAGES_MAX = 10;
+
+/** `damages` in the result has a sentence for each damaged segment that the plot had to read. */
 export async function readingsOf(
   recording: Recording,
   query: ReadingsQuery,
   options: ReadingsOptions,
-): Promise<PlotColumns> {
+): Promise<PlotColumns & { readonly damages: readonly string[] }> {
+  const { id, name } = query.series;
+  const selection = { ids: () => (id < 0 ? [] : [id]), hasName: (each: string) => each === name };
+  const source = { recording, readSeries: recording.selectSeries(selection) };
   const buckets = new PlotBuckets(query);
   const segments = segmentsOf(recording);
   const first = await firstSegment(recording, segments, query.from, options);
+  const add = query.stepMs >= MINUTE_MS ? addMinutes : addReadings;
+  const damages: string[] = [];
   for (const segment of segments.slice(first)) {
     options.onProgress();
-    const toAt =
-      query.stepMs >= MINUTE_MS
-        ? await addMinutes(recording, segment, { query, buckets, options })
-        : await addReadings(recording, segment, { query, buckets, options });
+    const { damage, toAt } = await add(segment, { source, query, buckets, options });
+    if (damage !== null && damages.length < DAMAGES_MAX) damages.push(damage);
     if (toAt > query.to) break;
   }
-  return buckets.columns();
+  return { ...buckets.columns(), damages };
 }
 
 interface Work {
+  readonly source: SeriesSource;
   readonly query: ReadingsQuery;
   readonly buckets: PlotBuckets;
   readonly options: ReadingsOptions;
@@ -85,55 +87,42 @@ function segmentsOf({ segments }: Recording): readonly SegmentRange[] {
   });
 }
 
-/**
- * Adds the individual readings of a segment. Like {@link addMinutes}, it returns the time of the segment's last entry.
- */
+/** Adds the individual readings of a segment. */
 async function addReadings(
-  recording: Recording,
   segment: SegmentRange,
-  { options: { onProgress }, query: { from, series, to }, buckets }: Work,
-): Promise<number> {
-  const { readings, toAt } = await readingsIn(recording, segment, series, onProgress);
+  { buckets, options: { onProgress }, query: { from, series, to }, source }: Work,
+): Promise<SegmentFindings> {
+  const { readings, ...findings } = await readingsIn(source, segment, series, onProgress);
   for (const { at, isNamed, value } of readings) {
     if (at >= from && at <= to && (isNamed || series.owns(at))) buckets.add(at, value);
   }
-  return toAt;
+  return findings;
 }
 
-async function addMinutes(
-  recording: Recording,
-  segment: SegmentRange,
-  work: Work,
-): Promise<number> {
-  const { query, buckets } = work;
-  const { minutes, toAt } = await minutesOf(recording, segment, work);
-  for (const each of minutes) buckets.addMinutes(each, query.series);
-  return toAt;
-}
-
-/** Returns the minutes of one series in a segment. Tries the rollup, then the cache, then the log. */
-async function minutesOf(
-  recording: Recording,
-  segment: SegmentRange,
-  { options, query: { series } }: Work,
-): Promise<FoundMinutes> {
-  const { committedIndex, found, onProgress, rollups } = options;
+/** Adds the minutes of a segment, from the cache or else from the log. */
+async function addMinutes(segment: SegmentRange, work: Work): Promise<SegmentFindings> {
+  const { series } = work.query;
+  const { committedIndex, found } = work.options;
   const isClosed = segment.lastIndex <= committedIndex;
-  const rollup = isClosed ? await rollups?.load(segment) : null;
-  const kept = (await rollup?.minutes(series.id, series.name)) ?? null;
-  if (kept !== null) return { minutes: kept, toAt: rollup?.toAt ?? 0 };
   const key = `${segment.firstIndex} ${series.id} ${series.name}`;
-  const known = isClosed ? found.get(key) : undefined;
-  if (known !== undefined) return known;
-  const { readings, toAt } = await readingsIn(recording, segment, series, onProgress);
-  const columns = new MinuteColumns();
-  for (const { at, isNamed, value } of readings) columns.add(isNamed ? 0 : 1, at, value);
-  const read = { minutes: [columns.minutesOf(0), columns.minutesOf(1)], toAt };
-  if (!isClosed) return read;
-  rollups?.want(segment);
-  if (found.size >= FOUND_MAX) found.clear();
-  found.set(key, read);
+  const read = (isClosed ? found.get(key) : undefined) ?? (await readMinutes(segment, work));
+  if (isClosed && read.damage === null && !found.has(key)) {
+    if (found.size >= FOUND_MAX) found.clear();
+    found.set(key, read);
+  }
+  work.buckets.addMinutes(read.minutes, series);
   return read;
+}
+
+async function readMinutes(
+  segment: SegmentRange,
+  { options: { onProgress }, query: { series }, source }: Work,
+): Promise<FoundMinutes> {
+  const { readings, ...findings } = await readingsIn(source, segment, series, onProgress);
+  // A series is sent by name only until its id is known, so the readings with the id count as the later ones.
+  const named = minutesOf(readings.filter(({ isNamed }) => isNamed));
+  const known = minutesOf(readings.filter(({ isNamed }) => !isNamed));
+  return { ...findings, minutes: [...named, ...known] };
 }
 
 /** The most entries in the cache `found`, at a few kilobytes each. A full cache is cleared. */

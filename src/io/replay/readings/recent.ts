@@ -14,8 +14,8 @@ import { takeReadings } from './segment-readings.ts';
 const RANGE_MS = HOUR_MS;
 const STEP_MS = 15 * SECOND_MS;
 /**
- * Segments are read newest first. No further segment is opened after this many readings (of all series), or after
- * `SEGMENTS_MAX` segments.
+ * Segments are read newest first. No further segment is opened after this many readings, or after `SEGMENTS_MAX`
+ * segments. The readings of other series count too, except in a segment by series, where they are not read.
  */
 const READINGS_MAX = 10_000_000;
 const SEGMENTS_MAX = 16;
@@ -68,6 +68,11 @@ export class RecentReader {
     this.#kept.delete(key);
     let count = 0;
     const collectorOf = collectors(query, found, now);
+    const names = new Set(query.series.map(({ name }) => name));
+    const readSeries = recording.selectSeries({
+      ids: () => query.series.map(({ id }) => id).filter((id) => id >= 0),
+      hasName: (name) => names.has(name),
+    });
     let lastIndex = appliedIndex;
     for (const first of recording.segments.toReversed().slice(0, SEGMENTS_MAX)) {
       if (lastIndex <= untilIndex || count >= READINGS_MAX) break;
@@ -77,7 +82,12 @@ export class RecentReader {
         count += length;
         collect(at, length, ...columns);
       };
-      const { fromAt } = await takeReadings(recording, range, () => take, onProgress);
+      const { fromAt } = await takeReadings(
+        { recording, readSeries },
+        range,
+        () => take,
+        onProgress,
+      );
       lastIndex = first - 1;
       if (fromAt > 0 && fromAt < now - RANGE_MS && found.every(({ last }) => last !== null)) break;
     }

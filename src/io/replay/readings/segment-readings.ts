@@ -1,17 +1,21 @@
 /**
- * Reads the readings in one segment of the log: either the readings of one series, or per-minute aggregates of all
- * series.
+ * Reads the readings of some series in one segment of the log.
  *
- * A segment holds a million readings, so other commands are not decoded if that can be avoided. In a damaged segment,
- * the intact entries are still read.
+ * A segment by series gives just those series. Any other segment is read whole, but its other commands are not decoded
+ * if that can be avoided. In a damaged segment, the intact readings are still read.
  */
 
-import type { LogEntry } from '../../../log/entry.ts';
+import type { SelectedEntry } from '../../../log/by-series/select.ts';
+import type { ReadSeries } from '../../../log/read-series.ts';
 import type { Recording } from '../recording/recording.ts';
-import { MinuteColumns } from './columns.ts';
 import { readEntry, type ReadingsHandler } from './entry-readings.ts';
-import type { SegmentMinutes } from './rollup.ts';
 import type { SeriesIdentity } from './series-identity.ts';
+
+/** The log, and the reader of the series that a query has selected in it. */
+export interface SeriesSource {
+  readonly recording: Recording;
+  readonly readSeries: ReadSeries;
+}
 
 /** A range of log indexes that lies within one segment. */
 export interface SegmentRange {
@@ -19,10 +23,13 @@ export interface SegmentRange {
   readonly lastIndex: number;
 }
 
-/** The times of a segment's first and last entry, as epoch milliseconds; 0 if it has no entry with commands. */
-interface Times {
+/** What reading a segment has found besides its readings. */
+export interface SegmentFindings {
+  /** The times of the segment's first and last entry, as epoch milliseconds; 0 if it has no entry with commands. */
   readonly fromAt: number;
   readonly toAt: number;
+  /** A sentence about the first damage in the segment, or null if no damage was met. */
+  readonly damage: string | null;
 }
 
 /** One reading. `isNamed` says that it came with the name of its series, and not with its id. */
@@ -39,11 +46,11 @@ const NO_ID = -(2 ** 31);
 
 /** Returns the readings of one series in a segment, in time order. */
 export async function readingsIn(
-  recording: Recording,
+  source: SeriesSource,
   segment: SegmentRange,
   { id: wanted, name }: SeriesIdentity,
   onProgress: () => void,
-): Promise<Times & { readonly readings: readonly Reading[] }> {
+): Promise<SegmentFindings & { readonly readings: readonly Reading[] }> {
   let readings: Reading[] = [];
   const known = wanted < 0 ? NO_ID : wanted;
   const begin = (): ReadingsHandler => {
@@ -58,53 +65,37 @@ export async function readingsIn(
       }
     };
   };
-  return { ...(await takeReadings(recording, segment, begin, onProgress)), readings };
-}
-
-/** Returns the per-minute aggregates of all series in a segment. */
-export async function minutesIn(
-  recording: Recording,
-  segment: SegmentRange,
-  onProgress: () => void,
-): Promise<SegmentMinutes> {
-  let [known, named] = [new MinuteColumns(), new MinuteColumns()];
-  let positions = new Map<string, number>();
-  const begin = (): ReadingsHandler => {
-    [known, named, positions] = [new MinuteColumns(), new MinuteColumns(), new Map()];
-    return (at, count, ids, values, { names = [] }) => {
-      for (const name of names) if (!positions.has(name)) positions.set(name, positions.size);
-      for (let i = 0; i < count; i++) {
-        const id = ids[i] as number;
-        if (id >= 0) known.add(id, at, values[i] as number);
-        else named.add(positions.get(names[-1 - id] ?? '') ?? 0, at, values[i] as number);
-      }
-    };
-  };
-  const times = await takeReadings(recording, segment, begin, onProgress);
-  return { ...times, known, named, names: [...positions.keys()] };
+  return { ...(await takeReadings(source, segment, begin, onProgress)), readings };
 }
 
 /**
- * Passes all readings of a segment to the handler that `begin` returns. If the fast read meets damage, `begin` is
- * called again and the segment is read a second time, entry by entry.
+ * Passes at least the selected readings of a segment to the handler that `begin` returns. If the fast read meets damage,
+ * `begin` is called again and the segment is read a second time, entry by entry.
  */
 export async function takeReadings(
-  recording: Recording,
+  { readSeries, recording }: SeriesSource,
   { firstIndex: from, lastIndex: to }: SegmentRange,
   begin: () => ReadingsHandler,
   onProgress: () => void,
-): Promise<Times> {
+): Promise<SegmentFindings> {
   let [fromAt, toAt] = [0, 0];
+  let damage: string | null = null;
   let handle = begin();
-  const read = (entry: LogEntry): void => {
+  const read = (entry: SelectedEntry): void => {
     if (entry.index % PROGRESS_ENTRIES === 0) onProgress();
     toAt = readEntry(entry, handle) ?? toAt;
     if (fromAt === 0) fromAt = toAt;
   };
-  if ((await recording.load({ from, to }))?.(read) === true) return { fromAt, toAt };
+  const selected = await readSeries({ from, to });
+  for (const entry of selected ?? []) read(entry);
+  if (selected !== null || (await recording.load({ from, to }))?.(read) === true)
+    return { fromAt, toAt, damage };
   [fromAt, toAt, handle] = [0, 0, begin()];
   for await (const item of recording.read({ from, to })) {
     if (item.kind === 'entry') read(item.entry);
+    if (item.kind !== 'damage' || item.damage.index < from || item.damage.index > to) continue;
+    damage ??= `readings may be missing, because ${item.damage.file} of the log is damaged: ${item.damage.what}`;
+    if (item.remains !== undefined) read(item.remains);
   }
-  return { fromAt, toAt };
+  return { fromAt, toAt, damage };
 }

@@ -29,6 +29,7 @@ export async function openRecordingOrBackup(given: string): Promise<OpenedRecord
       journal,
       async *read() {},
       load: () => Promise.resolve(null),
+      selectSeries: () => () => Promise.resolve(null),
       commitIndex: () => Promise.resolve(index),
       healed: new Set(),
       clusterId,

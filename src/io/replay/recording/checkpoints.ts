@@ -17,6 +17,13 @@ export function withCheckpoints(recording: Recording, checkpoint?: Checkpoint): 
       await checkpoint();
       return recording.load(range);
     },
+    selectSeries: (selection) => {
+      const read = recording.selectSeries(selection);
+      return async (range) => {
+        await checkpoint();
+        return read(range);
+      };
+    },
     snapshots: recording.snapshots && snapshotsWithCheckpoints(recording.snapshots, checkpoint),
   };
 }

@@ -75,7 +75,8 @@ export async function* configuringIn(
   for await (const item of recording.read({})) {
     if (item.kind === 'damage') {
       const { file, offset, what } = item.damage;
-      read.damages.push(`${recording.logFolder}/${file} at byte ${offset}: ${what}`);
+      const damage = `${recording.logFolder}/${file} at byte ${offset}: ${what}`;
+      if (!read.damages.includes(damage)) read.damages.push(damage);
     }
     if (item.kind !== 'entry') continue;
     const { data, index, type } = item.entry;

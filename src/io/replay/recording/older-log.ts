@@ -7,6 +7,7 @@
 
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
+import type { SeriesSelection } from '../../../log/by-series/select.ts';
 import type { ReadModules } from '../../../log/disk.ts';
 import { epochOf } from '../../../log/epoch.ts';
 import {
@@ -16,6 +17,7 @@ import {
   type LogRange,
   type SegmentEntries,
 } from '../../../log/read-log.ts';
+import { seriesReader, type ReadSeries } from '../../../log/read-series.ts';
 import { sortSegments } from '../../../log/segment-file.ts';
 import type { ManifestHead } from '../../base/ports/snapshots.ts';
 import {
@@ -67,6 +69,7 @@ interface OwnLog extends MemberLog {
   readonly manifests: readonly ManifestHead[];
   readonly snapshots: ReadOnlySnapshots | null;
   load(range: Required<LogRange>): Promise<SegmentEntries | null>;
+  selectSeries(selection: SeriesSelection): ReadSeries;
 }
 
 /** Returns the recording of one data directory, extended by the copies in that directory. */
@@ -79,6 +82,8 @@ export async function withOlderLog<Recording extends OwnLog>(
   if (oldest === undefined) return own;
   const [ownFrom = 1] = own.segments;
   const copied = pieces.flatMap(({ note }) => note.snapshots ?? []);
+  const pieceOf = (range: Required<LogRange>): Piece | undefined =>
+    pieces.find(({ from, to }) => from <= range.from && range.to <= to);
   return {
     ...own,
     async *read(range: LogRange) {
@@ -91,8 +96,17 @@ export async function withOlderLog<Recording extends OwnLog>(
     },
     load: async (range: Required<LogRange>) => {
       if (range.from >= ownFrom) return own.load(range);
-      const piece = pieces.find(({ from, to }) => from <= range.from && range.to <= to);
+      const piece = pieceOf(range);
       return piece === undefined ? null : loadEntries(range, piece.log).catch(ifDeleted(null));
+    },
+    selectSeries: (selection: SeriesSelection): ReadSeries => {
+      const readOwn = own.selectSeries(selection);
+      return async (range) => {
+        if (range.from >= ownFrom) return readOwn(range);
+        const piece = pieceOf(range);
+        // A copy has only about an hour of segments, so listing it for each segment costs little.
+        return piece ? seriesReader(selection, piece.log)(range).catch(ifDeleted(null)) : null;
+      };
     },
     segments: [...pieces.flatMap(({ segments }) => segments), ...own.segments],
     manifests: joinedManifests([...own.manifests, ...copied]),
@@ -131,7 +145,7 @@ async function* readPiece(
       if (item.kind === 'entry') yield item;
       if (item.kind !== 'damage') continue;
       const file = path.relative(logFolder, path.join(log.disk.directory, item.damage.file));
-      yield { kind: 'damage', damage: { ...item.damage, file } };
+      yield { ...item, damage: { ...item.damage, file } };
     }
   } catch (error) {
     ifDeleted(null)(error);

@@ -7,6 +7,7 @@
 
 import { stat } from 'node:fs/promises';
 import path from 'node:path';
+import type { SeriesSelection } from '../../../log/by-series/select.ts';
 import { isShadowCluster } from '../../../log/cluster-id.ts';
 import type { ReadModules } from '../../../log/disk.ts';
 import type { LogEntry } from '../../../log/entry.ts';
@@ -18,6 +19,7 @@ import {
   type LogRange,
   type SegmentEntries,
 } from '../../../log/read-log.ts';
+import { seriesReader, type ReadSeries } from '../../../log/read-series.ts';
 import { sortSegments, segmentFileName, withFile } from '../../../log/segment-file.ts';
 import { decodeHeader, HEADER_BYTES } from '../../../log/segment-header.ts';
 import { REDUCERS_MAX } from '../../../projections/fold/state/reducers.ts';
@@ -68,6 +70,11 @@ export interface Recording {
    * Loads the entries of one segment, many times faster than {@link read}. Returns null if only `read` can supply them.
    */
   load(range: Required<LogRange>): Promise<SegmentEntries | null>;
+  /**
+   * Returns a reader of some series, for one query. For a few series of a segment that is packed by series, it is a
+   * hundred times faster than {@link load}.
+   */
+  selectSeries(selection: SeriesSelection): ReadSeries;
   /** Returns the newest commit index that the log has recorded. Later entries may also be committed. */
   commitIndex(): Promise<number>;
   /**
@@ -185,6 +192,10 @@ export function limitedTo(recording: Recording, last: number): Recording {
     read: ({ from, to = last }) =>
       recording.read({ ...(from === undefined ? {} : { from }), to: Math.min(to, last) }),
     load: ({ from, to }) => recording.load({ from, to: Math.min(to, last) }),
+    selectSeries: (selection) => {
+      const read = recording.selectSeries(selection);
+      return ({ from, to }) => read({ from, to: Math.min(to, last) });
+    },
     lastIndex: Math.min(last, recording.lastIndex),
     segments: segments.filter((first) => isWithin(first)),
     manifests: manifests.filter(({ index }) => isWithin(index)),
@@ -228,6 +239,7 @@ async function joinParts(parts: readonly Recording[]): Promise<OpenedRecording> 
     unrecorded: [],
     read: (range) => readJoined(range, sorted, healed),
     load: () => Promise.resolve(null),
+    selectSeries: () => () => Promise.resolve(null),
     commitIndex: () => first.commitIndex(),
     healed,
     clusterId: first.clusterId,
@@ -277,6 +289,7 @@ async function openPart(
       unrecorded: [],
       read: (range) => readLog(range, log),
       load: (range) => loadEntries(range, log),
+      selectSeries: (selection) => seriesReader(selection, log),
       commitIndex: async () => (await readHardState(log)).commit,
       healed: new Set(),
       clusterId: found.clusterId,

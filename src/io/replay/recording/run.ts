@@ -353,7 +353,9 @@ export class Replay {
         const { file, offset, what } = item.damage;
         const position = { index: item.damage.index, at: this.tally.lastAt };
         this.#damagedAt = item.damage.index;
-        this.damages.push(`${this.#recording.logFolder}/${file} at byte ${offset}: ${what}`);
+        const damage = `${this.#recording.logFolder}/${file} at byte ${offset}: ${what}`;
+        if (this.damages.at(-1) === damage) return NONE;
+        this.damages.push(damage);
         return [{ ...position, what: 'damage', file, offset, problem: what }];
       }
       case 'tail':

@@ -45,13 +45,17 @@ export async function surveyOf(
   const marked = new Set(recording.manifests.map(({ index }) => index));
   const starts = new Set(recording.segments);
   let firstIndex = 0;
-  let last: LogEntry | null = null;
+  let last = null as Pick<LogEntry, 'index' | 'term'> | null;
   let timed: Uint8Array | null = null;
   let before: Uint8Array | null = null;
   for await (const item of recording.read({})) {
     if (item.kind === 'damage') {
       const { file, offset, what } = item.damage;
-      damages.push(`${recording.logFolder}/${file} at byte ${offset}: ${what}`);
+      const damage = `${recording.logFolder}/${file} at byte ${offset}: ${what}`;
+      if (damages.at(-1) !== damage) damages.push(damage);
+      // The damage says which readings this entry lacks, so the entry does not also count as missing.
+      if (last !== null && item.remains?.index === last.index + 1)
+        [last, before] = [{ index: item.remains.index, term: last.term }, null];
     }
     if (item.kind !== 'entry') continue;
     const { chain, entry } = item;

@@ -74,7 +74,7 @@ export const readingsSchema = z
     unknown: stringList
       .optional()
       .describe(
-        'The times in the range that this member has not recorded. Absent if there are none.',
+        'The times in the range that this member has not recorded, and damage that may have cost readings. Absent if there is neither.',
       ),
   })
   .describe('The readings of one series in columns of equal length.');

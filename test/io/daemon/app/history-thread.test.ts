@@ -54,8 +54,6 @@ function open(freeBytes?: () => number) {
     dataDirectory: '',
     classicNames: false,
     version: '',
-    rollupFolder: '',
-    rollupBytesMax: 0,
   };
   const file = new URL(`data:text/javascript,${encodeURIComponent(PROGRAM)}`);
   const thread = new HistoryThread(file, settings, {

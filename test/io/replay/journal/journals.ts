@@ -84,6 +84,7 @@ export function recordingOf(log: readonly Uint8Array[], directories: string[] = 
       }
     },
     load: () => Promise.resolve(null),
+    selectSeries: () => () => Promise.resolve(null),
     commitIndex: () => Promise.resolve(log.length),
     healed: new Set(),
     clusterId: 'test',

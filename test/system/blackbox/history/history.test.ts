@@ -1,21 +1,13 @@
 /** Queries to a running node about its history. */
 
-import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { readingsSchema, timelineLineSchema } from '../../../../src/io/service/api/history.ts';
 import { storiesSchema } from '../../../../src/io/service/api/stories.ts';
 import { longDescribe } from '../../../support/long.ts';
 import { inProcess } from '../in-process.ts';
-import {
-  configFile,
-  scratch,
-  start,
-  tocsin,
-  until,
-  type Daemon,
-  type Finished,
-} from '../program.ts';
+import { configFile, scratch, start, tocsin, type Daemon, type Finished } from '../program.ts';
 
 async function node(): Promise<Daemon> {
   const folder = await scratch();
@@ -38,7 +30,7 @@ async function asked(daemon: Daemon, path: string) {
 }
 
 longDescribe('the log of a running node', () => {
-  it('gives the readings of a series for a plot, from rollups where segments are closed', async () => {
+  it('gives the readings of a series for a plot, from closed segments and from the open segment', async () => {
     const folder = await scratch();
     const config = await configFile(
       folder,
@@ -65,16 +57,6 @@ longDescribe('the log of a running node', () => {
       expect([Math.min(...min), Math.max(...max), last.at(-1)]).toEqual([80, 99, values.at(-1)]);
       expect(at).toEqual(at.toSorted((a, b) => a - b));
     }
-    // They are made once the questions are answered.
-    const rollupFiles = async () => {
-      const files = await readdir(`${dataDir}/readings`).catch(() => []);
-      return files.filter((file) => file.endsWith('.rollup'));
-    };
-    await until(async () => (await rollupFiles()).length > 1);
-    const rollups = await rollupFiles();
-    for (const file of rollups)
-      await writeFile(`${dataDir}/readings/${file}`, 'TOCROLL1 and no more');
-    expect(Math.max(...(await plot('&step=1m')).max)).toBe(99);
     expect(readingsSchema.parse(await n1.get('/tocsin/v1/readings?series=rack.b')).at).toEqual([]);
     expect(await asked(n1, '/tocsin/v1/readings')).toMatchObject({ status: 400 });
 

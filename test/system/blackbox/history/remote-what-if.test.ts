@@ -97,7 +97,7 @@ it('a what-if ends when its client leaves, and the next what-if gets its turn', 
   const log = (): void => undefined;
   const thread = new HistoryThread(
     new URL('../../../../dist/io/bundle/history-thread.js', import.meta.url),
-    { dataDirectory, classicNames: false, version: '', rollupFolder: '', rollupBytesMax: 0 },
+    { dataDirectory, classicNames: false, version: '' },
     {
       // This clock stands still, so no timeout can end the what-if or its thread.
       clock: new HandClock(0),

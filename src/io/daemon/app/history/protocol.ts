@@ -17,9 +17,6 @@ export interface HistorySettings {
   readonly dataDirectory: string;
   readonly classicNames: boolean;
   readonly version: string;
-  /** The folder for rollups of readings, and their size limit. */
-  readonly rollupFolder: string;
-  readonly rollupBytesMax: number;
 }
 
 /** The node's position at the time of a query. Nothing after the applied entry is shown. */

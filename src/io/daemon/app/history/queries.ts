@@ -12,7 +12,6 @@ import { Previewer } from '../../../replay/preview/previewer.ts';
 import { withTimes } from '../../../replay/reader/times.ts';
 import { readingsOf, type ReadingsOptions } from '../../../replay/readings/readings.ts';
 import { RecentReader } from '../../../replay/readings/recent.ts';
-import { minutesIn } from '../../../replay/readings/segment-readings.ts';
 import { identityOf } from '../../../replay/readings/series-identity.ts';
 import { withCheckpoints } from '../../../replay/recording/checkpoints.ts';
 import type { Point, Range } from '../../../replay/recording/point.ts';
@@ -35,7 +34,6 @@ import { pages } from './pages.ts';
 import { refused, type QueryContext } from './past.ts';
 import { behindOf, type HistorySettings } from './protocol.ts';
 import { review } from './review.ts';
-import { RollupFiles } from './rollup-files.ts';
 import { SharedRecording } from './shared-recording.ts';
 import { shifts } from './shifts.ts';
 
@@ -52,7 +50,6 @@ type Query = URLSearchParams;
 
 export class HistoryQueries {
   readonly #recording: SharedRecording;
-  readonly #rollups: RollupFiles;
   readonly #answers = new Map<string, (recording: Recording, work: Work) => Promise<Response>>([
     [HISTORY_PATHS.readings, (recording, work) => this.#readings(recording, work)],
     [RECENT_READINGS_PATH, (recording, work) => this.#recentReadings(recording, work)],
@@ -71,7 +68,6 @@ export class HistoryQueries {
 
   constructor(settings: HistorySettings) {
     this.#recording = new SharedRecording(settings.dataDirectory);
-    this.#rollups = new RollupFiles(settings.rollupFolder, settings.rollupBytesMax);
   }
 
   /**
@@ -142,19 +138,6 @@ export class HistoryQueries {
     return Response.json({ ...preview, warnings: [...warnings, ...unknown] });
   }
 
-  /**
-   * Builds one of the rollups that earlier queries lacked. Returns false if none is wanted. It takes a few tenths of a
-   * second, so call it only while no query is waiting.
-   */
-  async rollUp(ended: Promise<void>): Promise<boolean> {
-    const segment = this.#rollups.takeWanted();
-    if (segment === null) return false;
-    const opened = await this.#recording.until(ended);
-    if (!opened.ok) return false;
-    await this.#rollups.save(segment, await minutesIn(opened.recording, segment, () => undefined));
-    return true;
-  }
-
   async #open({ checkpoint, ended, present }: QueryContext): Promise<Recording | Response> {
     const opened = await this.#recording.until(ended, present.manifests);
     return opened.ok ? withCheckpoints(opened.recording, checkpoint) : refused(503, opened.message);
@@ -183,18 +166,16 @@ export class HistoryQueries {
     if (typeof step === 'string') return refused(400, step);
     const id = Number(query.get('id') ?? -1);
     const known = id < 0 ? null : { id, isReused: query.get('reused') === '1' };
-    await this.#rollups.forgetBefore(recording.segments[0] ?? 1);
-    const columns = await readingsOf(
+    const { damages, ...columns } = await readingsOf(
       recording,
       { series: await identityOf(recording, series, known, to), from, to, stepMs: step },
       {
-        rollups: this.#rollups,
         ...this.#segments,
         committedIndex: appliedIndex,
         onProgress: asked.onProgress,
       },
     );
-    const unknown = unknownIn(recording, from, range.to);
+    const unknown = [...unknownIn(recording, from, range.to), ...damages];
     const answer: ReadingsAnswer = {
       series,
       ...span,
@@ -236,10 +217,7 @@ async function timeOf(recording: Recording, point: Point, otherwise: number): Pr
   return (await entryUpTo(recording, point))?.at ?? otherwise;
 }
 
-/**
- * Returns the step in milliseconds, or an error message. Steps of whole minutes are read from rollups, and shorter
- * steps from the log.
- */
+/** Returns the step in milliseconds, or an error message. */
 function stepOf(text: string | null, rangeMs: number): number | string {
   if (text === null) {
     return Math.max(1, Math.ceil(rangeMs / LIMITS.stepsDefault / MINUTE_MS)) * MINUTE_MS;

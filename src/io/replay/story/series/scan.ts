@@ -2,9 +2,9 @@
 
 import type { Lead } from '../../../../commands/cluster/leadership.ts';
 import { tagOf } from '../../../../commands/command.ts';
+import type { SelectedEntry } from '../../../../log/by-series/select.ts';
 import { decodeBatch } from '../../../../log/codec.ts';
 import { takeEncoded } from '../../../../log/encoded-readings.ts';
-import type { LogEntry } from '../../../../log/entry.ts';
 import { ReadingRows, type ReadingRow } from '../../entries/entry-rows.ts';
 import { EntryScan, type Decoded } from '../../entries/entry-scan.ts';
 import type { Point, Range } from '../../recording/point.ts';
@@ -65,7 +65,9 @@ export async function scanReadings(
   const readings = new ReadingRows(recording, handlers.isWanted);
   const scan = new EntryScan(recording, range);
   let firstAt: number | null = null;
-  const decode = (entry: LogEntry): Decoded<Scanned> => {
+  const decode = (entry: SelectedEntry): Decoded<Scanned> => {
+    // The scan then marks the entry as unknown, so a lost reading is not taken for a reading that was never sent.
+    if (!('data' in entry)) throw new Error('some of its readings are lost');
     const { data, index } = entry;
     const { at, rows } = readings.decode(entry);
     if (at === null) return { at };
