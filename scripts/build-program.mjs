@@ -15,7 +15,14 @@ const src = path.join(root, 'src');
 const dist = path.join(root, 'dist');
 
 /** What runs as a process or a thread of its own; src/io/cli/programs.ts has their places. */
-const PROGRAMS = ['main', 'config-thread', 'history-thread', 'backup-process', 'chaos/guard'];
+const PROGRAMS = [
+  'main',
+  'config-thread',
+  'history-thread',
+  'packing-thread',
+  'backup-process',
+  'chaos/guard',
+];
 
 /** These read files beside their own: native code, the programs of threads, and the messages of etcd. */
 const WITH_OWN_FILES = ['etcd3', 'level', 'pino'];

@@ -12,6 +12,7 @@ export const CHAOS_GUARD = fileURLToPath(new URL('./chaos/guard.js', import.meta
 export const BACKUP_PROCESS = new URL('./backup-process.js', import.meta.url);
 export const CONFIG_THREAD = new URL('./config-thread.js', import.meta.url);
 export const HISTORY_THREAD = new URL('./history-thread.js', import.meta.url);
+export const PACKING_THREAD = new URL('./packing-thread.js', import.meta.url);
 
 /** Returns the URL of a file in the package's `examples/` folder. */
 export function example(name: string): URL {

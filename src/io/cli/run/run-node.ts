@@ -7,7 +7,7 @@ import { EXIT, type ExitCode } from '../../base/exit.ts';
 import type { DaemonOptions } from '../../daemon/app/options.ts';
 import { cgroupMemoryLimit } from '../../daemon/app/process/memory-limit.ts';
 import { tuneHeapFor } from '../../daemon/app/process/memory-shares.ts';
-import { BACKUP_PROCESS, CONFIG_THREAD, HISTORY_THREAD } from '../programs.ts';
+import { BACKUP_PROCESS, CONFIG_THREAD, HISTORY_THREAD, PACKING_THREAD } from '../programs.ts';
 import { replaceSignalHandlers } from './signals.ts';
 
 export async function runNode(options: Omit<DaemonOptions, 'programs'>): Promise<ExitCode> {
@@ -24,7 +24,12 @@ export async function runNode(options: Omit<DaemonOptions, 'programs'>): Promise
   const memoryLimitBytes = options.memoryLimitBytes ?? cgroupMemoryLimit();
   tuneHeapFor(memoryLimitBytes);
   const { runDaemon } = await import('../../daemon/app/daemon.ts');
-  const programs = { config: CONFIG_THREAD, history: HISTORY_THREAD, backup: BACKUP_PROCESS };
+  const programs = {
+    config: CONFIG_THREAD,
+    history: HISTORY_THREAD,
+    packing: PACKING_THREAD,
+    backup: BACKUP_PROCESS,
+  };
   const followsCgroup = (options.memoryLimitBytes ?? null) === null;
   return runDaemon(
     { ...options, followsCgroup, memoryLimitBytes, programs },

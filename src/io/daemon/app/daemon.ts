@@ -52,6 +52,7 @@ import { Cleanups } from './process/cleanups.ts';
 import { diskStartupError, exitOf, logFailure, storageError } from './process/failure.ts';
 import { withFlagNames } from './process/flag-names.ts';
 import { memoryShares } from './process/memory-shares.ts';
+import { packingOf } from './process/packing.ts';
 import { StartupError } from './process/startup-error.ts';
 import { realClock, realRandom, stderrLogger, SYSTEM_PORTS } from './process/system-ports.ts';
 import { reachOf } from './reach.ts';
@@ -341,7 +342,7 @@ class Daemon {
 
   async #openStorage(): Promise<Storage> {
     const { dataDirectory, healing } = this.#options;
-    const modules = { ...SYSTEM_PORTS, logger: this.#logger };
+    const modules = { ...SYSTEM_PORTS, logger: this.#logger, packing: packingOf(this.#options) };
     const opened = await openStorage(dataDirectory, modules, healing?.remedy);
     if (!opened.ok) throw storageError(opened);
     const { storage } = opened;

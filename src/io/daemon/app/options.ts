@@ -81,8 +81,8 @@ export interface DaemonOptions {
   /** Whether `memoryLimitBytes` comes from the cgroup, and so may change while the process runs. */
   readonly followsCgroup?: boolean;
   readonly logLevel: LogLevel;
-  /** The scripts of the configuration thread, the history thread and the backup process. */
-  readonly programs: { readonly config: URL; readonly history: URL; readonly backup: URL };
+  /** The scripts of the threads for the configuration, the history and packing, and of the backup process. */
+  readonly programs: Readonly<Record<'config' | 'history' | 'packing' | 'backup', URL>>;
   /** The addresses of members that this node asks to join. */
   readonly join: readonly string[];
   /**

@@ -8,6 +8,7 @@
  */
 
 import { existsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import type { LogModules } from '../../../../log/disk.ts';
 import type { LogIdentity } from '../../../../log/entry.ts';
@@ -20,6 +21,7 @@ import type { Clock, Logger, Random } from '../../../base/ports/system.ts';
 import { exportNoteIn } from '../../../replay/recording/export-note.ts';
 import { createNodeCompressor } from '../../../storage/disk/compressor.ts';
 import { nodeDigest } from '../../../storage/disk/digest.ts';
+import type { PackingThread } from '../../../storage/disk/packing-thread.ts';
 import { makePrivate } from '../../../storage/disk/private-files.ts';
 import { createRealDisk } from '../../../storage/disk/real-disk.ts';
 import { lockDataDirectory } from '../../../storage/snapshots/leveldb/lock.ts';
@@ -45,10 +47,15 @@ import { NodeFile } from './node-file.ts';
 /** The folder for second copies of data that must not be lost. It is outside the folders that operators restore. */
 export const WITNESS_FOLDER = 'acknowledged';
 
+/** Releases up to 0.6.0 kept a cache for plots in this folder. No limit covers it now, so a start deletes it. */
+const PLOT_CACHE_FOLDER = 'readings';
+
 export interface StorageModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly random: Random;
+  /** Without this thread, no segment is packed by series. Closing the storage also ends the thread. */
+  readonly packing?: Pick<PackingThread, 'close' | 'repack'>;
 }
 
 export interface StorageRefusal {
@@ -86,7 +93,7 @@ export async function openStorage(
 
 async function openParts(
   directory: string,
-  { clock, logger, random }: StorageModules,
+  { clock, logger, packing, random }: StorageModules,
   closers: (() => Promise<void>)[],
   remedy: Remedy | undefined,
 ): Promise<StorageResult> {
@@ -96,6 +103,7 @@ async function openParts(
         'Run that command again, or empty the directory.',
     );
   }
+  await rm(path.join(directory, PLOT_CACHE_FOLDER), { recursive: true, force: true });
   await closeToOthers(directory, logger);
   const merges = await setAside(directory);
   const witness = path.join(directory, WITNESS_FOLDER);
@@ -113,7 +121,9 @@ async function openParts(
     compressor: createNodeCompressor(clock),
     // Verifying a long log must not block the other work of the process.
     yieldToEventLoop: () => new Promise((resolve) => setImmediate(resolve)),
+    ...(packing && { repack: (file) => packing.repack(file) }),
   };
+  if (packing !== undefined) closers.push(() => packing.close());
   const folder = path.join(directory, 'snapshots');
   const { aside, opened } = await openSnapshots(folder, remedy === 'rebuild-snapshots', logger);
   let isDataOpen = false;

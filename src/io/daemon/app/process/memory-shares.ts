@@ -31,7 +31,7 @@ export interface MemoryShares {
   readonly sends: number;
   /** The heap limit of the history thread. */
   readonly historyHeapBytes: number;
-  /** The history thread is terminated if the process uses more memory than this. */
+  /** If the process uses more memory than this, the history thread is terminated. Packing by series stays below it. */
   readonly historyUntilBytes: number;
   /** Whether configurations are read in a thread, which takes 25 MiB. */
   readonly hasConfigThread: boolean;

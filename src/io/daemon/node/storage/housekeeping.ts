@@ -9,6 +9,7 @@
 import { readingsIn, type Batch } from '../../../../commands/command.ts';
 import { LogDamaged } from '../../../../log/damage.ts';
 import type { Log } from '../../../../log/log.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
 import { reducerVersionOf } from '../../../../projections/fold/state/reducers.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import { pagesIn } from '../../../../projections/fold/state/store/paged-table.ts';
@@ -18,6 +19,7 @@ import type { NodeObserver, KeptView, View } from '../../../base/ports/node.ts';
 import type { SnapshotStore } from '../../../base/ports/snapshots.ts';
 import type { Clock, Logger } from '../../../base/ports/system.ts';
 import { BackgroundPace, type Pauses } from './background-pace.ts';
+import { Repacking } from './repacking.ts';
 import { hex } from './restore.ts';
 import { Retention, type RetentionModules, type RetentionOptions } from './retention.ts';
 import { droppedFrom, keptOf } from './thinning.ts';
@@ -116,6 +118,7 @@ export class Housekeeping {
   readonly #modules: HousekeepingModules;
   readonly #retention: Retention;
   readonly #pace: BackgroundPace;
+  readonly #repacking: Repacking;
   #isFarBehind: boolean;
   #snapshotIndex: number;
   /** The log time of the latest entry. */
@@ -148,6 +151,11 @@ export class Housekeeping {
     this.#at = at;
     this.#learnedAtMs = modules.clock.monotonicMs();
     this.#pace = new BackgroundPace(modules.clock);
+    this.#repacking = new Repacking({
+      ...modules,
+      // Until the upgrade is finalized, an earlier release must be able to open this log and to copy its segments.
+      isAllowed: () => !this.#stopped && hasRule(modules.view().state, 'segmentsBySeries'),
+    });
     this.#isFarBehind = modules.log.lastIndex - snapshotIndex > FOLDED_MAX;
     this.#retention = new Retention(options, {
       ...modules,
@@ -398,6 +406,10 @@ export class Housekeeping {
       .catch((error: unknown) => this.#modules.onFailure(error as Error))
       .finally(() => {
         this.#compressing = null;
+        // Shutdown does not wait for this round. Closing the storage ends it.
+        this.#repacking
+          .runRound()
+          .catch((error: unknown) => this.#modules.onFailure(error as Error));
       });
   }
 

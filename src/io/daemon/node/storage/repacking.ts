@@ -1,0 +1,73 @@
+/**
+ * Chooses which compressed segments are packed by series, and when. It works through them in the background, one at a
+ * time and newest first, because most queries are about the last days.
+ */
+
+import type { Log } from '../../../../log/log.ts';
+import type { Logger } from '../../../base/ports/system.ts';
+
+const MIB = 1024 * 1024;
+/**
+ * A round begins no further segment after files of this size, which are about three full segments. With one round a
+ * minute, packing takes under a tenth of a core. In a flood, the other segments wait until the flood is over.
+ */
+const ROUND_BYTES_MAX = 16 * MIB;
+/** A smaller file counts as this size, because starting the thread costs as much as packing such a file. */
+const FILE_BYTES_MIN = MIB / 2;
+
+export interface RepackingModules {
+  readonly log: Pick<Log, 'repack' | 'segments'>;
+  readonly logger: Logger;
+  /** Whether segments may be packed by series now. It is asked before each segment. */
+  readonly isAllowed: () => boolean;
+}
+
+export class Repacking {
+  readonly #modules: RepackingModules;
+  /** The sequence numbers of the segments that keep their packing. They are tried again only after a restart. */
+  #kept = new Set<number>();
+  #isRunning = false;
+
+  constructor(modules: RepackingModules) {
+    this.#modules = modules;
+  }
+
+  /** Packs some segments, unless the last round is still running. Rejects if the disk fails. */
+  async runRound(): Promise<void> {
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    try {
+      await this.#packNewest();
+    } finally {
+      this.#isRunning = false;
+    }
+  }
+
+  async #packNewest(): Promise<void> {
+    const { isAllowed, log, logger } = this.#modules;
+    const waiting = log
+      .segments()
+      .filter(({ compressed, isBySeries }) => compressed && !isBySeries);
+    this.#kept = new Set(waiting.map((it) => it.sequence).filter((it) => this.#kept.has(it)));
+    let spentBytes = 0;
+    for (const { bytes, file, sequence } of waiting.toReversed()) {
+      if (spentBytes >= ROUND_BYTES_MAX || !isAllowed()) return;
+      if (this.#kept.has(sequence)) continue;
+      spentBytes += Math.max(bytes, FILE_BYTES_MIN);
+      const result = await log.repack(sequence);
+      if (result.outcome === 'repacked') {
+        logger.debug('segment packed by series', {
+          file,
+          before: bytes,
+          after: result.bytes.length,
+        });
+      } else if (result.outcome !== 'postponed') this.#kept.add(sequence);
+      if (result.outcome === 'damaged') {
+        logger.error('history damaged', { problem: `log/${file}: ${result.problem}` });
+      } else if (result.outcome === 'failed') {
+        const hint = 'no data is lost; the segment stays larger, and is slower to query';
+        logger.warn('segment not packed by series', { file, problem: result.problem, hint });
+      }
+    }
+  }
+}
