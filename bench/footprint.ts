@@ -5,7 +5,7 @@
  * - `limit`: the bytes that a node writes on a directory at its size limit, and on a copy with twice that limit.
  *
  * `--only=PART` runs one part. `--minutes=N` sets the measured time. The default of 10 includes exactly one snapshot.
- * `--snapshot-mb=N` sets the size of the snapshots at the limit.
+ * `--snapshot-mb=N` sets the size of the snapshots at the limit. `--against=COMMIT` replaces the last release.
  */
 
 import { once } from 'node:events';
@@ -22,13 +22,12 @@ import { configFor } from './footprint/load.ts';
 import { fillToLimit } from './soak/at-limit.ts';
 import { Receiver } from './storm/receiver.ts';
 
-const RELEASE = '9b162487b';
-
 const TEXT = { type: 'string' } as const;
 const { values } = parseArgs({
-  options: { only: TEXT, minutes: TEXT, 'snapshot-mb': TEXT },
+  options: { against: TEXT, only: TEXT, minutes: TEXT, 'snapshot-mb': TEXT },
   strict: false,
 });
+const RELEASE = String(values.against ?? '9b162487b');
 const measureMs = Number(values.minutes ?? 10) * MINUTE_MS;
 const snapshotMb = Number(values['snapshot-mb'] ?? 2_000);
 if (!(measureMs > 0 && snapshotMb >= 100)) {

@@ -5,11 +5,11 @@
 
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { SeededRandom } from '../../src/io/base/lib/seeded-random.ts';
 import { MINUTE_MS, SECOND_MS } from '../../src/io/base/lib/time/durations.ts';
 import type { Member } from '../cluster/members.ts';
 import { pause, until } from '../cluster/process.ts';
 import type { Receiver } from '../storm/receiver.ts';
+import { CollectdValues, type ValueOptions } from './values.ts';
 
 export const HOSTS = 2_000;
 /** Each host has five series of each kind: with a window, with a plain check, and without a check. */
@@ -41,23 +41,21 @@ checks:
 `;
 }
 
-/** The values of all hosts: random walks below the thresholds, with two decimals. */
+/** The values of all hosts. They are like collectd's values, and stay below the thresholds. */
 export class HostValues {
-  readonly #random = new SeededRandom(1);
-  readonly #values = Float64Array.from(
-    { length: HOSTS * METRICS.length },
-    () => 20 + 50 * this.#random.next(),
-  );
+  readonly #values: CollectdValues;
+
+  constructor(options?: ValueOptions) {
+    this.#values = new CollectdValues(HOSTS * METRICS.length, options);
+  }
 
   /** Returns the next value of each metric of a host. */
   next(host: number, round: number): readonly number[] {
     return METRICS.map((_, i) => {
-      const series = host * METRICS.length + i;
-      const walked = (this.#values[series] ?? 0) + 4 * this.#random.next() - 2;
-      const value = (this.#values[series] = Math.min(85, Math.max(1, walked)));
+      const value = this.#values.next(host * METRICS.length + i);
       const isSpike =
         i === HOVERING_METRIC && host % (4 * HOVERING_EVERY) === (round % 4) * HOVERING_EVERY;
-      return isSpike ? 95 : Math.round(100 * value) / 100;
+      return isSpike ? 95 : value;
     });
   }
 }

@@ -22,6 +22,8 @@ export interface NodeExtras {
   readonly probe?: URL;
   /** Further flags of `tocsin start`. */
   readonly flags?: readonly string[];
+  /** The main file of another build. */
+  readonly main?: string;
 }
 
 const PROGRAM = path.resolve('dist/io/bundle/main.js');
@@ -33,15 +35,15 @@ const IDLE_CHECKS_MAX = 20;
 
 /** Starts a node, waits until it is idle, and kills it after `use`. The node changes the installation. */
 export async function withNode<Result>(
-  { configFile, dataDir, folder }: Installation,
+  { configFile, dataDir, folder }: Pick<Installation, 'configFile' | 'dataDir' | 'folder'>,
   use: (node: RunningNode) => Result | Promise<Result>,
-  { flags = [], probe }: NodeExtras = {},
+  { flags = [], main = PROGRAM, probe }: NodeExtras = {},
 ): Promise<Result> {
   const http = `127.0.0.1:${await freePort()}`;
   const carbonPort = await freePort();
   const args = [
     probe === undefined ? [] : ['--import', probe.href],
-    [PROGRAM, 'start', '--name', NODE_NAME, '--log-level', 'error'],
+    [main, 'start', '--name', NODE_NAME, '--log-level', 'error'],
     ['--config', path.relative(folder, configFile), '--data-dir', dataDir],
     ['--http', http, '--peer', '127.0.0.1:0', '--carbon', `127.0.0.1:${carbonPort}`],
     flags,

@@ -1,6 +1,6 @@
 /**
- * Writes the data directory of a node after an hour of the ordinary load, with its journal. Sixteen alerts fire and
- * resolve.
+ * Writes the data directory of a node after an hour or more of the ordinary load, with its journal. Sixteen alerts fire
+ * and resolve in the first hour.
  */
 
 import path from 'node:path';
@@ -12,17 +12,18 @@ import { readConfig } from '../../src/io/config/read.ts';
 import { delivering } from '../../src/io/replay/what-if/outcome-models.ts';
 import { VirtualLeader } from '../../src/io/replay/what-if/virtual-leader.ts';
 import { openSnapshotStore } from '../../src/io/storage/snapshots/open.ts';
-import { DataWriter } from '../../src/io/tools/sample/data-writer.ts';
+import { DataWriter, type DataOptions } from '../../src/io/tools/sample/data-writer.ts';
 import { AGED_DEFAULTS } from '../../src/io/tools/sample/installation.ts';
 import { freezeStates } from '../../src/projections/fold/state/transaction.ts';
 import { configFor, HOSTS, HostValues, INTERVAL_MS, METRICS } from '../footprint/load.ts';
+import type { ValueOptions } from '../footprint/values.ts';
 
 const BEGINS_AT = Date.parse('2026-01-05T00:00:00Z');
 const ENDS_AT = BEGINS_AT + 59.5 * MINUTE_MS;
 /** This time lies just before the last snapshot, which is the worst case for a command that folds the end of its range. */
 export const LATE_AT = ENDS_AT - SECOND_MS;
 /** A node under the ordinary load appends its readings and takes its snapshots at these intervals. */
-const ENTRY_MS = 225;
+export const ENTRY_MS = 225;
 const SNAPSHOT_MS = 10 * MINUTE_MS;
 /** The reducer version of the release that the benchmark compares with. */
 const REDUCERS = 12;
@@ -34,19 +35,25 @@ const INCIDENT_MS = 15 * MINUTE_MS;
 export const ONE_SERIES = `hosts.host-${2 * INCIDENT_EVERY}.load.1`;
 
 export async function writeOrdinaryHour(directory: string): Promise<void> {
+  await writeOrdinaryLoad({ directory, beginsAt: BEGINS_AT, endsAt: ENDS_AT, busyFrom: BEGINS_AT });
+  await keepOneSnapshotOfEachSpan(directory);
+}
+
+type LoadOptions = ValueOptions &
+  Pick<DataOptions, 'beginsAt' | 'busyFrom' | 'directory' | 'endsAt' | 'segmentBytesMax'>;
+
+export async function writeOrdinaryLoad(options: LoadOptions): Promise<void> {
+  const { beginsAt, endsAt } = options;
   freezeStates(false);
   const read = readConfig(configFor({ url: 'http://127.0.0.1:1/' }), { file: 'tocsin.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
   const writer = await DataWriter.open({
-    directory,
+    ...options,
     identity: { clusterId: 'bench', nodeId: 'bench' },
     release: { ...AGED_DEFAULTS.release, reducers: REDUCERS },
-    beginsAt: BEGINS_AT,
-    endsAt: ENDS_AT,
-    busyFrom: BEGINS_AT,
-    retentionMs: DAY_MS,
+    retentionMs: 14 * DAY_MS,
   });
-  writer.append(BEGINS_AT, [
+  writer.append(beginsAt, [
     { kind: 'lead', node: 'bench', previousAt: 0 },
     { kind: 'reducers', version: REDUCERS },
     { ...read.command, kind: 'config' },
@@ -55,21 +62,23 @@ export async function writeOrdinaryHour(directory: string): Promise<void> {
     { node: 'bench', integrationTypes: new Set(['webhook']) },
     { log: writer, localTimeIn, outcomes: delivering() },
   );
-  leader.start(BEGINS_AT);
-  const readingsUntil = senders();
-  for (let at = BEGINS_AT + ENTRY_MS; at < ENDS_AT; at += ENTRY_MS) {
+  leader.start(beginsAt);
+  const readingsUntil = senders(options);
+  for (let at = beginsAt + ENTRY_MS; at < endsAt; at += ENTRY_MS) {
     leader.advanceTo(at);
     writer.append(at, [readingsUntil(at)]);
     if (writer.isFull) await writer.flush();
   }
   await writer.close();
-  await keepOneSnapshotOfEachSpan(directory);
 }
 
 /** Returns a function that gives the readings that the hosts have sent since its last call. */
-function senders(): (at: number) => Command {
-  const hostValues = new HostValues();
-  const sentAt = (turn: number): number => BEGINS_AT + (turn * INTERVAL_MS) / HOSTS;
+export function senders({
+  beginsAt,
+  ...valueOptions
+}: ValueOptions & Pick<DataOptions, 'beginsAt'>): (at: number) => Command {
+  const hostValues = new HostValues(valueOptions);
+  const sentAt = (turn: number): number => beginsAt + (turn * INTERVAL_MS) / HOSTS;
   let turn = 0;
   return (at) => {
     const names: string[] = [];
@@ -81,7 +90,7 @@ function senders(): (at: number) => Command {
         ids.push(
           isNew ? -names.push(`hosts.host-${host}.${METRICS[i]}`) : host * METRICS.length + i,
         );
-        values.push(isInIncident(host, i, at) ? 99 : value);
+        values.push(isInIncident(host, i, at - beginsAt) ? 99 : value);
         times.push(sentAt(turn) - (sentAt(turn) % SECOND_MS));
       }
     }
@@ -90,10 +99,10 @@ function senders(): (at: number) => Command {
   };
 }
 
-function isInIncident(host: number, metric: number, at: number): boolean {
+function isInIncident(host: number, metric: number, elapsedMs: number): boolean {
   const incident = host / INCIDENT_EVERY;
   if (!Number.isInteger(incident)) return false;
-  const sinceMs = at - BEGINS_AT - (3 + 2 * incident) * MINUTE_MS;
+  const sinceMs = elapsedMs - (3 + 2 * incident) * MINUTE_MS;
   const name = incident % 2 === 0 ? 'load.1' : 'cpu.1';
   return METRICS[metric] === name && sinceMs >= 0 && sinceMs < INCIDENT_MS;
 }

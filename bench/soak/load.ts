@@ -1,9 +1,9 @@
 /** Plays the users of a node in real time: the hosts of the fleet, Prometheus, and a person who has History open. */
 
 import { connect } from 'node:net';
-import { SeededRandom } from '../../src/io/base/lib/seeded-random.ts';
 import { MINUTE_MS, SECOND_MS } from '../../src/io/base/lib/time/durations.ts';
 import { pause } from '../cluster/process.ts';
+import { CollectdValues } from '../footprint/values.ts';
 import { HIDDEN } from '../history/questions.ts';
 import type { RunningNode } from '../history/running-node.ts';
 
@@ -47,10 +47,9 @@ export class Load {
     this.#stopping.abort();
   }
 
-  /** Sends random walks below every threshold, with two decimals, as the fleet of the aged installation does. */
+  /** Sends values like collectd's for the fleet of the aged installation. They stay below every threshold. */
   #sendFleet(series: number): void {
-    const random = new SeededRandom(1);
-    const values = Float64Array.from({ length: series }, () => 20 + 50 * random.next());
+    const values = new CollectdValues(series, { isAllWatched: true });
     const { signal } = this.#stopping;
     const socket = connect({ host: '127.0.0.1', port: this.#node.carbonPort, signal });
     socket.on('error', (error) => this.#noteFailure(error));
@@ -61,10 +60,8 @@ export class Load {
       const seconds = Math.floor(Date.now() / SECOND_MS);
       let lines = '';
       for (let i = from; i < to; i++) {
-        const value = Math.min(85, Math.max(1, (values[i] ?? 0) + 4 * random.next() - 2));
-        values[i] = value;
         const host = Math.floor(i / FLEET_METRICS.length);
-        lines += `fleet.host-${host}.${FLEET_METRICS[i % FLEET_METRICS.length]} ${value.toFixed(2)} ${seconds}\n`;
+        lines += `fleet.host-${host}.${FLEET_METRICS[i % FLEET_METRICS.length]} ${values.next(i)} ${seconds}\n`;
       }
       socket.write(lines);
       this.readings += to - from;

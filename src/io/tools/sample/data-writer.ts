@@ -60,6 +60,8 @@ export interface DataOptions {
   readonly busyFrom: number;
   /** The age limit of the log and the snapshots. */
   readonly retentionMs: number;
+  /** The size at which a segment is closed. A benchmark of segments sets it to the size that a node uses. */
+  readonly segmentBytesMax?: number;
 }
 
 /** An entry that has been folded. */
@@ -113,11 +115,11 @@ export class DataWriter implements StoryLog {
   }
 
   static async open(options: DataOptions): Promise<DataWriter> {
-    const { beginsAt, directory, identity, release } = options;
+    const { beginsAt, directory, identity, release, segmentBytesMax = SEGMENT_BYTES_MAX } = options;
     await mkdir(directory, { recursive: true, mode: 0o700 });
     const copies = path.join(directory, WITNESS_FOLDER);
     const opened = await openLog(
-      { ...identity, create: true, segmentBytesMax: SEGMENT_BYTES_MAX },
+      { ...identity, create: true, segmentBytesMax },
       {
         disk: await createRealDisk({ directory: path.join(directory, 'log') }),
         witness: await createRealDisk({ directory: copies }),
