@@ -30,7 +30,7 @@ import { batchOf } from './partial-entry.ts';
 /** Returns the file of a segment by series. The caller must compare it with the segment before relying on it. */
 export async function packBySeries(segment: LoadedSegment, codec: Codec): Promise<Uint8Array> {
   const { header, image } = segment;
-  const { cuts, entries, names, times } = cutsOf(segment);
+  const { cuts, entries, names, origins, times } = cutsOf(segment);
   const sorted = new SortedReadings(viewOf(image), cuts, times);
   const blocks: EncodedPart[] = [];
   for (let first = 0; first < sorted.ids.length; first += BLOCK_SERIES) {
@@ -49,6 +49,7 @@ export async function packBySeries(segment: LoadedSegment, codec: Codec): Promis
     firstIndex: header.previous.index + 1,
     imageBytes: image.length,
     remainderBytes: remainder.length,
+    origins,
     entries,
     cuts,
     ids: sorted.ids,
@@ -59,6 +60,7 @@ export async function packBySeries(segment: LoadedSegment, codec: Codec): Promis
 }
 
 interface Cuts {
+  readonly origins: readonly Origin[];
   readonly entries: readonly OutlinedEntry[];
   readonly cuts: readonly Cut[];
   readonly names: Names;
@@ -92,7 +94,7 @@ function cutsOf({ image, scan }: LoadedSegment): Cuts {
     const tags = Array.from(kinds, tagOf);
     entries.push({ offset, at: batch?.at ?? null, tags, firstCut, endCut: cuts.length });
   }
-  return { entries, cuts, names, times };
+  return { origins: [...origins.values()], entries, cuts, names, times };
 }
 
 /** Yields the `observe` commands of a batch, with the offsets in `data` at which their ids and their values end. */

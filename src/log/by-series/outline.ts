@@ -63,6 +63,8 @@ export interface Outline {
   readonly imageBytes: number;
   /** The length of the *remainder*: the compressed segment with zeros in place of the ids and values. */
   readonly remainderBytes: number;
+  /** The distinct origins of the cuts. */
+  readonly origins: readonly Origin[];
   readonly entries: readonly OutlinedEntry[];
   readonly cuts: readonly Cut[];
   /** The ids in the cuts, ascending. A negative id refers to a name, so its series differs from cut to cut. */
@@ -86,8 +88,7 @@ export function readingsUpTo(cuts: readonly Cut[], end: number = cuts.length): n
 export function encodeOutline(outline: Outline): Uint8Array {
   const { blocks, cuts, entries, firstIndex, ids, imageBytes, names, remainderBytes } = outline;
   const out = new ByteWriter();
-  const origins = new Map<Origin, number>();
-  for (const { origin } of cuts) if (!origins.has(origin)) origins.set(origin, origins.size);
+  const origins = new Map(outline.origins.map((origin, position) => [origin, position]));
   for (const each of [firstIndex, imageBytes, remainderBytes, origins.size]) out.unsigned(each);
   for (const { generation, replaces, source } of origins.keys()) {
     out.text(source);
@@ -154,7 +155,7 @@ export function decodeOutline(bytes: Uint8Array): Outline {
     tableBytesLeft -= block.plainBytes;
     blocks.push(block);
   }
-  return { firstIndex, imageBytes, remainderBytes, entries, cuts, ids, names, blocks };
+  return { firstIndex, imageBytes, remainderBytes, origins, entries, cuts, ids, names, blocks };
 }
 
 function readEntries(

@@ -13,6 +13,8 @@ export interface PartialEntry extends Batch {
   readonly index: number;
   /** The number of readings in the whole entry. */
   readonly readings: number;
+  /** Set if damage has cost readings of this entry. Otherwise the entry has all the selected readings. */
+  readonly hasLoss?: true;
 }
 
 /** The type of an entry that holds a batch of commands. The log knows no other type, and only packing needs this one. */

@@ -65,32 +65,42 @@ export async function selectEntries(
   codec: Codec,
 ): Promise<Iterable<SelectedEntry> | null> {
   const { outline } = file;
-  const { cuts, entries, firstIndex } = outline;
+  const { entries, firstIndex, origins } = outline;
   const lastIndex = firstIndex + entries.length - 1;
   if (range.from < firstIndex || range.to > lastIndex) return null;
   const namesPart = outline.names.plainBytes === 0 ? new Uint8Array(0) : await file.names();
   const names = namesPart && unlessMalformed(() => decodeNames(namesPart, outline));
   if (names === null) return null;
-  const generations = { min: cuts[0]?.origin.generation ?? 0, max: 0 };
-  for (const { origin } of cuts) {
-    generations.min = Math.min(generations.min, origin.generation);
-    generations.max = Math.max(generations.max, origin.generation);
+  const generations = { min: origins[0]?.generation ?? 0, max: 0 };
+  for (const { generation } of origins) {
+    generations.min = Math.min(generations.min, generation);
+    generations.max = Math.max(generations.max, generation);
   }
   const wantedIds = new Set(await selection.ids({ ids: outline.ids, generations, lastIndex }));
-  const namingCuts = new Set<number>();
-  for (const [cut, own] of names) {
-    for (const [i, name] of own.entries()) {
-      if (!selection.hasName(name)) continue;
-      wantedIds.add(-1 - i);
-      namingCuts.add(cut);
-    }
-  }
+  const namingCuts = selectNames(names, selection, wantedIds);
   const readings = await readSeries(file, wantedIds, range.readingsMax ?? READINGS_MAX);
   if (readings === null) return null;
   const stored = await storedEntries(file, selection, codec);
   if (stored === null) return null;
   const found = { outline, names, namingCuts, readings, stored };
   return entriesOf(found, range.from - firstIndex, range.to - firstIndex);
+}
+
+/** Adds the negative ids of the wanted names to `wantedIds`. Returns the numbers of the cuts that have such a name. */
+function selectNames(
+  names: Names,
+  selection: SeriesSelection,
+  wantedIds: Set<number>,
+): ReadonlySet<number> {
+  const namingCuts = new Set<number>();
+  for (const [cut, own] of names) {
+    own.forEach((name, i) => {
+      if (!selection.hasName(name)) return;
+      wantedIds.add(-1 - i);
+      namingCuts.add(cut);
+    });
+  }
+  return namingCuts;
 }
 
 /** The selected readings, series by series. */

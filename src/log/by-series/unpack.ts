@@ -176,5 +176,6 @@ function remainsOf(
     at: batch.at,
     commands: batch.commands.map((each) => (each.kind === 'observe' ? withoutLost(each) : each)),
     readings: readingsUpTo(cuts, endCut) - readingsUpTo(cuts, firstCut),
+    hasLoss: true,
   };
 }

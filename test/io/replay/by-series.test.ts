@@ -4,6 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { PreviewQuery } from '../../../src/io/base/ports/preview.ts';
+import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { logCommand } from '../../../src/io/cli/history/log.ts';
 import { commandsSchema, readingsSchema } from '../../../src/io/cli/history/replay-documents.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
@@ -33,7 +34,7 @@ const MINUTES = 24;
 /** In this minute, `servers.h7.cpu` and `servers.h280.cpu` are forgotten. Two new series then get their ids. */
 const FORGOTTEN_IN = 12;
 
-const scenario = new Scenario({ config: config({}) });
+const scenario = new Scenario({ config: config({ checks: [check({ above: 100 })] }) });
 const began = scenario.now;
 const snapshotsAt: number[] = [];
 for (let minute = 1; minute <= MINUTES; minute++) {
@@ -107,6 +108,13 @@ describe.for([
 
     expect(expected.readings.length).toBeGreaterThan(4);
     expect(await logOf(await packed(), series, ...flags)).toEqual(expected);
+  });
+
+  it('explain says the same about a series without an alert', async () => {
+    const expected = await ask(explainCommand, await plain(), 'servers.h5.cpu');
+
+    expect(expected.talk).toContain(`${MINUTES} readings`);
+    expect((await ask(explainCommand, await packed(), 'servers.h5.cpu')).talk).toBe(expected.talk);
   });
 
   it('plots, recent readings and previews are the same', async () => {
@@ -191,6 +199,7 @@ describe('a damaged block', () => {
     expect(found.talk).toContain(damage);
     expect(plot.at).toHaveLength(MINUTES - lost.length);
     expect(plot.damages).toEqual([expect.stringContaining(what)]);
+    expect((await ask(explainCommand, folder, 'servers.h290.cpu')).talk).toContain('or is damaged there');
     expect(preview.truncated).toBe(true);
     expect(preview.warnings.join()).toMatch(/entry \d+ of the log is missing or damaged/);
   });

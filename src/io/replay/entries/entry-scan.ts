@@ -36,6 +36,10 @@ export class EntryScan {
   readonly #unknown: Unknown[] = [];
   /** The number of unknown parts whose end has a time. The next entry with a time ends the other parts. */
   #timedParts = 0;
+  /** The rows of Raft's entries directly before the range. They have no time, so they belong to the range if the next entry does. */
+  readonly #leading: unknown[] = [];
+  /** Whether the last entry of the range has been read. */
+  #isOver = false;
   /** The first entry that the latest damage may have affected. */
   #damagedAt = 0;
   /** The last entry that was read, or the position from which reading starts. */
@@ -67,34 +71,43 @@ export class EntryScan {
     decode: (entry: SelectedEntry) => Decoded<Row>,
     selection?: SeriesSelection,
   ): AsyncGenerator<readonly Row[]> {
-    const { to } = this.#range;
     let [waiting, dueMs] = [[] as Row[], performance.now() + BATCH.ms];
-    let isOver = false;
-    /** Raft's entries directly before the range. They have no time, so they belong to the range if the next entry does. */
-    let leading: Decoded<Row>[] = [];
     const from = this.#last.index + 1;
     for await (const item of selection
       ? this.#selected(from, selection)
       : this.#recording.read({ from })) {
-      for (const entry of this.#entriesOf(item)) {
-        const decoded = this.#take(entry, decode);
-        const { at, index } = this.#last;
-        if (isInRange(this.#range, index, at)) {
-          for (const { rows } of [...leading.splice(0), decoded]) {
-            this.entriesInRange++;
-            if (rows !== undefined) for (const row of await rows()) waiting.push(row);
-          }
-        } else leading = decoded.at === null && decoded.rows ? [...leading, decoded] : [];
-        if ((isOver = to !== null && isBefore(to, index + 1, at))) break;
+      for (const rows of this.#rowsInRange(this.#entriesOf(item), decode)) {
+        for (const row of await rows()) waiting.push(row);
         if (waiting.length >= BATCH.rows) yield waiting.splice(0);
       }
-      if (isOver) break;
+      if (this.#isOver) break;
       if (waiting.length === 0 || performance.now() < dueMs) continue;
       yield waiting;
       [waiting, dueMs] = [[], performance.now() + BATCH.ms];
     }
-    if (!isOver) this.#markEnd(this.#damagedAt > this.#last.index);
+    if (!this.#isOver) this.#markEnd(this.#damagedAt > this.#last.index);
     yield waiting;
+  }
+
+  /** Decodes entries until the range ends. Yields the function `rows` of each entry in the range that has one. */
+  *#rowsInRange<Row>(
+    entries: Iterable<SelectedEntry>,
+    decode: (entry: SelectedEntry) => Decoded<Row>,
+  ): Generator<NonNullable<Decoded<Row>['rows']>> {
+    const { to } = this.#range;
+    // A scan has only one `decode`, so the waiting entries have rows of the same type.
+    const leading = this.#leading as NonNullable<Decoded<Row>['rows']>[];
+    for (const entry of entries) {
+      const decoded = this.#take(entry, decode);
+      const { at, index } = this.#last;
+      if (isInRange(this.#range, index, at)) {
+        this.entriesInRange += leading.length + 1;
+        if (leading.length > 0) yield* leading.splice(0);
+        if (decoded.rows !== undefined) yield decoded.rows;
+      } else if (decoded.at === null && decoded.rows !== undefined) leading.push(decoded.rows);
+      else leading.length = 0;
+      if ((this.#isOver = to !== null && isBefore(to, index + 1, at))) return;
+    }
   }
 
   /** Yields each segment by series as one item, and the other segments entry by entry. */

@@ -61,8 +61,7 @@ export class SeriesNames {
     const neighbours = this.#neighboursOf(lastIndex);
     const unloaded = [...neighbours];
     const candidates: number[] = [];
-    for (const id of ids) {
-      if (id < 0 || known[id] === null) continue;
+    for (const id of withoutUnwanted(ids, known)) {
       let name = known[id] ?? this.#proven(id, generations);
       while (name === undefined && unloaded.length > 0) {
         await this.#hold(unloaded.shift() as ManifestHead, neighbours);
@@ -147,6 +146,16 @@ export class SeriesNames {
     this.damages.add(state);
     return null;
   }
+}
+
+/** Returns the ids of series, apart from the ids that `known` has as unwanted. It runs over all ids of each segment. */
+function withoutUnwanted(ids: Int32Array, known: ReturnType<SeriesNames['known']>): number[] {
+  const left: number[] = [];
+  for (let i = 0; i < ids.length; i++) {
+    const id = ids[i] as number;
+    if (id >= 0 && known[id] !== null) left.push(id);
+  }
+  return left;
 }
 
 interface Follower {

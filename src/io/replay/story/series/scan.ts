@@ -13,8 +13,8 @@ import type { Recording } from '../../recording/recording.ts';
 import type { Unknown } from '../../recording/unknown.ts';
 
 /**
- * The most bytes of entries that are read by default: about 20 million readings of all series, or some seconds of work. Each
- * segment must be unpacked to find one series, so a log of two weeks would take over ten minutes.
+ * The most bytes of entries that are read by default: about 20 million readings of all series, or some seconds of work. A
+ * segment that is not packed by series must be unpacked to find one series, so two weeks could take over ten minutes.
  */
 export const SEARCH_LIMITS = { bytes: 256 * 1024 * 1024 };
 const LEAD_TAGS = new Set([tagOf('lead')]);
@@ -67,16 +67,17 @@ export async function scanReadings(
   let firstAt: number | null = null;
   const decode = (entry: SelectedEntry): Decoded<Scanned> => {
     // The scan then marks the entry as unknown, so a lost reading is not taken for a reading that was never sent.
-    if (!('data' in entry)) throw new Error('some of its readings are lost');
-    const { data, index } = entry;
+    if ('hasLoss' in entry) throw new Error('some of its readings are lost');
+    const { index } = entry;
     const { at, rows } = readings.decode(entry);
     if (at === null) return { at };
     const allRows = async (): Promise<readonly Scanned[]> => {
       firstAt ??= at;
       handlers.onProgress(index);
       const own = (await rows?.()) ?? [];
-      if (own.length === 0 && takeEncoded(data, () => undefined, LEAD_TAGS) !== null) return [];
-      const { commands } = decodeBatch(data);
+      const canPass = own.length === 0 && 'data' in entry;
+      if (canPass && takeEncoded(entry.data, () => undefined, LEAD_TAGS) !== null) return [];
+      const { commands } = 'data' in entry ? decodeBatch(entry.data) : entry;
       const polling = new Set(
         commands.flatMap((each) => (each.kind === 'observe' && each.replaces ? each.source : [])),
       );
@@ -87,6 +88,7 @@ export async function scanReadings(
     };
     return { at, rows: allRows };
   };
-  for await (const rows of scan.rows(decode)) for (const row of rows) handlers.take(row);
+  const selection = { ...readings.selection, tags: LEAD_TAGS };
+  for await (const rows of scan.rows(decode, selection)) for (const row of rows) handlers.take(row);
   return { firstAt, unknown: scan.unknown, hasUnnamed: readings.unnamed > 0 };
 }
