@@ -41,7 +41,7 @@ const FIRST_VERSION = 1;
 /** The format version of a segment by series. Only such a file has it, so that earlier releases read all other files. */
 export const BY_SERIES_VERSION = 2;
 /** The highest version that this build reads. A form that an older reader would misread needs a new version. */
-export const FORMAT_VERSION = BY_SERIES_VERSION;
+export const FORMAT_VERSION = 2;
 
 // The magic, the version and the CRC keep their positions in every later version, so that an old
 // program can distinguish a newer store from a damaged one.

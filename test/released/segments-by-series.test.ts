@@ -32,10 +32,10 @@ checks: [{name: HighCpu, series: 'cpu.h1?', above: 90}]
 const FLAGS = ['--retention', '1d,34MB'];
 
 /** Sends rounds of 5,000 series. */
-async function send(node: Daemon, rounds: number): Promise<void> {
+async function send(node: Daemon, rounds: number, metric = 'cpu'): Promise<void> {
   for (let round = 0; round < rounds; round++) {
     const lineOf = (host: number): string =>
-      `cpu.h${host} ${(((host + 3) * (round + 5) * 7_919) % 9_973) / 100}`;
+      `${metric}.h${host} ${(((host + 3) * (round + 5) * 7_919) % 9_973) / 100}`;
     const body = Array.from({ length: 5_000 }, (_, host) => lineOf(host)).join('\n');
     await node.getWhenReady('/tocsin/v1/observations', { method: 'POST', body });
   }
@@ -153,7 +153,8 @@ it(
     // Before the finalization, this build compresses as the release does, and deletes the release's cache for plots.
     await mkdir(`${dataDir}/readings`, { recursive: true });
     await restart(TODAY);
-    await send(node, 18);
+    // These are other series, because a plot by minute shows the whole of its last minute.
+    await send(node, 18, 'load');
     await restart(TODAY);
     await until(() => isCompressed(dataDir));
     expect(await answersOf(TODAY, node, dataDir, range)).toEqual(expected);

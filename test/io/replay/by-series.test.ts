@@ -199,7 +199,9 @@ describe('a damaged block', () => {
     expect(found.talk).toContain(damage);
     expect(plot.at).toHaveLength(MINUTES - lost.length);
     expect(plot.damages).toEqual([expect.stringContaining(what)]);
-    expect((await ask(explainCommand, folder, 'servers.h290.cpu')).talk).toContain('or is damaged there');
+    expect((await ask(explainCommand, folder, 'servers.h290.cpu')).talk).toContain(
+      'or is damaged there',
+    );
     expect(preview.truncated).toBe(true);
     expect(preview.warnings.join()).toMatch(/entry \d+ of the log is missing or damaged/);
   });
