@@ -99,6 +99,6 @@ export interface LogModules extends ReadModules {
 export type Repacked =
   | { readonly outcome: 'repacked'; readonly bytes: Uint8Array }
   /** `postponed` means that nothing was tried, for example for lack of memory, so a later attempt may succeed. */
-  | { readonly outcome: 'no-smaller' | 'postponed' }
+  | { readonly outcome: 'no-smaller' | 'series-too-long' | 'postponed' }
   /** The old file is `damaged`, or the new file has `failed` its comparison or could not be made. */
   | { readonly outcome: 'damaged' | 'failed'; readonly problem: string };

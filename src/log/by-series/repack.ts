@@ -24,6 +24,12 @@ import { unpackSegment } from './unpack.ts';
 
 const ALL_SERIES: SeriesSelection = { ids: ({ ids }) => ids, hasName: () => true };
 
+/**
+ * The most readings of one series in a segment by series. A series is unpacked without a pause, and this many readings
+ * take about 40 ms. A segment with a longer series keeps its earlier packing.
+ */
+const SERIES_READINGS_MAX = 100_000;
+
 /** Returns the new file for `file`, or why `file` stays. This takes a second or two without a pause. */
 export async function repack(file: Uint8Array, codec: Codec): Promise<Repacked> {
   const decoded = decodeHeader(file, codec.digest);
@@ -35,11 +41,19 @@ export async function repack(file: Uint8Array, codec: Codec): Promise<Repacked> 
   if (problem !== undefined) return { outcome: 'damaged', problem };
   const segment = { header, image, scan };
   const bytes = await packBySeries(segment, codec);
+  if (await hasLongSeries(bytes, codec)) return { outcome: 'series-too-long' };
   if (bytes.length >= file.length) return { outcome: 'no-smaller' };
   const difference = await differenceOf(bytes, segment, codec);
   return difference === null
     ? { outcome: 'repacked', bytes }
     : { outcome: 'failed', problem: difference };
+}
+
+async function hasLongSeries(bytes: Uint8Array, codec: Codec): Promise<boolean> {
+  const file = await SeriesFile.open(sourceOf(bytes), codec);
+  for await (const [, block] of file?.blocks([...file.outline.blocks.keys()]) ?? [])
+    if (block?.counts.some((count) => count > SERIES_READINGS_MAX) === true) return true;
+  return false;
 }
 
 /** Returns how the segment by series in `bytes` differs from `segment`, or null if both readers give `segment`. */

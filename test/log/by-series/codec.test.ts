@@ -207,6 +207,17 @@ describe('the old file stays', () => {
     expect(await repack(file, BROTLI)).toEqual({ outcome: 'no-smaller' });
   });
 
+  it('if one series has so many readings that unpacking it would hold up a node', async () => {
+    const values = Float64Array.from({ length: 50_001 }, (_, i) => ((i * i) % 9_973) / 100);
+    const ids = new Int32Array(values.length);
+    const commands = [{ kind: 'observe', source: 'carbon', names: [], ids, values } as const];
+    const segment = await segmentOf([0, 1].map((i) => payloadOf({ at: BEGIN + i, commands })));
+
+    const result = await repack(await compressed(segment, STORING), STORING);
+
+    expect(result).toEqual({ outcome: 'series-too-long' });
+  });
+
   it('if the old file is damaged', async () => {
     const file = await compressed(await segmentOf(fleet(300, 9)));
     expect(await repack(file, BROTLI)).toMatchObject({ outcome: 'repacked' });
