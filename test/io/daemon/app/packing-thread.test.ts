@@ -1,11 +1,11 @@
 /** The worker thread that packs a segment by series, with the built program. */
 
 import { expect, it } from 'vitest';
-import { PackingThread } from '../../../src/io/storage/disk/packing-thread.ts';
-import { differenceOf } from '../../../src/log/by-series/repack.ts';
-import { BROTLI, compressed, fleet, segmentOf } from '../../log/by-series/segments.ts';
+import { PackingThread } from '../../../../src/io/storage/disk/packing-thread.ts';
+import { differenceOf } from '../../../../src/log/by-series/repack.ts';
+import { BROTLI, compressed, fleet, segmentOf } from '../../../log/by-series/segments.ts';
 
-const PROGRAM = new URL('../../../dist/io/bundle/packing-thread.js', import.meta.url);
+const PROGRAM = new URL('../../../../dist/io/bundle/packing-thread.js', import.meta.url);
 const segment = await segmentOf(fleet(300, 9));
 const scripted = (text: string): URL => new URL(`data:text/javascript,${encodeURIComponent(text)}`);
 
