@@ -5,6 +5,7 @@
  * modules need not know in which form it is stored.
  */
 
+import { isBySeries } from './by-series/file.ts';
 import { unpackSegment, type UnpackedSegment } from './by-series/unpack.ts';
 import type { DiskFile, LogModules, ReadableDisk, ReadableFile, ReadModules } from './disk.ts';
 import { applyMask } from './mask.ts';
@@ -85,9 +86,16 @@ export async function loadImage(
   file: string,
   modules: ReadModules,
 ): Promise<UnpackedSegment | undefined> {
-  const bytes = await withFile(modules.disk, file, (opened) => readWhole(opened, modules));
+  const isPacked = parseSegmentFileName(file)?.packed === true;
+  const bytes = await withFile(modules.disk, file, async (opened) => {
+    const whole = await readWhole(opened, modules);
+    if (!isPacked || !('fault' in whole) || whole.fault?.what !== UNREADABLE) return whole;
+    // The parts of a segment by series have their own checksums, so a bad sector costs only its part.
+    const readable = await readableSectors(opened);
+    return isBySeries(readable) ? readable : whole;
+  });
   if (bytes === undefined || 'fault' in bytes) return bytes;
-  if (parseSegmentFileName(file)?.packed === true) return unpackSegment(bytes, modules);
+  if (isPacked) return unpackSegment(bytes, modules);
   for (let at = HEADER_BYTES; at < bytes.length; at += PIECE_BYTES) {
     if (at > HEADER_BYTES) await modules.yieldToEventLoop?.();
     applyMask(bytes.subarray(at, at + PIECE_BYTES), at);
@@ -167,6 +175,17 @@ async function readInto(
     await modules.yieldToEventLoop?.();
   }
   return buffer;
+}
+
+/** The unit in which a disk reports damage. */
+const SECTOR_BYTES = 4_096;
+
+/** Reads a file with zeros in place of its bad sectors. */
+async function readableSectors(file: ReadableFile): Promise<Uint8Array> {
+  const bytes = new Uint8Array(await file.size());
+  for (let at = 0; at < bytes.length; at += SECTOR_BYTES)
+    bytes.set(await readOrNothing(file, at, Math.min(SECTOR_BYTES, bytes.length - at)), at);
+  return bytes;
 }
 
 async function readWhole(file: ReadableFile, modules: ReadModules): Promise<Uint8Array | Unpacked> {

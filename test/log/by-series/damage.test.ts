@@ -97,6 +97,31 @@ it('a damaged block costs only the readings of its series', async () => {
   expect(await select(468)).not.toBeNull();
 });
 
+it('a sector that the disk cannot read costs only the blocks in it', async () => {
+  const { batches, bytes, file } = await packed(fleet(9_000, 3));
+  const bad = Number(file.blocksAt[20]);
+  const read = (offset: number, length: number): Promise<Uint8Array> =>
+    offset <= bad && bad < offset + length
+      ? Promise.reject(Object.assign(new Error('i/o error'), { code: 'EIO' }))
+      : Promise.resolve(bytes.subarray(offset, offset + length));
+  const opened = { read, size: async () => bytes.length, close: async () => undefined };
+  const disk = {
+    list: async () => [NAME],
+    openToRead: async (name) => (name === NAME ? opened : undefined),
+  };
+
+  const items = [];
+  for await (const item of readLog({}, { ...BROTLI, disk })) items.push(item);
+
+  const left = items.flatMap((item) => item.remains ?? (item.entry && batchOf(item.entry)) ?? []);
+  const [found, written] = [left, batches].map(
+    (all) => all.flatMap((each) => pointsOf(each)).length,
+  );
+  expect(left).toHaveLength(batches.length);
+  expect(found).toBeGreaterThan(0.7 * written);
+  expect(found).toBeLessThan(written);
+});
+
 it.for([
   ['the first outline', (): number => 280],
   ['the first outline', (): number => 257],
