@@ -4,6 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { PreviewQuery } from '../../../src/io/base/ports/preview.ts';
+import { configCommand } from '../../../src/io/cli/history/config.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { logCommand } from '../../../src/io/cli/history/log.ts';
 import { commandsSchema, readingsSchema } from '../../../src/io/cli/history/replay-documents.ts';
@@ -33,6 +34,7 @@ const HOSTS = 300;
 const MINUTES = 24;
 /** In this minute, `servers.h7.cpu` and `servers.h280.cpu` are forgotten. Two new series then get their ids. */
 const FORGOTTEN_IN = 12;
+const RELOAD_IN = 5;
 
 const scenario = new Scenario({ config: config({ checks: [check({ above: 100 })] }) });
 const began = scenario.now;
@@ -44,6 +46,15 @@ for (let minute = 1; minute <= MINUTES; minute++) {
     `servers.${minute >= FORGOTTEN_IN && [7, 280].includes(host) ? 'new' : 'h'}${host}.cpu`;
   const hosts = Array.from({ length: HOSTS }, (_, i) => (minute % 3 === 0 ? HOSTS - 1 - i : i));
   scenario.readings(Object.fromEntries(hosts.map((it) => [nameOf(it), (it + 13 * minute) % 100])));
+  // This entry has a reload, and a reading of the block that `withDamagedBlock` damages.
+  if (minute === RELOAD_IN) {
+    const reading = { names: [], ids: Int32Array.of(299), values: Float64Array.of(1) };
+    const file = { origin: 'tocsin.yml', source: '', externalUrl: null };
+    scenario.append(
+      { kind: 'observe', source: 'carbon', ...reading },
+      { kind: 'config', ...file, config: config({ checks: [check({ above: 101 })] }) },
+    );
+  }
   if (minute % 4 === 2) scenario.push({ alertname: 'Down', minute: String(minute) });
   if (minute % 5 === 0) snapshotsAt.push(scenario.log.length);
 }
@@ -214,6 +225,11 @@ describe('a damaged block', () => {
     expect(await commandsIn((await withDamagedBlock()).folder)).toEqual(
       await commandsIn(await plain()),
     );
+  });
+
+  it('leaves a configuration whose entry has lost a reading', async () => {
+    const listedIn = async (folder: string) => (await ask(configCommand, 'log', folder)).text;
+    expect(await listedIn((await withDamagedBlock()).folder)).toBe(await listedIn(await plain()));
   });
 
   it('costs nothing if the directory of another member is given too', async () => {

@@ -78,15 +78,17 @@ export async function* configuringIn(
       const damage = `${recording.logFolder}/${file} at byte ${offset}: ${what}`;
       if (!read.damages.includes(damage)) read.damages.push(damage);
     }
-    if (item.kind !== 'entry') continue;
-    const { data, index, type } = item.entry;
+    // An entry that has lost only readings still has its other commands.
+    const entry = item.kind === 'entry' ? item.entry : item.kind === 'damage' && item.remains;
+    if (!entry || entry.index < next) continue;
+    const { index } = entry;
     if (index > next) {
       const gap = { from: next, to: index - 1 };
       yield gapOf(gap, await stateAfterGap(recording, gap, read));
     }
     next = index + 1;
-    if (type !== COMMANDS) continue;
-    const { at, commands } = decodeBatch(data);
+    if ('type' in entry && entry.type !== COMMANDS) continue;
+    const { at, commands } = 'data' in entry ? decodeBatch(entry.data) : entry;
     for (const command of commands) {
       if (command.kind !== 'config' && command.kind !== 'define') continue;
       const configuration =
