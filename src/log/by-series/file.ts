@@ -140,7 +140,8 @@ export class SeriesFile {
     const at = which === 'outline' ? labelAt + LABEL_BYTES : labelAt - bytes;
     const part = { bytes, crc: field(LABEL_AT.crc), packedBytes: bytes, plainBytes };
     const read = await readPart(source, at, part, codec);
-    const outline = read && unlessMalformed(() => decodeOutline(read.plain));
+    const outline =
+      read && (await decodeOutline(read.plain, codec.yieldToEventLoop).catch(nullIfMalformed));
     return outline && new SeriesFile(outline, bytes, source, codec);
   }
 
@@ -203,7 +204,11 @@ export function unlessMalformed<Result>(decode: () => Result): Result | null {
   try {
     return decode();
   } catch (error) {
-    if (error instanceof MalformedPart) return null;
-    throw error;
+    return nullIfMalformed(error);
   }
+}
+
+function nullIfMalformed(error: unknown): null {
+  if (error instanceof MalformedPart) return null;
+  throw error;
 }

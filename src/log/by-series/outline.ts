@@ -133,8 +133,13 @@ function writeIds(out: ByteWriter, ids: Int32Array): void {
   }
 }
 
-/** Throws {@link MalformedPart}. */
-export function decodeOutline(bytes: Uint8Array): Outline {
+/** Decoding yields after this many entries and cuts, which take a few milliseconds. */
+const YIELD_ITEMS = 8_192;
+
+type Pause = (() => Promise<void>) | undefined;
+
+/** Rejects with {@link MalformedPart}. `pause` yields to the event loop. */
+export async function decodeOutline(bytes: Uint8Array, pause: Pause): Promise<Outline> {
   const from = new ByteReader(bytes);
   const firstIndex = from.unsigned();
   const imageBytes = from.unsigned(IMAGE_BYTES_MAX);
@@ -144,7 +149,7 @@ export function decodeOutline(bytes: Uint8Array): Outline {
     const [source, generation] = [from.text(), from.unsigned()];
     origins.push({ source, generation, replaces: from.unsigned(1) === 1 });
   }
-  const { cuts, entries } = readEntries(from, imageBytes, origins);
+  const { cuts, entries } = await readEntries(from, imageBytes, origins, pause);
   const readings = readingsUpTo(cuts);
   const ids = readIds(from, readings);
   const names = readPart(from, imageBytes);
@@ -158,11 +163,13 @@ export function decodeOutline(bytes: Uint8Array): Outline {
   return { firstIndex, imageBytes, remainderBytes, origins, entries, cuts, ids, names, blocks };
 }
 
-function readEntries(
+async function readEntries(
   from: ByteReader,
   imageBytes: number,
   origins: readonly Origin[],
-): Pick<Outline, 'cuts' | 'entries'> {
+  pause: Pause,
+): Promise<Pick<Outline, 'cuts' | 'entries'>> {
+  let pausedAt = 0;
   const entries: OutlinedEntry[] = [];
   const cuts: Cut[] = [];
   let [position, lastAt, readingsBefore] = [HEADER_BYTES, 0, 0];
@@ -186,6 +193,9 @@ function readEntries(
       readingsBefore += count;
     }
     entries.push({ offset, at, tags, firstCut, endCut: cuts.length });
+    if (entries.length + cuts.length < pausedAt + YIELD_ITEMS) continue;
+    pausedAt = entries.length + cuts.length;
+    await pause?.();
   }
   return { cuts, entries };
 }
