@@ -98,7 +98,8 @@ export interface LogModules extends ReadModules {
 /** The result of packing a compressed segment by series. Its file stays, unless the outcome is `repacked`. */
 export type Repacked =
   | { readonly outcome: 'repacked'; readonly bytes: Uint8Array }
-  /** `postponed` means that nothing was tried, for example for lack of memory, so a later attempt may succeed. */
-  | { readonly outcome: 'no-smaller' | 'series-too-long' | 'postponed' }
+  | { readonly outcome: 'no-smaller' | 'series-too-long' }
+  /** Nothing was tried, so a later attempt may succeed. `lackingBytes` is present if too little memory was free. */
+  | { readonly outcome: 'postponed'; readonly lackingBytes?: number }
   /** The old file is `damaged`, or the new file has `failed` its comparison or could not be made. */
   | { readonly outcome: 'damaged' | 'failed'; readonly problem: string };

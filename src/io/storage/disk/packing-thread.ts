@@ -14,7 +14,7 @@ const MIB = 1024 * 1024;
 /** The limits of the thread's heap. A segment that needs more keeps its earlier packing. Buffers are not in the heap. */
 const HEAP_LIMITS = { maxOldGenerationSizeMb: 512, maxYoungGenerationSizeMb: 8 } as const;
 /** Packing takes at most about this much memory for the thread itself, and for each byte of the plain segment. */
-const MEMORY = { threadBytes: 32 * MIB, perPlainByte: 8 } as const;
+const MEMORY = { threadBytes: 32 * MIB, perPlainByte: 12 } as const;
 
 export class PackingThread {
   readonly #program: URL;
@@ -31,8 +31,9 @@ export class PackingThread {
   /** Packs one file, and resolves when the thread has ended. Never rejects. It takes over the buffer of `file`. */
   async repack(file: Uint8Array): Promise<Repacked> {
     const neededBytes = MEMORY.threadBytes + MEMORY.perPlainByte * plainBytesOf(file, nodeDigest);
-    if (this.#isClosed || this.#thread !== null || this.#freeBytes() < neededBytes)
-      return { outcome: 'postponed' };
+    if (this.#isClosed || this.#thread !== null) return { outcome: 'postponed' };
+    const lackingBytes = neededBytes - this.#freeBytes();
+    if (lackingBytes > 0) return { outcome: 'postponed', lackingBytes };
     const repacked = await this.#run(file).catch(failedWith);
     this.#thread = null;
     return repacked;

@@ -15,6 +15,8 @@ const ROUND_BYTES_MAX = 16 * MIB;
 /** A smaller file counts as this size, because starting the thread costs as much as packing such a file. */
 const FILE_BYTES_MIN = MIB / 2;
 
+const HINT = 'no data is lost; the segment stays larger, and is slower to query';
+
 export interface RepackingModules {
   readonly log: Pick<Log, 'repack' | 'segments'>;
   readonly logger: Logger;
@@ -27,6 +29,7 @@ export class Repacking {
   /** The sequence numbers of the segments that keep their packing. They are tried again only after a restart. */
   #kept = new Set<number>();
   #isRunning = false;
+  #hasWarnedOfMemory = false;
 
   constructor(modules: RepackingModules) {
     this.#modules = modules;
@@ -65,8 +68,11 @@ export class Repacking {
       if (result.outcome === 'damaged') {
         logger.error('history damaged', { problem: `log/${file}: ${result.problem}` });
       } else if (result.outcome === 'failed') {
-        const hint = 'no data is lost; the segment stays larger, and is slower to query';
-        logger.warn('segment not packed by series', { file, problem: result.problem, hint });
+        logger.warn('segment not packed by series', { file, problem: result.problem, hint: HINT });
+      } else if ('lackingBytes' in result && !this.#hasWarnedOfMemory) {
+        this.#hasWarnedOfMemory = true;
+        const problem = `packing waits for ${Math.ceil(result.lackingBytes / MIB)} MiB more memory; raise the memory limit`;
+        logger.warn('segment not packed by series', { file, problem, hint: HINT });
       }
     }
   }

@@ -68,3 +68,10 @@ it('a segment that cannot be packed is reported once, and does not hold up the o
   expect([await round(), await round(), await round()]).toEqual([[5, 4, 3], [2, 1], [2]]);
   expect(node.logged).toEqual(['history damaged', 'segment not packed by series']);
 });
+
+it('a lack of memory is reported once, and the segment is tried again', async () => {
+  const { node, round } = nodeWith(1, { 1: { outcome: 'postponed', lackingBytes: 1 } });
+
+  expect([await round(), await round()]).toEqual([[1], [1]]);
+  expect(node.logged).toEqual(['segment not packed by series']);
+});
