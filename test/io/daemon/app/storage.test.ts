@@ -1,7 +1,8 @@
 /** Which data directories a node opens, and what an open directory keeps in memory. */
 
 import { randomUUID } from 'node:crypto';
-import { readdir } from 'node:fs/promises';
+import { mkdir, readdir, writeFile } from 'node:fs/promises';
+import path from 'node:path';
 import { expect, it } from 'vitest';
 import { exportCommand } from '../../../../src/io/cli/history/export.ts';
 import { openStorage, type Storage } from '../../../../src/io/daemon/app/data/storage.ts';
@@ -27,6 +28,17 @@ it('does not keep the state of the start, which a received snapshot replaces', a
   const isKept = () => collectGarbage().then(() => projection.deref() !== undefined);
   await expect.poll(isKept).toBe(false);
   await opened.storage.close();
+});
+
+it("deletes an earlier release's cache for plots, and no other file in its folder", async () => {
+  const folder = `${await scratch()}/data/readings`;
+  await mkdir(folder, { recursive: true });
+  for (const name of ['1-9.rollup', 'mine.csv']) await writeFile(`${folder}/${name}`, '');
+
+  const opened = await openStorage(path.dirname(folder), { ...SYSTEM_PORTS, logger });
+
+  if (opened.ok) await opened.storage.close();
+  expect(await readdir(folder)).toEqual(['mine.csv']);
 });
 
 it('refuses an export, and leaves it unchanged', async () => {

@@ -8,7 +8,7 @@
  */
 
 import { existsSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { readdir, rm, rmdir } from 'node:fs/promises';
 import path from 'node:path';
 import type { LogModules } from '../../../../log/disk.ts';
 import type { LogIdentity } from '../../../../log/entry.ts';
@@ -103,7 +103,7 @@ async function openParts(
         'Run that command again, or empty the directory.',
     );
   }
-  await rm(path.join(directory, PLOT_CACHE_FOLDER), { recursive: true, force: true });
+  await removePlotCache(path.join(directory, PLOT_CACHE_FOLDER));
   await closeToOthers(directory, logger);
   const merges = await setAside(directory);
   const witness = path.join(directory, WITNESS_FOLDER);
@@ -374,4 +374,13 @@ async function openSnapshots(
     problem,
   });
   return { opened: await openSnapshotStore({ folder }), aside };
+}
+
+/** Deletes only the files that a release has written, and the folder if it is then empty. A cache is no reason to fail a start. */
+async function removePlotCache(folder: string): Promise<void> {
+  for (const name of await readdir(folder).catch(() => [])) {
+    if (/^\d+-\d+\.rollup(?:\.tmp)?$/.test(name))
+      await rm(path.join(folder, name)).catch(() => undefined);
+  }
+  await rmdir(folder).catch(() => undefined);
 }
