@@ -7,6 +7,7 @@
  */
 
 import path from 'node:path';
+import { isSameBytes } from '../../../log/by-series/numbers.ts';
 import type { ReadModules } from '../../../log/disk.ts';
 import type { LogEntry } from '../../../log/entry.ts';
 import { chainAfter } from '../../../log/group.ts';
@@ -119,13 +120,13 @@ async function* fill(
 }
 
 function follows(before: Uint8Array, { chain, entry }: EntryItem): boolean {
-  return equal(chainAfter(before, entry, nodeDigest), chain);
+  return isSameBytes(chainAfter(before, entry, nodeDigest), chain);
 }
 
 /** Returns whether a log has this entry with the same hash chain, and therefore the same entries before it. */
 async function holds(log: MemberLog, { chain, entry }: EntryItem): Promise<boolean> {
   const found = await firstEntryOf({ from: entry.index, to: entry.index }, log);
-  return found !== null && equal(found.chain, chain);
+  return found !== null && isSameBytes(found.chain, chain);
 }
 
 async function firstEntryOf(range: LogRange, log: MemberLog): Promise<EntryItem | null> {
@@ -143,10 +144,6 @@ function noteHealed(
     const { file, offset, what } = problem.damage;
     healed.add(`${logFolder}/${file} is damaged at byte ${offset}: ${what}; nothing is missing`);
   }
-}
-
-export function equal(a: Uint8Array, b: Uint8Array): boolean {
-  return a.length === b.length && a.every((byte, i) => byte === b[i]);
 }
 
 /**
