@@ -251,6 +251,7 @@ describe('while members of an earlier build may be in the cluster', () => {
           updatedAt: undefined,
           times: undefined,
           replaces: undefined,
+          hasAccounts: undefined,
         };
         const news = new Set(['imported', 'forgetSeries', 'lost', 'room', ...KINDS_SINCE_8]);
         const known = commands.filter(({ kind }) => !news.has(kind));
@@ -266,7 +267,15 @@ describe('while members of an earlier build may be in the cluster', () => {
     commands
       .filter(({ kind }) => !KINDS_SINCE_8.includes(kind))
       .map((each) =>
-        without(each, ['routeLabels', 'updatedAt', 'times', 'replaces', 'byHand', 'obstacle']),
+        without(each, [
+          'routeLabels',
+          'updatedAt',
+          'times',
+          'replaces',
+          'byHand',
+          'obstacle',
+          'hasAccounts',
+        ]),
       );
 
   it('with version 4 nothing is written that needs version 5', () => {
