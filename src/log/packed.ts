@@ -34,7 +34,19 @@ const AT = {
   packedCrc: 24,
 } as const;
 
-export type Codec = Pick<ReadModules, 'compressor' | 'digest' | 'yieldToEventLoop'>;
+export interface Codec extends Pick<ReadModules, 'compressor' | 'digest' | 'yieldToEventLoop'> {
+  /** Returns a new buffer of at least this many zeros, for an array that may be as large as a segment. */
+  readonly allocate?: (bytes: number) => ArrayBuffer;
+}
+
+/** Returns a typed array of zeros, in a buffer from `codec.allocate` if there is that function. */
+export function largeArray<Items>(
+  type: { new (buffer: ArrayBuffer, offset: 0, length: number): Items; BYTES_PER_ELEMENT: number },
+  length: number,
+  { allocate = (bytes) => new ArrayBuffer(bytes) }: Pick<Codec, 'allocate'> = {},
+): Items {
+  return new type(allocate(length * type.BYTES_PER_ELEMENT), 0, length);
+}
 
 export interface Unpacked {
   /** The bytes that could be unpacked. After a fault, they may be shorter than the original segment. */
@@ -75,7 +87,7 @@ export async function unpack(
   const wanted = layout.blocks.filter((it) =>
     isWanted(it.plainOffset, it.plainOffset + it.plainBytes),
   );
-  const image = new Uint8Array(layout.plainBytes);
+  const image = largeArray(Uint8Array, layout.plainBytes, codec);
   image.set(bytes.subarray(0, HEADER_BYTES));
   let { fault } = layout;
   for (let first = 0; first < wanted.length; first += BLOCKS_AT_ONCE) {

@@ -19,7 +19,15 @@ try {
   // The thread also works without a lower priority.
 }
 
-const codec = { digest: nodeDigest, compressor: blockingCompressor };
+/**
+ * glibc gives a freed buffer back to the system for certain only if it has over 32 MiB. With smaller buffers, a node
+ * would keep about 100 MB after each packing. The part of a buffer that is never used takes no memory.
+ */
+const RETURNED_BYTES_MIN = 33 * 1024 * 1024;
+const allocate = (bytes: number): ArrayBuffer =>
+  new ArrayBuffer(Math.max(bytes, RETURNED_BYTES_MIN));
+
+const codec = { digest: nodeDigest, compressor: blockingCompressor, allocate };
 const repacked = await repack(workerData as Uint8Array, codec);
 const transferred = repacked.outcome === 'repacked' ? [repacked.bytes.buffer as ArrayBuffer] : [];
 parentPort?.postMessage(repacked, transferred);

@@ -7,6 +7,7 @@
  */
 
 import { POINT_TIME_MAX } from '../../commands/input/observe.ts';
+import { largeArray, type Codec } from '../packed.ts';
 import { ByteReader, ByteWriter, isSameBytes, MalformedPart } from './numbers.ts';
 import type { Cut } from './outline.ts';
 import { readRecord, writeRecord } from './values.ts';
@@ -135,7 +136,11 @@ export class BlockReader {
 }
 
 /** Returns arrays for `count` readings. */
-export function emptySeries(count: number): Omit<Series, 'values'> {
-  const [cuts, positions] = [new Uint32Array(count), new Uint16Array(count)];
-  return { count, cuts, positions, times: new Float64Array(count) };
+export function emptySeries(count: number, codec?: Codec): Omit<Series, 'values'> {
+  return {
+    count,
+    cuts: largeArray(Uint32Array, count, codec),
+    positions: largeArray(Uint16Array, count, codec),
+    times: largeArray(Float64Array, count, codec),
+  };
 }

@@ -9,7 +9,7 @@ import { tagOf, type Batch } from '../../commands/command.ts';
 import { unpackTimes, type Observe } from '../../commands/input/observe.ts';
 import type { LoadedSegment } from '../closed-segment.ts';
 import { entryAt, entryFrameBytes } from '../group.ts';
-import { pack, type Codec } from '../packed.ts';
+import { largeArray, pack, type Codec } from '../packed.ts';
 import { viewOf } from '../segment.ts';
 import { itemEnd, tokenBytes } from '../tokens.ts';
 import { emptySeries, encodeBlock, type Series } from './block.ts';
@@ -31,13 +31,14 @@ import { batchOf } from './partial-entry.ts';
 export async function packBySeries(segment: LoadedSegment, codec: Codec): Promise<Uint8Array> {
   const { header, image } = segment;
   const { cuts, entries, names, origins, times } = cutsOf(segment);
-  const sorted = new SortedReadings(viewOf(image), cuts, times);
+  const sorted = new SortedReadings(viewOf(image), cuts, times, codec);
   const blocks: EncodedPart[] = [];
   for (let first = 0; first < sorted.ids.length; first += BLOCK_SERIES) {
     const { records, table } = encodeBlock(sorted.series(first, first + BLOCK_SERIES));
     blocks.push(await encodePart(table, records, codec));
   }
-  const blanked = new Uint8Array(image);
+  const blanked = largeArray(Uint8Array, image.length, codec);
+  blanked.set(image);
   for (const { count, idsAt, valuesAt } of cuts) {
     blanked.fill(0, idsAt, idsAt + ID_BYTES * count);
     blanked.fill(0, valuesAt, valuesAt + VALUE_BYTES * count);
@@ -129,10 +130,10 @@ class SortedReadings {
   readonly #view: DataView;
   readonly #cuts: readonly Cut[];
 
-  constructor(view: DataView, cuts: readonly Cut[], packedTimes: Cuts['times']) {
+  constructor(view: DataView, cuts: readonly Cut[], packedTimes: Cuts['times'], codec: Codec) {
     this.#view = view;
     this.#cuts = cuts;
-    this.#all = emptySeries(readingsUpTo(cuts));
+    this.#all = emptySeries(readingsUpTo(cuts), codec);
     // Each id has a counter. It first counts the readings, and then holds the position for the next reading in `#all`.
     const counters = new Map<number, { next: number }>();
     for (const { count, idsAt } of cuts) {

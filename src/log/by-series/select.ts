@@ -10,7 +10,7 @@ import type { Command } from '../../commands/command.ts';
 import { timesField, type Observe } from '../../commands/input/observe.ts';
 import type { LogEntry } from '../entry.ts';
 import { payloadAt } from '../group.ts';
-import { unpack, type Codec } from '../packed.ts';
+import { largeArray, unpack, type Codec } from '../packed.ts';
 import type { BlockReader } from './block.ts';
 import { unlessMalformed, type SeriesFile } from './file.ts';
 import {
@@ -78,7 +78,7 @@ export async function selectEntries(
   }
   const wantedIds = new Set(await selection.ids({ ids: outline.ids, generations, lastIndex }));
   const namingCuts = selectNames(names, selection, wantedIds);
-  const readings = await readSeries(file, wantedIds, range.readingsMax ?? READINGS_MAX);
+  const readings = await readSeries(file, wantedIds, range.readingsMax ?? READINGS_MAX, codec);
   if (readings === null) return null;
   const stored = await storedEntries(file, selection, codec);
   if (stored === null) return null;
@@ -119,6 +119,7 @@ async function readSeries(
   file: SeriesFile,
   wantedIds: ReadonlySet<number>,
   readingsMax: number,
+  codec: Codec,
 ): Promise<Readings | null> {
   const { cuts, ids: allIds } = file.outline;
   const ranks = Array.from(wantedIds, (id) => rankOf(allIds, id)).filter((rank) => rank >= 0);
@@ -131,8 +132,9 @@ async function readSeries(
   let total = 0;
   for (const rank of ranks) total += blocks.get(blockOf(rank))?.counts[rank % BLOCK_SERIES] ?? 0;
   if (total > Math.min(readingsMax, readingsUpTo(cuts))) return null;
-  const [ids, values] = [new Int32Array(total), new Float64Array(total)];
-  const [times, keys] = [new Float64Array(total), new Float64Array(total)];
+  const floats = (): Float64Array => largeArray(Float64Array, total, codec);
+  const [values, times, keys] = [floats(), floats(), floats()];
+  const ids = largeArray(Int32Array, total, codec);
   return unlessMalformed(() => {
     let at = 0;
     for (const rank of ranks) {
