@@ -6,6 +6,7 @@
  *
  * `--only=PART` runs one part. `--minutes=N` sets the measured time. The default of 10 includes exactly one snapshot.
  * `--snapshot-mb=N` sets the size of the snapshots at the limit. `--against=COMMIT` replaces the last release.
+ * `--members=1` runs one node of each build, for a machine that cannot carry six.
  */
 
 import { once } from 'node:events';
@@ -24,11 +25,12 @@ import { Receiver } from './storm/receiver.ts';
 
 const TEXT = { type: 'string' } as const;
 const { values } = parseArgs({
-  options: { against: TEXT, only: TEXT, minutes: TEXT, 'snapshot-mb': TEXT },
+  options: { against: TEXT, members: TEXT, only: TEXT, minutes: TEXT, 'snapshot-mb': TEXT },
   strict: false,
 });
 const RELEASE = String(values.against ?? '9b162487b');
 const measureMs = Number(values.minutes ?? 10) * MINUTE_MS;
+const memberCount = values.members === '1' ? 1 : 3;
 const snapshotMb = Number(values['snapshot-mb'] ?? 2_000);
 if (!(measureMs > 0 && snapshotMb >= 100)) {
   process.stderr.write('--minutes needs a number above 0, and --snapshot-mb a number from 100\n');
@@ -49,7 +51,7 @@ async function compareWithRelease(): Promise<void> {
     printRow(what, ours[key].toFixed(digits), theirs?.[key].toFixed(digits) ?? '', ratio);
   };
   printRow(`THE ORDINARY LOAD, NODE.JS ${process.versions.node}`, 'MEASURED', RELEASE, 'RATIO');
-  row('cores, three members together', 'cores', 3);
+  row('cores, all members together', 'cores', 3);
   row('syncs a second, each member', 'syncsPerSecond', 1);
   row('GB written a day, each member', 'gbWrittenPerDay', 1);
   row('resident MB, each member', 'residentMb', 0);
@@ -58,10 +60,10 @@ async function compareWithRelease(): Promise<void> {
 }
 
 function costOfCluster(main: string, ms: number): Promise<Cost> {
-  progress(`three members of ${main}`);
+  progress(`${memberCount} members of ${main}`);
   return withReceiver((receiver) =>
     inScratch(async (folder) => {
-      const cluster = await Cluster.start(folder, configFor(receiver), [], 3, main);
+      const cluster = await Cluster.start(folder, configFor(receiver), [], memberCount, main);
       return costOfLoad(cluster.members, receiver, ms).finally(() => cluster.stop());
     }),
   );

@@ -186,13 +186,20 @@ function report(
 async function previewDays(directory: string): Promise<void> {
   for (const [name, check] of Object.entries(CHECKS)) {
     const found = await previewDay(directory, check);
-    const what = `preview of a day, ${name}, seconds`;
-    printRow(what, found.seconds.toFixed(1), '', '', '', found.isWhole ? 'whole' : 'SHORTENED');
+    const what = `a day's preview of ${name}, processor seconds`;
+    printRow(
+      what,
+      found.processorSeconds.toFixed(1),
+      '',
+      '',
+      '',
+      found.isWhole ? 'whole' : 'SHORTENED',
+    );
     console.log(JSON.stringify({ bench: 'segments', what, ...found }));
     if (!found.isWhole) process.exitCode = 1;
   }
 }
 
 function printRow(what: string, ...cells: readonly string[]): void {
-  console.log([what.padEnd(44), ...cells.map((cell) => cell.padEnd(10))].join(' ').trimEnd());
+  console.log([what.padEnd(54), ...cells.map((cell) => cell.padEnd(10))].join(' ').trimEnd());
 }

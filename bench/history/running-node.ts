@@ -24,6 +24,8 @@ export interface NodeExtras {
   readonly flags?: readonly string[];
   /** The main file of another build. */
   readonly main?: string;
+  /** Whether to wait until the node is idle, and not only until it is ready. The default is true. */
+  readonly awaitsIdle?: boolean;
 }
 
 const PROGRAM = path.resolve('dist/io/bundle/main.js');
@@ -37,7 +39,7 @@ const IDLE_CHECKS_MAX = 20;
 export async function withNode<Result>(
   { configFile, dataDir, folder }: Pick<Installation, 'configFile' | 'dataDir' | 'folder'>,
   use: (node: RunningNode) => Result | Promise<Result>,
-  { flags = [], main = PROGRAM, probe }: NodeExtras = {},
+  { awaitsIdle = true, flags = [], main = PROGRAM, probe }: NodeExtras = {},
 ): Promise<Result> {
   const http = `127.0.0.1:${await freePort()}`;
   const carbonPort = await freePort();
@@ -58,7 +60,7 @@ export async function withNode<Result>(
     await until(async () => hasEnded() || (await fetch(`${url}/-/ready`)).ok, 100);
     if (hasEnded()) throw new Error(`the node did not start on ${dataDir}; its log is above`);
     const readySeconds = cpuSeconds(child);
-    await untilIdle(child);
+    if (awaitsIdle) await untilIdle(child);
     const status = readFileSync(`/proc/${child.pid}/status`, 'utf8');
     const residentMb = Number(/VmRSS:\s+(\d+)/.exec(status)?.[1]) / 1_024;
     const idleSeconds = cpuSeconds(child);

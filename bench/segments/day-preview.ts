@@ -2,7 +2,8 @@
  * Previews a check of 100 series over a day of the ordinary load, within the time limits of a node. The series belong
  * to 100 hosts, so each lies in a block of its own.
  *
- * Folding a day would take twenty minutes, so the directory has only a log, and the preview runs in this process.
+ * Folding a day would take twenty minutes, so the directory has only a log, and the preview runs in this process. Its
+ * limits count the processor time of all threads, so that other work on the machine does not decide the result.
  */
 
 import path from 'node:path';
@@ -102,17 +103,20 @@ export async function previewDay(directory: string, check: object): Promise<DayP
   if (typeof query === 'string' || !opened.ok) throw new Error('there is nothing to preview');
   const { at: now, index: appliedIndex } = await endOf(opened.recording);
   const [beganMs, used] = [performance.now(), process.cpuUsage()];
-  const elapsedMs = (): number => performance.now() - beganMs;
+  const elapsedMs = (): number => {
+    const { system, user } = process.cpuUsage(used);
+    return (user + system) / 1_000;
+  };
   const moment = { appliedIndex, now, offsetMs: 0, listenedAt: now, elapsedMs };
   const result = await new Previewer().preview(
     limitedTo(opened.recording, appliedIndex),
     query,
     moment,
   );
-  const [seconds, { system, user }] = [elapsedMs() / 1_000, process.cpuUsage(used)];
+  const [seconds, processorSeconds] = [(performance.now() - beganMs) / 1_000, elapsedMs() / 1_000];
   await opened.recording.close();
   if (!result.ok) throw new Error(result.message);
   const { from, series, to, truncated } = result.preview;
   const isWhole = !truncated && Date.parse(to) - Date.parse(from) >= DAY_MS;
-  return { series, isWhole, seconds, processorSeconds: (user + system) / 1e6 };
+  return { series, isWhole, seconds, processorSeconds };
 }

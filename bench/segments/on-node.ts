@@ -25,7 +25,10 @@ export function firstPlot(main: string, directory: string, query: string): Promi
 
 /** Returns the processor time until the node is ready. `prepare` may change the copy first. */
 export function restart(main: string, directory: string, prepare: Prepare): Promise<Run> {
-  return onCopy(main, directory, (node) => ({ seconds: node.readySeconds, answer: '' }), prepare);
+  return onCopy(main, directory, (node) => ({ seconds: node.readySeconds, answer: '' }), {
+    awaitsIdle: false,
+    prepare,
+  });
 }
 
 type Prepare = (dataDir: string) => Promise<void>;
@@ -34,7 +37,10 @@ function onCopy(
   main: string,
   directory: string,
   use: (node: RunningNode) => Run | Promise<Run>,
-  prepare?: Prepare,
+  {
+    awaitsIdle = true,
+    prepare,
+  }: { readonly awaitsIdle?: boolean; readonly prepare?: Prepare } = {},
 ): Promise<Run> {
   return inScratch(async (folder) => {
     const [dataDir, configFile] = [path.join(folder, 'data'), path.join(folder, 'tocsin.yml')];
@@ -42,6 +48,8 @@ function onCopy(
     await prepare?.(dataDir);
     const receiver = await Receiver.start();
     await writeFile(configFile, configFor(receiver));
-    return withNode({ folder, dataDir, configFile }, use, { main }).finally(() => receiver.stop());
+    return withNode({ folder, dataDir, configFile }, use, { awaitsIdle, main }).finally(() =>
+      receiver.stop(),
+    );
   });
 }
