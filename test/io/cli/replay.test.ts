@@ -510,7 +510,7 @@ describe('a damaged or incomplete directory', () => {
 
     const { code, talk } = await replayed(folder);
 
-    expect(talk).toContain('was written in log format 2; this program reads up to 1: use a newer');
+    expect(talk).toContain('was written in log format 3; this program reads up to 2: use a newer');
     expect(code).toBe(5);
   });
 
@@ -754,7 +754,7 @@ function crossing(i: number): readonly Command[] {
 async function raiseFormat(folder: string): Promise<void> {
   const name = (await readdir(folder)).find((each) => each.endsWith('.log')) ?? '';
   const bytes = await readFile(path.join(folder, name));
-  bytes.writeUInt16LE(2, 8);
+  bytes.writeUInt16LE(3, 8);
   bytes.writeUInt32LE(crc32(bytes.subarray(0, 252)), 252);
   await writeFile(path.join(folder, name), bytes);
 }

@@ -46,13 +46,14 @@ for (let minute = 1; minute <= MINUTES; minute++) {
     `servers.${minute >= FORGOTTEN_IN && [7, 280].includes(host) ? 'new' : 'h'}${host}.cpu`;
   const hosts = Array.from({ length: HOSTS }, (_, i) => (minute % 3 === 0 ? HOSTS - 1 - i : i));
   scenario.readings(Object.fromEntries(hosts.map((it) => [nameOf(it), (it + 13 * minute) % 100])));
-  // This entry has a reload, and a reading of the block that `withDamagedBlock` damages.
-  if (minute === RELOAD_IN) {
+  // Each of these entries has a reload, and a reading of the block that `withDamagedBlock` damages. There are two
+  // reloads, because the next snapshot would give back the last one.
+  for (const above of minute === RELOAD_IN ? [101, 102] : []) {
     const reading = { names: [], ids: Int32Array.of(299), values: Float64Array.of(1) };
     const file = { origin: 'tocsin.yml', source: '', externalUrl: null };
     scenario.append(
       { kind: 'observe', source: 'carbon', ...reading },
-      { kind: 'config', ...file, config: config({ checks: [check({ above: 101 })] }) },
+      { kind: 'config', ...file, config: config({ checks: [check({ above })] }) },
     );
   }
   if (minute % 4 === 2) scenario.push({ alertname: 'Down', minute: String(minute) });
@@ -204,7 +205,7 @@ describe('a damaged block', () => {
     const lost = all.readings.filter(
       (each) => !found.readings.some((it) => it.index === each.index && it.series === each.series),
     );
-    expect(lost.map(({ series }) => series)).toEqual(Array(4).fill('servers.h290.cpu'));
+    expect(lost.map(({ series }) => series)).toEqual(Array(3).fill('servers.h290.cpu'));
     expect(found.readings).toEqual(all.readings.filter((each) => !lost.includes(each)));
     expect(found.code).toBe(5);
     expect(found.talk).toContain(damage);
