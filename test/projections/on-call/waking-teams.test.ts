@@ -202,7 +202,7 @@ describe('the catch-all, for a team that is paged and does not answer,', () => {
     expect(
       pages(site.resolve(A).at('2:05:00'))
         .slice(4)
-        .map((each) => each.split(' ')[1])
+        .map((each) => String(each.split(' ')[1]))
         .toSorted(),
     ).toEqual(['ana', 'gita']);
   });

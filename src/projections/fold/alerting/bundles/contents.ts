@@ -185,7 +185,10 @@ function* rankedSets(
   isNews: (alert: NotifiedAlert) => boolean,
 ): Interruptible<readonly AlertSet[]> {
   const known = new Set<AlertSet>();
-  for (const set of sets) yield void (isNews(set.alerts[0]) || known.add(set));
+  for (const set of sets) {
+    if (!isNews(set.alerts[0])) known.add(set);
+    yield;
+  }
   const nameOf = (set: AlertSet): string =>
     `${known.has(set)} ${set.state} ${set.gravity} ${set.alertname}`;
   const bySummary = hasRule(tx, 'sameProblem')
