@@ -13,7 +13,10 @@ it('packs a segment once the process has enough free memory', async () => {
   let freeBytes = 10_000_000;
   const thread = new PackingThread(PROGRAM, () => freeBytes);
 
-  expect(await thread.repack(await compressed(segment))).toEqual({ outcome: 'postponed' });
+  expect(await thread.repack(await compressed(segment))).toEqual({
+    outcome: 'postponed',
+    lackingBytes: 32 * 1024 * 1024 + 12 * segment.image.length - freeBytes,
+  });
   freeBytes = 100_000_000;
   const result = await thread.repack(await compressed(segment));
 
