@@ -32,7 +32,7 @@ import { exitOfUnknown, missingLines, problemLines, unknownJson } from './replay
 
 interface SeriesPattern {
   readonly matches: (name: string) => boolean;
-  /** The first names that `matches` was called with, and that contain every word of the pattern. */
+  /** The first names that `matches` has refused, although they contain every word of the pattern. */
   readonly similar: ReadonlySet<string>;
   /** Why the text is no valid pattern, and so matches only a series of exactly that name. Null if it is valid. */
   readonly problem: string | null;
@@ -89,11 +89,15 @@ function parsePattern(text: string): Parsed<SeriesPattern> {
   const problem = parsed.ok ? null : `${parsed.message}, at character ${parsed.position + 1}`;
   if (problem !== null && text.trim() === '') return bad(problem);
   const [words, similar] = [text.toLowerCase().split(/[.*?]/), new Set<string>()];
+  // `matches` sees the name of every series. For a plain name, comparing the texts suffices.
+  const glob = parsed.ok && (parsed.glob.literal !== text || text.includes(';')) && parsed.glob;
+  const [longest = ''] = words.toSorted((a, b) => b.length - a.length);
   const matches = (name: string): boolean => {
-    if (similar.size < SIMILAR_MAX && words.every((word) => name.toLowerCase().includes(word)))
-      similar.add(name);
     // A name that was copied from a page may have characters that are special in a pattern.
-    return name === text || (parsed.ok && globMatches(parsed.glob, name));
+    if (name === text || (glob !== false && globMatches(glob, name))) return true;
+    const lower = similar.size < SIMILAR_MAX ? name.toLowerCase() : null;
+    if (lower?.includes(longest) && words.every((word) => lower.includes(word))) similar.add(name);
+    return false;
   };
   return good({ matches, similar, problem });
 }
@@ -176,13 +180,12 @@ async function printLog(
   const found = findings();
   const { damages, entries, unknown, unnamedReadings, unreadable } = found;
   const isInvalid = count === 0 && typeof series?.problem === 'string';
-  const unnamed = `unknown: the series of ${countedWithCommas(unnamedReadings, 'reading')} cannot be named, because earlier entries or snapshots are missing`;
   await new Output(stderr).lines([
     ...leftOutNotes(leftOut),
     ...(hasFingerprints && format === 'table' ? [FINGERPRINTS_NOTE] : []),
     ...problemLines({ ...found, healed }),
     ...missingLines(unknown),
-    ...(unnamedReadings > 0 ? [unnamed] : []),
+    ...(unnamedReadings > 0 ? [unnamedNote(unnamedReadings)] : []),
     ...(count > 0
       ? []
       : [entries === 0 ? 'note: the range contains no log entries' : noMatchNote(series)]),
@@ -198,6 +201,10 @@ async function printLog(
 
 const FINGERPRINTS_NOTE =
   'note: alerts=[…] lists fingerprints; tocsin replay shows the same range with the names of the alerts';
+
+function unnamedNote(count: number): string {
+  return `unknown: the series of ${countedWithCommas(count, 'reading')} cannot be named, because earlier entries or snapshots are missing`;
+}
 
 function leftOutNotes({ flush, request }: Record<'flush' | 'request', number>): readonly string[] {
   const parts = [
