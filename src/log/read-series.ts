@@ -12,7 +12,7 @@ import { readOrNothing, segmentFileName, sortSegments, withFile } from './segmen
 import { decodeHeader, HEADER_BYTES } from './segment-header.ts';
 
 /**
- * Returns every entry of a range that lies within one segment, with only the selected readings. Returns null if the
+ * Returns the entries of a range that lies within one segment, with only the selected readings. Returns null if the
  * caller must read the range entry by entry: because the segment is not packed by series, a needed part is damaged, or
  * the selection is too large.
  */

@@ -13,6 +13,8 @@ export interface PartialEntry extends Batch {
   readonly index: number;
   /** The number of readings in the whole entry. */
   readonly readings: number;
+  /** The number of entries directly before this entry that a query has left out. See `SeriesSelection.skips`. */
+  readonly skipped?: number;
   /** Set if damage has cost readings of this entry. Otherwise the entry has all the selected readings. */
   readonly hasLoss?: true;
 }

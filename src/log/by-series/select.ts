@@ -32,6 +32,11 @@ export interface SeriesSelection {
   hasName(name: string): boolean;
   /** The tags of the other commands that are wanted. */
   readonly tags?: ReadonlySet<number>;
+  /**
+   * An entry that has nothing wanted is left out if this is true for it and for the entry before it. The next entry
+   * counts it in `skipped`. The ends of a range are never left out, nor are the neighbours of an entry without a time.
+   */
+  readonly skips?: (index: number, at: number) => boolean;
 }
 
 export interface SeriesOfSegment {
@@ -55,7 +60,7 @@ export type SelectedEntry = PartialEntry | LogEntry;
 const READINGS_MAX = 262_144;
 
 /**
- * Returns every entry of the segment from `from` to `to`, in order. Returns null if the segment lacks some of these
+ * Returns the entries of the segment from `from` to `to`, in order. Returns null if the segment lacks some of these
  * entries, if a needed part is damaged, or if the selection has over `readingsMax` readings.
  */
 export async function selectEntries(
@@ -82,7 +87,7 @@ export async function selectEntries(
   if (readings === null) return null;
   const stored = await storedEntries(file, selection, codec);
   if (stored === null) return null;
-  const found = { outline, names, namingCuts, readings, stored };
+  const found = { outline, names, namingCuts, readings, stored, skips: selection.skips };
   return entriesOf(found, range.from - firstIndex, range.to - firstIndex);
 }
 
@@ -204,6 +209,7 @@ interface Found {
   readonly namingCuts: ReadonlySet<number>;
   readonly readings: Readings;
   readonly stored: ReadonlyMap<number, StoredEntry>;
+  readonly skips: SeriesSelection['skips'];
 }
 
 /** Yields the entries whose numbers in the outline are `first` to `last`. */
@@ -225,6 +231,10 @@ function* entriesOf(found: Found, first: number, last: number): Generator<Select
   };
   skipTo(entries[first]?.firstCut ?? 0);
   for (let number = first; number <= last; number++) {
+    const wantedAt =
+      next < keys.length ? Math.floor((keys[next] as number) / keys.length) : Infinity;
+    const skipped = number === first ? 0 : skippedFrom(found, number, last, wantedAt);
+    number += skipped;
     const { at, endCut, firstCut } = entries[number] as OutlinedEntry;
     const stored = found.stored.get(number);
     if (stored !== undefined && 'data' in stored) {
@@ -237,8 +247,28 @@ function* entriesOf(found: Found, first: number, last: number): Generator<Select
       if (command !== null) commands.push(command);
     }
     const count = readingsUpTo(cuts, endCut) - readingsUpTo(cuts, firstCut);
-    yield { index: firstIndex + number, at: at ?? 0, commands, readings: count };
+    yield { index: firstIndex + number, at: at ?? 0, commands, readings: count, skipped };
   }
+}
+
+/**
+ * Returns how many entries are left out, from the entry `first` on and before the entry `last`. `wantedAt` is the
+ * number in the segment of the next selected reading. Most entries of a query about one series pass only this loop.
+ */
+function skippedFrom(found: Found, first: number, last: number, wantedAt: number): number {
+  const { namingCuts, outline, skips, stored } = found;
+  const { cuts, entries, firstIndex } = outline;
+  // A new name may be wanted without a reading. Few segments have such a name, so they skip nothing.
+  if (skips === undefined || namingCuts.size > 0) return 0;
+  const { at: atBefore } = entries[first - 1] as OutlinedEntry;
+  if (atBefore === null || !skips(firstIndex + first - 1, atBefore)) return 0;
+  let number = first;
+  for (; number < last; number++) {
+    const { at, endCut } = entries[number] as OutlinedEntry;
+    if (at === null || entries[number + 1]?.at === null || stored.has(number)) break;
+    if (readingsUpTo(cuts, endCut) > wantedAt || !skips(firstIndex + number, at)) break;
+  }
+  return number - first;
 }
 
 /** Returns the command of a cut with the readings whose keys are at `from` up to, and not including, `to`. */

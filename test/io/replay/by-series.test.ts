@@ -115,6 +115,7 @@ describe.for([
     ['servers.*7.cpu'],
     ['servers.new280.cpu', '--from', '2026-01-05T00:06:30Z', '--to', '2026-01-05T00:17:00Z'],
     ['servers.h{1,2,290}.cpu', '--from', '9', '--to', '21'],
+    ['servers.h290.cpu', '--from', '12', '--to', '31'],
   ])('log --series %s prints the same', async ([series = '', ...flags]) => {
     const expected = await logOf(await plain(), series, ...flags);
 

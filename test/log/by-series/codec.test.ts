@@ -176,6 +176,40 @@ describe('a segment by series', () => {
     );
   });
 
+  it('leaves out only entries that have nothing wanted, and counts them', async () => {
+    const entries = fc.array(payload, { minLength: 1, maxLength: 25, size: 'max' });
+    const wanted = fc.oneof(id, fc.constantFrom(...NAMES));
+    let skippedInAll = 0;
+    await fc.assert(
+      fc.asyncProperty(entries, wanted, fc.nat(10), async (payloads, series, skipsFrom) => {
+        const bytes = await packBySeries(await segmentOf(payloads), STORING);
+        const selection = {
+          ids: () => (typeof series === 'number' ? [series] : []),
+          hasName: (name: string) => name === series,
+          tags: new Set([tagOf('lead')]),
+        };
+        const all = (await selected(bytes, selection, STORING)) ?? [];
+        const skips = (index: number): boolean => index >= skipsFrom;
+
+        const found = (await selected(bytes, { ...selection, skips }, STORING)) ?? [];
+
+        let position = 0;
+        for (const entry of found) {
+          const skipped = 'data' in entry ? 0 : Number(entry.skipped);
+          for (const each of all.slice(position, (position += skipped))) {
+            expect(each).toMatchObject({ commands: [] });
+            expect(each.index).toBeGreaterThan(skipsFrom);
+          }
+          expect({ ...entry, skipped: 0 }).toEqual({ ...all[position++], skipped: 0 });
+          skippedInAll += skipped;
+        }
+        expect(position).toBe(payloads.length);
+      }),
+      { numRuns: thorough(2_000, 40) },
+    );
+    expect(skippedInAll).toBeGreaterThan(0);
+  });
+
   it('holds a command with the most readings, all of one series', async () => {
     const length = LIMITS.readingsPerCommand;
     const columns = {

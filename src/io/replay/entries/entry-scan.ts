@@ -98,6 +98,9 @@ export class EntryScan {
     // A scan has only one `decode`, so the waiting entries have rows of the same type.
     const leading = this.#leading as NonNullable<Decoded<Row>['rows']>[];
     for (const entry of entries) {
+      const skipped = 'data' in entry ? 0 : (entry.skipped ?? 0);
+      this.entriesInRange += skipped;
+      if (skipped > 0) this.#last = { at: this.#last.at, index: entry.index - 1 };
       const decoded = this.#take(entry, decode);
       const { at, index } = this.#last;
       if (isInRange(this.#range, index, at)) {
@@ -113,7 +116,10 @@ export class EntryScan {
   /** Yields each segment by series as one item, and the other segments entry by entry. */
   async *#selected(from: number, selection: SeriesSelection): AsyncGenerator<Item> {
     const recording = this.#recording;
-    const readSeries = recording.selectSeries(selection);
+    const readSeries = recording.selectSeries({
+      ...selection,
+      skips: (index, at) => isInRange(this.#range, index, at),
+    });
     const starts = new Set(recording.segments);
     let next = Math.max(from, recording.segments[0] ?? 1);
     /** Selects from the entry `next` to the end of its segment. If that succeeds, it moves `next` beyond the segment. */

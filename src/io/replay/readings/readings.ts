@@ -57,8 +57,12 @@ export async function readingsOf(
   options: ReadingsOptions,
 ): Promise<PlotColumns & { readonly damages: readonly string[] }> {
   const { id, name } = query.series;
-  const selection = { ids: () => (id < 0 ? [] : [id]), hasName: (each: string) => each === name };
-  const source = { recording, readSeries: recording.selectSeries(selection) };
+  const readSeries = recording.selectSeries({
+    ids: () => (id < 0 ? [] : [id]),
+    hasName: (each) => each === name,
+    skips: () => true,
+  });
+  const source = { recording, readSeries };
   const buckets = new PlotBuckets(query);
   const segments = segmentsOf(recording);
   const first = await firstSegment(recording, segments, query.from, options);
