@@ -115,8 +115,9 @@ async function timesOf(directory: string): Promise<Times> {
 
 /** Runs a command, and leaves out the time in which the program loads that command. */
 function withoutStart(main: string, command: string, ...args: readonly string[]): Run {
-  const { answer, seconds } = run(main, [command, ...args]);
-  return { answer, seconds: seconds - run(main, [command, '--help']).seconds };
+  const [whole, start] = [run(main, [command, ...args]), run(main, [command, '--help'])];
+  const elapsedSeconds = whole.elapsedSeconds - start.elapsedSeconds;
+  return { answer: whole.answer, seconds: whole.seconds - start.seconds, elapsedSeconds };
 }
 
 async function dropSnapshotsAfter(directory: string, at: number): Promise<void> {
@@ -152,20 +153,33 @@ async function compare(row: Row, { bySeries, original }: Directories, times: Tim
     const ours = await measure(BUNDLED_MAIN, bySeries, times);
     runs.push([ours, early ?? (await measure(theirMain, original, times))]);
   }
+  const isSame = runs.every(([ours, theirs]) => ours.answer === theirs.answer);
+  report({ ...row, what: `${what}, processor seconds` }, { ...mediansOf(runs, 'seconds'), isSame });
+  if (runs[0]?.[0].elapsedSeconds === undefined) return;
+  const { ours, ratio, theirs } = mediansOf(runs, 'elapsedSeconds');
+  printRow(
+    `${what}, elapsed seconds`,
+    ours.toFixed(2),
+    theirs.toFixed(2),
+    against,
+    ratio.toFixed(3),
+  );
+}
+
+function mediansOf(
+  runs: readonly (readonly [ours: Run, theirs: Run])[],
+  key: 'elapsedSeconds' | 'seconds',
+): Record<'ours' | 'ratio' | 'theirs', number> {
   const median = (of: (ours: number, theirs: number) => number): number =>
     percentile(
-      runs.map(([ours, theirs]) => of(ours.seconds, theirs.seconds)),
+      runs.map(([ours, theirs]) => of(ours[key] ?? 0, theirs[key] ?? 0)),
       0.5,
     );
-  report(
-    { ...row, what: `${what}, processor seconds` },
-    {
-      ours: median((ours) => ours),
-      theirs: median((_, theirs) => theirs),
-      ratio: median((ours, theirs) => ours / theirs),
-      isSame: runs.every(([ours, theirs]) => ours.answer === theirs.answer),
-    },
-  );
+  return {
+    ours: median((ours) => ours),
+    theirs: median((_, theirs) => theirs),
+    ratio: median((ours, theirs) => ours / theirs),
+  };
 }
 
 function report(

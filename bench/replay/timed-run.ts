@@ -8,10 +8,13 @@ const PRINT_TIME =
 
 export interface Run {
   readonly seconds: number;
+  /** The time that a user waits, if it was measured. */
+  readonly elapsedSeconds?: number;
   readonly answer: string;
 }
 
-export function run(main: string, args: readonly string[]): Run {
+export function run(main: string, args: readonly string[]): Required<Run> {
+  const beganMs = performance.now();
   const { status, stderr, stdout } = spawnSync(
     process.execPath,
     ['--import', PRINT_TIME, main, ...args],
@@ -19,5 +22,6 @@ export function run(main: string, args: readonly string[]): Run {
   );
   // The exit code 3 says that a notification still waits at the end of the log.
   if (status !== 0 && status !== 3) throw new Error(`${args.join(' ')} has failed: ${stderr}`);
-  return { seconds: Number(stderr.trimEnd().split('\n').at(-1)) / 1e6, answer: stdout };
+  const seconds = Number(stderr.trimEnd().split('\n').at(-1)) / 1e6;
+  return { seconds, elapsedSeconds: (performance.now() - beganMs) / 1_000, answer: stdout };
 }

@@ -17,9 +17,10 @@ export function firstPlot(main: string, directory: string, query: string): Promi
       return answer.text();
     };
     await plot('series=none&from=-1s');
-    const before = cpuSeconds(child);
+    const [before, beganMs] = [cpuSeconds(child), performance.now()];
     const answer = await plot(query);
-    return { seconds: cpuSeconds(child) - before, answer };
+    const elapsedSeconds = (performance.now() - beganMs) / 1_000;
+    return { seconds: cpuSeconds(child) - before, elapsedSeconds, answer };
   });
 }
 
