@@ -49,7 +49,7 @@ const UNNOTICEABLE: Readonly<Record<string, string>> = {
     'it only saves a search for reassigned alerts, and no node appends `reassign` before this rule',
   ...Object.fromEntries(
     [
-      'oneRound in hasHoldWithCatchAll',
+      'oneRound in holdsWithCatchAll',
       'substituteChannels in integrationsInUse',
       'unreachableSteps in skipsWait',
       'wakingTeams in #isUnreachableTaker',

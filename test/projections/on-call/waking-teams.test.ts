@@ -207,6 +207,29 @@ describe('the catch-all, for a team that is paged and does not answer,', () => {
     ).toEqual(['ana', 'gita']);
   });
 
+  it('is said to have joined such a host because of its hold', () => {
+    const site = siteOf({ steps, keys: ', ack_hold: 4h' })
+      .push(A)
+      .at('22:00')
+      .acknowledge(A, 'ana');
+    expect(fire(site.at('25:00'), B).at('1:05:00').timeline('catchAllChanged')).toEqual([
+      expect.stringContaining('team-unanswered'),
+      expect.stringContaining('held-with-catch-all'),
+    ]);
+  });
+
+  it('leaves a host to the hold that the team has begun for another problem', () => {
+    const [first, second] = ['db-1', 'db-2'].map((instance) => ({ ...A, instance }));
+    const file = fileOf({ steps, keys: ', ack_hold: 4h' });
+    const site = new Site(file.replace('group_interval: 1h', 'group_interval: 5m')).push(A);
+    site.at('22:00').acknowledge(A, 'ana');
+    fire(site.at('30:00'), first).at('32:00').acknowledge(first, 'gita');
+    const before = pages(site.at('40:00'));
+
+    expect(pages(fire(site, second).at('1:30:00'))).toEqual(before);
+    expect(site.ledger('gita').at(-1)).toContain('covered by acknowledgement');
+  });
+
   it('waits for the round of a second team, and not a moment longer', () => {
     const joinedAt = (policy: string) => {
       const more = `  - {name: second, matchers: ['team=payments'], escalation: second}`;

@@ -408,7 +408,11 @@ type CatchAllChanged = Pick<StepRequested, 'fingerprint' | 'labels'> & {
 };
 
 /** Why an alert has joined its catch-alls, or has left them (`team-reachable`). */
-export type CatchAllCause = 'team-unreachable' | 'team-unanswered' | 'team-reachable';
+export type CatchAllCause =
+  | 'team-unreachable'
+  | 'team-unanswered'
+  | 'held-with-catch-all'
+  | 'team-reachable';
 
 /** What is wrong with the policy to which an alert was reassigned. */
 export type ReassignmentEndCause = 'deleted' | 'lowered' | 'unstaffed' | 'unanswered';

@@ -328,6 +328,8 @@ export function reassignmentText(
     return `it went to ${catchAll} too, because its team could not be reached`;
   if (cause === 'team-unanswered')
     return `it went to ${catchAll} too, because nobody had acknowledged it in the first round`;
+  if (cause === 'held-with-catch-all')
+    return `it went to ${catchAll} too, because its hold began with an alert that had gone there`;
   if (cause === 'team-reachable')
     return `it left ${catchAll}, because its acknowledgement had run out, and its team could wake somebody`;
   return `it went back to its routes, because the policy ${policy} ${REASSIGNMENT_ENDS[cause]}`;

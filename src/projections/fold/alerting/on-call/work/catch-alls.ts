@@ -21,7 +21,7 @@ import {
   type Routing,
 } from '../../../state/match/routing.ts';
 import { catchAllsOf } from '../../../state/match/subscriptions.ts';
-import type { Alert, AlertingState, Group } from '../../../state/state.ts';
+import type { Alert, Group, State } from '../../../state/state.ts';
 import { compareStrings } from '../../../state/store/compare-strings.ts';
 import { sortInterruptibly, type Interruptible } from '../../../state/store/interruptible.ts';
 import { get } from '../../../state/store/table.ts';
@@ -30,7 +30,7 @@ import type { Transaction } from '../../../state/transaction.ts';
 import { tickNow } from '../../alerts/groups.ts';
 import { escalatesIn, policyOf } from '../directory.ts';
 import { isBeyondFirstRound } from '../escalations.ts';
-import { reviewHeld } from '../held-alerts.ts';
+import { likenessKey, likenessOf, reviewHeld } from '../held-alerts.ts';
 import { canWake, type Staff } from '../step-targets.ts';
 
 /** The number of alerts to read before yielding to the event loop. */
@@ -90,9 +90,9 @@ export class CatchAlls {
       isBeyondFirstRound(state, next),
       this.#isUnreachableTaker(node),
     ];
-    const isHeldForCatchAll = yield* hasHoldWithCatchAll(state, group);
-    if (!isUnreachable && !hasHadRound && !isHeldForCatchAll) return [];
     const { acks, alerts } = state;
+    const shared = yield* holdsWithCatchAll(state, group, (each) => get(alerts, each));
+    if (!isUnreachable && !hasHadRound && shared.size === 0) return [];
     // A held alert counts as answered only once somebody has been told of it.
     const announced = new Set(group.ackHolds?.flatMap((hold) => hold.announced));
     const joining: string[] = [];
@@ -103,7 +103,9 @@ export class CatchAlls {
       if (alert === undefined || alert.isWithCatchAll || !escalatesIn(alert, group)) continue;
       const isUnannounced = ack?.isHeld === true && !announced.has(fingerprint);
       if (ack !== undefined && !isUnannounced) continue;
-      const hasTeamFailed = isUnannounced ? isHeldForCatchAll : hasHadRound;
+      const hasTeamFailed = isUnannounced
+        ? shared.has(likenessKey(likenessOf(state, alert)))
+        : hasHadRound;
       const isUnanswered = (each: RouteNode): boolean =>
         each === node ? hasTeamFailed : this.#isUnanswered(each, alert.labels);
       if (this.areNeeded(alert.labels, ownRoutesOf(this.#routing, alert), isUnanswered))
@@ -164,18 +166,20 @@ export class CatchAlls {
 }
 
 /**
- * Whether a hold of a team's group began with an alert that the catch-all had joined. The person who answered may then belong
- * to the catch-all, and would hear nothing of the held alerts through the team's policy.
+ * Returns the {@link likenessKey} of each hold of a team's group that began with an alert that the catch-all had joined. The
+ * person who answered may belong to the catch-all, and would hear nothing of the held alerts through the team's policy.
  */
-function* hasHoldWithCatchAll(
-  state: AlertingState,
-  { ackHolds = [] }: Group,
-): Interruptible<boolean> {
-  for (const { begunBy } of hasRule(state, 'oneRound') ? ackHolds : []) {
+function* holdsWithCatchAll(
+  state: Pick<State, 'reducers'>,
+  group: Group | undefined,
+  alertOf: (fingerprint: string) => Alert | undefined,
+): Interruptible<ReadonlySet<string>> {
+  const keys = new Set<string>();
+  for (const hold of hasRule(state, 'oneRound') ? (group?.ackHolds ?? []) : []) {
     yield;
-    if (begunBy.some((each) => get(state.alerts, each)?.isWithCatchAll === true)) return true;
+    if (hold.begunBy.some((each) => alertOf(each)?.isWithCatchAll)) keys.add(likenessKey(hold));
   }
-  return false;
+  return keys;
 }
 
 function withoutCatchAll({ isWithCatchAll: _ended, ...alert }: Alert): Alert {
@@ -186,7 +190,9 @@ function withoutCatchAll({ isWithCatchAll: _ended, ...alert }: Alert): Alert {
 export function* markCatchAllAlerts(tx: Transaction, command: Flush): Interruptible<void> {
   const { fromCatchAll = [], group: key, toCatchAll = [] } = command;
   const routing = routingOf(configOf(tx).command.config);
-  const joinCause = isBeyondFirstRound(tx, command.escalation?.next ?? undefined)
+  const heldIn = toCatchAll.length === 0 ? undefined : tx.get('groups', key);
+  const shared = yield* holdsWithCatchAll(tx, heldIn, (each) => tx.get('alerts', each));
+  const teamCause = isBeyondFirstRound(tx, command.escalation?.next ?? undefined)
     ? 'team-unanswered'
     : 'team-unreachable';
   for (const [i, fingerprint] of toCatchAll.concat(fromCatchAll).entries()) {
@@ -195,6 +201,10 @@ export function* markCatchAllAlerts(tx: Transaction, command: Flush): Interrupti
     const isJoining = i < toCatchAll.length;
     if (alert?.resolved !== false || isJoining === (alert.isWithCatchAll === true)) continue;
     const [{ labels }, unmarked] = [alert, withoutCatchAll(alert)];
+    const isInSharedHold =
+      tx.get('acks', fingerprint)?.isHeld === true &&
+      shared.has(likenessKey(likenessOf(tx, alert)));
+    const joinCause = isInSharedHold ? 'held-with-catch-all' : teamCause;
     tx.update('alerts', fingerprint, (row) => {
       if (isJoining) row.isWithCatchAll = true;
       else delete row.isWithCatchAll;
