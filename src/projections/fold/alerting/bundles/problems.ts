@@ -99,11 +99,20 @@ export function tellingLabelsOf(
     .slice(0, TELLING_LABELS_MAX);
 }
 
-/** Returns the values that an alert has in some labels, such as `checkout, /var`. It leaves out the values that `shown` has. */
+/**
+ * Returns the values that an alert has in some labels, such as `checkout, /var`. It leaves out a place that the text `shown`
+ * contains, and a label that `shown` has with its name. Any other value may be there by chance, as `0` is in `kafka:9308`.
+ */
 export function valuesText(labels: Labels, names: readonly string[], shown: string): string {
+  const words = shown.split(/[\s,()]+/);
   return names
-    .map((name) => cut(labelValue(labels, name), 'place'))
-    .filter((value) => !shown.includes(value.replace(/…$/, '')))
+    .flatMap((name) => {
+      const value = cut(labelValue(labels, name), 'place');
+      const isShown = PLACE_LABELS.has(name)
+        ? shown.includes(value.replace(/…$/, ''))
+        : words.includes(`${name}=${value}`);
+      return value === '' || isShown ? [] : value;
+    })
     .join(', ');
 }
 

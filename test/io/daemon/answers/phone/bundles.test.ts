@@ -217,6 +217,20 @@ describe('a bundle answers only the problems that its lines name', () => {
     expect(new Set(text.split('\n').filter((line) => line.startsWith('Down'))).size).toBe(count);
   });
 
+  test.for([
+    ['partition', 'kafka:9308', ['0', '3', '8', '9']],
+    ['job', 'db-backup-1:9100', ['db', 'db-backup', 'node', 'backup']],
+  ] as const)('if the values of %s also occur in the host %s', async ([name, instance, values]) => {
+    const alerts = values.map((it) => ({ alertname: 'Lag', instance, [name]: it, summary: 'Lag' }));
+    const { path, phone, text } = await bundled([...alerts, { alertname: 'B', severity: 'info' }]);
+    const rows = (await phone.harness.get(path)).text.matchAll(
+      /<a href="\?part=[^"]*">(.*?)<\/a>/g,
+    );
+
+    expect(new Set(text.split('\n').filter((line) => line.startsWith('Lag'))).size).toBe(4);
+    expect(new Set([...rows].flatMap(([, row]) => (row?.includes('Lag') ? row : []))).size).toBe(4);
+  });
+
   test('in a call, whose speech is limited in bytes', async () => {
     const alerts = [...five('デ'.repeat(100)), { alertname: 'B', severity: 'info' }];
     const { phone } = await bundled(alerts, 'type: call');
