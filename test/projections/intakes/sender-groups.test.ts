@@ -128,6 +128,17 @@ describe('a trigger that does not list all members', () => {
     ]);
   });
 
+  it.for([
+    ['Volume data-500GB is full', 'Volume data-100GB is full'],
+    ['See /d?shard=%2212%22', 'See /d?shard=%2247%22'],
+  ])('pages if a number in a name changes: %s', ([first, second]) => {
+    const group = inOpsgenie((firing) => firing.join());
+    play(new Site(FILE), [
+      [group([first]), 'pages 1'],
+      [group([second]), 'pages 1'],
+    ]);
+  });
+
   it('pages for any change of the members of a group that is too large to store', () => {
     const many = Array.from({ length: GROUP_MEMBERS_MAX }, (_, i) => `job-${i}`);
     play(new Site(FILE), [

@@ -43,8 +43,11 @@ const ADDRESS = /\d([._-])\d{1,3}\1\d{1,3}\1\d|:.*:|^[^a-z]*$/is;
 const ANY_ADDRESS = '0.0.0.0';
 /** Matches the name of an exporter's own pod. Such a pod runs on every kind of machine, or reports on other pods. */
 const EXPORTER_POD = /exporter|kube-state-metrics|cadvisor/;
-/** Matches the number of a measurement, such as `91%` or `250 ms`. Any other number may be an error code or a port. */
-const MEASUREMENT = /(?<![\w.])\d+(?:\.\d+)?(?= ?(?:%|(?:ms|[kKMGT]i?B)\b))/g;
+/**
+ * Matches the number of a measurement, such as `91%` or `250 ms`. Any other number may be an error code or a port, or a part
+ * of a name or a URL, as in `data-500GB` and `%2212%22`.
+ */
+const MEASUREMENT = /(?<![\w.%]|\w-)\d+(?:\.\d+)?(?= ?(?:%|(?:ms|[kKMGT]i?B)\b))/g;
 /** Matches a word that a sender writes before the name of a machine. */
 const BEFORE_HOST = /^(?:on|host|server|node)$/i;
 
