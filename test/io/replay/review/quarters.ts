@@ -247,7 +247,7 @@ export class Company {
     } else if (course === 'pair' || course === 'held') {
       // Another alert pages within the same interruption. An alike alert pages nobody, because the hold takes it.
       const name = course === 'pair' ? 'Sibling' : alertname;
-      const other = { ...labels, alertname: name, host: `other${at}` };
+      const other = { ...labels, alertname: name, host: `h${at}1` };
       fire(minute(4), other);
       end(minute(12), other);
       note(course === 'pair' ? 'unanswered' : 'held', NaN, minute(12), {
