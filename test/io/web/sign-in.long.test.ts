@@ -37,8 +37,9 @@ it.skipIf(CHROMIUM === '')(
       await signIn(page);
 
       const shifts = page.getByRole('region', { name: 'My shifts' });
+      // In every second week, the next shift follows the present one.
       await shifts
-        .getByText(/^from .* until /)
+        .getByText(/^(then )?from .* until /)
         .first()
         .waitFor();
       expect(await hashOf(page)).toBe('#/on-call');

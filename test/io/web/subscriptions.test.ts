@@ -62,6 +62,8 @@ escalations:
     expect(await field('Value 3').inputValue()).toBe('<img src=x> "a\\b"');
     await page.getByRole('button', { name: /^Remove note/ }).click();
     await page.getByText('will notify people after you save: Down.').waitFor();
+    // The preview is dimmed while it loads.
+    await page.getByText('Reading the log for alerts').waitFor({ state: 'hidden' });
     await expectUsableOnScreens(page);
 
     await button('Save').click();

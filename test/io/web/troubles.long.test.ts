@@ -129,13 +129,17 @@ it.runIf(CHROMIUM !== '')(
     // when
     const d = await member('d', '--join', a.addresses.peer);
     await expect.poll(() => status(a), PATIENT).toContain('3 of 3 voting members are up');
+    // A new member is listed by its id until its name is in the log.
+    await expect.poll(() => status(a), PATIENT).toMatch(/^d +(follower|leader) /m);
     await leaderOf([a, b, d]);
     await Promise.all([b.kill('SIGKILL'), d.kill('SIGKILL')]);
     // then
     await expect.poll(() => status(a), PATIENT).toMatch(/^a has no leader/);
     expect(await ask(a, 'status')).toMatchObject({
       code: 4,
-      stdout: expect.stringMatching(/1 of 3 voters.*Nobody is notified.*The majority is lost/s),
+      stdout: expect.stringMatching(
+        /no answer from b, d\..*Nobody is notified.*The majority is lost/s,
+      ),
     });
     expect((await ask(a, 'silence', 'ls')).stderr).toContain('tocsin snapshot show now');
     expect((await ask(a, 'snapshot', 'show', 'now')).code).toBe(0);
