@@ -120,6 +120,33 @@ function* observesIn(
   }
 }
 
+interface Counter {
+  readonly id: number;
+  /** First counts the readings of the id, and then holds the sorted position of its next reading. */
+  next: number;
+  /** The counter of the id that came after this id last time. */
+  successor: Counter | undefined;
+}
+
+/** Finds the counter of an id. A sender repeats its series in the same order, so few ids need a lookup in the map. */
+class Counters {
+  readonly byId = new Map<number, Counter>();
+  #last: Counter = { id: 0, next: 0, successor: undefined };
+
+  of(id: number): Counter {
+    const last = this.#last;
+    if (last.successor?.id !== id) last.successor = this.byId.get(id) ?? this.#add(id);
+    this.#last = last.successor;
+    return last.successor;
+  }
+
+  #add(id: number): Counter {
+    const counter = { id, next: 0, successor: undefined };
+    this.byId.set(id, counter);
+    return counter;
+  }
+}
+
 /** The readings of a segment, sorted by id and then in the order of the log. Their values stay in the segment. */
 class SortedReadings {
   /** The distinct ids, ascending. */
@@ -134,20 +161,14 @@ class SortedReadings {
     this.#view = view;
     this.#cuts = cuts;
     this.#all = emptySeries(readingsUpTo(cuts), codec);
-    // Each id has a counter. It first counts the readings, and then holds the position for the next reading in `#all`.
-    const counters = new Map<number, { next: number }>();
+    const counters = new Counters();
     for (const { count, idsAt } of cuts) {
-      for (let i = 0; i < count; i++) {
-        const id = view.getInt32(idsAt + ID_BYTES * i, true);
-        const counter = counters.get(id);
-        if (counter === undefined) counters.set(id, { next: 1 });
-        else counter.next++;
-      }
+      for (let i = 0; i < count; i++) counters.of(view.getInt32(idsAt + ID_BYTES * i, true)).next++;
     }
-    this.ids = Int32Array.from(counters.keys()).sort();
+    this.ids = Int32Array.from(counters.byId.keys()).sort();
     this.#starts = new Uint32Array(this.ids.length + 1);
     for (const [rank, id] of this.ids.entries()) {
-      const counter = counters.get(id) as { next: number };
+      const counter = counters.byId.get(id) as Counter;
       this.#starts[rank + 1] = (this.#starts[rank] as number) + counter.next;
       counter.next = this.#starts[rank] as number;
     }
@@ -160,14 +181,14 @@ class SortedReadings {
     number: number,
     { count, idsAt }: Cut,
     packedTimes: Observe['times'],
-    counters: ReadonlyMap<number, { next: number }>,
+    counters: Counters,
   ): void {
     const { cuts, positions, times } = this.#all;
     const ownTimes = new Float64Array(count);
     if (packedTimes !== undefined) unpackTimes(packedTimes, ownTimes);
     for (let i = 0; i < count; i++) {
       const id = this.#view.getInt32(idsAt + ID_BYTES * i, true);
-      const at = (counters.get(id) as { next: number }).next++;
+      const at = counters.of(id).next++;
       cuts[at] = number;
       positions[at] = i;
       times[at] = ownTimes[i] as number;

@@ -13,6 +13,7 @@ import { payloadAt } from '../group.ts';
 import { largeArray, unpack, type Codec } from '../packed.ts';
 import type { BlockReader } from './block.ts';
 import { unlessMalformed, type SeriesFile } from './file.ts';
+import { MalformedPart } from './numbers.ts';
 import {
   BLOCK_SERIES,
   decodeNames,
@@ -140,6 +141,9 @@ async function readSeries(
   const floats = (): Float64Array => largeArray(Float64Array, total, codec);
   const [values, times, keys] = [floats(), floats(), floats()];
   const ids = largeArray(Int32Array, total, codec);
+  // If all readings are selected, each key goes straight to its place, so the keys need no sorting.
+  const hasAll = total === readingsUpTo(cuts);
+  if (hasAll) keys.fill(-1);
   return unlessMalformed(() => {
     let at = 0;
     for (const rank of ranks) {
@@ -147,13 +151,16 @@ async function readSeries(
       const series = block.read(rank % BLOCK_SERIES, { hasTimes: true });
       for (let i = 0; i < series.count; i++, at++) {
         const { readingsBefore } = cuts[series.cuts[i] as number] as Cut;
-        keys[at] = (readingsBefore + (series.positions[i] as number)) * total + at;
+        const reading = readingsBefore + (series.positions[i] as number);
+        if (hasAll && keys[reading] !== -1)
+          throw new MalformedPart('two readings have one position');
+        keys[hasAll ? reading : at] = reading * total + at;
         ids[at] = allIds[rank] as number;
         values[at] = series.values[i] as number;
         times[at] = series.times[i] as number;
       }
     }
-    return { ids, values, times, keys: keys.sort() };
+    return { ids, values, times, keys: hasAll ? keys : keys.sort() };
   });
 }
 

@@ -233,6 +233,22 @@ describe('a segment by series', () => {
     expect(points).toHaveLength(3 + 3);
     expect((await selected(bytes, ALL_SERIES))?.length).toBe(13);
   });
+
+  it('refuses to select all readings if two of them claim one position', async () => {
+    const [ids, values] = [Int32Array.of(1, 0), Float64Array.of(11, 10)];
+    const commands = [{ kind: 'observe', source: 'carbon', names: [], ids, values } as const];
+    const segment = await segmentOf([payloadOf({ at: BEGIN, commands })]);
+    // The block's table is compressed first. It ends with the position and the time of the last reading.
+    let calls = 0;
+    const compress = async (bytes: Uint8Array): Promise<Uint8Array> =>
+      calls++ === 0 ? bytes.with(-2, 0) : Uint8Array.from(bytes);
+    const faulty = { ...STORING, compressor: { ...STORING.compressor, compress } };
+
+    const bytes = await packBySeries(segment, faulty);
+
+    expect(await selected(bytes, { ...ALL_SERIES, ids: () => [1] }, STORING)).toHaveLength(1);
+    expect(await selected(bytes, ALL_SERIES, STORING)).toBeNull();
+  });
 });
 
 describe('the old file stays', () => {
