@@ -114,7 +114,8 @@ export class ReadingRows {
       const { generation = 0, ids, source, values } = command;
       const newNames = command.names.map((name) => (this.#isWanted(name) ? name : null));
       const known = this.names.known(generation);
-      for (const [i, id] of ids.entries()) {
+      for (const i of positionsOfWanted(ids, known, newNames)) {
+        const id = ids[i] as number;
         let series = id < 0 ? newNames[-1 - id] : known[id];
         if (series === undefined) series = await this.names.find(id, generation, index);
         if (series === undefined) this.unnamed++;
@@ -125,4 +126,16 @@ export class ReadingRows {
     }
     return rows;
   }
+}
+
+type WantedNames = readonly (string | null | undefined)[];
+
+/** Returns the positions of a command's readings, apart from the readings whose series is known to be unwanted. */
+function positionsOfWanted(ids: Int32Array, known: WantedNames, newNames: WantedNames): number[] {
+  const positions: number[] = [];
+  for (let i = 0; i < ids.length; i++) {
+    const id = ids[i] as number;
+    if ((id < 0 ? newNames[-1 - id] : known[id]) !== null) positions.push(i);
+  }
+  return positions;
 }

@@ -59,22 +59,24 @@ export class SeriesNames {
     const isOneGeneration = generations.min === generations.max;
     const known = isOneGeneration ? this.known(generations.min) : [];
     const neighbours = this.#neighboursOf(lastIndex);
-    const unloaded = [...neighbours];
-    const candidates: number[] = [];
-    for (const id of withoutUnwanted(ids, known)) {
-      let name = known[id] ?? this.#proven(id, generations);
-      while (name === undefined && unloaded.length > 0) {
-        await this.#hold(unloaded.shift() as ManifestHead, neighbours);
-        name = this.#proven(id, generations);
-      }
-      const isWanted =
-        name === undefined ||
-        (isOneGeneration
-          ? this.#remember(id, generations.min, name) !== null
-          : this.#isWanted(name));
-      if (isWanted) candidates.push(id);
+    const wanted: number[] = [];
+    /** Adds the id to `wanted` if its series is wanted. Returns true if no loaded snapshot proves its name. */
+    const staysUnproven = (id: number): boolean => {
+      const name = known[id] ?? this.#proven(id, generations);
+      if (name === undefined) return true;
+      const isWanted = isOneGeneration
+        ? this.#remember(id, generations.min, name) !== null
+        : this.#isWanted(name);
+      if (isWanted) wanted.push(id);
+      return false;
+    };
+    let unproven = withoutUnwanted(ids, known).filter(staysUnproven);
+    for (const manifest of neighbours) {
+      if (unproven.length === 0) break;
+      await this.#hold(manifest, neighbours);
+      unproven = unproven.filter(staysUnproven);
     }
-    return candidates;
+    return wanted.concat(unproven);
   }
 
   /** Adds a name to {@link known}. Returns the name, or null if the series is not wanted. */

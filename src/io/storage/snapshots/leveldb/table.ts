@@ -257,7 +257,9 @@ function entriesIn(block: Buffer): BlockEntry[] {
   while (!cursor.isAtEnd) {
     const [shared, own, length] = [cursor.varint(), cursor.varint(), cursor.varint()];
     if (shared > before.length) throw new MalformedBytes('invalid shared key prefix');
-    const internal = Buffer.concat([before.subarray(0, shared), cursor.take(own)]);
+    const rest = cursor.take(own);
+    // The keys of an index share nothing, and every query of the past reads some indexes.
+    const internal = shared === 0 ? rest : Buffer.concat([before.subarray(0, shared), rest]);
     if (internal.length < TRAILER_BYTES) throw new MalformedBytes('key too short');
     entries.push({ internal, value: cursor.take(length) });
     before = internal;
