@@ -9,7 +9,7 @@ import { decodeConfState } from '../../../raft/confchange.ts';
 import { COMMANDS } from '../recording/fold.ts';
 import type { Recording } from '../recording/recording.ts';
 import type { Decoded } from './entry-scan.ts';
-import { SeriesNames } from './series-names.ts';
+import { SeriesNames, type WantedNames } from './series-names.ts';
 import { contentOf, type Content } from './shown-fields.ts';
 
 /** The kinds of Raft's own entries, by the type of the entry. */
@@ -114,7 +114,7 @@ export class ReadingRows {
       const { generation = 0, ids, source, values } = command;
       const newNames = command.names.map((name) => (this.#isWanted(name) ? name : null));
       const known = this.names.known(generation);
-      for (const i of positionsOfWanted(ids, known, newNames)) {
+      for (const i of positionsWithoutUnwanted(ids, known, newNames)) {
         const id = ids[i] as number;
         let series = id < 0 ? newNames[-1 - id] : known[id];
         if (series === undefined) series = await this.names.find(id, generation, index);
@@ -128,10 +128,12 @@ export class ReadingRows {
   }
 }
 
-type WantedNames = readonly (string | null | undefined)[];
-
 /** Returns the positions of a command's readings, apart from the readings whose series is known to be unwanted. */
-function positionsOfWanted(ids: Int32Array, known: WantedNames, newNames: WantedNames): number[] {
+function positionsWithoutUnwanted(
+  ids: Int32Array,
+  known: WantedNames,
+  newNames: WantedNames,
+): number[] {
   const positions: number[] = [];
   for (let i = 0; i < ids.length; i++) {
     const id = ids[i] as number;

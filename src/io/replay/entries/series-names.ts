@@ -17,6 +17,9 @@ import { recordedState, type ManifestHead, type Recording } from '../recording/r
 
 const TABLES: readonly TableName[] = ['series', 'generations', 'facts'];
 
+/** For each id: the name of a wanted series, null for an unwanted series, or undefined if the id was not looked up. */
+export type WantedNames = readonly (string | null | undefined)[];
+
 export class SeriesNames {
   /** Descriptions of the snapshots that could not be loaded. */
   readonly damages = new Set<string>();
@@ -36,7 +39,7 @@ export class SeriesNames {
   }
 
   /** Returns the results of {@link find} in a generation, by id. The caller needs no `await` for these ids. */
-  known(generation: number): readonly (string | null | undefined)[] {
+  known(generation: number): WantedNames {
     if (generation !== this.#generation) [this.#generation, this.#names] = [generation, []];
     return this.#names;
   }
@@ -151,7 +154,7 @@ export class SeriesNames {
 }
 
 /** Returns the ids of series, apart from the ids that `known` has as unwanted. It runs over all ids of each segment. */
-function withoutUnwanted(ids: Int32Array, known: ReturnType<SeriesNames['known']>): number[] {
+function withoutUnwanted(ids: Int32Array, known: WantedNames): number[] {
   const left: number[] = [];
   for (let i = 0; i < ids.length; i++) {
     const id = ids[i] as number;

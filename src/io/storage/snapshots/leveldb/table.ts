@@ -258,7 +258,7 @@ function entriesIn(block: Buffer): BlockEntry[] {
     const [shared, own, length] = [cursor.varint(), cursor.varint(), cursor.varint()];
     if (shared > before.length) throw new MalformedBytes('invalid shared key prefix');
     const rest = cursor.take(own);
-    // The keys of an index share nothing, and every query of the past reads some indexes.
+    // A key without a shared prefix is not copied. All keys of an index block are of this kind.
     const internal = shared === 0 ? rest : Buffer.concat([before.subarray(0, shared), rest]);
     if (internal.length < TRAILER_BYTES) throw new MalformedBytes('key too short');
     entries.push({ internal, value: cursor.take(length) });
