@@ -193,6 +193,10 @@ async function factsOfUse(main: string, runner: Runner): Promise<string[]> {
   facts.push(...jsonFacts('listening', JSON.stringify(node.addresses)));
   for (const route of READS) await ask('GET', route);
   facts.push(...(await documentedRoutes(node)), ...metricFacts(await ask('GET', '/metrics')));
+  // A node lists the ranges of its log only after its first round of retention, some seconds after its start.
+  await until(async () =>
+    JSON.stringify(await node.get('/tocsin/v1/status')).includes('"logRanges"'),
+  );
   for (const line of WHILE_RUNNING) await run(line);
   await ask('POST', '/api/v2/alerts', [{ labels: {} }]);
   await ask('DELETE', '/api/v2/silence/SILENCE');
