@@ -26,7 +26,7 @@ import { closedBytesIn, directoriesIn, made, type Directories } from './segments
 import { firstPlot, restart } from './segments/on-node.ts';
 
 const RELEASE = '9b162487b';
-/** The last commit that could not pack by series. */
+/** A commit from shortly before packing by series. */
 const BEFORE = 'de1b6fd30';
 const BYTES_TARGET = 0.65;
 /** A killed node has up to this much log after its last snapshot. It reaches into a closed segment. */
