@@ -4,6 +4,7 @@ import type { Context, MiddlewareHandler } from 'hono';
 import type { Command } from '../../../commands/command.ts';
 import type { DefinitionKind } from '../../../commands/config/definitions.ts';
 import type { State } from '../../../projections/fold/state/state.ts';
+import { PROBLEM_JSON, problemPartsSchema } from '../../service/api/problems.ts';
 import {
   definitionWarnings,
   forwardingShardOf,
@@ -27,11 +28,11 @@ export function nameNotifyingCluster({ node }: HttpModules): MiddlewareHandler<H
     const isWrite = !['GET', 'HEAD'].includes(c.req.method) || c.get('ping') !== undefined;
     if (c.res.status !== 404 || !isWrite || !OF_NOTIFYING_CLUSTER.test(c.req.path)) return;
     const shard = forwardingShardOf(node.view().state);
-    if (shard === undefined || !isJson(c.res)) return;
-    const message: unknown = await c.res.clone().json();
-    // The routes of intakes answer with an object, in the form of a vendor.
-    if (typeof message !== 'string') return;
-    c.res = problem(c, 404, `${message}; ${shardSentence(shard)}. Send the request there`);
+    if (shard === undefined) return;
+    const detail = await problemIn(c.res);
+    if (detail === null) return;
+    // The code of the error is dropped, because a client might hide an error with that code, and so hide this hint.
+    c.res = problem(c, 404, `${detail}; ${shardSentence(shard)}. Send the request there`);
   };
 }
 
@@ -72,6 +73,10 @@ export async function refusedSilences(
   return null;
 }
 
-function isJson({ headers }: Response): boolean {
-  return headers.get('Content-Type')?.startsWith('application/json') === true;
+/** Returns the sentence of an error response. Returns null for any other body, such as an error in the form of a vendor. */
+async function problemIn(response: Response): Promise<string | null> {
+  const type = response.headers.get('Content-Type') ?? '';
+  if (type === PROBLEM_JSON) return problemPartsSchema.parse(await response.clone().json()).detail;
+  const body: unknown = type.startsWith('application/json') ? await response.clone().json() : null;
+  return typeof body === 'string' ? body : null;
 }

@@ -15,9 +15,6 @@ export const stringList = z.array(z.string()).readonly();
 /** A flag that is left out if it is false. */
 export const trueOrAbsent = z.literal(true).optional();
 
-/** The body of every error response: one sentence as a JSON string, which is what Alertmanager's clients expect. */
-export const problemSchema = z.string().describe('The problem, its location, and how to fix it.');
-
 export const actorSchema = z
   .object({
     kind: z.enum([

@@ -7,7 +7,7 @@
 
 import { z } from 'zod';
 import { auditSchema, configSchema, observedSchema } from './administration.ts';
-import { actorSchema, problemSchema } from './common-schemas.ts';
+import { actorSchema } from './common-schemas.ts';
 import { checkStatusSchema, ITEM_SCHEMAS } from './definitions.ts';
 import { evaluationSchema } from './evaluations.ts';
 import { appliedEventSchema, reloadEventSchema } from './events.ts';
@@ -15,6 +15,7 @@ import { readingsSchema, timelineLineSchema, toolLineSchema } from './history.ts
 import { explainedAlertSchema, explanationSchema, notificationSchema } from './notifications.ts';
 import { TOCSIN_API, type Bodies, type Operation, type Parameter } from './operation.ts';
 import { AT, OPERATIONS } from './operations.ts';
+import { PROBLEM_JSON, problemPartsSchema, problemSchema } from './problems.ts';
 import { sendersSchema } from './senders.ts';
 import { attentionSchema, memberSchema, membersSchema, nodeStatusSchema } from './status.ts';
 import { storiesSchema } from './stories.ts';
@@ -41,6 +42,7 @@ const NAMED = {
   Observed: observedSchema,
   PersonDefinition: ITEM_SCHEMAS.people,
   Problem: problemSchema,
+  ProblemParts: problemPartsSchema,
   Readings: readingsSchema,
   Receiver: ITEM_SCHEMAS.receivers,
   ReloadEvent: reloadEventSchema,
@@ -151,7 +153,7 @@ function operationJson(operation: Operation, schemaOf: (schema: z.ZodType) => Js
       ...(operation.canWait && { 202: { description: 'Waiting.', content: content(answer) } }),
       default: {
         description: 'The request failed, or its outcome is unknown; the body gives the reason.',
-        content: content({ 'application/json': problemSchema }),
+        content: content({ 'application/json': problemSchema, [PROBLEM_JSON]: problemPartsSchema }),
       },
     },
   };

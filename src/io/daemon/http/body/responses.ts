@@ -12,16 +12,20 @@ import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import type { Parsed } from '../../../base/lib/parsed.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';
 import type { Refusal } from '../../../service/actions/action.ts';
+import { PROBLEM_JSON, type ProblemParts } from '../../../service/api/problems.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { pieceOfWork, type RequestWork } from '../server/request-work.ts';
 
+/** Responds with an error. Only a client that asks for `parts` by its `Accept` header gets them. */
 export function problem(
   c: Context<HttpEnv>,
   status: ContentfulStatusCode,
   message: string,
+  parts: ProblemParts = {},
 ): Response {
-  return c.json(message, status);
+  if (c.req.header('Accept')?.includes(PROBLEM_JSON) !== true) return c.json(message, status);
+  return c.json({ detail: message, ...parts }, status, { 'Content-Type': PROBLEM_JSON });
 }
 
 /** Responds with 400 to input that could not be parsed, and says how to fix it. */

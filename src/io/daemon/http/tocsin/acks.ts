@@ -98,7 +98,8 @@ async function postAcks(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   // Use the time of the commit, so that an acknowledgement with a short duration has not expired yet.
   const [after, at] = [node.view().state, proposed?.at ?? target.now];
   const left = await work.steps(firingAmong(after, at, alerts, target.before));
-  if (left.length === 0) return problem(c, 404, 'none of these alerts is firing');
+  if (left.length === 0)
+    return problem(c, 404, 'none of these alerts is firing', { code: 'not-firing' });
   return jsonList(c, rowsOf(after, at, left));
 }
 

@@ -1,0 +1,30 @@
+/**
+ * The body of an error response. It is one sentence as a JSON string, which is what Alertmanager's clients expect. A
+ * client that accepts `application/problem+json` gets the sentence with its parts, and so never has to parse the sentence.
+ */
+
+import { z } from 'zod';
+
+export const PROBLEM_JSON = 'application/problem+json';
+
+export const problemSchema = z.string().describe('The problem, its location, and how to fix it.');
+
+/** The errors on which a client acts. A released code never changes. */
+export type ProblemCode =
+  /** None of the alerts that the request names is firing. */
+  'not-firing';
+
+export const problemPartsSchema = z.lazy(() =>
+  z.object({
+    detail: z.string().describe('The sentence that other clients get as a JSON string.'),
+    code: z
+      .string()
+      .optional()
+      .describe('Names the error, if a client may want to act on it. Expect new codes.'),
+  }),
+);
+
+/** What a client may know about an error, apart from its sentence. A member of an earlier release sends no parts. */
+export type ProblemParts = Omit<z.infer<typeof problemPartsSchema>, 'detail' | 'code'> & {
+  readonly code?: ProblemCode;
+};
