@@ -286,4 +286,4 @@ export const ACK_OPERATIONS = {
     body: json(reassignRequestSchema),
     answer: json(reassignAnswerSchema),
   },
-} satisfies Operations;
+} as const satisfies Operations;

@@ -303,4 +303,4 @@ export const ADMINISTRATION_OPERATIONS = {
     summary: 'The OpenAPI description of this API.',
     answer: json(z.object({ openapi: z.string() }).loose()),
   },
-} satisfies Operations;
+} as const satisfies Operations;

@@ -182,4 +182,4 @@ export const ALERT_DETAILS_OPERATIONS = {
     ],
     answer: json(z.array(alertDetailsSchema)),
   },
-} satisfies Operations;
+} as const satisfies Operations;

@@ -115,6 +115,12 @@ export const clusterStatusSchema = z.lazy(() =>
 
 export type ClusterStatusAnswer = z.infer<typeof clusterStatusSchema>;
 
+/** The body of `POST /api/v2/silences`. With an `id`, the request edits that silence. */
+export type PostedSilence = Pick<
+  SilenceAnswer,
+  'annotations' | 'comment' | 'createdBy' | 'endsAt' | 'matchers' | 'startsAt'
+> & { readonly id?: string };
+
 /** The maximum number of fingerprints in one request, which makes a URL of 4 kB. */
 export const ALERTS_ASKED_MAX = 200;
 
@@ -142,4 +148,4 @@ export const ALERT_OPERATIONS = {
     ],
     answer: json(z.array(ownedAlertSchema)),
   },
-} satisfies Operations;
+} as const satisfies Operations;

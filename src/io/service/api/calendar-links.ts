@@ -60,4 +60,4 @@ export const CALENDAR_LINK_OPERATIONS = {
     parameters: [inPath('id', 'The id of the link.')],
     answer: json(calendarLinkIdSchema),
   },
-} satisfies Operations;
+} as const satisfies Operations;

@@ -12,25 +12,25 @@ import {
 import { optionalTime, owningTeam, stringList, trueOrAbsent } from './common-schemas.ts';
 import { unknownSchema } from './evaluations.ts';
 import { intakeAction, intakeFormat } from './intakes.ts';
-import {
-  AT_ANY_TIME,
-  inHeader,
-  inPath,
-  inQuery,
-  json,
-  type Operation,
-  type Operations,
-} from './operation.ts';
+import { AT_ANY_TIME, inHeader, inPath, inQuery, json, type Operations } from './operation.ts';
 import { unreachableSchema } from './unreachable.ts';
 
 export { DEFINITION_KINDS, type DefinitionKind };
 
 /** The kinds that are also served at `/KIND`. The path `/schedules`, by contrast, answers who is on call. */
-const WITH_SHORT_PATH = /^(?:checks|heartbeats|intakes|monitors|receivers|time_intervals)$/;
+const WITH_SHORT_PATH = [
+  'checks',
+  'heartbeats',
+  'intakes',
+  'monitors',
+  'receivers',
+  'time_intervals',
+] as const;
 
 /** Returns the paths at which the definitions of a kind are served, relative to the root of the API. */
 export function pathsOfKind(kind: DefinitionKind): readonly string[] {
-  return [...(WITH_SHORT_PATH.test(kind) ? [`/${kind}`] : []), `/definitions/${kind}`];
+  const hasShortPath = WITH_SHORT_PATH.some((each) => each === kind);
+  return [...(hasShortPath ? [`/${kind}`] : []), `/definitions/${kind}`];
 }
 
 const unmatchedSchema = z.object({
@@ -272,54 +272,55 @@ const IF_MATCH = inHeader(
   'The version that the definition must have, as given by its `ETag`. Otherwise the response is 412.',
 );
 
-type Named<Name extends string> = Readonly<Record<Name, Operation>>;
-
-const operationsAt = (
-  kind: DefinitionKind,
-  path: string,
-): Named<'list' | 'get' | 'put' | 'delete'> => ({
-  list: {
-    method: 'GET',
-    path,
-    scope: 'read',
-    summary: `The \`${kind}\` of the configuration, each with its status.`,
-    answer: json(z.array(ITEM_SCHEMAS[kind])),
-  },
-  get: {
-    method: 'GET',
-    path: `${path}/{name}`,
-    scope: 'read',
-    summary:
-      kind === 'checks'
-        ? 'One definition by name. If several checks have the name, the first.'
-        : 'One definition by name.',
-    parameters: [NAME, TAGGED],
-    answer: json(ITEM_SCHEMAS[kind]),
-  },
-  put: {
-    method: 'PUT',
-    path: `${path}/{name}`,
-    scope: KINDS[kind].scope,
-    summary: 'Creates or replaces a definition that the API owns.',
-    parameters: [
-      NAME,
-      IF_MATCH,
-      inHeader('If-None-Match', 'With `*`, the response is 412 if the name is already in use.'),
-      inQuery('onlyIfChanged', 'If true, an unchanged definition keeps its version.', z.boolean()),
-    ],
-    body: json(z.record(z.string(), z.unknown())),
-    answer: json(ITEM_SCHEMAS[kind]),
-    creates: true,
-  },
-  delete: {
-    method: 'DELETE',
-    path: `${path}/{name}`,
-    scope: KINDS[kind].scope,
-    summary: 'Deletes a definition that the API owns.',
-    parameters: [NAME, IF_MATCH],
-    answer: json(doneSchema),
-  },
-});
+/** The operations that read and change the definitions of a kind at one of its paths. The clients use the inferred type. */
+const operationsAt = <Kind extends DefinitionKind, Path extends string>(kind: Kind, path: Path) =>
+  ({
+    list: {
+      method: 'GET',
+      path,
+      scope: 'read',
+      summary: `The \`${kind}\` of the configuration, each with its status.`,
+      answer: json(z.array(ITEM_SCHEMAS[kind])),
+    },
+    get: {
+      method: 'GET',
+      path: `${path}/{name}`,
+      scope: 'read',
+      summary:
+        kind === 'checks'
+          ? 'One definition by name. If several checks have the name, the first.'
+          : 'One definition by name.',
+      parameters: [NAME, TAGGED],
+      answer: json(ITEM_SCHEMAS[kind]),
+    },
+    put: {
+      method: 'PUT',
+      path: `${path}/{name}`,
+      scope: KINDS[kind].scope,
+      summary: 'Creates or replaces a definition that the API owns.',
+      parameters: [
+        NAME,
+        IF_MATCH,
+        inHeader('If-None-Match', 'With `*`, the response is 412 if the name is already in use.'),
+        inQuery(
+          'onlyIfChanged',
+          'If true, an unchanged definition keeps its version.',
+          z.boolean(),
+        ),
+      ],
+      body: json(z.record(z.string(), z.unknown())),
+      answer: json(ITEM_SCHEMAS[kind]),
+      creates: true,
+    },
+    delete: {
+      method: 'DELETE',
+      path: `${path}/{name}`,
+      scope: KINDS[kind].scope,
+      summary: 'Deletes a definition that the API owns.',
+      parameters: [NAME, IF_MATCH],
+      answer: json(doneSchema),
+    },
+  }) as const satisfies Operations;
 
 export const renameSchema = z.strictObject({ name: z.string().min(1).describe('The new name.') });
 
@@ -350,39 +351,51 @@ const changeWarningsSchema = z.object({
 
 export type ChangeWarnings = z.infer<typeof changeWarningsSchema>;
 
-const referenceOperations = (kind: DefinitionKind): Named<'rename' | 'dependents' | 'dryRun'> => ({
-  // This is no parameter of the write, because a member of an earlier release would ignore the parameter, and save.
-  dryRun: {
-    method: 'POST',
-    path: `/definitions/${kind}/{name}/dry-run`,
-    scope: KINDS[kind].scope,
-    summary: 'The warnings about saving, deleting or renaming a definition. Nothing changes.',
-    parameters: [
-      NAME,
-      inHeader('If-None-Match', 'With `*`, a name that is in use is a `refusal`.'),
-    ],
-    body: json(plannedChangeSchema),
-    answer: json(changeWarningsSchema),
-  },
-  rename: {
-    method: 'POST',
-    path: `/definitions/${kind}/{name}/rename`,
-    scope: KINDS[kind].scope,
-    summary:
-      'Renames a definition that the API owns, and its references. A reference that cannot follow causes 409 or a warning.',
-    parameters: [NAME],
-    body: json(renameSchema),
-    answer: json(doneSchema),
-  },
-  dependents: {
-    method: 'GET',
-    path: `/definitions/${kind}/{name}/dependents`,
-    scope: 'read',
-    summary: 'What uses a definition, and what its deletion would do.',
-    parameters: [NAME],
-    answer: json(dependentsSchema),
-  },
-});
+const referenceOperations = <Kind extends DefinitionKind>(kind: Kind) =>
+  ({
+    // This is no parameter of the write, because a member of an earlier release would ignore the parameter, and save.
+    dryRun: {
+      method: 'POST',
+      path: `/definitions/${kind}/{name}/dry-run`,
+      scope: KINDS[kind].scope,
+      summary: 'The warnings about saving, deleting or renaming a definition. Nothing changes.',
+      parameters: [
+        NAME,
+        inHeader('If-None-Match', 'With `*`, a name that is in use is a `refusal`.'),
+      ],
+      body: json(plannedChangeSchema),
+      answer: json(changeWarningsSchema),
+    },
+    rename: {
+      method: 'POST',
+      path: `/definitions/${kind}/{name}/rename`,
+      scope: KINDS[kind].scope,
+      summary:
+        'Renames a definition that the API owns, and its references. A reference that cannot follow causes 409 or a warning.',
+      parameters: [NAME],
+      body: json(renameSchema),
+      answer: json(doneSchema),
+    },
+    dependents: {
+      method: 'GET',
+      path: `/definitions/${kind}/{name}/dependents`,
+      scope: 'read',
+      summary: 'What uses a definition, and what its deletion would do.',
+      parameters: [NAME],
+      answer: json(dependentsSchema),
+    },
+  }) as const satisfies Operations;
+
+type PathOfKind<Kind extends DefinitionKind> =
+  | `/definitions/${Kind}`
+  | (Kind extends (typeof WITH_SHORT_PATH)[number] ? `/${Kind}` : never);
+
+/** The tables of {@link KIND_OPERATIONS} and {@link REFERENCE_OPERATIONS}, each with the types of its own kind. */
+export type KindTables = {
+  [Kind in DefinitionKind]:
+    | { [Path in PathOfKind<Kind>]: ReturnType<typeof operationsAt<Kind, Path>> }[PathOfKind<Kind>]
+    | ReturnType<typeof referenceOperations<Kind>>;
+}[DefinitionKind];
 
 /** The operations that read and change definitions, for each kind at each of its paths. */
 export const KIND_OPERATIONS = DEFINITION_KINDS.flatMap((kind) =>
@@ -412,4 +425,4 @@ export const DEFINITION_OPERATIONS = {
     parameters: [TAGGED],
     answer: { 'application/yaml': null },
   },
-} satisfies Operations;
+} as const satisfies Operations;

@@ -111,4 +111,4 @@ export const EVENT_OPERATIONS = {
     ],
     answer: { 'text/event-stream': null },
   },
-} satisfies Operations;
+} as const satisfies Operations;

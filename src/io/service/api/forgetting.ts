@@ -59,4 +59,4 @@ export const FORGETTING_OPERATIONS = {
     body: json(forgetRequestSchema),
     answer: json(forgottenSchema),
   },
-} satisfies Operations;
+} as const satisfies Operations;

@@ -278,4 +278,4 @@ export const FORM_OPERATIONS = {
     summary: 'How far the guided setup has come, and whether anybody can be notified.',
     answer: json(progressSchema),
   },
-} satisfies Operations;
+} as const satisfies Operations;

@@ -109,7 +109,7 @@ export const toolLineSchema = z
 
 export type ToolLine = z.infer<typeof toolLineSchema>;
 
-const point = (name: string, description: string): Parameter =>
+const point = <Name extends string>(name: Name, description: string): Parameter<Name, 'query'> =>
   inQuery(name, `${description} An index, a time such as 2026-01-05T03:00:00Z, or -2h.`);
 
 const ALERT_QUERY = 'The name of an alert, its fingerprint, or matchers on its labels.';
@@ -295,4 +295,4 @@ export const HISTORY_OPERATIONS = {
     body: json(whatIfRequestSchema),
     answer: { 'application/x-ndjson': toolLineSchema },
   },
-} satisfies Operations;
+} as const satisfies Operations;

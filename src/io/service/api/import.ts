@@ -72,4 +72,4 @@ export const IMPORT_OPERATIONS = {
     body: json(importSchema),
     answer: json(importedSchema),
   },
-} satisfies Operations;
+} as const satisfies Operations;

@@ -106,4 +106,4 @@ export const INCIDENTS_OPERATION = {
     limitParameter('Maximum number of incidents, up to 1,000 (default: 100).'),
   ],
   answer: { ...json(foundIncidentsSchema), 'text/csv': null },
-} satisfies Operation;
+} as const satisfies Operation;

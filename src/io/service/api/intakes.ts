@@ -108,4 +108,4 @@ export const INTAKE_OPERATIONS = {
     body: json(intakePreviewRequestSchema),
     answer: json(intakePreviewSchema),
   },
-} satisfies Operations;
+} as const satisfies Operations;

@@ -505,4 +505,4 @@ export const NOTIFICATION_OPERATIONS = {
     parameters: [required(inQuery('alert', 'A fingerprint, or matchers on labels.'))],
     answer: json(explanationSchema),
   },
-} satisfies Operations;
+} as const satisfies Operations;

@@ -10,9 +10,11 @@ import { z } from 'zod';
 /** The root of Tocsin's own API, relative to the server's prefix. */
 export const TOCSIN_API = '/tocsin/v1';
 
-export interface Parameter {
-  readonly name: string;
-  readonly in: 'path' | 'query' | 'header';
+type Location = 'path' | 'query' | 'header';
+
+export interface Parameter<Name extends string = string, In extends Location = Location> {
+  readonly name: Name;
+  readonly in: In;
   readonly description: string;
   readonly schema: z.ZodType;
   readonly required?: boolean;
@@ -81,31 +83,34 @@ export interface Operation extends RouteTraits {
   readonly canWait?: boolean;
 }
 
-/** The operations of one resource, by name. */
+/** The operations of one resource, by name. Write `as const satisfies Operations`, so that the clients get their types. */
 export type Operations = Readonly<Record<string, Operation>>;
 
 /** The traits of a GET that answers even while the node is not ready, and never waits behind long reads. */
 export const AT_ANY_TIME = { needs: 'nothing', skipsReadLimit: true } as const;
 
-export const json = (schema: z.ZodType): Bodies => ({ 'application/json': schema });
+export const json = <Schema extends z.ZodType>(
+  schema: Schema,
+): { readonly 'application/json': Schema } => ({ 'application/json': schema });
 
 const parameterIn =
-  (location: Parameter['in']) =>
-  (name: string, description: string, schema: z.ZodType = z.string()): Parameter => ({
-    name,
-    in: location,
-    description,
-    schema,
-  });
+  <In extends Location>(location: In) =>
+  <Name extends string>(
+    name: Name,
+    description: string,
+    schema: z.ZodType = z.string(),
+  ): Parameter<NoInfer<Name>, In> => ({ name, in: location, description, schema });
 
 export const inQuery = parameterIn('query');
 
 export const inHeader = parameterIn('header');
 
-export const required = (parameter: Parameter): Parameter => ({ ...parameter, required: true });
+export const required = <Given extends Parameter>(
+  parameter: Given,
+): Given & { readonly required: true } => ({ ...parameter, required: true });
 
-export const inPath = (name: string, description: string): Parameter =>
+export const inPath = (name: string, description: string): Parameter<string, 'path'> =>
   required(parameterIn('path')(name, description));
 
-export const limitParameter = (description: string): Parameter =>
+export const limitParameter = (description: string): Parameter<'limit', 'query'> =>
   inQuery('limit', description, z.int().min(1));

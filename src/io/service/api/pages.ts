@@ -146,4 +146,4 @@ export const PAGE_OPERATIONS = {
     body: json(closeRequestSchema),
     answer: json(closeAnswerSchema),
   },
-} satisfies Operations;
+} as const satisfies Operations;

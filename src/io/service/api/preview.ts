@@ -93,4 +93,4 @@ export const PREVIEW_OPERATIONS = {
     body: json(previewRequestSchema),
     answer: json(plottedPreviewSchema),
   },
-} satisfies Operations;
+} as const satisfies Operations;

@@ -74,4 +74,4 @@ export const RECEIVER_OPERATIONS = {
     body: json(receiverTestSchema),
     answer: json(receiverTestedSchema),
   },
-} satisfies Operations;
+} as const satisfies Operations;

@@ -180,4 +180,4 @@ export const REVIEW_OPERATION = {
     ),
   ],
   answer: { ...json(reviewSchema), 'text/csv': null },
-} satisfies Operation;
+} as const satisfies Operation;

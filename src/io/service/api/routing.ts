@@ -239,4 +239,4 @@ export const ROUTING_OPERATIONS = {
     body: json(subscriptionDraftSchema),
     answer: json(subscriptionPreviewSchema),
   },
-} satisfies Operations;
+} as const satisfies Operations;

@@ -98,4 +98,4 @@ export const RULE_OPERATIONS = {
     summary: 'The series ALERTS and ALERTS_FOR_STATE of the rules, for Prometheus to scrape.',
     answer: { 'text/plain': null },
   },
-} satisfies Operations;
+} as const satisfies Operations;

@@ -311,4 +311,4 @@ export const SCHEDULE_OPERATIONS = {
     parameters: [NAME, inPath('id', 'The id of an override.')],
     answer: json(overrideIdSchema),
   },
-} satisfies Operations;
+} as const satisfies Operations;

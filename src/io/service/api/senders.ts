@@ -37,4 +37,4 @@ export const SENDER_OPERATIONS = {
     parameters: [inPath('name', 'The name of a sender.')],
     answer: json(z.object({ name: z.string() })),
   },
-} satisfies Operations;
+} as const satisfies Operations;

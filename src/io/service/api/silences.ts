@@ -131,4 +131,4 @@ export const SILENCE_OPERATIONS = {
     parameters: [inPath('id', 'The id of a silence.')],
     answer: json(silenceDetailsSchema),
   },
-} satisfies Operations;
+} as const satisfies Operations;

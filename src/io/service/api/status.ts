@@ -564,4 +564,4 @@ export const STATUS_OPERATIONS = {
     summary: 'The members of the cluster.',
     answer: json(membersSchema),
   },
-} satisfies Operations;
+} as const satisfies Operations;

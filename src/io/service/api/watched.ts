@@ -126,4 +126,4 @@ export const WATCHED_OPERATIONS = {
     ],
     answer: json(pendingListSchema),
   },
-} satisfies Operations;
+} as const satisfies Operations;

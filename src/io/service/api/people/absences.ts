@@ -143,4 +143,4 @@ export const ABSENCE_OPERATIONS = {
     body: json(postedLeaveSchema),
     answer: json(leaveSchema),
   },
-} satisfies Operations;
+} as const satisfies Operations;

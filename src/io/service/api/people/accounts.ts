@@ -190,7 +190,7 @@ export const ACCOUNT_OPERATIONS = {
     body: json(putPasswordSchema),
     answer: json(signedInSchema),
   },
-} satisfies Operations;
+} as const satisfies Operations;
 
 export const TOKEN_OPERATIONS = {
   list: {
@@ -217,4 +217,4 @@ export const TOKEN_OPERATIONS = {
     parameters: [inPath('name', 'The name of the token, percent-encoded.')],
     answer: json(tokenSchema),
   },
-} satisfies Operations;
+} as const satisfies Operations;

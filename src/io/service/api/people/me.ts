@@ -145,4 +145,4 @@ export const ME_OPERATIONS = {
     body: json(ownTestSchema),
     answer: json(receiverTestedSchema),
   },
-} satisfies Operations;
+} as const satisfies Operations;

@@ -36,4 +36,4 @@ export const SESSION_OPERATIONS = {
     parameters: [inPath('user', 'The name of the user or of their person, percent-encoded.')],
     answer: json(endedSessionsSchema),
   },
-} satisfies Operations;
+} as const satisfies Operations;
