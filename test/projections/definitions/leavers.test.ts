@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 import type { DefinitionKind } from '../../../src/commands/config/definitions.ts';
 import type { WantedChange } from '../../../src/io/base/ports/definitions.ts';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
-import { planSuccession } from '../../../src/io/daemon/http/tocsin/renaming.ts';
+import { planSuccession } from '../../../src/io/service/actions/people/succession.ts';
 import { configOf } from '../../../src/projections/fold/state/match/routing.ts';
 import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
 import { define } from '../../support/scenario-definitions.ts';

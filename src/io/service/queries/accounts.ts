@@ -1,4 +1,4 @@
-/** Looks up accounts and tokens, and lists them without their hashes. */
+/** Looks up accounts, sessions and tokens. The lists of accounts and tokens leave out the hashes. */
 
 import { scopesOfStored } from '../../../commands/cluster/roles.ts';
 import { hasPerson } from '../../../projections/fold/alerting/on-call/directory.ts';
@@ -10,7 +10,12 @@ import {
 } from '../../../projections/fold/state/store/interruptible.ts';
 import { lowerAscii } from '../../../projections/fold/state/store/lower-ascii.ts';
 import { entries, get } from '../../../projections/fold/state/store/table.ts';
-import type { Account, Token } from '../../../projections/fold/state/tables/accounts.ts';
+import {
+  isOfAccount,
+  type Account,
+  type Token,
+} from '../../../projections/fold/state/tables/accounts.ts';
+import type { Session } from '../../../projections/fold/state/tables/sessions.ts';
 import { listText } from '../../base/lib/text/message-words.ts';
 import { nameKey } from '../../base/lib/text/name-key.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
@@ -263,4 +268,29 @@ export function* removedPeopleWarnings(
   for (const maker of [...makers].sort(compareStrings).slice(0, NAMED_MAX))
     warnings.push(...(yield* tokensMadeBy(before, maker, now)).warnings);
   return warnings;
+}
+
+/** Returns the person of the user's account, or else the person who has the user's verified e-mail address, or null. */
+export function personOf(
+  { config }: State,
+  { email, issuer = '', name }: Pick<Session, 'email' | 'name'> & { readonly issuer?: string },
+): string | null {
+  if (isOfAccount({ issuer })) return name;
+  if (email === null) return null;
+  const address = lowerAscii(email);
+  const receivers = config?.command.config.receivers ?? [];
+  return receivers.find((each) => each.email === address)?.name ?? null;
+}
+
+/** Returns the sessions that `isWanted` accepts, by id. */
+export function* sessionsWhere(
+  state: State,
+  isWanted: (session: Session) => boolean,
+): Interruptible<ReadonlyMap<string, Session>> {
+  const found = new Map<string, Session>();
+  for (const [id, session] of entries(state.sessions)) {
+    yield;
+    if (isWanted(session)) found.set(id, session);
+  }
+  return found;
 }

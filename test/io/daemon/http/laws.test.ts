@@ -4,12 +4,12 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { batchFromWire, batchToWire, type Command } from '../../../../src/commands/command.ts';
 import { normalSeriesName } from '../../../../src/io/base/lib/text/series-name.ts';
+import { alertmanagerTime, readTime } from '../../../../src/io/base/lib/time/alertmanager-times.ts';
 import {
   PostedAlerts,
   pushCommands,
 } from '../../../../src/io/daemon/http/alertmanager/posted-alerts.ts';
 import { readPostedSilence } from '../../../../src/io/daemon/http/alertmanager/posted-silence.ts';
-import { readTime, alertmanagerTime } from '../../../../src/io/daemon/http/alertmanager/times.ts';
 import type { Lateness } from '../../../../src/io/daemon/http/modules.ts';
 import { observeCommands, Readings } from '../../../../src/io/daemon/http/tocsin/observations.ts';
 import { HandClock } from '../../../support/hand-clock.ts';

@@ -17,7 +17,8 @@ import {
 } from '../../../../src/commands/on-call/overrides.ts';
 import { PAGE_ALERT_NAME } from '../../../../src/commands/on-call/pages.ts';
 import { parseMatchers } from '../../../../src/io/config/matcher-text.ts';
-import { planRename, planSuccession } from '../../../../src/io/daemon/http/tocsin/renaming.ts';
+import { planRename } from '../../../../src/io/daemon/http/tocsin/renaming.ts';
+import { planSuccession } from '../../../../src/io/service/actions/people/succession.ts';
 import { labelHash } from '../../../../src/projections/fold/alerting/notifications/label-hash.ts';
 import { hasRule } from '../../../../src/projections/fold/state/fold-rules.ts';
 import { configOf } from '../../../../src/projections/fold/state/match/routing.ts';

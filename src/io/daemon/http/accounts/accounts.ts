@@ -24,7 +24,7 @@ import {
   tokensMadeBy,
   voidedLinkWarnings,
 } from '../../../service/queries/accounts.ts';
-import { unknownName } from '../../../service/queries/on-call/schedules.ts';
+import { peopleOf, unknownName } from '../../../service/queries/on-call/schedules.ts';
 import type { WebSettings } from '../auth/web-settings.ts';
 import { problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
@@ -32,7 +32,6 @@ import { clientTime } from '../modules.ts';
 import { topicWarnings, waysInWarnings } from '../sign-in/ways-in.ts';
 import { refusedChange } from '../tocsin/definition-changes.ts';
 import { principalOf } from '../tocsin/identity.ts';
-import { peopleOf } from '../tocsin/schedules.ts';
 import { clientRoot, externalRoot } from './client-root.ts';
 import { flagWarnings, newSecret, readBody, type AccountModules } from './requests.ts';
 

@@ -18,14 +18,18 @@ import {
   redeemedInvitationSchema,
   type SignedInAnswer,
 } from '../../../service/api/people/accounts.ts';
-import { accountRow, hasExpired, personWithInvitation } from '../../../service/queries/accounts.ts';
+import {
+  accountRow,
+  hasExpired,
+  personOf,
+  personWithInvitation,
+  sessionsWhere,
+} from '../../../service/queries/accounts.ts';
 import { accountUser } from '../auth/stored-credentials.ts';
 import { problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime } from '../modules.ts';
 import { newSession, setSessionCookie } from '../sign-in/sessions.ts';
-import { personOf } from '../sign-in/users.ts';
-import { sessionsWhere } from '../tocsin/people/sessions.ts';
 import { accountCookie } from './client-root.ts';
 import { isGuessable } from './guessable-password.ts';
 import { flagWarnings, readBody, type AccountModules } from './requests.ts';

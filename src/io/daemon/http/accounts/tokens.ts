@@ -6,6 +6,7 @@ import { storedScopes } from '../../../../commands/cluster/roles.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import { keyHashOf } from '../../../base/lib/key-hash.ts';
 import { good } from '../../../base/lib/parsed.ts';
+import { readInstant } from '../../../service/actions/posted-fields.ts';
 import { postedTokenSchema, type CreatedToken } from '../../../service/api/people/accounts.ts';
 import { tokenRow } from '../../../service/queries/accounts.ts';
 import { KEY_ACTOR } from '../auth/local-key.ts';
@@ -14,7 +15,6 @@ import { badRequest, problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime } from '../modules.ts';
 import { principalOf } from '../tocsin/identity.ts';
-import { readInstant } from '../tocsin/posted-override.ts';
 import { flagWarnings, newSecret, readBody, type AccountModules } from './requests.ts';
 
 /** A name is the last part of a URL and an argument of a command, so it cannot be `..` or begin with a dash. */

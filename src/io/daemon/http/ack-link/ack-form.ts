@@ -23,9 +23,9 @@ import {
 import { instantsOf, offsetAt } from '../../../base/lib/time/zone.ts';
 import { html, type Markup } from '../../../base/template/markup.ts';
 import type { AckTerms } from '../../../service/actions/acknowledge.ts';
+import { readInstant } from '../../../service/actions/posted-fields.ts';
 import type { Query } from '../alertmanager/query.ts';
 import { readTerms } from '../tocsin/acks.ts';
-import { readInstant } from '../tocsin/posted-override.ts';
 
 const DURATIONS = ['30m', '1h', '2h', '4h', '8h', '1d'];
 

@@ -20,13 +20,13 @@ import { hasTemplates } from '../../../../projections/fold/state/tables/alerts.t
 import { byAlertLabels, byLabelSet } from '../../../../projections/views/alert-order.ts';
 import { isFiring, textsOf } from '../../../../projections/views/views.ts';
 import { alertLink } from '../../../base/lib/alert-link.ts';
+import { alertmanagerTime } from '../../../base/lib/time/alertmanager-times.ts';
 import { alertTexts } from '../../../base/template/alert-texts.ts';
 import { SEVERITY_RANKS, severityOf } from '../../../service/api/severity.ts';
 import { policiesOf, teamsOfAlert } from '../../../service/queries/alerts/alert-teams.ts';
 import { labelsJson, textJson, textsJson } from '../body/json-text.ts';
 import { ByFingerprint } from './by-fingerprint.ts';
 import { stateOf, type AlertQuery, type AlertStatus } from './query.ts';
-import { alertmanagerTime } from './times.ts';
 
 type Parts = Generator<string | void>;
 

@@ -8,12 +8,12 @@
 import type { PushAlerts, PushedAlert } from '../../../../commands/input/alerts.ts';
 import { textLengthOf } from '../../../../commands/labels.ts';
 import { END_AHEAD_MS } from '../../../../projections/fold/alerting/alerts/pushed-ends.ts';
+import { readTime, storedTime } from '../../../base/lib/time/alertmanager-times.ts';
 import { Oversized } from '../body/json-slices.ts';
 import { Problems } from '../body/responses.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { fieldNames, fieldsOf, textOf } from './posted-fields.ts';
 import { readAnnotations, readLabels, type LabelRules } from './posted-labels.ts';
-import { readTime, storedTime } from './times.ts';
 
 export interface PostedAlertRules extends LabelRules {
   /** The current time in epoch milliseconds. */

@@ -4,14 +4,14 @@ import { LIMITS } from '../../../../commands/limits.ts';
 import type { Matcher } from '../../../../commands/matchers.ts';
 import type { SetSilence } from '../../../../commands/notifications/silences.ts';
 import { matches } from '../../../../projections/fold/state/match/matching.ts';
-import { regexpFault, listFault } from '../../../../projections/fold/state/match/regexps.ts';
+import { listFault, regexpFault } from '../../../../projections/fold/state/match/regexps.ts';
 import { bad, good } from '../../../base/lib/parsed.ts';
 import { cutMatcher } from '../../../base/lib/text/cut-labels.ts';
+import { readTime, storedTime } from '../../../base/lib/time/alertmanager-times.ts';
 import { nameFault } from './names.ts';
 import { fieldNames, fieldsOf, textOf, type Fields } from './posted-fields.ts';
 import { readAnnotations, type LabelRules } from './posted-labels.ts';
 import type { Query } from './query.ts';
-import { readTime, storedTime } from './times.ts';
 
 export type PostedSilence = Omit<SetSilence, 'kind' | 'freshId' | 'actor'>;
 

@@ -20,9 +20,10 @@ import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
 import { proposeInTurn } from '../../../base/lib/proposals.ts';
+import { alertmanagerTime } from '../../../base/lib/time/alertmanager-times.ts';
 import type { ClusterStatusAnswer, SilenceIdAnswer } from '../../../service/api/alertmanager.ts';
 import { silenceWarnings } from '../../../service/queries/shards/shard-writes.ts';
-import { sameSiteChanges, cors } from '../auth/origins.ts';
+import { cors, sameSiteChanges } from '../auth/origins.ts';
 import { jsonBody, listBody, refusedBody, requireMemory } from '../body/request-body.ts';
 import { jsonList, noStore, onlyMethods, problem, refusalResponse } from '../body/responses.ts';
 import { SharedLists } from '../body/shared-lists.ts';
@@ -49,7 +50,6 @@ import { readPostedSilence } from './posted-silence.ts';
 import { QueryText } from './query-text.ts';
 import { alertQuery, filtersOf, labelsOfReceiver, receiverFilter, switchesOf } from './query.ts';
 import { silenceJson, silenceRows } from './silence-rows.ts';
-import { alertmanagerTime } from './times.ts';
 
 export function alertmanagerRoutes(
   options: HttpOptions,

@@ -12,8 +12,8 @@ import {
 } from '../../../../projections/fold/state/store/interruptible.ts';
 import { entries } from '../../../../projections/fold/state/store/table.ts';
 import { labelsObject } from '../../../../projections/views/views.ts';
+import { alertmanagerTime } from '../../../base/lib/time/alertmanager-times.ts';
 import type { SilenceAnswer } from '../../../service/api/alertmanager.ts';
-import { alertmanagerTime } from './times.ts';
 
 export interface SilenceQuery {
   /** Selects silences that contain every one of these matchers exactly. */

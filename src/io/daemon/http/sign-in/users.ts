@@ -3,7 +3,6 @@
 import type { State } from '../../../../projections/fold/state/state.ts';
 import { lowerAscii } from '../../../../projections/fold/state/store/lower-ascii.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
-import { isOfAccount } from '../../../../projections/fold/state/tables/accounts.ts';
 import { SCOPES, type Grant, type OidcSettings, type Scope } from '../../../base/ports/sign-in.ts';
 
 export interface User {
@@ -25,15 +24,6 @@ export function grantedScopes({ email, groups }: User, grants: readonly Grant[])
     by === 'group' ? memberOf.has(value) : own[by] === lowerAscii(value),
   );
   return SCOPES.filter((scope) => matching.some(({ scopes }) => scopes.includes(scope)));
-}
-
-/** Returns the person of the user's account, or else the person who has the user's verified e-mail address, or null. */
-export function personOf({ config }: State, { email, issuer = '', name }: User): string | null {
-  if (isOfAccount({ issuer })) return name;
-  if (email === null) return null;
-  const address = lowerAscii(email);
-  const receivers = config?.command.config.receivers ?? [];
-  return receivers.find((each) => each.email === address)?.name ?? null;
 }
 
 /** Returns the name of the person whose `login` is this user of `basic_auth_users`, or null if there is no such person. */

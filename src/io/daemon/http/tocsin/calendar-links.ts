@@ -21,6 +21,7 @@ import { entries, get } from '../../../../projections/fold/state/store/table.ts'
 import { calendarLinkId, tokenOfFileName } from '../../../base/lib/calendar-tokens.ts';
 import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
+import { bodyProblem, readAuthor, readText } from '../../../service/actions/posted-fields.ts';
 import {
   CALENDAR_PATH,
   postedCalendarLinkSchema,
@@ -28,7 +29,7 @@ import {
   type ListedCalendarLink,
 } from '../../../service/api/calendar-links.ts';
 import { API } from '../../../service/api/operations.ts';
-import { unknownName } from '../../../service/queries/on-call/schedules.ts';
+import { peopleOf, unknownName } from '../../../service/queries/on-call/schedules.ts';
 import { badRequest, jsonList, onlyMethods, problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
@@ -36,8 +37,7 @@ import { requireReady } from '../require-ready.ts';
 import type { Serve } from '../serve.ts';
 import type { ReadLimit } from '../server/read-limit.ts';
 import { forbidden } from './identity.ts';
-import { bodyProblem, readAuthor, readText } from './posted-override.ts';
-import { feedAnswer, noSchedule, peopleOf, rostersOf } from './schedules.ts';
+import { feedAnswer, noSchedule, rostersOf } from './schedules.ts';
 
 const FORM = 'write {"schedule": NAME, "person"?: NAME, "author": TEXT, "comment"?: TEXT}';
 

@@ -31,13 +31,14 @@ import type { WrittenDefinition, WrittenDefinitions } from '../../../base/ports/
 import { KIND_OPERATIONS, type DirectoryAnswer } from '../../../service/api/definitions.ts';
 import { API } from '../../../service/api/operations.ts';
 import { checkStatuses } from '../../../service/queries/checks/check-status.ts';
+import { peopleOf } from '../../../service/queries/on-call/schedules.ts';
 import { heartbeatStatus, recentPingsOf } from '../../../service/queries/sources/heartbeats.ts';
 import { intakeStatus } from '../../../service/queries/sources/intakes.ts';
 import { jsonText, problem } from '../body/responses.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
 import { monitorStatuses } from './monitor-status.ts';
-import { peopleOf, unreachableOf } from './schedules.ts';
+import { unreachableOf } from './schedules.ts';
 
 export type DefinitionsOf = (state: State) => Promise<WrittenDefinitions>;
 

@@ -13,6 +13,7 @@ import type { State } from '../../../../projections/fold/state/state.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import { NoDataFinder } from '../../../../projections/views/census/no-data.ts';
 import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
+import { bodyProblem, readAuthor } from '../../../service/actions/posted-fields.ts';
 import {
   forgetRequestSchema,
   NEEDS_CONFIRMATION,
@@ -34,7 +35,6 @@ import { badRequest, problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import { forbidden, withSignedInAuthor } from './identity.ts';
-import { bodyProblem, readAuthor } from './posted-override.ts';
 import { globOf } from './watched.ts';
 
 const FORM = 'write {"match": PATTERN, "author": TEXT} or {"alert": FINGERPRINT, "author": TEXT}';

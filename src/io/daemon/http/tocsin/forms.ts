@@ -11,6 +11,7 @@ import type { Interruptible } from '../../../../projections/fold/state/store/int
 import { timeText } from '../../../base/lib/time/time-text.ts';
 import type { FormField, FormKind } from '../../../base/ports/forms.ts';
 import type { policyKeys } from '../../../replay/file-keys.ts';
+import { readInstant } from '../../../service/actions/posted-fields.ts';
 import {
   FORM_KINDS,
   schedulePreviewSchema,
@@ -28,7 +29,6 @@ import type { Serve } from '../serve.ts';
 import { personMatchingUser, personWithLogin } from '../sign-in/users.ts';
 import { validatedDraft } from './definition-changes.ts';
 import { postOnCallPreview } from './on-call-preview.ts';
-import { readInstant } from './posted-override.ts';
 
 /** The keys that policies have gained since reducer version 10. Each needs a fold rule, or an older member would exit. */
 type NewPolicyKey = Exclude<

@@ -11,12 +11,13 @@ import { mayAct, type Action, type Target } from '../../../service/actions/may-a
 import { teamsOfPrincipal } from '../../../service/actions/ownership.ts';
 import type { AccessAnswer, MeAnswer } from '../../../service/api/administration.ts';
 import { API } from '../../../service/api/operations.ts';
+import { personOf } from '../../../service/queries/accounts.ts';
 import type { WebSettings } from '../auth/web-settings.ts';
 import { refusedAction } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
-import { personMatchingUser, personOf, personWithLogin } from '../sign-in/users.ts';
+import { personMatchingUser, personWithLogin } from '../sign-in/users.ts';
 
 type Modules = Pick<HttpModules, 'node'>;
 

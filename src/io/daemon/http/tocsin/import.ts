@@ -13,13 +13,13 @@ import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import { proposeInTurn } from '../../../base/lib/proposals.ts';
+import { readTime, storedTime } from '../../../base/lib/time/alertmanager-times.ts';
 import {
   importSchema,
   type ImportAnswer,
   type ImportRequest,
 } from '../../../service/api/import.ts';
 import { readPostedSilence, type PostedSilenceRules } from '../alertmanager/posted-silence.ts';
-import { readTime, storedTime } from '../alertmanager/times.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
 import { problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';

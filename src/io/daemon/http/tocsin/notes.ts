@@ -20,6 +20,7 @@ import {
 import { hasScope } from '../../../base/ports/principal.ts';
 import type { SelectedAlerts } from '../../../service/actions/action.ts';
 import { note, withdrawNotes } from '../../../service/actions/note.ts';
+import { readText } from '../../../service/actions/posted-fields.ts';
 import { reassign } from '../../../service/actions/reassign.ts';
 import {
   noteRequestSchema,
@@ -36,7 +37,6 @@ import type { HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
 import { readAlertRequest } from './acks.ts';
 import { forbidden } from './identity.ts';
-import { readText } from './posted-override.ts';
 
 /** The most policies that the refusal of an unknown name lists. */
 const NAMED_MAX = 20;

@@ -12,6 +12,7 @@ import { isFiring } from '../../../../projections/views/views.ts';
 import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { close } from '../../../service/actions/close.ts';
+import { bodyProblem, readAuthor, readText } from '../../../service/actions/posted-fields.ts';
 import { API } from '../../../service/api/operations.ts';
 import {
   closeRequestSchema,
@@ -36,7 +37,6 @@ import type { HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
 import { readAlertRequest, selectNow } from './acks.ts';
 import { forbidden, principalOf, withSignedInAuthor } from './identity.ts';
-import { bodyProblem, readAuthor, readText } from './posted-override.ts';
 
 const FORM = 'write {"to": NAME, "summary": TEXT, "author": TEXT}';
 

@@ -1,5 +1,5 @@
 /**
- * Plans the rename of a definition that the API owns, and the succession of a person who leaves.
+ * Plans the rename of a definition that the API owns.
  *
  * The fold recognizes a rename only if one command deletes the old name, creates the new name and changes every
  * reference. With separate requests, a running escalation would take the new name for somebody else, and page again.
@@ -20,6 +20,7 @@ import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/fold/state/store/table.ts';
 import type { Declined, WantedChange } from '../../../base/ports/definitions.ts';
+import { REFERRERS_MAX, withTexts } from '../../../service/queries/renames/definition-texts.ts';
 import { Findings } from '../../../service/queries/renames/findings.ts';
 import {
   followMatchers,
@@ -29,9 +30,6 @@ import {
 } from '../../../service/queries/renames/matchers.ts';
 import { followPatterns } from '../../../service/queries/renames/patterns.ts';
 import type { HttpModules } from '../modules.ts';
-
-/** The most definitions that may refer to a renamed definition, because planning their changes blocks the event loop. */
-const REFERRERS_MAX = 2_000;
 
 /** These patterns match the path of a key in a definition: the keys joined by dots, without the positions in lists. */
 const PATTERN_KEYS = /^(?:series(?:\.\w+)?|exclude)$/;
@@ -107,83 +105,6 @@ export function* planRename(
   const mayHaveCredentials = (kind === 'people' || kind === 'teams') && hasRule(state, 'accounts');
   changes.push(mayHaveCredentials ? { ...deletion, renamedTo: to } : deletion);
   return { changes, warnings: findings.shownWarnings() };
-}
-
-/**
- * Returns the changes that delete the person `leaver`, and put `successor` in their place in every definition but teams.
- * The successor exists already, so the fold sees no rename. Without a successor, only teams may name the leaver.
- */
-export function* planSuccession(
-  state: State,
-  leaver: string,
-  successor: string | undefined,
-): Interruptible<readonly WantedChange[] | Declined<string>> {
-  const key = definitionKey('people', leaver);
-  const changes: WantedChange[] = [
-    { kind: 'people', name: leaver, value: null, ...(successor !== undefined && { successor }) },
-  ];
-  for (const [, { attachment, kind, name, text, uses }] of entries(state.definitions)) {
-    yield;
-    if (!uses.some((use) => use.endsWith(leaver) && keysOfUse(use).includes(key))) continue;
-    const stored: unknown = JSON.parse(text);
-    const replace = (each: string, path: string): string =>
-      each === leaver && kindsNamedAt(kind, path).includes('people') ? (successor ?? each) : each;
-    const value =
-      kind === 'teams'
-        ? withoutMember(stored as { readonly people: unknown }, leaver)
-        : withNameOnce(withTexts(stored, '', replace), successor ?? leaver);
-    changes.push({ kind, name, value, attachment });
-    if (changes.length <= REFERRERS_MAX + 1) continue;
-    const users = `more than ${REFERRERS_MAX} definitions`;
-    return {
-      declined: `${titleOf('people', leaver)} is used by ${users}: change some of them first`,
-    };
-  }
-  return changes;
-}
-
-/** Returns a team without the leaver. The successor does not join it, because membership gives permissions. */
-function withoutMember(team: { readonly people: unknown }, leaver: string): object {
-  return { ...team, people: [team.people].flat().filter((each) => String(each) !== leaver) };
-}
-
-/**
- * Returns a copy of the JSON `value` in which no step and no shared turn has `name` twice. The turns of a rotation all
- * stay, also if the same person has several, because removing a turn would move everybody's shifts.
- */
-function withNameOnce(value: unknown, name: string, key = ''): unknown {
-  if (Array.isArray(value)) {
-    const isName = (each: unknown): boolean => !(each instanceof Object) && String(each) === name;
-    const first = value.findIndex(isName);
-    const isSet = key === 'notify' || key === 'turn';
-    return value
-      .filter((each, i) => !isSet || i === first || !isName(each))
-      .map((each) => withNameOnce(each, name, key === 'people' ? 'turn' : ''));
-  }
-  if (!(value instanceof Object)) return value;
-  return Object.fromEntries(
-    Object.entries(value).map(([own, each]) => [own, withNameOnce(each, name, own)]),
-  );
-}
-
-/** Returns a copy of the JSON `value`, which stands at `path`, with each scalar replaced by the result of `edit`. */
-function withTexts(
-  value: unknown,
-  path: string,
-  edit: (text: string, path: string) => string,
-): unknown {
-  if (Array.isArray(value)) return value.map((each) => withTexts(each, path, edit));
-  if (value instanceof Object) {
-    const prefix = path === '' ? '' : `${path}.`;
-    return Object.fromEntries(
-      Object.entries(value).map(([name, each]) => [name, withTexts(each, prefix + name, edit)]),
-    );
-  }
-  if (value === null) return value;
-  // YAML reads a name such as 2024 as a number.
-  const text = typeof value === 'string' ? value : JSON.stringify(value);
-  const edited = edit(text, path);
-  return edited === text ? value : edited;
 }
 
 /** Returns the text of some matchers with the new values of the labels. If no matcher changes, the text stays as it is. */

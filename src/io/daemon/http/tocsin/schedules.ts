@@ -19,11 +19,11 @@ import {
 } from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
 import { refusalIfNoChannel } from '../../../../projections/fold/alerting/on-call/without-channels.ts';
 import { ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { good } from '../../../base/lib/parsed.ts';
 import { DAY_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
+import { readInstant } from '../../../service/actions/posted-fields.ts';
 import { API } from '../../../service/api/operations.ts';
 import type { Unreachable } from '../../../service/api/unreachable.ts';
 import { unreachableOnCall } from '../../../service/queries/notifications/unreachable.ts';
@@ -36,6 +36,7 @@ import {
 import { overrideEffects } from '../../../service/queries/on-call/override-effects.ts';
 import {
   onCallNow,
+  peopleOf,
   scheduleDetails,
   shiftJson,
   shiftRange,
@@ -63,7 +64,7 @@ import {
   refusalIfFull,
   withPlanned,
 } from './people/replacing-overrides.ts';
-import { readInstant, readPostedOverride } from './posted-override.ts';
+import { readPostedOverride } from './posted-override.ts';
 import { getServedShifts, withServedShifts } from './served-shifts.ts';
 
 /** A range that began this recently, and goes on, counts as beginning now. A client's "now" is always a little old. */
@@ -96,11 +97,6 @@ export function rostersOf({ localTimeIn, node }: HttpModules, name?: string): re
   return config.schedules
     .filter((schedule) => schedule.name === (name ?? schedule.name))
     .map((schedule) => rosterOf(config, schedule, storedIn(state), localTimeIn));
-}
-
-export function peopleOf({ config }: State): readonly string[] {
-  const receivers = config?.command.config.receivers ?? [];
-  return receivers.filter(({ isPerson }) => isPerson === true).map(({ name }) => name);
 }
 
 /** Returns the people and receivers that cannot be reached, with the schedules that have them on call now or next. */

@@ -9,13 +9,13 @@ import type {
   Shift,
 } from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
+import { readInstant } from '../../../service/actions/posted-fields.ts';
 import { HISTORY_PATHS } from '../../../service/api/history.ts';
 import type { ServedShiftsAnswer } from '../../../service/api/schedules.ts';
 import { badRequest, problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { askHistory } from '../history.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
-import { readInstant } from './posted-override.ts';
 
 /** An answer that also has the future waits this long for the past, and is then sent without the past. */
 const WAIT_MS = 15_000;

@@ -8,14 +8,15 @@ import { coveredOverridesOf } from '../../../../projections/fold/alerting/on-cal
 import { isOverrideInEffect } from '../../../../projections/fold/alerting/on-call/schedules/schedules.ts';
 import {
   listShifts,
+  partsOf,
   RANGE_DAYS_MAX,
   SEARCHED_PARTS_MAX,
   SHIFTS_MAX,
-  partsOf,
   type Roster,
   type Shift,
 } from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
 import { absentPerson } from '../../../../projections/fold/alerting/on-call/schedules/stand-ins.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
 import { isSameList } from '../../../../projections/fold/state/store/collections.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import type { Override } from '../../../../projections/fold/state/tables/on-call/overrides.ts';
@@ -188,6 +189,11 @@ export function unknownName(
   const more = known.length > NAMES_MAX ? ', …' : '';
   const names = known.length === 0 ? `the configuration has no ${plural}` : `${plural}: `;
   return `unknown ${kind} ${JSON.stringify(name)}; ${names}${known.slice(0, NAMES_MAX).join(', ')}${more}`;
+}
+
+export function peopleOf({ config }: State): readonly string[] {
+  const receivers = config?.command.config.receivers ?? [];
+  return receivers.filter(({ isPerson }) => isPerson === true).map(({ name }) => name);
 }
 
 function iso(epochMs: number): string {

@@ -38,6 +38,12 @@ import { bad, good, type Parsed } from '../../../../base/lib/parsed.ts';
 import { listText } from '../../../../base/lib/text/message-words.ts';
 import { DAY_MS } from '../../../../base/lib/time/durations.ts';
 import { timeText } from '../../../../base/lib/time/time-text.ts';
+import {
+  bodyProblem,
+  readAuthor,
+  readInstant,
+  readText,
+} from '../../../../service/actions/posted-fields.ts';
 import { postedAwaySchema, type AwayAnswer } from '../../../../service/api/people/absences.ts';
 import {
   absenceJson,
@@ -66,14 +72,12 @@ import {
   rostersIn,
   type RosterOf,
 } from '../../../../service/queries/on-call/resulting-shifts.ts';
-import { unknownName } from '../../../../service/queries/on-call/schedules.ts';
+import { peopleOf, unknownName } from '../../../../service/queries/on-call/schedules.ts';
 import { unopenedInvitationWarnings } from '../../../../service/queries/on-call/unopened-invitations.ts';
 import { badRequest, problem, refusalResponse } from '../../body/responses.ts';
 import type { HttpEnv } from '../../env.ts';
 import { clientTime, type HttpModules } from '../../modules.ts';
 import { forbidden } from '../identity.ts';
-import { bodyProblem, readAuthor, readInstant, readText } from '../posted-override.ts';
-import { peopleOf } from '../schedules.ts';
 import {
   commitOverrides,
   planReplacement,

@@ -32,9 +32,13 @@ import { listText } from '../../../../base/lib/text/message-words.ts';
 import { DAY_MS } from '../../../../base/lib/time/durations.ts';
 import type { Declined, WantedChange } from '../../../../base/ports/definitions.ts';
 import { commandsFor } from '../../../../service/actions/action.ts';
+import { planSuccession } from '../../../../service/actions/people/succession.ts';
+import { bodyProblem } from '../../../../service/actions/posted-fields.ts';
 import { postedLeaveSchema, type LeaveAnswer } from '../../../../service/api/people/absences.ts';
 import {
   onlyAdminWarnings,
+  personOf,
+  sessionsWhere,
   tokensMadeBy,
   voidedLinkWarnings,
 } from '../../../../service/queries/accounts.ts';
@@ -58,21 +62,16 @@ import {
   rostersIn,
   withReplacedPeople,
 } from '../../../../service/queries/on-call/resulting-shifts.ts';
-import { unknownName } from '../../../../service/queries/on-call/schedules.ts';
+import { peopleOf, unknownName } from '../../../../service/queries/on-call/schedules.ts';
 import { unopenedInvitationWarnings } from '../../../../service/queries/on-call/unopened-invitations.ts';
 import type { WebSettings } from '../../auth/web-settings.ts';
 import { problem } from '../../body/responses.ts';
 import type { HttpEnv } from '../../env.ts';
 import { clientTime, logTimeNow, type HttpModules } from '../../modules.ts';
-import { personOf } from '../../sign-in/users.ts';
 import { waysInWarnings } from '../../sign-in/ways-in.ts';
 import { refusedChange } from '../definition-changes.ts';
 import { principalOf } from '../identity.ts';
-import { bodyProblem } from '../posted-override.ts';
-import { planSuccession } from '../renaming.ts';
-import { peopleOf } from '../schedules.ts';
 import { silenceWarnings } from './leaver-silences.ts';
-import { sessionsWhere } from './sessions.ts';
 
 const FORM = 'write {"successor": NAME, "dryRun"?: true}';
 const NOT_ENDED =

@@ -15,11 +15,11 @@ import { isOfAccount } from '../../../../../projections/fold/state/tables/accoun
 import type { Session } from '../../../../../projections/fold/state/tables/sessions.ts';
 import { timeText } from '../../../../base/lib/time/time-text.ts';
 import type { EndedSessions, SignedInUser } from '../../../../service/api/people/sessions.ts';
+import { personOf, sessionsWhere } from '../../../../service/queries/accounts.ts';
 import type { WebSettings } from '../../auth/web-settings.ts';
 import { jsonList, problem, refusalResponse } from '../../body/responses.ts';
 import type { HttpEnv } from '../../env.ts';
 import type { HttpModules } from '../../modules.ts';
-import { personOf } from '../../sign-in/users.ts';
 import { topicWarnings, waysInWarnings } from '../../sign-in/ways-in.ts';
 
 export async function getSessions(c: Context<HttpEnv>, { node }: HttpModules): Promise<Response> {
@@ -43,19 +43,6 @@ function* signedInUsers(state: State, offsetMs: number): Interruptible<readonly 
   return yield* sortInterruptibly([...byName.values()], (a, b) => compareStrings(a.user, b.user));
 }
 
-/** Returns the sessions that `isWanted` accepts, by id. */
-export function* sessionsWhere(
-  state: State,
-  isWanted: (session: Session) => boolean,
-): Interruptible<ReadonlyMap<string, Session>> {
-  const found = new Map<string, Session>();
-  for (const [id, session] of entries(state.sessions)) {
-    yield;
-    if (isWanted(session)) found.set(id, session);
-  }
-  return found;
-}
-
 export async function deleteSessions(
   c: Context<HttpEnv>,
   { node }: HttpModules,
@@ -65,7 +52,7 @@ export async function deleteSessions(
   const tooEarly = ruleRefusal(state, 'endedSessions', "ending a user's sessions");
   if (tooEarly !== null) return problem(c, 409, tooEarly);
   // The session of an account has no address, so find its person by the address.
-  const person = personOf(state, { name, email: name, groups: [] });
+  const person = personOf(state, { name, email: name });
   const isOwn = (session: Session): boolean =>
     session.name === name ||
     (session.email !== null && lowerAscii(session.email) === lowerAscii(name)) ||

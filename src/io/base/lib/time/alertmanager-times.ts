@@ -4,7 +4,7 @@
  * A string is accepted exactly if go-openapi's `strfmt.DateTime` accepts it, and it means the same millisecond.
  */
 
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from './durations.ts';
 
 /** The value that Go clients send, and expect, for a time that is not set. */
 const UNSET = '0001-01-01T00:00:00.000Z';
