@@ -2,6 +2,7 @@
 
 import type { ComponentType } from 'preact';
 import type { IconName } from './components/icon.tsx';
+import { resource, type Source } from './core/api.ts';
 import type { Route } from './core/router.ts';
 
 export interface View {
@@ -18,7 +19,7 @@ export interface View {
   /**
    * The path of the view's first request when there is no filter. It is prefetched while the view's code is loading.
    */
-  readonly reads?: string;
+  readonly reads?: Source;
   readonly load: () => Promise<ComponentType<Route>>;
 }
 
@@ -26,7 +27,7 @@ export const VIEWS: readonly View[] = [
   {
     name: 'alerts',
     title: 'Alerts',
-    reads: 'tocsin/v1/alerts?first=30&owners=true',
+    reads: resource('/alerts', { query: { first: 30, owners: true } }),
     load: async () => (await import('./views/alerts/alerts.tsx')).Alerts,
   },
   {

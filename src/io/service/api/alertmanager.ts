@@ -118,8 +118,13 @@ export type ClusterStatusAnswer = z.infer<typeof clusterStatusSchema>;
 /** The body of `POST /api/v2/silences`. With an `id`, the request edits that silence. */
 export type PostedSilence = Pick<
   SilenceAnswer,
-  'annotations' | 'comment' | 'createdBy' | 'endsAt' | 'matchers' | 'startsAt'
-> & { readonly id?: string };
+  'annotations' | 'comment' | 'createdBy' | 'endsAt' | 'startsAt'
+> & {
+  readonly id?: string;
+  readonly matchers: readonly (Omit<z.infer<typeof matcherSchema>, 'isEqual'> & {
+    readonly isEqual?: boolean;
+  })[];
+};
 
 /** The maximum number of fingerprints in one request, which makes a URL of 4 kB. */
 export const ALERTS_ASKED_MAX = 200;

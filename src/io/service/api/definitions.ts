@@ -210,6 +210,9 @@ export const ITEM_SCHEMAS = {
   teams: itemOf(z.object({})),
 } as const satisfies Record<DefinitionKind, z.ZodType>;
 
+const itemSchemaOf = <Kind extends DefinitionKind>(kind: Kind): z.ZodType<DefinitionItem<Kind>> =>
+  ITEM_SCHEMAS[kind] as z.ZodType as z.ZodType<DefinitionItem<Kind>>;
+
 /** A row of `tocsin definition ls`. */
 export const listedDefinitionSchema = itemOf(z.record(z.string(), z.unknown())).extend({
   kind: z.enum(DEFINITION_KINDS),
@@ -280,7 +283,7 @@ const operationsAt = <Kind extends DefinitionKind, Path extends string>(kind: Ki
       path,
       scope: 'read',
       summary: `The \`${kind}\` of the configuration, each with its status.`,
-      answer: json(z.array(ITEM_SCHEMAS[kind])),
+      answer: json(z.array(itemSchemaOf(kind))),
     },
     get: {
       method: 'GET',
@@ -291,7 +294,7 @@ const operationsAt = <Kind extends DefinitionKind, Path extends string>(kind: Ki
           ? 'One definition by name. If several checks have the name, the first.'
           : 'One definition by name.',
       parameters: [NAME, TAGGED],
-      answer: json(ITEM_SCHEMAS[kind]),
+      answer: json(itemSchemaOf(kind)),
     },
     put: {
       method: 'PUT',
@@ -309,7 +312,7 @@ const operationsAt = <Kind extends DefinitionKind, Path extends string>(kind: Ki
         ),
       ],
       body: json(z.record(z.string(), z.unknown())),
-      answer: json(ITEM_SCHEMAS[kind]),
+      answer: json(itemSchemaOf(kind)),
       creates: true,
     },
     delete: {

@@ -252,7 +252,8 @@ export const FORM_OPERATIONS = {
     ...AT_ANY_TIME,
     summary: 'The fields of the form for one kind of definition, derived from its schema.',
     parameters: [inPath('kind', `One of ${FORM_KINDS.map((kind) => `\`${kind}\``).join(', ')}.`)],
-    answer: json(formSchema),
+    // The schema describes only the first level of a form. The clients get the whole type.
+    answer: json(formSchema as z.ZodType as z.ZodType<FormField>),
   },
   previewSchedule: {
     method: 'POST',

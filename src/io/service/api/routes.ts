@@ -1,6 +1,7 @@
 /** Lists the operations by method and path, as types only. The browser calls the API by this list, and so loads no schema. */
 
 import type { z } from 'zod';
+import type { SignInMethods } from './administration.ts';
 import type { AlertAnswer, PostedSilence, SilenceAnswer, SilenceIdAnswer } from './alertmanager.ts';
 import type { KindTables } from './definitions.ts';
 import type { API } from './operations.ts';
@@ -9,8 +10,9 @@ type Values<Table> = Table extends object ? Table[keyof Table] : never;
 
 type Json<Value> = { 'application/json': z.ZodType<Value, Value> };
 
-/** The routes of Alertmanager's API v2 that the browser uses. They have no operations, because Alertmanager documents them. */
-type AlertmanagerOperation =
+/** The routes outside `/tocsin/v1` that the browser uses. */
+type OtherOperation =
+  | { method: 'GET'; path: '/login/methods'; answer: Json<SignInMethods> }
   | {
       method: 'GET';
       path: '/api/v2/alerts';
@@ -27,7 +29,7 @@ type AlertmanagerOperation =
   | { method: 'GET'; path: '/api/v2/silence/{id}'; answer: Json<SilenceAnswer> }
   | { method: 'DELETE'; path: '/api/v2/silence/{id}'; answer: Json<null> };
 
-type AnyOperation = Values<Values<typeof API> | KindTables> | AlertmanagerOperation;
+type AnyOperation = Values<Values<typeof API> | KindTables> | OtherOperation;
 
 /** The operations by route, such as `DELETE /tokens/{name}`. */
 export type Routes = { [Op in AnyOperation as `${Op['method']} ${Op['path']}`]: Op };

@@ -4,7 +4,6 @@
  */
 
 import { useEffect } from 'preact/hooks';
-import type { SetupProgress } from '../../service/api/forms.ts';
 import { reachingNobody } from '../core/attention.ts';
 import { useData } from '../core/data.ts';
 import { pastPoint } from '../core/past.ts';
@@ -25,9 +24,7 @@ export function SampleBanner() {
 }
 
 export function SetupBanner({ view }: { readonly view: string }) {
-  const { value } = useData<SetupProgress>(pastPoint === null ? 'tocsin/v1/setup' : null, [
-    'config',
-  ]);
+  const { value } = useData(pastPoint === null ? '/setup' : null, ['config']);
   useEffect(() => {
     setup.value = value;
   }, [value]);

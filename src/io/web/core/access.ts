@@ -31,7 +31,7 @@ export function signedInName(): string | null {
 
 /** Fetches the user's permissions. If the request fails, the previous value is kept. */
 export async function loadAccess(): Promise<void> {
-  access.value = await read<AccessAnswer>('tocsin/v1/access').catch(() => access.peek());
+  access.value = await read('/access').catch(() => access.peek());
 }
 
 /**

@@ -87,7 +87,7 @@ const FIRST_AFTER_MS = 400;
 export function useAttention(): void {
   const [isDue, setDue] = useState(false);
   useEffect(() => void setTimeout(setDue, FIRST_AFTER_MS, pastPoint === null), []);
-  const { value, refresh } = useData<Answer>(isDue ? 'tocsin/v1/attention' : null, ['config']);
+  const { value, refresh } = useData(isDue ? '/attention' : null, ['config']);
   usePolling(refresh);
   useEffect(() => {
     answer.value = value;

@@ -1,6 +1,5 @@
 /**
- * Loads data from the server for a view, and keeps it up to date: `const alerts =
- * useData<AlertAnswer[]>('api/v2/alerts', ['alerts'])`.
+ * Loads data from the server for a view, and keeps it up to date: `const acks = useData('/acks', ['acks'])`.
  *
  * The answer to the newest request wins, and a failed request keeps the previous answer. After a change on the server,
  * the data is loaded again, but at most once a second and never while a request is running.
@@ -11,6 +10,7 @@
 
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Changed } from '../../service/api/events.ts';
+import type { AnswerAt, Resource, Source } from './api.ts';
 import { credentials } from './credentials.ts';
 import { onChange, type Topic } from './live.ts';
 import { readsHistory } from './past.ts';
@@ -52,20 +52,21 @@ interface Held<T> {
  * An incremental update: a smaller request that fetches only what changed, and a function that merges its answer into
  * the data.
  */
-export interface Patch<T, Answer = T> {
-  readonly path: string;
-  readonly apply: (before: T, answer: Answer) => T;
+export interface Patch<T> {
+  readonly path: Resource<T>;
+  readonly apply: (before: T, answer: T) => T;
 }
 
 /**
  * Loads `path`, and loads it again whenever the server reports a change in one of `topics`. If `patchFor` returns a
  * patch for the change, only the patch is loaded. A null path loads nothing.
  */
-export function useData<T>(
-  path: string | null,
+export function useData<Path extends Source>(
+  path: Path | null,
   topics: readonly Topic[] = [],
-  patchFor: (before: T, changed: Changed) => Patch<T> | null = () => null,
-): Data<T> {
+  patchFor: (before: AnswerAt<Path>, changed: Changed) => Patch<AnswerAt<Path>> | null = () => null,
+): Data<AnswerAt<Path>> {
+  type T = AnswerAt<Path>;
   const [held, setHeld] = useState<Held<T>>({ path: null, value: null, problem: null, tookMs: 0 });
   const reader = useRef<Reader | null>(null);
   const about = topics.join();
@@ -81,8 +82,8 @@ export function useData<T>(
         const patch = changed === null || value === null ? null : patchFor(value, changed);
         const next: T =
           patch === null || value === null
-            ? await read<T>(path, signal)
-            : patch.apply(value, await read<T>(patch.path, signal));
+            ? await read(path, signal)
+            : patch.apply(value, (await read(patch.path, signal)) as T);
         if (signal.aborted) return true;
         value = next;
         failures = 0;

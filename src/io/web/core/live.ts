@@ -8,10 +8,10 @@
 import { computed, effect, signal } from '@preact/signals';
 import type { AppliedEvent, Changed } from '../../service/api/events.ts';
 import { loadAccess } from './access.ts';
-import { withQuery } from './address.ts';
+import { resource, serverPath } from './api.ts';
 import { credentials } from './credentials.ts';
 import { readEvents, type ServerEvent } from './event-stream.ts';
-import { EVENTS_PATH, fetchResponse, hasAnswered } from './request.ts';
+import { fetchResponse, hasAnswered } from './request.ts';
 
 export type Topic = keyof Changed;
 
@@ -92,7 +92,7 @@ async function connect(): Promise<void> {
   const openedAt = Date.now();
   hasHeard = false;
   expectMore();
-  const path = withQuery(EVENTS_PATH, { after: last.peek()?.index });
+  const path = serverPath(resource('/events', { query: { after: last.peek()?.index } }));
   try {
     const headers = { Accept: 'text/event-stream' };
     const stream = await fetchResponse(path, { headers }, own.signal);

@@ -42,18 +42,18 @@ export function travel(at: number | null): void {
  * The paths that get no `at` parameter. They either describe the running process and not the state, or have their own
  * time range.
  */
-const PRESENT = /^tocsin\/v1\/(?:access|status|members|openapi\.json|readings)\b/;
+const PRESENT = /^\/(?:access|status|members|openapi\.json|readings)\b/;
 
 /** Whether the server answers a request for `path` from its history, which costs far more than reading the state. */
 export function readsHistory(path: string): boolean {
-  return /^tocsin\/v1\/(?:history|readings)\b|[?&]at=/.test(atInstant(path));
+  return /^\/(?:history|readings)\b|[?&]at=/.test(atInstant(path));
 }
 
 /** Adds the page's past moment to an API path. Returns the path unchanged if the page shows the present. */
 export function atInstant(path: string): string {
   if (pastPoint === null || PRESENT.test(path) || /[?&]at=/.test(path)) return path;
   // A history query covers a range, so the moment becomes the end of that range.
-  const name = path.startsWith('tocsin/v1/history/') ? 'to' : 'at';
+  const name = path.startsWith('/history/') ? 'to' : 'at';
   if (name === 'to' && /[?&]to=/.test(path)) return path;
   return `${path}${path.includes('?') ? '&' : '?'}${name}=${encodeURIComponent(pastPoint)}`;
 }

@@ -5,7 +5,12 @@
 
 import { signal } from '@preact/signals';
 import { capitalized } from '../../base/lib/text/capitalized.ts';
+import { requestPath } from '../../base/lib/text/request-path.ts';
+import type { AnswerOf, AnyInput, InputOf } from '../../service/api/operation-types.ts';
+import type { ProblemParts } from '../../service/api/problems.ts';
+import type { Routes } from '../../service/api/routes.ts';
 import { serverUrl } from './address.ts';
+import { serverPath, type AnswerAt, type Source } from './api.ts';
 import { authorization, credentials, noteEndedSession, refuse } from './credentials.ts';
 import { pastPoint, atInstant, earliest, readsHistory, shownAt } from './past.ts';
 
@@ -17,17 +22,21 @@ const PAST_TIMEOUT_MS = 120_000;
 /** Whether the page has data to show: the server has answered it, and the user's access has not ended since. */
 export const hasAnswered = signal(false);
 
-export const EVENTS_PATH = 'tocsin/v1/events';
+/** With the second type, the server sends the parts of an error. */
+const ACCEPT = 'application/json, application/problem+json';
 
 const NO_CREDENTIALS = 'The server asks who you are.';
 
 export class RequestError extends Error {
   /** The HTTP status, or 0 if there was no response. */
   readonly status: number;
+  /** Decide by these parts, and never by the message. A member of an earlier release sends none. */
+  readonly parts: ProblemParts;
 
-  constructor(status: number, message: string) {
+  constructor(status: number, message: string, parts: ProblemParts = {}) {
     super(message);
     this.status = status;
+    this.parts = parts;
   }
 }
 
@@ -35,7 +44,10 @@ export class RequestError extends Error {
  * Fetches `path` and returns its JSON. A response of JSON lines is returned as an array. Rejects with a {@link
  * RequestError}, also if `signal` is aborted.
  */
-export async function read<T>(path: string, signal?: AbortSignal): Promise<T> {
+export async function read<Path extends Source>(
+  path: Path,
+  signal?: AbortSignal,
+): Promise<AnswerAt<Path>> {
   const answer = prefetched.get(path) ?? ask(path, signal);
   prefetched.delete(path);
   const response = await answer;
@@ -44,7 +56,7 @@ export async function read<T>(path: string, signal?: AbortSignal): Promise<T> {
   const isLines = response.headers.get('Content-Type')?.includes('ndjson') === true;
   try {
     const text = await response.text();
-    return JSON.parse(isLines ? `[${text.trim().replaceAll('\n', ',')}]` : text) as T;
+    return JSON.parse(isLines ? `[${text.trim().replaceAll('\n', ',')}]` : text) as AnswerAt<Path>;
   } catch {
     throw new RequestError(response.status, 'The answer of the server ended early.');
   }
@@ -56,7 +68,7 @@ const prefetched = new Map<string, Promise<Response>>();
 /**
  * Starts the first request of a view while the view's code is still loading. {@link read} later picks up the response.
  */
-export function prefetch(path: string): void {
+export function prefetch(path: Source): void {
   const answer = ask(path);
   // Ignore a failure here. The later call of `read` reports it.
   answer.catch(() => undefined);
@@ -64,29 +76,45 @@ export function prefetch(path: string): void {
 }
 
 function ask(path: string, signal?: AbortSignal): Promise<Response> {
-  const headers = { Accept: 'application/json' };
-  return fetchResponse(atInstant(path), { headers }, withTimeout(signal, readsHistory(path)));
+  const limit = withTimeout(signal, readsHistory(path));
+  return fetchResponse(serverPath(atInstant(path)), { headers: { Accept: ACCEPT } }, limit);
+}
+
+interface Options {
+  readonly headers?: Readonly<Record<string, string>>;
+  /** Replaces the default timeout. */
+  readonly signal?: AbortSignal;
 }
 
 /**
- * Sends a change to the server, and returns the JSON of the answer, or null if it has no body. Rejects with a {@link
- * RequestError}.
+ * Calls an operation, as in `call('DELETE /tokens/{name}', { name })`, and returns its answer. Rejects with a {@link
+ * RequestError}. Unlike {@link read}, it always asks about the present.
  */
-export async function send<T = unknown>(
-  method: 'POST' | 'DELETE',
-  path: string,
-  body?: unknown,
-): Promise<T | null> {
-  if (pastPoint !== null) {
+export async function call<Route extends keyof Routes>(
+  route: Route,
+  input: InputOf<Routes[NoInfer<Route>]> & Options,
+): Promise<AnswerOf<Routes[Route]>> {
+  if (pastPoint !== null && !/^GET |(?:preview|dry-run)$/.test(route)) {
     throw new RequestError(
       0,
       'This page shows the past, where nothing can be changed: go back to now.',
     );
   }
-  const headers = { Accept: 'application/json', 'Content-Type': 'application/json' };
-  const init = { method, headers, ...(body === undefined ? {} : { body: JSON.stringify(body) }) };
-  const text = await (await fetchResponse(path, init, withTimeout())).text();
-  return text === '' ? null : (JSON.parse(text) as T);
+  const [path, init] = requestFor(route, input);
+  const text = await (await fetchResponse(path, init, input.signal ?? withTimeout())).text();
+  return JSON.parse(text || 'null') as AnswerOf<Routes[Route]>;
+}
+
+/** Returns the path and the options with which `fetch` calls an operation. */
+export function requestFor(route: string, input: AnyInput & Options): readonly [string, Init] {
+  const [method = '', template = ''] = route.split(' ');
+  const headers = { Accept: ACCEPT, 'Content-Type': 'application/json', ...input.headers };
+  const body = input.body === undefined ? null : JSON.stringify(input.body);
+  return [serverPath(requestPath(template, input)), { method, headers, body, cache: 'no-store' }];
+}
+
+export function hasStatus(error: unknown, status: number): boolean {
+  return error instanceof RequestError && error.status === status;
 }
 
 function withTimeout(signal?: AbortSignal, readsLog = false): AbortSignal {
@@ -121,34 +149,40 @@ export async function fetchResponse(
   }
   const since = Date.parse(response.headers.get('Tocsin-Earliest') ?? '');
   if (Number.isFinite(since)) earliest.value = since;
-  const own = ownMessageIn(await response.text());
+  const own = ownErrorIn(response.status, await response.text());
   if (own === null && asksToSignIn(response, init.method)) {
     noteEndedSession();
     throw new RequestError(401, 'Your sign-in has ended. Reload the page.');
   }
-  const message = own ?? `The server answered with status ${response.status}.`;
+  const error = own ?? foreignError(response.status);
+  const { message } = error;
   if (response.status === 401) refuse(authHeaders);
   // If the user may not even read, ask for another token. A page that shows only errors would be useless.
   if (response.status === 403 && !hasAnswered.peek()) refuse(authHeaders, message);
   // The event stream needs only the scope `read`. A user who has lost that scope is no longer shown any data.
-  else if (response.status === 403 && path.startsWith(EVENTS_PATH)) {
+  else if (response.status === 403 && path.startsWith(serverPath('/events'))) {
     hasAnswered.value = false;
     refuse(authHeaders, `Your access has ended. ${message}`);
   }
-  throw new RequestError(response.status, message);
+  throw error;
 }
 
 /**
- * Returns the message of an error response, which Tocsin sends as a JSON string. Returns null for any other body, such as
- * the HTML page of a proxy.
+ * Reads an error response of Tocsin: a sentence with its parts, or only the sentence from a member of an earlier release.
+ * Returns null for any other body, such as the HTML page of a proxy.
  */
-export function ownMessageIn(text: string): string | null {
+export function ownErrorIn(status: number, text: string): RequestError | null {
   try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === 'string' ? sentence(value) : null;
+    const body = JSON.parse(text) as string | (ProblemParts & { readonly detail?: unknown });
+    const { detail, ...parts } = typeof body === 'string' ? { detail: body } : body;
+    return typeof detail === 'string' ? new RequestError(status, sentence(detail), parts) : null;
   } catch {
     return null;
   }
+}
+
+export function foreignError(status: number): RequestError {
+  return new RequestError(status, `The server answered with status ${status}.`);
 }
 
 /**

@@ -12,7 +12,7 @@ export const setup = signal<SetupProgress | null>(null);
 /** Fetches {@link setup}. If the request fails, the previous answer is kept. */
 export async function loadSetup(): Promise<void> {
   if (pastPoint !== null) return;
-  setup.value = await read<SetupProgress>('tocsin/v1/setup').catch(() => setup.peek());
+  setup.value = await read('/setup').catch(() => setup.peek());
 }
 
 /** Whether the node runs the sample company of `tocsin demo --sample`. */

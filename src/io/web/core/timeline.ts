@@ -1,7 +1,7 @@
 /** Fetches the timeline events of a time range from the server's journal. */
 
 import type { Outage } from '../../service/api/common-schemas.ts';
-import { withQuery } from './address.ts';
+import { resource, type QueryAt } from './api.ts';
 import { read } from './request.ts';
 
 /** One event of the timeline, as `tocsin replay` reports it. */
@@ -26,31 +26,18 @@ export interface TimelineAnswer {
   readonly logFrom: string | null;
 }
 
-interface TimelineQuery {
-  /** The kinds of events to include, such as `firing,notify`. `without` lists kinds to exclude. */
-  readonly what?: string;
-  readonly without?: string;
-  readonly newest?: 'true';
-  readonly texts?: 'true';
-  readonly to?: string;
-  /** The start of the range: a time, or an age such as `-24h`. */
-  readonly from: string;
-  readonly alert?: string;
-  readonly limit: number;
-}
-
 export async function readTimeline(
-  query: TimelineQuery,
+  query: QueryAt<'/history/timeline'>,
   signal?: AbortSignal,
 ): Promise<TimelineAnswer> {
-  const path = withQuery('tocsin/v1/history/timeline', { ...query, quick: 'true' });
-  const lines = await read<readonly TimelineEvent[]>(path, signal);
+  const path = resource('/history/timeline', { query: { ...query, quick: 'true' } });
+  const lines = await read(path, signal);
   const end = lines.at(-1);
   const reach = end?.['reach'] as Pick<TimelineAnswer, 'journalFrom' | 'logFrom'> | undefined;
   return {
     journalFrom: reach?.journalFrom ?? null,
     logFrom: reach?.logFrom ?? null,
-    events: lines.slice(0, -1),
+    events: lines.slice(0, -1) as TimelineEvent[],
     more: end?.['more'] === true,
     unknown: (end?.['unknown'] ?? []) as readonly string[],
     outages: (end?.['outages'] ?? []) as readonly Outage[],

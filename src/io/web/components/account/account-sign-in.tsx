@@ -1,7 +1,6 @@
 /** The form with which the user of an account signs in. The page keeps its address, and so opens the link that was asked for. */
 
 import { useEffect, useState } from 'preact/hooks';
-import type { AccessAnswer } from '../../../service/api/administration.ts';
 import { access } from '../../core/access.ts';
 import { serverUrl } from '../../core/address.ts';
 import { credentials, refusal } from '../../core/credentials.ts';
@@ -11,7 +10,7 @@ import { accountRequest, PasswordField, PasswordForm } from './password-form.tsx
 
 /** Lets the page continue with the session that the browser has now. Rejects if the browser has no session. */
 async function resume(): Promise<void> {
-  const { actor } = await accountRequest<AccessAnswer>('GET', 'access');
+  const { actor } = await accountRequest('GET /access', {});
   // The same user keeps what they have typed. Another user must not see the data on the page.
   if ((access.peek()?.actor ?? actor).name !== actor.name) return location.reload();
   refusal.value = null;
@@ -28,8 +27,8 @@ export function AccountSignIn({ needsAdmin }: { readonly needsAdmin: boolean }) 
     addEventListener('focus', retry);
     return () => removeEventListener('focus', retry);
   }, []);
-  const signIn = async (name: unknown, password: unknown): Promise<void> => {
-    await accountRequest('POST', 'sign-in', { name, password }).catch((error: unknown) => {
+  const signIn = async (name: string, password: string): Promise<void> => {
+    await accountRequest('POST /sign-in', { body: { name, password } }).catch((error: unknown) => {
       setUnavailable(error instanceof RequestError && error.status === 503);
       throw error;
     });

@@ -45,7 +45,7 @@ export function Account({ onClose }: { readonly onClose: () => void }) {
             person={name}
             does="Save the password"
             onSubmit={async ({ oldPassword, password }) => {
-              await accountRequest('PUT', 'me/password', { oldPassword, password });
+              await accountRequest('PUT /me/password', { body: { oldPassword, password } });
               // The old session has ended, and a request with its cookie may have signed this page out.
               credentials.value = 'good';
               showMessage('Your password is changed, and your other devices are signed out.');

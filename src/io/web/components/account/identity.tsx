@@ -26,9 +26,7 @@ addEventListener('storage', ({ key, newValue }) => {
 });
 
 export function Identity() {
-  const { value } = useData<DirectoryAnswer>(pastPoint === null ? 'tocsin/v1/directory' : null, [
-    'config',
-  ]);
+  const { value } = useData(pastPoint === null ? '/directory' : null, ['config']);
   const [name, isSignedIn] = [author.value, access.value?.signedIn !== undefined];
   useEffect(() => {
     // The server decides which person a signed-in user is, and a change of the people can alter that.

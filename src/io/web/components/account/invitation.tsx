@@ -1,7 +1,7 @@
 /** The page `#/invitation/SECRET`, on which a person chooses a password. It needs no credentials. */
 
 import { useEffect, useState } from 'preact/hooks';
-import type { AccountRow, SignedInAnswer } from '../../../service/api/people/accounts.ts';
+import type { AccountRow } from '../../../service/api/people/accounts.ts';
 import { signedInName } from '../../core/access.ts';
 import { signOut } from '../../core/credentials.ts';
 import { messageOf } from '../../core/data.ts';
@@ -36,7 +36,7 @@ export function Invitation({ secret }: { readonly secret: string }) {
     setOutcome('invalid');
   };
   const check = (): void =>
-    void accountRequest<AccountRow>('POST', 'invitations/check', { secret }).then(setAccount, fail);
+    void accountRequest('POST /invitations/check', { body: { secret } }).then(setAccount, fail);
   useEffect(check, []);
   if (outcome !== null) {
     return (
@@ -57,10 +57,9 @@ export function Invitation({ secret }: { readonly secret: string }) {
   }
   if (account === null)
     return problem === null ? <Loading /> : <Problem message={problem} onRetry={check} />;
-  const redeem = async (password: unknown): Promise<void> => {
-    const { warnings } = await accountRequest<SignedInAnswer>('POST', 'invitations/redeem', {
-      secret,
-      password,
+  const redeem = async (password: string): Promise<void> => {
+    const { warnings } = await accountRequest('POST /invitations/redeem', {
+      body: { secret, password },
     }).catch((error: unknown) => {
       fail(error);
       throw error;

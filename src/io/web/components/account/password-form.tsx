@@ -5,27 +5,34 @@ import { useId, useState } from 'preact/hooks';
 import { PASSWORD_CHARACTERS_MIN } from '../../../base/lib/text/password-length.ts';
 import { serverUrl } from '../../core/address.ts';
 import { messageOf } from '../../core/data.ts';
-import { ownMessageIn, RequestError } from '../../core/request.ts';
+import {
+  foreignError,
+  ownErrorIn,
+  RequestError,
+  requestFor,
+  type call,
+} from '../../core/request.ts';
 import { Button } from '../button.tsx';
 import { Problem } from '../notices.tsx';
 
 const TIMEOUT_MS = 30_000;
 
-/** Sends a request without the page's token. Unlike `send`, it works while the page is signed out or shows the past. */
-export async function accountRequest<T>(method: string, path: string, body?: object): Promise<T> {
-  const response = await fetch(serverUrl(`tocsin/v1/${path}`), {
-    method,
-    headers: { 'Content-Type': 'application/json', 'X-Requested-With': 'tocsin' },
-    ...(body && { body: JSON.stringify(body) }),
-    signal: AbortSignal.timeout(TIMEOUT_MS),
+/** Calls an operation without the page's token. Unlike `call`, it works while the page is signed out or shows the past. */
+export const accountRequest: typeof call = async (route, input) => {
+  const [path, init] = requestFor(route, input);
+  const signal = AbortSignal.timeout(TIMEOUT_MS);
+  const response = await fetch(serverUrl(path), {
+    ...init,
+    headers: { ...init.headers, 'X-Requested-With': 'tocsin' },
+    signal,
   }).catch(() => {
     throw new RequestError(0, 'The server does not answer.');
   });
-  const { ok, status } = response;
-  if (ok) return (await response.json()) as T;
-  const message = ownMessageIn(await response.text());
-  throw new RequestError(status, message ?? `The server answered with status ${status}.`);
-}
+  if (response.ok) return response.json();
+  throw ownErrorIn(response.status, await response.text()) ?? foreignError(response.status);
+};
+
+type Fields = Readonly<Record<'username' | 'oldPassword' | 'password', string>>;
 
 interface PasswordFormProps {
   /** The name of the account. Without it, the user types the name. */
@@ -33,7 +40,7 @@ interface PasswordFormProps {
   /** The text of the button. */
   readonly does: string;
   /** Gets the values of the fields by their names. If it rejects, the form shows the error. */
-  readonly onSubmit: (fields: Readonly<Record<string, unknown>>) => Promise<void>;
+  readonly onSubmit: (fields: Fields) => Promise<void>;
   readonly children: ComponentChildren;
 }
 
@@ -49,7 +56,7 @@ export function PasswordForm({ children, does, onSubmit, person }: PasswordFormP
         setBusy(true);
         setProblem(null);
         // A password manager may fill a field without an input event, so the values are read from the form.
-        void onSubmit(Object.fromEntries(new FormData(event.currentTarget)))
+        void onSubmit(Object.fromEntries(new FormData(event.currentTarget)) as Fields)
           .catch((error: unknown) => setProblem(messageOf(error)))
           .finally(() => setBusy(false));
       }}

@@ -1,7 +1,7 @@
 /** Adds and removes acknowledgements through the API, and shows the user the result. */
 
 import type { AckAnswer, AckRequest } from '../../../service/api/acks.ts';
-import { RequestError, send } from '../../core/request.ts';
+import { call, RequestError } from '../../core/request.ts';
 import { withAuthor } from '../account/author.tsx';
 import { showMessage } from '../messages.tsx';
 import { showError } from '../show-error.ts';
@@ -41,7 +41,7 @@ export async function postAcks(
       ...(action === 'take' && { take: true }),
       alerts: alerts.slice(at, at + NAMED_MAX),
     };
-    const answer = await send<AckAnswer[]>('POST', 'tocsin/v1/acks', body).catch(ignoreIfGone);
+    const answer = await call('POST /acks', { body }).catch(ignoreIfGone);
     acks.push(...(answer ?? []));
   }
   const own = acks.filter(({ author }) => author === terms.author);
@@ -75,7 +75,7 @@ export async function unacknowledge(acks: readonly AckAnswer[]): Promise<void> {
       const left = acks.flatMap((ack) => (ack.author === acknowledgedBy ? ack.fingerprint : []));
       while (left.length > 0) {
         const body = { acknowledgedBy, alerts: left.splice(0, NAMED_MAX) };
-        ended.push(...((await send<AckAnswer[]>('POST', 'tocsin/v1/acks/withdraw', body)) ?? []));
+        ended.push(...(await call('POST /acks/withdraw', { body })));
       }
     }
     if (ended.length > 0) showMessage(`No longer acknowledged: ${await titleOfAcks(ended)}.`);

@@ -1,10 +1,9 @@
 /** The dialog that asks before a person closes alerts of intakes or pages by hand, and the request that closes them. */
 
 import type { AlertAnswer } from '../../../service/api/alertmanager.ts';
-import type { CloseAnswer } from '../../../service/api/pages.ts';
 import { counted } from '../../core/counted.ts';
 import { closing } from '../../core/dialogs.ts';
-import { send } from '../../core/request.ts';
+import { call } from '../../core/request.ts';
 import { withAuthor } from '../account/author.tsx';
 import { Confirm } from '../confirm.tsx';
 import { showMessage } from '../messages.tsx';
@@ -60,9 +59,9 @@ async function close(all: readonly AlertAnswer[], author: string): Promise<void>
   try {
     for (let from = 0; from < all.length; from += BATCH_MAX) {
       const alerts = all.slice(from, from + BATCH_MAX).map(({ fingerprint }) => fingerprint);
-      const answer = await send<CloseAnswer>('POST', 'tocsin/v1/alerts/close', { alerts, author });
-      closed += answer?.closed.length ?? 0;
-      left += answer?.notClosedCount ?? 0;
+      const answer = await call('POST /alerts/close', { body: { alerts, author } });
+      closed += answer.closed.length;
+      left += answer.notClosedCount ?? 0;
     }
     const rest =
       left === 0

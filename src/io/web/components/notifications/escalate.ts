@@ -2,7 +2,7 @@
 
 import type { EscalationAnswer } from '../../../service/api/acks.ts';
 import { counted } from '../../core/counted.ts';
-import { send } from '../../core/request.ts';
+import { call } from '../../core/request.ts';
 import { withAuthor } from '../account/author.tsx';
 import { showMessage } from '../messages.tsx';
 import { showError } from '../show-error.ts';
@@ -24,8 +24,8 @@ export function escalate(alerts: readonly string[]): void {
         alerts: alerts.slice(0, NAMED_MAX),
         author,
       };
-      const rows = await send<EscalationAnswer[]>('POST', 'tocsin/v1/escalations/next', body);
-      showMessage(escalatedText(await readTitle(alerts), rows ?? []));
+      const rows = await call('POST /escalations/next', { body });
+      showMessage(escalatedText(await readTitle(alerts), rows));
     } catch (error) {
       showError(error);
     } finally {
@@ -47,7 +47,7 @@ function escalatedText(subject: string, rows: readonly EscalationAnswer[]): stri
 }
 
 export function closePage(fingerprint: string, to: string): void {
-  send('DELETE', `tocsin/v1/pages/${fingerprint}`).then(
+  call('DELETE /pages/{fingerprint}', { fingerprint }).then(
     () => showMessage(`The page to ${to} is closed.`),
     showError,
   );

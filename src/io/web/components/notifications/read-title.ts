@@ -1,7 +1,6 @@
 /** Names the alerts of a finished request, whose answer lacks the annotations that a title can need. */
 
-import type { AlertAnswer } from '../../../service/api/alertmanager.ts';
-import { withQuery } from '../../core/address.ts';
+import { resource } from '../../core/api.ts';
 import { counted } from '../../core/counted.ts';
 import { read } from '../../core/request.ts';
 
@@ -9,9 +8,9 @@ import { read } from '../../core/request.ts';
 export async function readTitle(fingerprints: readonly string[]): Promise<string> {
   const count = counted(fingerprints.length, 'alert');
   if (fingerprints.length !== 1) return count;
-  const path = withQuery('tocsin/v1/alerts', { fingerprint: fingerprints });
+  const path = resource('/alerts', { query: { fingerprint: fingerprints } });
   // The code for titles is too large for the first load.
-  return Promise.all([read<AlertAnswer[]>(path), import('./alert-title.ts')]).then(
+  return Promise.all([read(path), import('./alert-title.ts')]).then(
     ([[alert], { titleOf }]) => (alert ? titleOf(alert.labels, alert.annotations) : count),
     () => count,
   );

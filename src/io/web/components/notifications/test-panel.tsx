@@ -1,7 +1,7 @@
 /** The button "Send a test" for a receiver or person, with the result of the last test. */
 
 import { useState } from 'preact/hooks';
-import type { ReceiverTestAnswer } from '../../../service/api/receivers.ts';
+import type { BodyAt } from '../../core/api.ts';
 import { messageOf } from '../../core/data.ts';
 import { channelName } from '../../core/integrations.ts';
 import {
@@ -10,7 +10,7 @@ import {
   rememberTest,
   type LastTest,
 } from '../../core/last-tests.ts';
-import { fetchResponse, RequestError } from '../../core/request.ts';
+import { call, RequestError } from '../../core/request.ts';
 import { now } from '../../core/time.ts';
 import { Button } from '../button.tsx';
 import { Mark } from '../mark.tsx';
@@ -30,7 +30,7 @@ interface TestPanelProps {
   /** The version of the stored definition. Undefined for a definition that is not saved yet. */
   readonly version: number | undefined;
   /** An unsaved draft to test in place of the stored definition. */
-  readonly draft?: object | null;
+  readonly draft?: Readonly<Record<string, unknown>> | null;
   /** Called with the server's message if the draft is invalid. */
   readonly onInvalid?: (message: string) => void;
 }
@@ -76,14 +76,11 @@ export function TestPanel({ draft = null, kind, name, onInvalid, version }: Test
   );
 }
 
-async function sendTest(name: string, body: object): Promise<Sent> {
+async function sendTest(name: string, body: BodyAt<'POST /receivers/{name}/test'>): Promise<Sent> {
   // A browser would resolve an empty name, `.` or `..` as part of the path, and request a different resource.
   if (/^\.{0,2}$/.test(name)) throw new RequestError(400, 'name: type a name.');
-  const path = `tocsin/v1/receivers/${encodeURIComponent(name.toWellFormed())}/test`;
-  const headers = { Accept: 'application/json', 'Content-Type': 'application/json' };
-  const init = { method: 'POST', headers, body: JSON.stringify(body) };
-  const answer = await fetchResponse(path, init, AbortSignal.timeout(TEST_TIMEOUT_MS));
-  return ((await answer.json()) as ReceiverTestAnswer).sent;
+  const signal = AbortSignal.timeout(TEST_TIMEOUT_MS);
+  return (await call('POST /receivers/{name}/test', { name, body, signal })).sent;
 }
 
 /** Names a channel. Only the draft knows whether an unsaved channel of Twilio is a call. */

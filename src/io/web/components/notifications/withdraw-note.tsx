@@ -3,7 +3,7 @@
 import { useState } from 'preact/hooks';
 import { messageOf } from '../../core/data.ts';
 import { pastPoint } from '../../core/past.ts';
-import { send } from '../../core/request.ts';
+import { call } from '../../core/request.ts';
 import { withAuthor } from '../account/author.tsx';
 import { Button } from '../button.tsx';
 import { Confirm } from '../confirm.tsx';
@@ -21,11 +21,13 @@ export function WithdrawNote({ at, fingerprint, onWithdrawn, text }: WithdrawNot
   if (pastPoint !== null) return null;
   const withdraw = async (author: string): Promise<void> => {
     try {
-      await send('POST', 'tocsin/v1/alerts/notes/withdraw', {
-        alerts: [fingerprint],
-        at,
-        author,
-        text,
+      await call('POST /alerts/notes/withdraw', {
+        body: {
+          alerts: [fingerprint],
+          at,
+          author,
+          text,
+        },
       });
       showMessage('The note is withdrawn.');
       onWithdrawn();

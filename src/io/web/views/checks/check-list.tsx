@@ -27,7 +27,7 @@ interface Check extends DefinitionItem<'checks'> {
 }
 
 export function CheckList({ query }: TabProps) {
-  const data = usePolledData<readonly DefinitionItem<'checks'>[]>('tocsin/v1/checks');
+  const data = usePolledData('/checks');
   const checks = useMemo(() => data.value && withPositions(data.value), [data.value]);
   return (
     <Listing

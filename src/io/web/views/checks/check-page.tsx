@@ -6,7 +6,7 @@ import type { EvaluationAnswer } from '../../../service/api/evaluations.ts';
 import type { InstancesAnswer } from '../../../service/api/watched.ts';
 import { ButtonLink } from '../../components/button.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
-import { withQuery } from '../../core/address.ts';
+import { resource } from '../../core/api.ts';
 import { useData } from '../../core/data.ts';
 import { useKeys } from '../../core/keys.ts';
 import { go, linkTo, setQuery } from '../../core/router.ts';
@@ -40,14 +40,10 @@ export function CheckPage({ name, position, query }: CheckPageProps) {
   const wanted = { check: name, position, search, offset, limit: PAGE_ROWS };
   // Load states and readings separately. States come from memory at once, but readings come from the log, which can
   // take long.
-  const states = usePolledData<InstancesAnswer>(
-    withQuery('tocsin/v1/instances', { ...wanted, readings: 'false' }),
-  );
+  const states = usePolledData(resource('/instances', { query: { ...wanted, readings: 'false' } }));
   const hasAny = (states.value?.instances.length ?? 0) > 0;
-  const readings = usePolledData<InstancesAnswer>(
-    hasAny ? withQuery('tocsin/v1/instances', wanted) : null,
-  );
-  const checks = useData<readonly Item[]>('tocsin/v1/checks', ['config']).value;
+  const readings = usePolledData(hasAny ? resource('/instances', { query: wanted }) : null);
+  const checks = useData('/checks', ['config']).value;
   const named = useMemo(() => checks?.filter((each) => each.name === name) ?? [], [checks]);
   const item = named[position];
   useLinkedSeries(states.value, query);

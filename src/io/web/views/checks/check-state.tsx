@@ -3,12 +3,11 @@
  * value.
  */
 
-import type { AlertAnswer } from '../../../service/api/alertmanager.ts';
 import type { CheckStatus } from '../../../service/api/definitions.ts';
 import { InstanceMark } from '../../components/checks/instance-state.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Mark } from '../../components/mark.tsx';
-import { withQuery } from '../../core/address.ts';
+import { resource } from '../../core/api.ts';
 import { counted } from '../../core/counted.ts';
 import { useData } from '../../core/data.ts';
 import { filterText } from '../../core/filters.ts';
@@ -39,9 +38,9 @@ interface CheckMarkProps {
 function FiringMark({ definition, name }: CheckMarkProps) {
   const { above, below, labels, outside, severity } = definition;
   const filter = filterText({ name: 'alertname', operator: '=', value: name });
-  const { value } = useData<readonly AlertAnswer[]>(
+  const { value } = useData(
     [above, below, outside].some(isMap)
-      ? withQuery('tocsin/v1/alerts', { first: 1, filter })
+      ? resource('/alerts', { query: { first: 1, filter } })
       : null,
   );
   const found = value?.[0]?.labels['severity'] ?? severity ?? (isMap(labels) && labels['severity']);

@@ -4,6 +4,7 @@
  */
 
 import { useEffect } from 'preact/hooks';
+import type { AnswerAt, Source } from '../../core/api.ts';
 import { useData, type Data } from '../../core/data.ts';
 import { pastPoint } from '../../core/past.ts';
 
@@ -15,8 +16,8 @@ const PAUSE_MAX_MS = 30_000;
  */
 const PAUSE_FACTOR = 15;
 
-export function usePolledData<T>(path: string | null): Data<T> {
-  const data = useData<T>(path, ['config']);
+export function usePolledData<Path extends Source>(path: Path | null): Data<AnswerAt<Path>> {
+  const data = useData(path, ['config']);
   const { refresh, tookMs, value } = data;
   useEffect(() => {
     if (value === null || pastPoint !== null) return undefined;

@@ -35,7 +35,7 @@ function rankOf(heartbeat: Heartbeat): number {
 }
 
 export function Heartbeats({ query }: TabProps) {
-  const data = usePolledData<readonly Heartbeat[]>('tocsin/v1/heartbeats');
+  const data = usePolledData('/heartbeats');
   useKeysOnce();
   return (
     <Listing

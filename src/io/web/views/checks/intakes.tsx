@@ -33,7 +33,7 @@ function isFull({ status: { maxOpen, open } }: Intake): boolean {
 }
 
 export function Intakes({ query }: TabProps) {
-  const data = usePolledData<readonly Intake[]>('tocsin/v1/definitions/intakes');
+  const data = usePolledData('/definitions/intakes');
   useKeysOnce();
   // The answer says at which address other machines reach this node.
   useEffect(() => void loadSetup(), []);

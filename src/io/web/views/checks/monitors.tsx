@@ -15,7 +15,7 @@ import { usePolledData } from './data.ts';
 type Monitor = DefinitionItem<'monitors'>;
 
 export function Monitors({ query }: TabProps) {
-  const data = usePolledData<readonly Monitor[]>('tocsin/v1/monitors');
+  const data = usePolledData('/monitors');
   return (
     <Listing
       noun="monitors"

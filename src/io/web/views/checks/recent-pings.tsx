@@ -1,9 +1,10 @@
 /** Lists the most recent pings of one heartbeat, each with its kind, its duration and the end of the job's output. */
 
-import type { DefinitionItem, PingAnswer } from '../../../service/api/definitions.ts';
+import type { PingAnswer } from '../../../service/api/definitions.ts';
 import { Mark } from '../../components/mark.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time/time.tsx';
+import { resource } from '../../core/api.ts';
 import { spanText } from '../../core/time.ts';
 import { usePolledData } from './data.ts';
 
@@ -18,9 +19,7 @@ const MARKS = {
 const RUN_ID_SHOWN = 8;
 
 export function RecentPings({ name }: { readonly name: string }) {
-  const { problem, value } = usePolledData<DefinitionItem<'heartbeats'>>(
-    `tocsin/v1/heartbeats/${encodeURIComponent(name)}`,
-  );
+  const { problem, value } = usePolledData(resource('/heartbeats/{name}', { name }));
   const pings = value?.status.pings ?? [];
   return (
     <figure class="definition recent-pings">

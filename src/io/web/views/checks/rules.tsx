@@ -3,11 +3,7 @@
  */
 
 import { useMemo } from 'preact/hooks';
-import type {
-  RuleAnswer as Rule,
-  RuleGroupAnswer as Group,
-  RulesAnswer,
-} from '../../../service/api/rules.ts';
+import type { RuleAnswer as Rule, RuleGroupAnswer as Group } from '../../../service/api/rules.ts';
 import { Value } from '../../components/checks/evaluation.tsx';
 import { Fires } from '../../components/checks/fires.tsx';
 import { InstanceMark } from '../../components/checks/instance-state.tsx';
@@ -55,7 +51,7 @@ function rowsOf(groups: readonly Group[]): readonly Row[] {
 }
 
 export function Rules({ query }: TabProps) {
-  const data = usePolledData<RulesAnswer>('tocsin/v1/rules');
+  const data = usePolledData('/rules');
   const rows = useMemo(() => data.value && rowsOf(data.value.data.groups), [data.value]);
   return (
     <Listing

@@ -1,8 +1,7 @@
 /** The Series tab. It finds series by a pattern or by part of their name, and shows which checks watch each series. */
 
-import type { SeriesSearchAnswer } from '../../../service/api/watched.ts';
 import { Empty, Loading, Problem } from '../../components/notices.tsx';
-import { withQuery } from '../../core/address.ts';
+import { resource } from '../../core/api.ts';
 import { counted } from '../../core/counted.ts';
 import { pastPoint } from '../../core/past.ts';
 import { linkTo } from '../../core/router.ts';
@@ -18,8 +17,8 @@ export function SeriesSearch({ query }: TabProps) {
   const typed = query.get('q') ?? '';
   const text = useDebounced(typed.trim());
   const isPattern = LIKE_PATTERN.test(text);
-  const { isOld, problem, value } = usePolledData<SeriesSearchAnswer>(
-    withQuery('tocsin/v1/series', isPattern ? { match: text } : { search: text }),
+  const { isOld, problem, value } = usePolledData(
+    resource('/series', { query: isPattern ? { match: text } : { search: text } }),
   );
   const isShown = value !== null && !(isOld && problem !== null);
   return (

@@ -3,6 +3,7 @@
 import type { AuditAnswer } from '../../../service/api/administration.ts';
 import { Time } from '../../components/time/time.tsx';
 import { access } from '../../core/access.ts';
+import { resource } from '../../core/api.ts';
 import { watchedLink } from '../../core/attention.ts';
 import { useData } from '../../core/data.ts';
 import { nounOf } from '../../core/nouns.ts';
@@ -89,14 +90,10 @@ function DefinitionSubject({
 
 /** Renders nothing unless the user has the `admin` scope. */
 export function Audit() {
-  const path = access.value?.scopes.includes('admin') ? 'tocsin/v1/audit?limit=20' : null;
-  const { value } = useData<AuditAnswer>(path, [
-    'silences',
-    'acks',
-    'overrides',
-    'members',
-    'config',
-  ]);
+  const path = access.value?.scopes.includes('admin')
+    ? resource('/audit', { query: { limit: 20 } })
+    : null;
+  const { value } = useData(path, ['silences', 'acks', 'overrides', 'members', 'config']);
   if (value === null || value.events.length === 0) return null;
   return (
     <section class="card">

@@ -27,10 +27,7 @@ import { Upgrade } from './upgrade.tsx';
 import './cluster.css';
 
 export function Cluster({ path, query }: Route) {
-  const { value, problem, refresh } = useData<NodeStatusAnswer>('tocsin/v1/status', [
-    'members',
-    'config',
-  ]);
+  const { value, problem, refresh } = useData('/status', ['members', 'config']);
   // Poll as well, because lag, clock offsets and disk usage change without an event.
   usePolling(refresh);
   if (value === null) return problem === null ? <Loading /> : <Problem message={problem} />;

@@ -1,10 +1,9 @@
 /** Lists the active and the earlier configurations, who applied them, and what each one changed. */
 
-import type { ConfigAnswer, ConfigurationsAnswer } from '../../../service/api/administration.ts';
 import { Diff } from '../../components/diff.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time/time.tsx';
-import { withQuery } from '../../core/address.ts';
+import { resource, type AnswerAt, type Resource } from '../../core/api.ts';
 import { useData } from '../../core/data.ts';
 import { diffLines } from '../../core/diff.ts';
 import { linkTo, setQuery } from '../../core/router.ts';
@@ -16,7 +15,7 @@ interface ConfigurationsProps {
 }
 
 export function Configurations({ chosen, query }: ConfigurationsProps) {
-  const { value, problem } = useData<ConfigurationsAnswer>('tocsin/v1/configurations', ['config']);
+  const { value, problem } = useData('/configurations', ['config']);
   if (value === null) return problem === null ? <Loading /> : <Problem message={problem} />;
   const position = Math.max(
     0,
@@ -77,20 +76,20 @@ export function Configurations({ chosen, query }: ConfigurationsProps) {
  * Returns the path for the configuration at a log index. Null means the active configuration, which the server answers
  * without reading the log.
  */
-function pathOf(index: number | null): string {
-  return withQuery('tocsin/v1/config', { at: index });
+function pathOf(index: number | null): Resource<AnswerAt<'/config'>> {
+  return resource('/config', { query: { at: index } });
 }
 
 function File({ index }: { readonly index: number | null }) {
-  const { isOld, problem, value } = useData<ConfigAnswer>(pathOf(index));
+  const { isOld, problem, value } = useData(pathOf(index));
   if (problem !== null) return <Problem message={problem} />;
   if (value === null || isOld) return <Loading />;
   return <pre tabIndex={0}>{value.original}</pre>;
 }
 
 function Change({ after, before }: { readonly before: number; readonly after: number | null }) {
-  const old = useData<ConfigAnswer>(pathOf(before));
-  const next = useData<ConfigAnswer>(pathOf(after));
+  const old = useData(pathOf(before));
+  const next = useData(pathOf(after));
   const problem = old.problem ?? next.problem;
   if (problem !== null) return <Problem message={problem} />;
   if (old.value === null || next.value === null || old.isOld || next.isOld) return <Loading />;

@@ -9,7 +9,7 @@ import { Mark, type MarkProps } from '../../components/mark.tsx';
 import { showMessage } from '../../components/messages.tsx';
 import { showError } from '../../components/show-error.ts';
 import { Table, type Column } from '../../components/table.tsx';
-import { send } from '../../core/request.ts';
+import { call } from '../../core/request.ts';
 import { dateTimeText, spanText } from '../../core/time.ts';
 
 type Member = NodeStatusAnswer['members'][number];
@@ -32,8 +32,8 @@ export function Members({ onChanged, status }: MembersProps) {
   const run = async ({ kind, member }: Action): Promise<void> => {
     const { name, nodeId } = member;
     try {
-      if (kind === 'lead') await send('POST', 'tocsin/v1/leader', { to: nodeId });
-      else await send('DELETE', `tocsin/v1/members/${encodeURIComponent(nodeId)}`);
+      if (kind === 'lead') await call('POST /leader', { body: { to: nodeId } });
+      else await call('DELETE /members/{node}', { node: nodeId });
       showMessage(kind === 'lead' ? `${name} leads now.` : `${name} is removed.`);
     } catch (error) {
       showError(error);

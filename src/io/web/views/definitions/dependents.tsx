@@ -1,6 +1,7 @@
 /** Loads and lists the definitions and overrides that use a definition. */
 
 import type { DefinitionKind, Dependents } from '../../../service/api/definitions.ts';
+import { resource } from '../../core/api.ts';
 import { useData, type Data } from '../../core/data.ts';
 import { momentText } from '../../core/days.ts';
 import { linkTo } from '../../core/router.ts';
@@ -8,8 +9,8 @@ import { editLink, KINDS } from './kinds.ts';
 import './dependents.css';
 
 export function useDependents(kind: DefinitionKind, name: string): Data<Dependents> {
-  const path = `tocsin/v1/definitions/${kind}/${encodeURIComponent(name.toWellFormed())}/dependents`;
-  return useData<Dependents>(path, ['config', 'overrides']);
+  const path = resource(`/definitions/${kind}/{name}/dependents`, { name });
+  return useData(path, ['config', 'overrides']);
 }
 
 /** Each link leads to where the use can be removed: the form of a definition, or the calendar that has an override. */

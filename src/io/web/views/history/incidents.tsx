@@ -3,7 +3,7 @@
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
 import type { FoundIncidents, IncidentAnswer } from '../../../service/api/incidents.ts';
 import { Button } from '../../components/button.tsx';
-import { downloadWithToken } from '../../components/download.ts';
+import { DownloadLink } from '../../components/download.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { Empty, Loading, Outages, Problem } from '../../components/notices.tsx';
@@ -11,7 +11,7 @@ import { incidentLink } from '../../components/notifications/incident-link.ts';
 import { PastNotes } from '../../components/notifications/past-notes.tsx';
 import { submitWith } from '../../components/submit.ts';
 import { Time } from '../../components/time/time.tsx';
-import { serverUrl, withQuery } from '../../core/address.ts';
+import { resource } from '../../core/api.ts';
 import { counted } from '../../core/counted.ts';
 import { useData } from '../../core/data.ts';
 import { parseFilters } from '../../core/filters.ts';
@@ -23,7 +23,6 @@ import './incidents.css';
 /** The number of incidents in the first request, and in each further request. */
 const LIMITS = [50, 250, 1_000];
 const CSV_LIMIT = 1_000;
-const PATH = 'tocsin/v1/history/incidents';
 const WEEKDAYS = ['Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat', 'Sun'];
 
 /** The terms that have no field of their own, each with the words of the button that removes it. */
@@ -59,19 +58,13 @@ export function Incidents({ field, query, range, reads }: IncidentsProps) {
   const [more, setMore] = useState({ address, step: 0 });
   const step = more.address === address ? more.step : 0;
   const terms = Object.fromEntries(TERMS.map((name) => [name, query.getAll(name)]));
-  const { isOld, problem, refresh, value } = useData<FoundIncidents>(
-    withQuery(PATH, { ...terms, ...range, limit: LIMITS[step] }),
+  const { isOld, problem, refresh, value } = useData(
+    resource('/history/incidents', { query: { ...terms, ...range, limit: LIMITS[step] } }),
   );
   useEffect(() => {
     if (reads > 0) refresh();
   }, [reads]);
-  const csvPath = withQuery(PATH, {
-    ...terms,
-    ...range,
-    limit: CSV_LIMIT,
-    csv: 'true',
-    bom: 'true',
-  });
+  const csv = { ...terms, ...range, limit: CSV_LIMIT, csv: true, bom: true };
   // While more incidents load, the list stays. After other terms, the former list would mislead.
   const found = isOld && step === 0 ? null : value;
   return (
@@ -90,16 +83,11 @@ export function Incidents({ field, query, range, reads }: IncidentsProps) {
           <p class="soft">To see the older incidents, choose other times or narrow the search.</p>
         ))}
       {found !== null && found.count > 0 && (
-        <a
-          class="button quiet"
-          href={serverUrl(csvPath)}
-          download="incidents.csv"
-          onClick={(event) => void downloadWithToken(event, csvPath, 'incidents.csv')}
-        >
+        <DownloadLink path={resource('/history/incidents', { query: csv })} file="incidents.csv">
           {found.count > CSV_LIMIT
             ? `Download the newest ${counted(CSV_LIMIT, 'incident')} as CSV`
             : 'Download as CSV'}
-        </a>
+        </DownloadLink>
       )}
     </>
   );

@@ -16,7 +16,7 @@ import { Time } from '../../components/time/time.tsx';
 import { watchedLink } from '../../core/attention.ts';
 import { messageOf, useData } from '../../core/data.ts';
 import { channelName } from '../../core/integrations.ts';
-import { send } from '../../core/request.ts';
+import { call } from '../../core/request.ts';
 import { linkTo } from '../../core/router.ts';
 import { failedText } from '../../core/time.ts';
 
@@ -30,10 +30,7 @@ interface IntegrationsProps {
 }
 
 export function Integrations({ chosen, people }: IntegrationsProps) {
-  const { value, problem, refresh } = useData<readonly IntegrationAnswer[]>(
-    'tocsin/v1/integrations',
-    ['notifications', 'config'],
-  );
+  const { value, problem, refresh } = useData('/integrations', ['notifications', 'config']);
   const [isWhole, setWhole] = useState(false);
   const [tested, setTested] = useState<string | null>(null);
   if (value === null) return <Problem message={problem} onRetry={refresh} />;
@@ -148,9 +145,8 @@ function Test({ receiver, onClose }: TestProps) {
   const run = async (): Promise<void> => {
     setState('sending');
     try {
-      const path = `tocsin/v1/receivers/${encodeURIComponent(receiver)}/test`;
-      const answer = await send<ReceiverTestAnswer>('POST', path, {});
-      setState({ sent: answer?.sent ?? [] });
+      const { sent } = await call('POST /receivers/{name}/test', { name: receiver, body: {} });
+      setState({ sent });
     } catch (error) {
       setState({ problem: messageOf(error) });
     }

@@ -2,14 +2,14 @@
 
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { answerText } from '../../../base/lib/text/failure-text.ts';
-import type { MessageAnswer, NotificationAnswer } from '../../../service/api/notifications.ts';
+import type { NotificationAnswer } from '../../../service/api/notifications.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { equalTo } from '../../components/matchers/equal-to.ts';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { DeliveryStatus, reasonText } from '../../components/notifications/delivery-status.tsx';
 import { Time } from '../../components/time/time.tsx';
-import { withQuery } from '../../core/address.ts';
+import { resource } from '../../core/api.ts';
 import { watchedLink } from '../../core/attention.ts';
 import { useData } from '../../core/data.ts';
 import { filtersText } from '../../core/filters.ts';
@@ -139,10 +139,11 @@ function Details({ isOfPerson, notification }: Omit<ItemProps, 'isOpen'>) {
 function Message({ bundle, id: ownId, status }: NotificationAnswer) {
   const id = bundle ?? ownId;
   const index = Number.parseInt(id, 10);
-  const path = `tocsin/v1/notifications/${encodeURIComponent(id)}/message`;
+  const pathAt = (at: number | null) =>
+    resource('/notifications/{id}/message', { id, query: { at } });
   const isOpen = status === 'owed' || status === 'trying';
-  const then = useData<MessageAnswer>(isOpen ? null : withQuery(path, { at: index }));
-  const now = useData<MessageAnswer>(isOpen || then.problem !== null ? path : null);
+  const then = useData(isOpen ? null : pathAt(index));
+  const now = useData(isOpen || then.problem !== null ? pathAt(null) : null);
   const value = then.value ?? now.value;
   const { problem } = now;
   return (

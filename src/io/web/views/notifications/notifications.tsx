@@ -3,10 +3,8 @@
  * results, and shows the state of each channel.
  */
 
-import type { NotificationAnswer } from '../../../service/api/notifications.ts';
-import type { OnCallAnswer } from '../../../service/api/schedules.ts';
 import { Empty, Loading, Problem } from '../../components/notices.tsx';
-import { withQuery } from '../../core/address.ts';
+import { resource } from '../../core/api.ts';
 import { useData } from '../../core/data.ts';
 import { integrationName } from '../../core/integrations.ts';
 import { pastPoint } from '../../core/past.ts';
@@ -54,16 +52,16 @@ function Deliveries({ path, query }: Route) {
   const integration = query.get('integration');
   const receiver = query.get('receiver');
   const chosen = integration === null ? receiver : integrationName(integration);
-  const people = useData<OnCallAnswer>('tocsin/v1/on-call', ['config']).value?.people ?? [];
-  const list = withQuery('tocsin/v1/notifications', {
-    status: tab.status,
-    integration,
-    receiver,
-    limit: LIMIT,
+  const people = useData('/on-call', ['config']).value?.people ?? [];
+  const list = resource('/notifications', {
+    query: {
+      status: tab.status,
+      integration,
+      receiver,
+      limit: LIMIT,
+    },
   });
-  const { value, problem, isOld, refresh } = useData<readonly NotificationAnswer[]>(list, [
-    'notifications',
-  ]);
+  const { value, problem, isOld, refresh } = useData(list, ['notifications']);
   return (
     <div class="page">
       <SectionHead view="Notifications" tab="deliveries" />

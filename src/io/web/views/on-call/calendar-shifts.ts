@@ -3,15 +3,11 @@
  * present and the future are then shown without waiting for it.
  */
 
-import type {
-  ListedShift,
-  ScheduleDetails,
-  ServedShiftsAnswer,
-} from '../../../service/api/schedules.ts';
-import { withQuery } from '../../core/address.ts';
+import type { ListedShift, ScheduleDetails } from '../../../service/api/schedules.ts';
+import { resource } from '../../core/api.ts';
 import { useData } from '../../core/data.ts';
 import { pastPoint } from '../../core/past.ts';
-import { pathOf } from './overrides.tsx';
+import { shiftsOf } from './data.ts';
 
 /** A shift with its start and end in milliseconds since 1970. */
 interface Span {
@@ -34,18 +30,13 @@ export function useShifts(schedule: ScheduleDetails, { from, present, to }: Peri
   const hasFuture = to > present;
   // Without `from`, the shifts begin at the server's present.
   const ahead = { ...(from > present && { from: iso(from) }), to: iso(to) };
-  const planned = useData<readonly ListedShift[]>(
-    hasFuture ? withQuery(`${pathOf(schedule)}/shifts`, ahead) : null,
-    ['config', 'overrides'],
-  );
+  const planned = useData(hasFuture ? shiftsOf(schedule, ahead) : null, ['config', 'overrides']);
   const future = hasFuture && !planned.isOld ? (planned.value ?? []) : [];
   // The past ends where the planned shifts begin. So the past is loaded again whenever the planned shifts are.
   const end = hasFuture ? future[0]?.startsAt : iso(to);
   const hasPast = from < present && pastPoint === null && end !== undefined;
   const behind = { schedule: schedule.name, from: iso(from), to: end };
-  const served = useData<ServedShiftsAnswer>(
-    hasPast ? withQuery('tocsin/v1/history/shifts', behind) : null,
-  );
+  const served = useData(hasPast ? resource('/history/shifts', { query: behind }) : null);
   // An earlier answer stays in use until the next one arrives, because the past does not change.
   const { schedules = [], unknown = [] } = (hasPast && served.value) || {};
   const past = spansOf(

@@ -5,10 +5,10 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import type { ScheduleDetails } from '../../../service/api/schedules.ts';
 import { mayChange } from '../../components/account/may-change.ts';
 import { Button } from '../../components/button.tsx';
-import { downloadWithToken } from '../../components/download.ts';
+import { DownloadLink } from '../../components/download.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Problem } from '../../components/notices.tsx';
-import { serverUrl, withQuery } from '../../core/address.ts';
+import { resource } from '../../core/api.ts';
 import {
   dayOf,
   daysAfter,
@@ -25,7 +25,7 @@ import { now, zoneName } from '../../core/time.ts';
 import { useShifts } from './calendar-shifts.ts';
 import { Names } from './names.tsx';
 import { OverrideDialog, type Draft } from './override-dialog.tsx';
-import { Overrides, pathOf } from './overrides.tsx';
+import { Overrides } from './overrides.tsx';
 import { SubscribeDialog } from './subscribe.tsx';
 
 const DAYS = 35;
@@ -146,7 +146,7 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
   // The plain calendar has only the last four weeks, so a page of the past downloads its own weeks.
   const bound = (days: number): string => new Date(startOf(daysAfter(first, days))).toISOString();
   const weeks = page < 0 ? { from: bound(0), to: bound(DAYS) } : {};
-  const feed = withQuery(`${pathOf(schedule)}/calendar.ics`, weeks);
+  const feed = resource('/schedules/{name}/calendar.ics', { name: schedule.name, query: weeks });
   return (
     <section class="card">
       <div class="bar">
@@ -172,15 +172,14 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
             onClick={() => setPage(page - 1)}
           />
           <Button icon="down" name="Later weeks" onClick={() => setPage(page + 1)} />
-          <a
-            class="button plain"
-            href={serverUrl(feed)}
-            download={`${schedule.name}.ics`}
+          <DownloadLink
+            kind="plain"
+            path={feed}
+            file={`${schedule.name}.ics`}
             title="Download the shifts as an iCalendar file"
-            onClick={(event) => void downloadWithToken(event, feed, `${schedule.name}.ics`)}
           >
             Download
-          </a>
+          </DownloadLink>
           <span class="changes">
             <Button onClick={() => setSubscribing(true)}>Calendar link</Button>
           </span>

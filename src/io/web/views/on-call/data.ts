@@ -2,7 +2,8 @@
 
 import { useEffect } from 'preact/hooks';
 import type { EscalationAnswer } from '../../../service/api/acks.ts';
-import type { OnCallAnswer } from '../../../service/api/schedules.ts';
+import type { ListedShift, OnCallAnswer, ScheduleDetails } from '../../../service/api/schedules.ts';
+import { resource, type QueryAt, type Resource } from '../../core/api.ts';
 import { useData, usePolling, type Data } from '../../core/data.ts';
 import { pastPoint } from '../../core/past.ts';
 
@@ -11,7 +12,7 @@ const DELAY_MAX_MS = 86_400_000;
 
 /** Loads the schedules, and again when the next shift ends. The end of a shift has no log entry, so it causes no event. */
 export function useOnCall(): Data<OnCallAnswer> {
-  const data = useData<OnCallAnswer>('tocsin/v1/on-call', ['config', 'overrides']);
+  const data = useData('/on-call', ['config', 'overrides']);
   const { refresh, value } = data;
   useEffect(() => {
     if (value === null || pastPoint !== null) return undefined;
@@ -25,7 +26,7 @@ export function useOnCall(): Data<OnCallAnswer> {
 }
 
 export function useEscalations(): Data<readonly EscalationAnswer[]> {
-  const data = useData<readonly EscalationAnswer[]>('tocsin/v1/escalations?alerts=true', [
+  const data = useData(resource('/escalations', { query: { alerts: true } }), [
     'escalations',
     'acks',
     'silences',
@@ -34,4 +35,11 @@ export function useEscalations(): Data<readonly EscalationAnswer[]> {
   // Poll as well, because an inhibition or a time interval can end an escalation without an event on these topics.
   usePolling(data.refresh, pastPoint === null);
   return data;
+}
+
+export function shiftsOf(
+  { name }: ScheduleDetails,
+  query: QueryAt<'/schedules/{name}/shifts'>,
+): Resource<ListedShift[]> {
+  return resource('/schedules/{name}/shifts', { name, query });
 }

@@ -7,7 +7,7 @@ import { Button } from '../../components/button.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { DeliveryStatus } from '../../components/notifications/delivery-status.tsx';
 import { Time } from '../../components/time/time.tsx';
-import { withQuery } from '../../core/address.ts';
+import { resource } from '../../core/api.ts';
 import { counted } from '../../core/counted.ts';
 import { useData } from '../../core/data.ts';
 import { channelName } from '../../core/integrations.ts';
@@ -25,8 +25,8 @@ interface EarlierPagesProps {
 
 export function EarlierPages({ person, recent }: EarlierPagesProps) {
   const [step, setStep] = useState(0);
-  const { isOld, problem, refresh, value } = useData<RecordedPages>(
-    withQuery('tocsin/v1/history/pages', { person, limit: LIMITS[step] }),
+  const { isOld, problem, refresh, value } = useData(
+    resource('/history/pages', { query: { person, limit: LIMITS[step] } }),
   );
   const pages = value?.pages.filter((page) => recent.every(({ id }) => id !== page.notification));
   return (

@@ -1,7 +1,6 @@
 /** Lists the running escalations: urgent escalations first, and otherwise by when their next step is due. */
 
 import type { EscalationAnswer } from '../../../service/api/acks.ts';
-import type { AlertAnswer } from '../../../service/api/alertmanager.ts';
 import { Button } from '../../components/button.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { equalTo } from '../../components/matchers/equal-to.ts';
@@ -10,7 +9,7 @@ import { acknowledge } from '../../components/notifications/acknowledge.ts';
 import { alertName, isPageByHand } from '../../components/notifications/alert-names.ts';
 import { escalate } from '../../components/notifications/escalate.ts';
 import { Time } from '../../components/time/time.tsx';
-import { withQuery } from '../../core/address.ts';
+import { resource } from '../../core/api.ts';
 import { counted } from '../../core/counted.ts';
 import { useData } from '../../core/data.ts';
 import { filtersText } from '../../core/filters.ts';
@@ -62,8 +61,8 @@ function Running({
   const isNamed =
     alertname !== undefined && !isPageByHand(groupLabels) && !('intake_id' in groupLabels);
   const fingerprint = isNamed ? [] : alerts.slice(0, NAMED_MAX);
-  const named = useData<readonly AlertAnswer[]>(
-    fingerprint.length === 0 ? null : withQuery('tocsin/v1/alerts', { fingerprint }),
+  const named = useData(
+    fingerprint.length === 0 ? null : resource('/alerts', { query: { fingerprint } }),
   ).value;
   const names = new Set(named?.map(({ annotations, labels }) => alertName(labels, annotations)));
   return (

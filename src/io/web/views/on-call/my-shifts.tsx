@@ -1,12 +1,11 @@
 /** Lists the next shifts of a person: on their page, and for the signed-in person at the top of the On call view. */
 
-import type { ListedShift, ScheduleDetails } from '../../../service/api/schedules.ts';
+import type { ScheduleDetails } from '../../../service/api/schedules.ts';
 import { Mark } from '../../components/mark.tsx';
-import { withQuery } from '../../core/address.ts';
 import { useData } from '../../core/data.ts';
 import { momentText } from '../../core/days.ts';
 import { linkTo } from '../../core/router.ts';
-import { pathOf } from './overrides.tsx';
+import { shiftsOf } from './data.ts';
 import { periodsOnCall } from './periods.ts';
 import { useShowMore } from './show-more.tsx';
 
@@ -62,8 +61,8 @@ function ShiftsIn({
 }: Omit<MyShiftsProps, 'schedules' | 'title'> & { readonly schedule: ScheduleDetails }) {
   const from = Date.parse(now);
   const to = from + LOADED_MS;
-  const { value, problem } = useData<readonly ListedShift[]>(
-    withQuery(`${pathOf(schedule)}/shifts`, { from: now, to: new Date(to).toISOString() }),
+  const { value, problem } = useData(
+    shiftsOf(schedule, { from: now, to: new Date(to).toISOString() }),
   );
   const own =
     value &&

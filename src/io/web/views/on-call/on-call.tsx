@@ -4,7 +4,6 @@
  */
 
 import { useState } from 'preact/hooks';
-import type { PageList } from '../../../service/api/pages.ts';
 import type { ScheduleDetails } from '../../../service/api/schedules.ts';
 import { knownAuthor } from '../../components/account/author.tsx';
 import { ButtonLink } from '../../components/button.tsx';
@@ -85,7 +84,7 @@ export function OnCall({ path, query }: Route) {
 function Now({ path, query }: Route) {
   const { value, problem } = useOnCall();
   const running = useEscalations();
-  const paging = useData<PageList>('tocsin/v1/pages', ['alerts', 'config']).value;
+  const paging = useData('/pages', ['alerts', 'config']).value;
   const [field, setField] = useState<HTMLInputElement | null>(null);
   useKeys('On call', [{ keys: '/', does: 'Search', run: () => field?.focus() }]);
   const text = query.get('q') ?? '';

@@ -13,13 +13,13 @@ import { Help } from '../../components/help.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { Note } from '../../components/signs.tsx';
 import { TimeField } from '../../components/time/time-field.tsx';
-import { withQuery } from '../../core/address.ts';
 import { messageOf, useData } from '../../core/data.ts';
 import { momentText } from '../../core/days.ts';
 import { plainText } from '../../core/plain-text.ts';
 import { zoneName } from '../../core/time.ts';
 import { namesText } from '../definitions/sentences.ts';
-import { onCallText, OverrideItem, pathOf, postOverride } from './overrides.tsx';
+import { shiftsOf } from './data.ts';
+import { onCallText, OverrideItem, postOverride } from './overrides.tsx';
 import { AwayDialog } from './people/dialogs.ts';
 import { Warnings } from './people/preview.tsx';
 
@@ -217,10 +217,10 @@ function useShiftsIn(schedule: ScheduleDetails, [start, end]: Span) {
     from: new Date(start).toISOString(),
     to: new Date(Math.min(end, start + LOADED_MS_MAX)).toISOString(),
   };
-  const { isOld, problem, value } = useData<readonly ListedShift[]>(
-    end > start ? withQuery(`${pathOf(schedule)}/shifts`, range) : null,
-    ['config', 'overrides'],
-  );
+  const { isOld, problem, value } = useData(end > start ? shiftsOf(schedule, range) : null, [
+    'config',
+    'overrides',
+  ]);
   return { problem, value, isCurrent: value !== null && !isOld };
 }
 

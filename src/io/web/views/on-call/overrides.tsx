@@ -11,7 +11,7 @@ import { Mark } from '../../components/mark.tsx';
 import { showMessage } from '../../components/messages.tsx';
 import { showError } from '../../components/show-error.ts';
 import { momentText } from '../../core/days.ts';
-import { send } from '../../core/request.ts';
+import { call } from '../../core/request.ts';
 import { namesText } from '../definitions/sentences.ts';
 import { showLateWarnings } from '../definitions/warnings/warnings.tsx';
 import { PeopleLinks } from './names.tsx';
@@ -20,10 +20,6 @@ import { useShowMore } from './show-more.tsx';
 type NewOverride = Pick<ListedOverride, 'author' | 'comment' | 'endsAt' | 'people' | 'startsAt'> & {
   readonly replaces?: string;
 };
-
-export function pathOf({ name }: ScheduleDetails): string {
-  return `tocsin/v1/schedules/${encodeURIComponent(name)}`;
-}
 
 /** Says who is on call, such as `mia and raj are on call`. */
 export function onCallText(people: readonly string[]): string {
@@ -52,34 +48,34 @@ export async function postOverride(
   // During an upgrade, a member of an earlier release knows only `person`.
   const who = people.length === 1 ? { person: people[0] } : { people };
   const post = (dryRun: boolean) =>
-    send<AddedOverride>('POST', `${pathOf(schedule)}/overrides`, {
-      ...who,
-      ...rest,
-      ...(dryRun && { dryRun }),
+    call('POST /schedules/{name}/overrides', {
+      name: schedule.name,
+      body: { ...who, ...rest, ...(dryRun && { dryRun }) },
     });
   let answer = await post(hold !== undefined);
   // Only a dry run has no id.
-  if (answer?.id === '') {
+  if (answer.id === '') {
     if (answer.warnings?.some((each) => !GAP.test(each))) {
       hold?.(answer);
       return false;
     }
     answer = await post(false);
   }
-  const added = answer?.overrides ?? [{ ...rest, id: answer?.id ?? '' }];
+  const added = answer.overrides ?? [{ ...rest, id: answer.id }];
   const [from, until] = [added[0]?.startsAt ?? '', added.at(-1)?.endsAt ?? ''];
-  const changed = answer?.backups?.flatMap(({ shifts }) => shifts).find((each) => each.passedOver);
+  const changed = answer.backups?.flatMap(({ shifts }) => shifts).find((each) => each.passedOver);
   const backup = changed === undefined ? '' : ` The backup is then ${namesText(changed.people)}.`;
   showMessage(`${outcome} from ${momentText(from)} until ${momentText(until)}.${backup}`, {
     undo: () => cancel(schedule, added),
   });
-  const warnings = answer?.warnings?.filter((each) => !GAP.test(each)) ?? [];
+  const warnings = answer.warnings?.filter((each) => !GAP.test(each)) ?? [];
   void showLateWarnings('Saved, with a warning', { warnings }, seen);
   return true;
 }
 
 async function remove(schedule: ScheduleDetails, added: readonly AddedOverride[]): Promise<void> {
-  for (const { id } of added) await send('DELETE', `${pathOf(schedule)}/overrides/${id}`);
+  for (const { id } of added)
+    await call('DELETE /schedules/{name}/overrides/{id}', { name: schedule.name, id });
 }
 
 function cancel(

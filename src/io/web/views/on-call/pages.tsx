@@ -1,7 +1,7 @@
 /** The button and the dialog that page somebody by hand, and the list of open pages. */
 
 import { useState } from 'preact/hooks';
-import type { OpenedPage, PageList } from '../../../service/api/pages.ts';
+import type { PageList } from '../../../service/api/pages.ts';
 import { withAuthor } from '../../components/account/author.tsx';
 import { Button } from '../../components/button.tsx';
 import { Dialog } from '../../components/dialog.tsx';
@@ -11,10 +11,11 @@ import { Problem } from '../../components/notices.tsx';
 import { closePage } from '../../components/notifications/escalate.ts';
 import { submitWith } from '../../components/submit.ts';
 import { Time } from '../../components/time/time.tsx';
+import { resource } from '../../core/api.ts';
 import { counted } from '../../core/counted.ts';
 import { messageOf, useData, usePolling } from '../../core/data.ts';
 import { pastPoint } from '../../core/past.ts';
-import { send } from '../../core/request.ts';
+import { call } from '../../core/request.ts';
 import { go, linkTo, route, setQuery } from '../../core/router.ts';
 import { PeopleLinks } from './names.tsx';
 import { pageChoices } from './page-choices.ts';
@@ -54,7 +55,7 @@ function PageDialog({ targets, to: first = '', onClose }: PageDialogProps) {
   const [isBusy, setBusy] = useState(false);
   const [problem, setProblem] = useState<string | null>(null);
   // The end of a shift causes no event, so the courses are polled too.
-  const { refresh, value } = useData<PageList>('tocsin/v1/pages?courses=true', [
+  const { refresh, value } = useData(resource('/pages', { query: { courses: true } }), [
     'config',
     'overrides',
   ]);
@@ -64,9 +65,9 @@ function PageDialog({ targets, to: first = '', onClose }: PageDialogProps) {
   const page = async (author: string): Promise<void> => {
     setBusy(true);
     try {
-      const answer = await send<OpenedPage>('POST', 'tocsin/v1/pages', { to, summary, author });
-      const [warning] = answer?.warnings ?? [];
-      const { notifies = [to] } = answer?.course ?? {};
+      const answer = await call('POST /pages', { body: { to, summary, author } });
+      const [warning] = answer.warnings ?? [];
+      const { notifies = [to] } = answer.course ?? {};
       if (warning === undefined && notifies.length > 0)
         showMessage(`Paging ${notifies.join(', ')}.`);
       else

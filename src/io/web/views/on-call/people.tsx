@@ -29,7 +29,7 @@ export function People({ query }: TabProps) {
   const deliveries = useDeliveries();
   const failing = failingNames(deliveries);
   const onCall = useOnCall().value;
-  const progress = useData<SetupProgress>('tocsin/v1/setup', ['config', 'acks']).value;
+  const progress = useData('/setup', ['config', 'acks']).value;
   const loginOf = useLogins(progress);
   const purpose = (
     <>

@@ -1,9 +1,7 @@
 /** The page of a person: their channels, their next shifts, where they are used, what they hold now, and their recent pages. */
 
 import { useLayoutEffect, useState } from 'preact/hooks';
-import type { AckAnswer } from '../../../service/api/acks.ts';
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
-import type { PageList } from '../../../service/api/pages.ts';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { lazy } from '../../components/lazy.tsx';
@@ -38,7 +36,7 @@ const AccountPanel = lazy(
 );
 
 export function PersonPage({ name }: { readonly name: string }) {
-  const people = useData<readonly DefinitionItem[]>('tocsin/v1/definitions/people', ['config']);
+  const people = useData('/definitions/people', ['config']);
   const item = people.value?.find((each) => each.name === name);
   useLayoutEffect(() => {
     document.title = `${name} · Tocsin`;
@@ -81,7 +79,7 @@ function Person({ item }: { readonly item: DefinitionItem }) {
   const isLeaving = route.value.query.has('leave');
   const deliveries = useDeliveries();
   const { problem, value: onCall } = useOnCall();
-  const paging = useData<PageList>('tocsin/v1/pages', ['config']).value;
+  const paging = useData('/pages', ['config']).value;
   const escalations = (useEscalations().value ?? []).filter(({ notified, tried = [] }) =>
     [...notified, ...tried].includes(name),
   );
@@ -179,7 +177,7 @@ function Uses({ person }: { readonly person: string }) {
 
 /** Lists the alerts that are acknowledged in the name of a person. */
 function Held({ person }: { readonly person: string }) {
-  const { problem, value } = useData<readonly AckAnswer[]>('tocsin/v1/acks', ['acks', 'config']);
+  const { problem, value } = useData('/acks', ['acks', 'config']);
   const own = (value ?? []).filter(({ author }) => author === person);
   const [byHand, similar] = [own.filter(({ held }) => !held), own.filter(({ held }) => held)];
   const [shown, more] = useShowMore([...byHand, ...similar], 5, 'alert');

@@ -22,8 +22,8 @@ import { joined, PeopleLinks } from './names.tsx';
 import { useShowMore } from './show-more.tsx';
 
 export function Policies({ query }: TabProps) {
-  const { problem, value: routing } = useData<RoutingAnswer>('tocsin/v1/routing', ['config']);
-  const heartbeats = useData<readonly DefinitionItem[]>('tocsin/v1/heartbeats', ['config']).value;
+  const { problem, value: routing } = useData('/routing', ['config']);
+  const heartbeats = useData('/heartbeats', ['config']).value;
   const schedules = useOnCall().value?.schedules ?? [];
   const routes = new Map(routing?.routes.map((route) => [route.id, route]));
   const entries = entriesOf(routes);

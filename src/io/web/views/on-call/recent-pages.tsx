@@ -1,12 +1,11 @@
 /** Lists what a person was notified of in the last 24 hours, and whether each message arrived. Earlier pages follow. */
 
-import type { AlertAnswer } from '../../../service/api/alertmanager.ts';
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import type { NotificationAnswer } from '../../../service/api/notifications.ts';
 import { Problem } from '../../components/notices.tsx';
 import { DeliveryStatus, reasonText } from '../../components/notifications/delivery-status.tsx';
 import { Time } from '../../components/time/time.tsx';
-import { withQuery } from '../../core/address.ts';
+import { resource } from '../../core/api.ts';
 import { counted } from '../../core/counted.ts';
 import { useData } from '../../core/data.ts';
 import { channelName } from '../../core/integrations.ts';
@@ -18,18 +17,20 @@ import { EarlierPages } from './earlier-pages.tsx';
 const LISTED_MAX = 10;
 
 export function RecentPages({ item: { definition, name } }: { readonly item: DefinitionItem }) {
-  const { problem, value } = useData<readonly NotificationAnswer[]>(
-    withQuery('tocsin/v1/notifications', {
-      receiver: name,
-      status: 'owed,trying,unconfirmed,delivered,rejected',
-      limit: LISTED_MAX,
+  const { problem, value } = useData(
+    resource('/notifications', {
+      query: {
+        receiver: name,
+        status: 'owed,trying,unconfirmed,delivered,rejected',
+        limit: LISTED_MAX,
+      },
     }),
     ['notifications', 'config'],
   );
   // A notification has only the labels of its group, which may lack the name of the alert.
   const fingerprint = [...new Set(value?.flatMap(({ firing }) => firing.slice(0, 1)))];
-  const alerts = useData<readonly AlertAnswer[]>(
-    fingerprint.length === 0 ? null : withQuery('tocsin/v1/alerts', { fingerprint }),
+  const alerts = useData(
+    fingerprint.length === 0 ? null : resource('/alerts', { query: { fingerprint } }),
   ).value;
   const channels = channelsOf(definition);
   const row = (each: NotificationAnswer) => {

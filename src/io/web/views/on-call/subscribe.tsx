@@ -13,13 +13,11 @@ import { Confirm } from '../../components/confirm.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { Options } from '../../components/options.tsx';
-import { withQuery } from '../../core/address.ts';
+import { resource } from '../../core/api.ts';
 import { messageOf, useData } from '../../core/data.ts';
 import { momentText } from '../../core/days.ts';
-import { send } from '../../core/request.ts';
+import { call } from '../../core/request.ts';
 import { useShowMore } from './show-more.tsx';
-
-const PATH = 'tocsin/v1/calendar-links';
 
 interface SubscribeProps {
   readonly schedule: ScheduleDetails;
@@ -30,9 +28,7 @@ interface SubscribeProps {
 }
 
 export function SubscribeDialog({ schedule, people, only, onClose }: SubscribeProps) {
-  const links = useData<readonly ListedCalendarLink[]>(
-    withQuery(PATH, { schedule: schedule.name }),
-  );
+  const links = useData(resource('/calendar-links', { query: { schedule: schedule.name } }));
   const [person, setPerson] = useState(only ?? '');
   const [comment, setComment] = useState('');
   const [created, setCreated] = useState<CreatedCalendarLink | null>(null);
@@ -55,10 +51,14 @@ export function SubscribeDialog({ schedule, people, only, onClose }: SubscribePr
       author,
       comment,
     };
-    change(send<CreatedCalendarLink>('POST', PATH, body).then(setCreated));
+    change(call('POST /calendar-links', { body }).then(setCreated));
   };
   const revoke = ({ id }: ListedCalendarLink): void =>
-    change(send('DELETE', `${PATH}/${id}`).then(() => id === created?.id && setCreated(null)));
+    change(
+      call('DELETE /calendar-links/{id}', { id }).then(
+        () => id === created?.id && setCreated(null),
+      ),
+    );
   return (
     <Dialog title={`Calendar link for ${schedule.name}`} onClose={onClose}>
       <div class="travel">

@@ -1,9 +1,7 @@
 /** Builds the entries of the palette from the views, and from the answers of the server. */
 
-import type { AckAnswer } from '../../../service/api/acks.ts';
-import type { AlertAnswer, SilenceAnswer } from '../../../service/api/alertmanager.ts';
-import type { DefinitionItem, DefinitionKind } from '../../../service/api/definitions.ts';
-import type { PageList } from '../../../service/api/pages.ts';
+import type { AlertAnswer } from '../../../service/api/alertmanager.ts';
+import type { DefinitionKind } from '../../../service/api/definitions.ts';
 import { waitingForAuthor } from '../../components/account/author.tsx';
 import { mayChange } from '../../components/account/may-change.ts';
 import type { IconName } from '../../components/icon.tsx';
@@ -14,6 +12,7 @@ import { alertName } from '../../components/notifications/alert-names.ts';
 import { ownerKey, ownerText } from '../../components/notifications/alert-owners.ts';
 import { myTeams } from '../../components/teams/my-teams.tsx';
 import { missingScopeMessage } from '../../core/access.ts';
+import { resource } from '../../core/api.ts';
 import { watchedLink } from '../../core/attention.ts';
 import { counted } from '../../core/counted.ts';
 import { closing, openDialog } from '../../core/dialogs.ts';
@@ -219,8 +218,8 @@ function subjectsOf(all: readonly AlertAnswer[]): readonly Subject[] {
 
 async function alertGroups(signal: AbortSignal): Promise<readonly Group[]> {
   const [all, acks] = await Promise.all([
-    read<readonly AlertAnswer[]>('api/v2/alerts?owners=true', signal),
-    read<readonly AckAnswer[]>('tocsin/v1/acks', signal),
+    read(resource('/api/v2/alerts', { query: { owners: true } }), signal),
+    read('/acks', signal),
   ]);
   const subjects = subjectsOf(all);
   const shown = subjects.map(({ alerts, detail, id, labels, title }): Entry => {
@@ -276,7 +275,7 @@ async function alertGroups(signal: AbortSignal): Promise<readonly Group[]> {
 }
 
 async function silenceGroups(signal: AbortSignal): Promise<readonly Group[]> {
-  const all = await read<readonly SilenceAnswer[]>('api/v2/silences', signal);
+  const all = await read('/api/v2/silences', signal);
   const entries = all.map(({ comment, createdBy, id, matchers, status }): Entry => {
     const texts = matchers.map(({ isEqual, isRegex, name, value }) => {
       const operators = isEqual === false ? ['!=', '!~'] : ['=', '=~'];
@@ -300,7 +299,7 @@ async function definitionGroups(
   kind: DefinitionKind,
   signal: AbortSignal,
 ): Promise<readonly Group[]> {
-  const all = await read<readonly DefinitionItem[]>(`tocsin/v1/definitions/${kind}`, signal);
+  const all = await read(`/definitions/${kind}`, signal);
   const { noun, title } = KINDS[kind];
   const icon = kind === 'people' ? 'person' : (viewOfTab(kind) as IconName);
   // Several checks of the file may have one name. The page of the first links to the others.
@@ -330,7 +329,7 @@ async function definitionGroups(
 }
 
 async function pageGroups(signal: AbortSignal): Promise<readonly Group[]> {
-  const { targets } = await read<PageList>('tocsin/v1/pages', signal);
+  const { targets } = await read('/pages', signal);
   const entries = targets.map(({ kind, name, team }): Entry => {
     const detail = `${kind === 'escalation' ? 'policy' : kind}${team === undefined ? '' : ` of ${team}`}`;
     const does = linkTo(['on-call'], { to: name });

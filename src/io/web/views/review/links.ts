@@ -1,10 +1,9 @@
 /** Builds the links from the figures of a review to their incidents, and to its tables as CSV. */
 
+import { withQuery } from '../../../base/lib/text/request-path.ts';
 import type { Review, ReviewPeriod, ReviewTable } from '../../../service/api/review.ts';
-import { withQuery } from '../../core/address.ts';
+import { resource, type Resource } from '../../core/api.ts';
 import { linkTo } from '../../core/router.ts';
-
-export const REVIEW_PATH = 'tocsin/v1/history/review';
 
 /** Parameters of the tab Incidents of History, such as `person`. */
 export type Selection = Readonly<Record<string, string | readonly string[]>>;
@@ -24,7 +23,7 @@ export function incidentsLink(
 }
 
 /** Returns the path of a table. It names the exact period, so that the file has the figures that the page shows. */
-export function csvPath({ periods, team, zone }: Review, csv: ReviewTable): string {
+export function csvPath({ periods, team, zone }: Review, csv: ReviewTable): Resource<unknown> {
   const { from, to } = periods.current;
-  return withQuery(REVIEW_PATH, { from, to, team, days_tz: zone, csv, bom: 'true' });
+  return resource('/history/review', { query: { from, to, team, days_tz: zone, csv, bom: true } });
 }

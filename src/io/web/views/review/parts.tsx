@@ -2,8 +2,7 @@
 
 import type { ComponentChildren } from 'preact';
 import type { Compared, Review, ReviewTable } from '../../../service/api/review.ts';
-import { downloadWithToken } from '../../components/download.ts';
-import { serverUrl } from '../../core/address.ts';
+import { DownloadLink } from '../../components/download.tsx';
 import { spanText } from '../../core/time.ts';
 import { csvPath, incidentsLink, type Selection } from './links.ts';
 
@@ -30,16 +29,10 @@ export function Section({ about, children, review, tables, title }: SectionProps
             const path = csvPath(review, table as ReviewTable);
             const file = `review-${review.periods.current.days[0]?.day}-${table}.csv`;
             return (
-              <a
-                key={table}
-                class="button quiet"
-                href={serverUrl(path)}
-                download={file}
-                onClick={(event) => void downloadWithToken(event, path, file)}
-              >
+              <DownloadLink key={table} path={path} file={file}>
                 {text}
                 <span class="hidden-text"> of {title}</span>
-              </a>
+              </DownloadLink>
             );
           })}
         </span>

@@ -6,13 +6,13 @@ import { Button } from '../../components/button.tsx';
 import { Help } from '../../components/help.tsx';
 import { Empty, Loading, Outages, Problem } from '../../components/notices.tsx';
 import { submitWith } from '../../components/submit.ts';
-import { withQuery } from '../../core/address.ts';
+import { resource } from '../../core/api.ts';
 import { useData } from '../../core/data.ts';
 import { dayOf, daysAfter, dayText, hourText, mondayOf } from '../../core/days.ts';
 import { setQuery, type Route } from '../../core/router.ts';
 import { now, zoneName } from '../../core/time.ts';
 import { Days, Hours } from './charts.tsx';
-import { incidentsLink, REVIEW_PATH } from './links.ts';
+import { incidentsLink } from './links.ts';
 import type { ReviewProps } from './parts.tsx';
 import './review.css';
 import { Alerts, People, Summary, Teams } from './tables.tsx';
@@ -28,8 +28,8 @@ const UNKNOWN_SHOWN = 3;
 
 export function Review({ query }: Route) {
   const [from = null, to = null, team = null] = ['from', 'to', 'team'].map((it) => query.get(it));
-  const path = withQuery(REVIEW_PATH, { from, to, team, days_tz: zoneName() });
-  const { isOld, problem, refresh, value: review } = useData<Answer>(path);
+  const path = resource('/history/review', { query: { from, to, team, days_tz: zoneName() } });
+  const { isOld, problem, refresh, value: review } = useData(path);
   const teams = review?.teams?.flatMap((row) => row.team ?? []) ?? [];
   return (
     <div class="page review">

@@ -1,9 +1,8 @@
 /** The Routing view. It shows the routing tree, and who would be notified of an alert with the labels that one types. */
 
 import { useId, useRef } from 'preact/hooks';
-import type { RoutingAnswer, TakenRoute } from '../../../service/api/routing.ts';
 import { NotLoaded, Problem } from '../../components/notices.tsx';
-import { withQuery } from '../../core/address.ts';
+import { resource } from '../../core/api.ts';
 import { useData, usePolling } from '../../core/data.ts';
 import { useKeys } from '../../core/keys.ts';
 import { pastPoint } from '../../core/past.ts';
@@ -22,9 +21,9 @@ export function Routing({ query }: Route) {
   const text = query.get('labels') ?? '';
   const typed = parseLabels(useDebounced(text));
   const label = typed.ok ? typed.pairs.map((pair) => pair.join('=')) : [];
-  const routing = useData<RoutingAnswer>('tocsin/v1/routing', ['config', 'overrides']);
-  const match = useData<readonly TakenRoute[]>(
-    label.length === 0 ? null : withQuery('tocsin/v1/routing/match', { label }),
+  const routing = useData('/routing', ['config', 'overrides']);
+  const match = useData(
+    label.length === 0 ? null : resource('/routing/match', { query: { label } }),
     ['config', 'silences'],
   );
   // A shift or a time interval can begin without a change of the state, so the server reports no event.

@@ -1,11 +1,11 @@
 /** Reads what the cluster has. The setup derives the state of every step from it, and remembers nothing itself. */
 
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
+import type { DefinitionItem, DefinitionKind } from '../../../service/api/definitions.ts';
 import type { SetupProgress } from '../../../service/api/forms.ts';
 import type { OnCallNow } from '../../../service/api/schedules.ts';
 import { knownAuthor } from '../../components/account/author.tsx';
 import { missingScopeMessage } from '../../core/access.ts';
-import { useData, usePolling } from '../../core/data.ts';
+import { useData, type Data, usePolling } from '../../core/data.ts';
 import { writeItem } from '../definitions/editor/requests.ts';
 import { notifiedBy } from '../definitions/intakes/words.ts';
 import { namesText } from '../definitions/sentences.ts';
@@ -44,11 +44,12 @@ export interface Cluster extends Own<DefinitionItem> {
 
 /** `cluster` is null until everything has been read. */
 export function useCluster(target: Target): { cluster: Cluster | null; problem: string | null } {
-  const useItems = (kind: string) => useData<Items>(`tocsin/v1/definitions/${kind}`, ['config']);
+  const useItems = (kind: DefinitionKind): Data<Items> =>
+    useData(`/definitions/${kind}`, ['config']);
   const parts = [
-    useData<SetupProgress>('tocsin/v1/setup', ['config', 'acks', 'alerts']),
-    useData<readonly OnCallNow[]>('tocsin/v1/schedules', ['config', 'overrides']),
-    useData<Cluster['intakes']>('tocsin/v1/definitions/intakes', ['config', 'alerts']),
+    useData('/setup', ['config', 'acks', 'alerts']),
+    useData('/schedules', ['config', 'overrides']),
+    useData('/definitions/intakes', ['config', 'alerts']),
     useItems('people'),
     useItems('receivers'),
     useItems('schedules'),

@@ -1,8 +1,9 @@
 /** Tells what the routes of the file already do with the alerts that the setup is about to page for. */
 
 import { useState } from 'preact/hooks';
-import type { ListedRoute, RoutingAnswer, TakenRoute } from '../../../service/api/routing.ts';
+import type { ListedRoute, RoutingAnswer } from '../../../service/api/routing.ts';
 import { NameList, Note } from '../../components/signs.tsx';
+import { resource } from '../../core/api.ts';
 import { messageOf, useData, usePolling } from '../../core/data.ts';
 import { linkTo } from '../../core/router.ts';
 import { previewSubscription } from '../definitions/editor/requests.ts';
@@ -17,7 +18,7 @@ export interface Drops {
 }
 
 export function useRouting(): RoutingAnswer | null {
-  return useData<RoutingAnswer>('tocsin/v1/routing', ['config']).value;
+  return useData('/routing', ['config']).value;
 }
 
 /** Asks which of the alerts that match each of `lists` the file drops. `drops` is null until the answer has come. */
@@ -57,8 +58,8 @@ function asksForCritical({ matchers }: ListedRoute): boolean {
 
 /** Names whom the file already notifies of critical alerts, because a subscription adds to that and replaces nothing. */
 export function AlreadyNotified({ routing }: { readonly routing: RoutingAnswer }) {
-  const path = 'tocsin/v1/routing/match?label=severity%3Dcritical';
-  const taken = useData<readonly TakenRoute[]>(path, ['config']).value ?? [];
+  const path = resource('/routing/match', { query: { label: 'severity=critical' } });
+  const taken = useData(path, ['config']).value ?? [];
   const routes = [...taken, ...routing.routes.filter(asksForCritical)].filter(isOfTree);
   const whom = new Set(
     routes.flatMap(({ escalation, receiver }) => {

@@ -5,11 +5,12 @@ import { usePolling } from '../../core/data.ts';
 import { previewSubscription } from '../definitions/editor/requests.ts';
 import { useAnswer } from '../definitions/editor/use-answer.ts';
 import { NewlyPaging } from '../definitions/newly-paging.tsx';
+import type { Definition } from '../definitions/words.ts';
 
 const PAUSE_MS = 250;
 
 /** `subscription` has the unsaved keys. Give this component a new `key` when they change, so that it shows no old answer. */
-export function FiringNow({ subscription }: { readonly subscription: object }) {
+export function FiringNow({ subscription }: { readonly subscription: Definition }) {
   const [round, setRound] = useState(0);
   const { isBusy, value } = useAnswer(`${round}`, PAUSE_MS, (signal) =>
     previewSubscription(subscription, signal),

@@ -1,8 +1,7 @@
 /** Asks the server who would be on call with some turns, so that overrides and absences count. */
 
-import type { OnCallPreview } from '../../../service/api/forms.ts';
 import type { ListedShift } from '../../../service/api/schedules.ts';
-import { request } from '../definitions/editor/requests.ts';
+import { call } from '../../core/request.ts';
 import { useAnswer, type Answer } from '../definitions/editor/use-answer.ts';
 import type { Cluster } from './cluster.ts';
 import { scheduleOf, secondaryTurns, shiftMs, type Turns } from './rotation.ts';
@@ -29,7 +28,7 @@ export function useComingShifts(
       drafts.map((schedule, i) => {
         const backup = i === 1 && takesBackupKey(names, cluster) && { backedUp: drafts[0] };
         const options = { body: { schedule, to, ...backup }, signal };
-        return request<ListedShift[]>('POST', 'tocsin/v1/schedule-preview', options);
+        return call('POST /schedule-preview', options);
       }),
     );
   });
@@ -45,8 +44,8 @@ export function useTurnWarnings(turns: Turns, names: readonly string[]): Answer<
   return useAnswer(JSON.stringify(drafts), 0, async (signal) => {
     const previews = await Promise.all(
       drafts.map((definition) => {
-        const body = { kind: 'schedules', name: definition.name, definition };
-        return request<OnCallPreview>('POST', 'tocsin/v1/on-call-preview', { body, signal });
+        const body = { kind: 'schedules', name: definition.name, definition } as const;
+        return call('POST /on-call-preview', { body, signal });
       }),
     );
     return previews.flatMap(({ absenceWarnings = [], invitationWarnings = [] }) => [
@@ -59,5 +58,5 @@ export function useTurnWarnings(turns: Turns, names: readonly string[]): Answer<
 function draftsOf(turns: Turns, names: readonly string[]) {
   return [turns, secondaryTurns(turns)]
     .slice(0, turns.people.length)
-    .map((each, i) => ({ ...scheduleOf(each), name: names[i] }));
+    .map((each, i) => ({ ...scheduleOf(each), name: names[i] ?? '' }));
 }

@@ -1,10 +1,7 @@
 /** Says how to start the node again with further flags. A restart that opens the HTTP port also makes it ask for a login. */
 
 import { useEffect } from 'preact/hooks';
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import type { SetupProgress } from '../../../service/api/forms.ts';
-import type { AccountRow } from '../../../service/api/people/accounts.ts';
-import type { NodeStatusAnswer } from '../../../service/api/status.ts';
 import { knownAuthor } from '../../components/account/author.tsx';
 import { interruptedSetup } from '../../components/account/interrupted-setup.ts';
 import { Command } from '../../components/command.tsx';
@@ -31,7 +28,7 @@ const INSTRUCTIONS = {
 
 export function Restart({ flags, progress }: RestartProps) {
   const { started } = progress;
-  const hasPeers = (useData<NodeStatusAnswer>('tocsin/v1/status').value?.members.length ?? 0) > 1;
+  const hasPeers = (useData('/status').value?.members.length ?? 0) > 1;
   if (isSample(started)) {
     return (
       <p>
@@ -87,7 +84,7 @@ export function RequireLogin({ progress, title }: ProgressProps & { readonly tit
 
 function FirstAdmin({ progress }: ProgressProps) {
   const name = knownAuthor();
-  const accounts = useData<readonly AccountRow[]>('tocsin/v1/accounts');
+  const accounts = useData('/accounts');
   usePolling(accounts.refresh);
   const admin = accounts.value?.find(
     ({ person, role, status }) =>
@@ -119,7 +116,7 @@ function FirstAdmin({ progress }: ProgressProps) {
 
 /** Names the senders that the node would refuse after the restart. */
 function Senders({ progress: { pushedAlert } }: ProgressProps) {
-  const heartbeats = useData<readonly DefinitionItem[]>('tocsin/v1/definitions/heartbeats').value;
+  const heartbeats = useData('/definitions/heartbeats').value;
   const hasKeyless = heartbeats?.some(
     ({ definition }) => !(definition['key'] ?? definition['key_file']),
   );

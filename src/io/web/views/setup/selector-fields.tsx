@@ -3,8 +3,7 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
-import type { AlertAnswer } from '../../../service/api/alertmanager.ts';
-import { withQuery } from '../../core/address.ts';
+import { resource } from '../../core/api.ts';
 import { useData } from '../../core/data.ts';
 import { filterText } from '../../core/filters.ts';
 import type { Cluster } from './cluster.ts';
@@ -29,8 +28,8 @@ export function useSelector({ run, subscription, team, teams }: Cluster): Select
   // Propose the team's name as a firing alert spells it. Without such an alert, lower case is the usual spelling.
   const lowerCase = team?.name.toLowerCase() ?? '';
   const filter = filterText({ name: 'team', operator: '=~', value: `(?i)${quoteMeta(lowerCase)}` });
-  const path = isNew ? withQuery('tocsin/v1/alerts', { first: '1', filter }) : null;
-  const proposed = useData<readonly AlertAnswer[]>(path).value?.[0]?.labels['team'] ?? lowerCase;
+  const path = isNew ? resource('/alerts', { query: { first: '1', filter } }) : null;
+  const proposed = useData(path).value?.[0]?.labels['team'] ?? lowerCase;
   const first = isNew ? { label: 'team', values: proposed } : selectorIn(stored);
   const [selector = first, setSelector] = useState<Selector>();
   if (selector === null)

@@ -1,6 +1,5 @@
 /** The line of the setup's summary that says whether Tocsin asks for a login, and who has no login yet. */
 
-import type { NodeStatusAnswer } from '../../../service/api/status.ts';
 import { NameList, Sign } from '../../components/signs.tsx';
 import { watchedLink } from '../../core/attention.ts';
 import { useData } from '../../core/data.ts';
@@ -10,7 +9,7 @@ import { RequireLogin } from './restart.tsx';
 
 export function SignInSign({ cluster: { people, progress } }: { readonly cluster: Cluster }) {
   const loginOf = useLogins(progress);
-  const [mixed] = useData<NodeStatusAnswer>('tocsin/v1/status').value?.warnings ?? [];
+  const [mixed] = useData('/status').value?.warnings ?? [];
   if (isPortOpen()) {
     return (
       <>

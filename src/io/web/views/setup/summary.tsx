@@ -1,6 +1,5 @@
 /** The end of the setup: what works now, and what is still missing. */
 
-import type { IntegrationAnswer } from '../../../service/api/notifications.ts';
 import { ButtonLink } from '../../components/button.tsx';
 import { NameList, Sign } from '../../components/signs.tsx';
 import { watchedLink } from '../../core/attention.ts';
@@ -37,9 +36,7 @@ export function Summary({ cluster }: { readonly cluster: Cluster }) {
     storedTeam(cluster, Date.now())?.turns.people ??
     people.filter(hasChannels).map(({ name }) => name);
   const untested = untestedText(cluster, inRotation);
-  const channels = useData<readonly IntegrationAnswer[]>('tocsin/v1/integrations', [
-    'notifications',
-  ]);
+  const channels = useData('/integrations', ['notifications']);
   const failing = (channels.value ?? [])
     .filter(({ failures, receiver }) => failures > 0 && inRotation.includes(receiver))
     .map(({ integration }) => integrationName(integration));

@@ -3,11 +3,11 @@
 import { answerText } from '../../../base/lib/text/failure-text.ts';
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import type { SetupProgress } from '../../../service/api/forms.ts';
-import type { IntegrationAnswer, NotificationAnswer } from '../../../service/api/notifications.ts';
+import type { NotificationAnswer } from '../../../service/api/notifications.ts';
 import { isPageByHand } from '../../components/notifications/alert-names.ts';
 import { failureText } from '../../components/notifications/failure-text.ts';
 import { Sign } from '../../components/signs.tsx';
-import { withQuery } from '../../core/address.ts';
+import { resource } from '../../core/api.ts';
 import { useData } from '../../core/data.ts';
 import { channelName } from '../../core/integrations.ts';
 import { channelsVersion, isPhoneTested } from './cluster.ts';
@@ -38,12 +38,12 @@ export function useTestResult(
   person: DefinitionItem | undefined,
   openPage?: string,
 ): TestResult {
-  const usePart = <Row,>(path: string) =>
-    useData<readonly Row[]>(person ? path : null, ['notifications', 'config']);
-  const sent = usePart<NotificationAnswer>(
-    withQuery('tocsin/v1/notifications', { receiver: person?.name ?? '' }),
+  const topics = ['notifications', 'config'] as const;
+  const sent = useData(
+    person ? resource('/notifications', { query: { receiver: person.name } }) : null,
+    topics,
   );
-  const all = usePart<IntegrationAnswer>('tocsin/v1/integrations');
+  const all = useData(person ? '/integrations' : null, topics);
   const problem = sent.problem ?? all.problem;
   const isLoading = person !== undefined && problem === null && (sent.isOld || all.isOld);
   const loading = { isLoading, problem };

@@ -4,16 +4,15 @@ import type { ComponentChildren } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { TEST_PAGE_SUMMARY } from '../../../base/lib/text/test-page.ts';
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
-import type { ExplanationAnswer } from '../../../service/api/notifications.ts';
-import type { OpenedPage, PageList } from '../../../service/api/pages.ts';
+import type { PageList } from '../../../service/api/pages.ts';
 import { knownAuthor } from '../../components/account/author.tsx';
 import { Button } from '../../components/button.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { Note, Sign } from '../../components/signs.tsx';
 import { signedInName } from '../../core/access.ts';
-import { withQuery } from '../../core/address.ts';
+import { resource } from '../../core/api.ts';
 import { useData } from '../../core/data.ts';
-import { RequestError, send } from '../../core/request.ts';
+import { call, RequestError } from '../../core/request.ts';
 import { linkTo, route, setQuery } from '../../core/router.ts';
 import { hasChannels, isPhoneTested, type Cluster } from './cluster.ts';
 import { LinkProblem } from './link-problem.tsx';
@@ -28,7 +27,7 @@ function isOwnTest({ author, summary }: PageList['pages'][number]): boolean {
 }
 
 async function closePage(fingerprint: string): Promise<void> {
-  await send('DELETE', `tocsin/v1/pages/${fingerprint}`).catch((error: unknown) => {
+  await call('DELETE /pages/{fingerprint}', { fingerprint }).catch((error: unknown) => {
     // Another browser that shows this step may have been first.
     if (!(error instanceof RequestError && error.status === 404)) throw error;
   });
@@ -37,8 +36,8 @@ async function closePage(fingerprint: string): Promise<void> {
 /** Opens the test page for a person. Returns the server's warning, or null if there is none. */
 async function sendTestPage(to: string): Promise<string | null> {
   const body = { to, summary: TEST_PAGE_SUMMARY, author: knownAuthor() || to };
-  const opened = await send<OpenedPage>('POST', 'tocsin/v1/pages', body);
-  return opened?.warnings?.[0] ?? null;
+  const opened = await call('POST /pages', { body });
+  return opened.warnings?.[0] ?? null;
 }
 
 interface PhoneTestProps {
@@ -56,7 +55,7 @@ export function PhoneTest({ cluster, isOwn = false, isStep = false, person }: Ph
   const [warning, setWarning] = useState<string | null>(null);
   // The answer to an earlier page must not pass for the answer to a page that the user has cancelled.
   const [isCancelled, setCancelled] = useState(false);
-  const pages = useData<PageList>('tocsin/v1/pages', ['alerts']);
+  const pages = useData('/pages', ['alerts']);
   const { isBusy, problem, run } = useAction();
   const open = pages.value?.pages.find((each) => isOwnTest(each) && each.to === person.name);
   const result = useTestResult(progress, person, open?.fingerprint);
@@ -172,10 +171,7 @@ interface OpenTestProps {
 }
 
 function OpenTest({ children, fingerprint, onClosed, to }: OpenTestProps) {
-  const explained = useData<ExplanationAnswer>(
-    withQuery('tocsin/v1/explain', { alert: fingerprint }),
-    ['acks'],
-  );
+  const explained = useData(resource('/explain', { query: { alert: fingerprint } }), ['acks']);
   const { ack } = explained.value?.alerts[0] ?? {};
   const { problem, run } = useAction();
   const isClosed = useRef(false);
@@ -195,7 +191,7 @@ function OpenTest({ children, fingerprint, onClosed, to }: OpenTestProps) {
     [],
   );
   const acknowledge = (): Promise<unknown> =>
-    send('POST', 'tocsin/v1/acks', { alerts: [fingerprint], author: knownAuthor() || to });
+    call('POST /acks', { body: { alerts: [fingerprint], author: knownAuthor() || to } });
   return (
     <>
       {children}

@@ -51,8 +51,8 @@ function readyUrlOf(typed: string): string {
 }
 
 export function Watches() {
-  const monitors = useData<readonly Monitor[]>('tocsin/v1/definitions/monitors', ['config']);
-  const checks = useData<readonly DefinitionItem[]>('tocsin/v1/definitions/checks', ['config']);
+  const monitors = useData('/definitions/monitors', ['config']);
+  const checks = useData('/definitions/checks', ['config']);
   usePolling(monitors.refresh);
   if (monitors.value === null || checks.value === null)
     return <Problem message={monitors.problem ?? checks.problem} />;

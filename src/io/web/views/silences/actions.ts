@@ -1,10 +1,10 @@
 /** Creates, extends and expires silences through API v2, and shows the user the result. */
 
-import type { SilenceAnswer, SilenceIdAnswer } from '../../../service/api/alertmanager.ts';
+import type { SilenceAnswer } from '../../../service/api/alertmanager.ts';
 import { showMessage } from '../../components/messages.tsx';
 import { messageOf } from '../../core/data.ts';
 import { filterText, filtersText, type Filter } from '../../core/filters.ts';
-import { send } from '../../core/request.ts';
+import { call } from '../../core/request.ts';
 import { linkTo } from '../../core/router.ts';
 import { spanText } from '../../core/time.ts';
 
@@ -18,8 +18,8 @@ export type Silence = Pick<
  * old silence and create another.
  */
 export async function store(silence: Silence & { readonly id?: string }): Promise<string> {
-  const answer = await send<SilenceIdAnswer>('POST', 'api/v2/silences', silence);
-  return answer?.silenceID ?? '';
+  const answer = await call('POST /api/v2/silences', { body: silence });
+  return answer.silenceID;
 }
 
 /** Moves the end of each silence `ms` later, and shows the result. Resolves to whether all of them were changed. */
@@ -42,7 +42,7 @@ export function extend(silences: readonly SilenceAnswer[], ms: number): Promise<
 
 export function expire(silences: readonly SilenceAnswer[]): Promise<boolean> {
   const end = ({ id }: SilenceAnswer): Promise<unknown> =>
-    send('DELETE', `api/v2/silence/${encodeURIComponent(id)}`);
+    call('DELETE /api/v2/silence/{id}', { id });
   return applyToEach(silences, end, 'expired');
 }
 

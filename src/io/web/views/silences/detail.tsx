@@ -8,6 +8,7 @@ import type { SilenceDetails } from '../../../service/api/silences.ts';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time/time.tsx';
+import { resource } from '../../core/api.ts';
 import { counted } from '../../core/counted.ts';
 import { useData } from '../../core/data.ts';
 import { parseFilters } from '../../core/filters.ts';
@@ -22,8 +23,8 @@ import { MatchedAlerts } from './preview.tsx';
 const HOUR_MS = 3_600_000;
 
 export function SilenceDetail({ id }: { readonly id: string }) {
-  const path = `tocsin/v1/silences/${encodeURIComponent(id)}`;
-  const { value, problem, refresh } = useData<SilenceDetails>(path, ['silences', 'alerts']);
+  const path = resource('/silences/{id}', { id });
+  const { value, problem, refresh } = useData(path, ['silences', 'alerts']);
   if (value === null) return problem === null ? <Loading /> : <Problem message={problem} />;
   const { comment, createdBy, matchers, startsAt, status, user } = value;
   return (

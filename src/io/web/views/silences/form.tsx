@@ -4,14 +4,12 @@
  */
 
 import { useState } from 'preact/hooks';
-import type { SilenceAnswer } from '../../../service/api/alertmanager.ts';
-import type { SilencePreview } from '../../../service/api/silences.ts';
 import { knownAuthor } from '../../components/account/author.tsx';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { Help } from '../../components/help.tsx';
 import { showMessage } from '../../components/messages.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
-import { withQuery } from '../../core/address.ts';
+import { resource } from '../../core/api.ts';
 import { messageOf, useData } from '../../core/data.ts';
 import { filterText, filtersOf, type Filter } from '../../core/filters.ts';
 import { go, linkTo } from '../../core/router.ts';
@@ -57,8 +55,8 @@ export function NewSilence({ query }: { readonly query: URLSearchParams }) {
 }
 
 export function EditSilence({ id }: { readonly id: string }) {
-  const path = `api/v2/silence/${encodeURIComponent(id)}`;
-  const { value, problem } = useData<SilenceAnswer>(path);
+  const path = resource('/api/v2/silence/{id}', { id });
+  const { value, problem } = useData(path);
   if (value === null) return problem === null ? <Loading /> : <Problem message={problem} />;
   const { annotations, comment, createdBy, endsAt, matchers, startsAt } = value;
   const draft: Draft = {
@@ -87,9 +85,9 @@ function Form({ title, draft }: FormProps) {
   const named = filters.filter(({ name }) => name !== '');
   const texts = named.map(filterText);
   const wanted =
-    texts.length === 0 ? null : withQuery('tocsin/v1/silences/preview', { filter: texts });
+    texts.length === 0 ? null : resource('/silences/preview', { query: { filter: texts } });
   const asked = useDebounced(wanted);
-  const preview = useData<SilencePreview>(asked, ['alerts', 'silences']);
+  const preview = useData(asked, ['alerts', 'silences']);
   // The button must not name the count of the matchers from before the last edit.
   const isCurrent =
     asked !== null && asked === wanted && !preview.isOld && preview.problem === null;

@@ -32,10 +32,7 @@ function isIn(tab: Tab, { matching, status }: ListedSilence): boolean {
 }
 
 export function SilenceList({ query }: { readonly query: URLSearchParams }) {
-  const { value, problem, refresh } = useData<readonly ListedSilence[]>('tocsin/v1/silences', [
-    'silences',
-    'alerts',
-  ]);
+  const { value, problem, refresh } = useData('/silences', ['silences', 'alerts']);
   const [selected, setSelected] = useState<ReadonlySet<string>>(new Set());
   const [isWhole, setWhole] = useState(false);
   const field = useRef<HTMLInputElement>(null);

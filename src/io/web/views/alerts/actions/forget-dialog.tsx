@@ -1,14 +1,13 @@
 /** The dialog that ends an alert whose series have stopped reporting, by forgetting these series. */
 
 import type { AlertAnswer } from '../../../../service/api/alertmanager.ts';
-import type { ForgottenAnswer } from '../../../../service/api/forgetting.ts';
 import { withAuthor } from '../../../components/account/author.tsx';
 import { Confirm } from '../../../components/confirm.tsx';
 import { showMessage } from '../../../components/messages.tsx';
 import { titleOf } from '../../../components/notifications/alert-title.ts';
 import { showError } from '../../../components/show-error.ts';
 import { counted } from '../../../core/counted.ts';
-import { send } from '../../../core/request.ts';
+import { call } from '../../../core/request.ts';
 
 export function ForgetDialog({
   alert,
@@ -34,9 +33,11 @@ export function ForgetDialog({
 
 async function forget(alert: AlertAnswer, author: string): Promise<void> {
   try {
-    const answer = await send<ForgottenAnswer>('POST', 'tocsin/v1/series/forget', {
-      alert: alert.fingerprint,
-      author,
+    const answer = await call('POST /series/forget', {
+      body: {
+        alert: alert.fingerprint,
+        author,
+      },
     });
     const { endedCount = 0, series = 0, warnings = [] } = answer ?? {};
     const done = `Forgot ${series} series of ${titleOf(alert.labels, alert.annotations)}, and ended ${counted(endedCount, 'alert')}.`;

@@ -1,7 +1,6 @@
 /** The form that writes a note on alerts or reassigns them, and the button that opens it for a past incident. */
 
 import { useState } from 'preact/hooks';
-import type { ReassignAnswer } from '../../../../service/api/acks.ts';
 import type { PageList } from '../../../../service/api/pages.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
 import { Button } from '../../../components/button.tsx';
@@ -14,7 +13,7 @@ import { signedInName } from '../../../core/access.ts';
 import { counted } from '../../../core/counted.ts';
 import { messageOf, useData } from '../../../core/data.ts';
 import { pastPoint } from '../../../core/past.ts';
-import { send } from '../../../core/request.ts';
+import { call } from '../../../core/request.ts';
 import { author } from '../../../core/settings.ts';
 
 /** The longest note that the server accepts. */
@@ -28,7 +27,7 @@ interface ReassignFormProps extends Pick<NoteFormProps, 'alerts' | 'onClose'> {
 }
 
 export function ReassignForm({ present, ...props }: ReassignFormProps) {
-  const pages = useData<PageList>('tocsin/v1/pages', ['config']);
+  const pages = useData('/pages', ['config']);
   if (pages.value === null && pages.problem === null) return null;
   const all = (pages.value?.targets ?? []).filter(({ kind }) => kind === 'escalation');
   const isUrgent = all.some(({ name, urgency }) => present.includes(name) && urgency !== 'low');
@@ -87,12 +86,12 @@ export function NoteForm(props: NoteFormProps) {
     const given = { alerts, author: name.trim() };
     try {
       if (policies === null) {
-        await send('POST', 'tocsin/v1/alerts/notes', { ...given, incident, text });
+        await call('POST /alerts/notes', { body: { ...given, incident, text } });
         showMessage('The note is saved.');
       } else {
         const body = { ...given, to, comment: text };
-        const answer = await send<ReassignAnswer>('POST', 'tocsin/v1/alerts/reassign', body);
-        showMessage(`Reassigned to ${to}. It now notifies ${answer?.notifies.join(', ')}.`);
+        const answer = await call('POST /alerts/reassign', { body });
+        showMessage(`Reassigned to ${to}. It now notifies ${answer.notifies.join(', ')}.`);
       }
       if (given.author !== knownAuthor()) author.value = given.author;
       props.onSaved?.();

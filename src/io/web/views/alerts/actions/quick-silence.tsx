@@ -1,7 +1,6 @@
 /** The dialog in which one tap on a duration silences an alert, a group, a host, or all alerts with a name. */
 
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import type { SilenceIdAnswer } from '../../../../service/api/alertmanager.ts';
 import type { SilencePreview } from '../../../../service/api/silences.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
 import { Button } from '../../../components/button.tsx';
@@ -13,11 +12,11 @@ import { Problem } from '../../../components/notices.tsx';
 import { titleOf } from '../../../components/notifications/alert-title.ts';
 import { showError } from '../../../components/show-error.ts';
 import { OtherTeams } from '../../../components/teams/other-teams.tsx';
-import { withQuery } from '../../../core/address.ts';
+import { resource } from '../../../core/api.ts';
 import { counted } from '../../../core/counted.ts';
 import { messageOf } from '../../../core/data.ts';
 import { filtersText, filterText, type Filter } from '../../../core/filters.ts';
-import { read, send } from '../../../core/request.ts';
+import { call, read } from '../../../core/request.ts';
 import { linkTo } from '../../../core/router.ts';
 import { author } from '../../../core/settings.ts';
 import { spanText } from '../../../core/time.ts';
@@ -68,17 +67,19 @@ export function Durations({ rows, onClose }: DurationsProps) {
     setSending(true);
     try {
       const filters = chosenFilters ?? (await onlyFor(labels));
-      const answer = await send<SilenceIdAnswer>('POST', 'api/v2/silences', {
-        matchers: filters.map(({ name, operator, value }) => ({
-          name,
-          value,
-          isRegex: operator === '=~',
-        })),
-        // An empty start means now on the server's clock.
-        startsAt: '',
-        endsAt: new Date(Date.now() + ms).toISOString(),
-        createdBy: known || typed.trim() || NOBODY,
-        comment: COMMENT,
+      const answer = await call('POST /api/v2/silences', {
+        body: {
+          matchers: filters.map(({ name, operator, value }) => ({
+            name,
+            value,
+            isRegex: operator === '=~',
+          })),
+          // An empty start means now on the server's clock.
+          startsAt: '',
+          endsAt: new Date(Date.now() + ms).toISOString(),
+          createdBy: known || typed.trim() || NOBODY,
+          comment: COMMENT,
+        },
       });
       if (known === '') author.value = typed.trim();
       onClose();
@@ -87,7 +88,7 @@ export function Durations({ rows, onClose }: DurationsProps) {
         : `${titleOf(labels, rows[0]?.alert.annotations)} is`;
       const wider = scope && `${scope.title} ${scope.filter.name === 'alertname' ? 'are' : 'is'}`;
       showMessage(`${wider ?? subject} silenced for ${spanText(ms)}.`, {
-        undo: () => void undo(answer?.silenceID ?? ''),
+        undo: () => void undo(answer.silenceID),
       });
     } catch (error) {
       setProblem(messageOf(error));
@@ -183,8 +184,8 @@ interface Cover extends Pick<SilencePreview, 'teams'> {
 async function coverOf(rows: readonly Row[]): Promise<Cover> {
   const firing = new Set(rows.flatMap(({ alert, pending }) => (pending ? [] : alert.fingerprint)));
   const filters = narrowMatchers(rows.map(({ alert }) => alert));
-  const path = withQuery('tocsin/v1/silences/preview', { filter: filters.map(filterText) });
-  const { alerts, matching, problem, teams } = await read<SilencePreview>(path);
+  const path = resource('/silences/preview', { query: { filter: filters.map(filterText) } });
+  const { alerts, matching, problem, teams } = await read(path);
   if (problem !== null) throw new Error('No label selects all these alerts.');
   const outside = alerts.filter(({ fingerprint }) => !firing.has(fingerprint));
   return {
@@ -249,16 +250,18 @@ function Matchers({ filters }: Pick<Cover, 'filters'>) {
  * labels, so the matchers require those additional labels to be empty.
  */
 async function onlyFor(labels: LabelSet): Promise<readonly Filter[]> {
-  const path = withQuery('tocsin/v1/silences/preview', { filter: equalTo(labels).map(filterText) });
+  const path = resource('/silences/preview', {
+    query: { filter: equalTo(labels).map(filterText) },
+  });
   // The preview fails if very long labels do not fit into a URL. The alert can still be silenced without it.
-  const preview = await read<SilencePreview>(path).catch(() => null);
+  const preview = await read(path).catch(() => null);
   const names = preview?.alerts.flatMap((alert) => Object.keys(alert.labels)) ?? [];
   return equalTo({ ...Object.fromEntries(names.map((name) => [name, ''])), ...labels });
 }
 
 async function undo(id: string): Promise<void> {
   try {
-    await send('DELETE', `api/v2/silence/${encodeURIComponent(id)}`);
+    await call('DELETE /api/v2/silence/{id}', { id });
     showMessage('The silence is expired.');
   } catch (error) {
     showError(error);

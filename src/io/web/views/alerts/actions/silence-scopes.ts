@@ -3,7 +3,7 @@
 import { quoteMeta } from '../../../../base/lib/text/quote-meta.ts';
 import type { SilencePreview } from '../../../../service/api/silences.ts';
 import { isNamedAfterIntake, isPageByHand } from '../../../components/notifications/alert-names.ts';
-import { withQuery } from '../../../core/address.ts';
+import { resource } from '../../../core/api.ts';
 import { filterText, type Filter } from '../../../core/filters.ts';
 import { read } from '../../../core/request.ts';
 
@@ -54,7 +54,7 @@ export async function withCount(scope: Scope): Promise<Scope> {
 }
 
 async function previewed(scope: Scope): Promise<Scope & { readonly count: number }> {
-  const path = withQuery('tocsin/v1/silences/preview', { filter: filterText(scope.filter) });
-  const { matching, teams } = await read<SilencePreview>(path);
+  const path = resource('/silences/preview', { query: { filter: filterText(scope.filter) } });
+  const { matching, teams } = await read(path);
   return { ...scope, count: matching, teams };
 }

@@ -10,7 +10,7 @@ import { isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { incidentLink } from '../../../components/notifications/incident-link.ts';
 import { PastNotes } from '../../../components/notifications/past-notes.tsx';
 import { Time } from '../../../components/time/time.tsx';
-import { withQuery } from '../../../core/address.ts';
+import { resource, type QueryAt, type Resource } from '../../../core/api.ts';
 import { counted } from '../../../core/counted.ts';
 import { useData } from '../../../core/data.ts';
 import { filtersText } from '../../../core/filters.ts';
@@ -28,13 +28,13 @@ const NOTES_SHOWN = 3;
 /** The most words of a summary that an alike alert must share. */
 const WORDS_MAX = 20;
 
-type Terms = Readonly<Record<string, string>>;
+type Terms = { readonly [Name in keyof QueryAt<'/history/incidents'>]?: string };
 
 export function Before({ alert }: Pick<Row, 'alert'>) {
   const ownTerms = { fingerprint: alert.fingerprint, ended: 'true' };
-  const own = useData<FoundIncidents>(pathOf(ownTerms));
+  const own = useData(pathOf(ownTerms));
   const alikeTerms = own.value?.count === 0 ? alikeTermsOf(alert) : null;
-  const alike = useData<FoundIncidents>(alikeTerms && pathOf(alikeTerms));
+  const alike = useData(alikeTerms && pathOf(alikeTerms));
   const { isOld, problem, refresh, value } = alikeTerms === null ? own : alike;
   if (problem !== null)
     return <Problem message={`Earlier firings are not known: ${problem}`} onRetry={refresh} />;
@@ -89,11 +89,11 @@ export function Before({ alert }: Pick<Row, 'alert'>) {
   );
 }
 
-function pathOf(terms: Terms): string {
+function pathOf(terms: Terms): Resource<FoundIncidents> {
   // On a page that shows the past, the clock stands still, so the path does not change.
   const from =
     pastPoint === null ? `-${DAYS}d` : new Date(now.peek() - DAYS * DAY_MS).toISOString();
-  return withQuery('tocsin/v1/history/incidents', { ...terms, from, limit: INCIDENTS_MAX });
+  return resource('/history/incidents', { query: { ...terms, from, limit: INCIDENTS_MAX } });
 }
 
 /** Returns the terms that find the alike alerts, or null if no alert can be like this alert. */

@@ -2,7 +2,6 @@
 
 import { unreachedSentence } from '../../../../base/lib/text/failure-text.ts';
 import type { AlertDetails } from '../../../../service/api/alert-details.ts';
-import type { ExplanationAnswer } from '../../../../service/api/notifications.ts';
 import { Button, ButtonLink } from '../../../components/button.tsx';
 import { Fact } from '../../../components/fact.tsx';
 import { Icon } from '../../../components/icon.tsx';
@@ -10,7 +9,7 @@ import { Labels } from '../../../components/labels.tsx';
 import { lazy } from '../../../components/lazy.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { Time } from '../../../components/time/time.tsx';
-import { withQuery } from '../../../core/address.ts';
+import { resource } from '../../../core/api.ts';
 import { useData, usePolling } from '../../../core/data.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { linkTo } from '../../../core/router.ts';
@@ -38,10 +37,15 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
   const { ack, alert, since } = row;
   const wallTimeOf = useWallTime();
   const { fingerprint, labels } = alert;
-  const explanation = useData<ExplanationAnswer>(
-    withQuery('tocsin/v1/explain', { alert: fingerprint }),
-    ['alerts', 'pending', 'notifications', 'silences', 'config', 'acks', 'escalations'],
-  );
+  const explanation = useData(resource('/explain', { query: { alert: fingerprint } }), [
+    'alerts',
+    'pending',
+    'notifications',
+    'silences',
+    'config',
+    'acks',
+    'escalations',
+  ]);
   // Poll as well, because a decision that notifies nobody changes none of these topics.
   usePolling(explanation.refresh, pastPoint === null);
   const pending = row.pending && (explanation.value?.pending[0] ?? row.pending);

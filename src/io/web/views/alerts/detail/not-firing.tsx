@@ -3,13 +3,12 @@
  * resolved or replaced. The state soon forgets a resolved alert, and then everything comes from the journal.
  */
 
-import type { ExplanationAnswer } from '../../../../service/api/notifications.ts';
 import type { Story } from '../../../../service/api/stories.ts';
 import { Fact } from '../../../components/fact.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import { titleOf } from '../../../components/notifications/alert-title.ts';
 import { Time } from '../../../components/time/time.tsx';
-import { withQuery } from '../../../core/address.ts';
+import { resource } from '../../../core/api.ts';
 import { useData } from '../../../core/data.ts';
 import { linkTo } from '../../../core/router.ts';
 import { NoteButton } from '../actions/note-buttons.tsx';
@@ -19,10 +18,10 @@ import { Waiting } from './origin.tsx';
 import { Timeline, useAlertHistory } from './timeline.tsx';
 
 export function NotFiring({ fingerprint }: { readonly fingerprint: string }) {
-  const { value } = useData<ExplanationAnswer>(
-    withQuery('tocsin/v1/explain', { alert: fingerprint }),
-    ['alerts', 'pending'],
-  );
+  const { value } = useData(resource('/explain', { query: { alert: fingerprint } }), [
+    'alerts',
+    'pending',
+  ]);
   const [pending] = value?.pending ?? [];
   const [ended] = value?.alerts.filter(({ state }) => state === 'resolved') ?? [];
   const history = useAlertHistory(fingerprint);

@@ -2,12 +2,12 @@
  * Shows the origin of an alert, such as a check, a heartbeat, an intake or a Prometheus rule, and the values that made it fire.
  */
 
-import type { DefinitionItem } from '../../../../service/api/definitions.ts';
 import type { ExplainedAlert, PendingAlert } from '../../../../service/api/notifications.ts';
 import { Evaluation, Value } from '../../../components/checks/evaluation.tsx';
 import { Fires } from '../../../components/checks/fires.tsx';
 import { Fact } from '../../../components/fact.tsx';
 import { Time } from '../../../components/time/time.tsx';
+import { resource } from '../../../core/api.ts';
 import { watchedLink } from '../../../core/attention.ts';
 import { useData } from '../../../core/data.ts';
 import { pastPoint } from '../../../core/past.ts';
@@ -65,9 +65,7 @@ function hasValue(origin: Origin): boolean {
 }
 
 function LastPing({ name }: { readonly name: string }) {
-  const { value } = useData<DefinitionItem<'heartbeats'>>(`tocsin/v1/heartbeats/${name}`, [
-    'alerts',
-  ]);
+  const { value } = useData(resource('/heartbeats/{name}', { name }), ['alerts']);
   if (value === null) return null;
   const { lastPingAt } = value.status;
   return <Fact name="last ping">{lastPingAt === null ? 'never' : <Time at={lastPingAt} />}</Fact>;

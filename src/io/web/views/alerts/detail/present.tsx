@@ -7,9 +7,9 @@ import { useEffect, useRef } from 'preact/hooks';
 import { authorText } from '../../../../base/lib/text/author-text.ts';
 import { unreachedText } from '../../../../base/lib/text/failure-text.ts';
 import type { AlertDetails } from '../../../../service/api/alert-details.ts';
-import type { SilenceAnswer } from '../../../../service/api/alertmanager.ts';
 import type { ExplainedAlert } from '../../../../service/api/notifications.ts';
 import { Labels } from '../../../components/labels.tsx';
+import { resource } from '../../../core/api.ts';
 import { useData } from '../../../core/data.ts';
 import { integrationName } from '../../../core/integrations.ts';
 import { linkTo } from '../../../core/router.ts';
@@ -140,9 +140,7 @@ function Muting(alert: ExplainedAlert) {
 }
 
 function SilenceStep({ id }: { readonly id: string }) {
-  const { value } = useData<SilenceAnswer>(`api/v2/silence/${encodeURIComponent(id)}`, [
-    'silences',
-  ]);
+  const { value } = useData(resource('/api/v2/silence/{id}', { id }), ['silences']);
   if (value === null) return null;
   return (
     <Step icon="silences" kind="next" at={value.endsAt}>

@@ -5,7 +5,7 @@ import type { ReadingsAnswer } from '../../../../service/api/history.ts';
 import { Problem } from '../../../components/notices.tsx';
 import { LazyPlot } from '../../../components/plots/lazy-plot.tsx';
 import { Time } from '../../../components/time/time.tsx';
-import { withQuery } from '../../../core/address.ts';
+import { resource } from '../../../core/api.ts';
 import { useData } from '../../../core/data.ts';
 import { numberText } from '../../../core/numbers.ts';
 import { pastPoint } from '../../../core/past.ts';
@@ -28,15 +28,17 @@ export function Readings({ lines, series, since }: ReadingsProps) {
     const to = now.peek();
     const from = since - Math.max(BEFORE_MIN_MS, (to - since) / 2);
     const step = Math.max(1, Math.ceil((to - from) / STEPS / 1_000));
-    return withQuery('tocsin/v1/readings', {
-      series,
-      from: new Date(from).toISOString(),
-      // On a page that shows the past, the range ends at that time. Otherwise it extends to the present.
-      to: pastPoint === null ? null : new Date(to).toISOString(),
-      step: `${step}s`,
+    return resource('/readings', {
+      query: {
+        series,
+        from: new Date(from).toISOString(),
+        // On a page that shows the past, the range ends at that time. Otherwise it extends to the present.
+        to: pastPoint === null ? null : new Date(to).toISOString(),
+        step: `${step}s`,
+      },
     });
   }, [series, since]);
-  const { value, problem, refresh } = useData<ReadingsAnswer>(path);
+  const { value, problem, refresh } = useData(path);
   // Show when the readings were loaded. They are loaded only once, while the value of the alert keeps changing.
   const readAt = useMemo(() => now.peek(), [path]);
   const kept = useMemo(() => lines, [JSON.stringify(lines)]);

@@ -11,7 +11,7 @@ import type { IconName } from '../../../components/icon.tsx';
 import type { Tone } from '../../../components/mark.tsx';
 import { Outages, Problem } from '../../../components/notices.tsx';
 import { WithdrawNote } from '../../../components/notifications/withdraw-note.tsx';
-import { withQuery } from '../../../core/address.ts';
+import { resource } from '../../../core/api.ts';
 import { useData, type Data } from '../../../core/data.ts';
 import { inPageZone } from '../../../core/time.ts';
 import { ClockTime, Step } from './step.tsx';
@@ -57,13 +57,15 @@ interface AlertHistory extends Data<Stories> {
 export function useAlertHistory(alert: string, from = NaN, to: string | null = null): AlertHistory {
   const [days, setDays] = useState<number | null>(null);
   const isRecent = days === null && Number.isFinite(from);
-  const data = useData<Stories>(
-    withQuery('tocsin/v1/history/explain', {
-      alert,
-      to,
-      days: days ?? FIRST_DAYS,
-      quick: 'true',
-      ...(isRecent && { from: new Date(from).toISOString() }),
+  const data = useData(
+    resource('/history/explain', {
+      query: {
+        alert,
+        to,
+        days: days ?? FIRST_DAYS,
+        quick: 'true',
+        ...(isRecent && { from: new Date(from).toISOString() }),
+      },
     }),
   );
   return { ...data, isRecent, loadEarlier: () => setDays((days ?? FIRST_DAYS) * DAYS_FACTOR) };

@@ -4,7 +4,6 @@
  */
 
 import { useMemo } from 'preact/hooks';
-import type { NodeStatusAnswer } from '../../../../service/api/status.ts';
 import { useData } from '../../../core/data.ts';
 
 /** While log time is ahead, it runs slower by this fraction, as `commands/cluster/clock-records.ts` says. */
@@ -17,7 +16,7 @@ const CLOCK_ERROR_MS = 2_000;
  * loaded. For a moment before the clock went wrong, its result is too early.
  */
 export function useWallTime(): (logAt: number) => number {
-  const aheadMs = useData<NodeStatusAnswer>('tocsin/v1/status').value?.logTimeAheadMs ?? 0;
+  const aheadMs = useData('/status').value?.logTimeAheadMs ?? 0;
   return useMemo(() => {
     const wallNow = Date.now();
     return (logAt: number): number =>

@@ -3,10 +3,9 @@
 import { useState } from 'preact/hooks';
 import type { ExplainedAlert } from '../../../../service/api/notifications.ts';
 import type { RoutingAnswer } from '../../../../service/api/routing.ts';
-import type { Stories } from '../../../../service/api/stories.ts';
 import { Problem } from '../../../components/notices.tsx';
 import { OptionGroup } from '../../../components/options.tsx';
-import { withQuery } from '../../../core/address.ts';
+import { resource } from '../../../core/api.ts';
 import { useData } from '../../../core/data.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { recipientsOf } from '../../../core/recipients.ts';
@@ -22,10 +21,7 @@ interface WhyNotProps {
 
 export function WhyNot(props: WhyNotProps) {
   const [name, setName] = useState('');
-  const { problem, value: routing } = useData<RoutingAnswer>('tocsin/v1/routing', [
-    'config',
-    'overrides',
-  ]);
+  const { problem, value: routing } = useData('/routing', ['config', 'overrides']);
   const options = (label: string, isPerson: boolean) => {
     const some = routing?.recipients.filter((each) => each.isPerson === isPerson) ?? [];
     return <OptionGroup label={label} names={some.map((each) => each.name).sort()} />;
@@ -59,14 +55,16 @@ interface AnswerProps extends WhyNotProps {
 }
 
 function Answer({ fingerprint, groups, name, routing, since }: AnswerProps) {
-  const { problem, refresh, value } = useData<Stories>(
-    withQuery('tocsin/v1/history/explain', {
-      alert: fingerprint,
-      'why-not': name,
-      quick: 'true',
-      // Without a start, a page for an earlier occurrence of the alert would count.
-      ...(Number.isFinite(since) && { from: new Date(since).toISOString() }),
-      ...(pastPoint !== null && { to: pastPoint }),
+  const { problem, refresh, value } = useData(
+    resource('/history/explain', {
+      query: {
+        alert: fingerprint,
+        'why-not': name,
+        quick: 'true',
+        // Without a start, a page for an earlier occurrence of the alert would count.
+        ...(Number.isFinite(since) && { from: new Date(since).toISOString() }),
+        ...(pastPoint !== null && { to: pastPoint }),
+      },
     }),
   );
   if (problem !== null) return <Problem message={problem} onRetry={refresh} />;

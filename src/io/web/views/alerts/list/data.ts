@@ -7,9 +7,8 @@ import { useMemo, useRef, useState } from 'preact/hooks';
 import type { AckAnswer } from '../../../../service/api/acks.ts';
 import type { AlertAnswer } from '../../../../service/api/alertmanager.ts';
 import type { Changed } from '../../../../service/api/events.ts';
-import type { PendingListAnswer } from '../../../../service/api/watched.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
-import { withQuery } from '../../../core/address.ts';
+import { resource } from '../../../core/api.ts';
 import { useData, type Patch } from '../../../core/data.ts';
 import { filterText, needsServer, type Filter } from '../../../core/filters.ts';
 import { SHORT_LIST_MAX, useSelectedAlerts } from './details.ts';
@@ -35,7 +34,7 @@ export interface AlertsData {
   readonly refresh: () => void;
 }
 
-type AlertAnswers = readonly AlertAnswer[];
+type AlertAnswers = AlertAnswer[];
 
 /**
  * Loads the alerts. The server applies the filters with regular expressions; the caller applies the others, with
@@ -45,13 +44,13 @@ export function useAlerts(filters: readonly Filter[]): AlertsData {
   const filter = filters.filter(needsServer).map(filterText);
   const topics = ['alerts', 'silences', 'config'] as const;
   const [firstPath] = useState(() =>
-    withQuery('tocsin/v1/alerts', { first: FIRST, owners: 'true', filter }),
+    resource('/alerts', { query: { first: FIRST, owners: 'true', filter } }),
   );
   const hasAll = useRef(false);
-  const first = useData<AlertAnswers>(hasAll.current ? null : firstPath);
+  const first = useData(hasAll.current ? null : firstPath);
   const isBegun = first.value !== null || first.problem !== null;
-  const { value, isOld, problem, refresh } = useData<AlertAnswers>(
-    isBegun ? withQuery('api/v2/alerts', { owners: 'true', filter }) : null,
+  const { value, isOld, problem, refresh } = useData(
+    isBegun ? resource('/api/v2/alerts', { query: { owners: 'true', filter } }) : null,
     topics,
     (before, changed) => (before.length < PATCHED_FROM ? null : patchFor(changed, filter)),
   );
@@ -60,12 +59,12 @@ export function useAlerts(filters: readonly Filter[]): AlertsData {
   const known = value ?? (first.value?.length === FIRST ? first.value : null);
   // For pending alerts the server applies all label filters, because it lists only the first `PENDING_MAX` matches.
   const onLabels = filters.filter(({ name }) => !name.startsWith('@')).map(filterText);
-  const waiting = useData<PendingListAnswer>(
-    isBegun ? withQuery('tocsin/v1/pending', { filter: onLabels, limit: PENDING_MAX }) : null,
+  const waiting = useData(
+    isBegun ? resource('/pending', { query: { filter: onLabels, limit: PENDING_MAX } }) : null,
     ['pending', 'config'],
   );
   const pending = useMemo(() => waiting.value?.pending.map(pendingRowOf) ?? [], [waiting.value]);
-  const acked = useData<readonly AckAnswer[]>(isBegun ? 'tocsin/v1/acks' : null, ['acks']);
+  const acked = useData(isBegun ? '/acks' : null, ['acks']);
   const acks = useMemo(
     () => new Map(acked.value?.map((ack) => [ack.fingerprint, ack])),
     [acked.value],
@@ -163,7 +162,7 @@ function patchFor(changed: Changed, filter: readonly string[]): Patch<AlertAnswe
   if (silences === null || silences.length > 0 || alerts.length === 0) return null;
   const gone = new Set(alerts);
   return {
-    path: withQuery('tocsin/v1/alerts', { fingerprint: alerts, owners: 'true', filter }),
+    path: resource('/alerts', { query: { fingerprint: alerts, owners: 'true', filter } }),
     apply: (before, answer) => [
       ...before.filter(({ fingerprint }) => !gone.has(fingerprint)),
       ...answer,

@@ -2,14 +2,13 @@
 
 import { useMemo } from 'preact/hooks';
 import type { AlertDetails } from '../../../../service/api/alert-details.ts';
-import { withQuery } from '../../../core/address.ts';
+import { resource, type QueryAt } from '../../../core/api.ts';
 import { useData, usePolling } from '../../../core/data.ts';
 import type { Topic } from '../../../core/live.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { useDebounced } from '../../../core/use-debounced.ts';
 import { isMuted, type Row } from './rows.ts';
 
-const PATH = 'tocsin/v1/alerts/details';
 /** The most alerts that one request names. It must not exceed `ALERTS_ASKED_MAX` in `service/api/alertmanager.ts`. */
 const ASKED_MAX = 200;
 /** In a longer list, details are loaded for at most this many alerts of each group on the screen. */
@@ -26,7 +25,7 @@ export type DetailsByAlert = ReadonlyMap<string, AlertDetails>;
 export function useDetails(visible: readonly (readonly Row[])[] | null): DetailsByAlert {
   const fingerprint = visible?.flatMap(sampleOf).slice(0, ASKED_MAX).toSorted() ?? [];
   const ofVisible = useDebounced(
-    fingerprint.length === 0 ? null : withQuery(PATH, { fingerprint }),
+    fingerprint.length === 0 ? null : resource('/alerts/details', { query: { fingerprint } }),
   );
   const topics = [
     'notifications',
@@ -36,8 +35,8 @@ export function useDetails(visible: readonly (readonly Row[])[] | null): Details
     'overrides',
     'config',
   ] as const;
-  const { refresh, value } = useData<readonly AlertDetails[]>(
-    visible === null ? PATH : ofVisible,
+  const { refresh, value } = useData(
+    visible === null ? '/alerts/details' : ofVisible,
     visible === null ? [...topics, 'alerts'] : topics,
   );
   usePolling(refresh, pastPoint === null);
@@ -61,10 +60,8 @@ function sampleOf(rows: readonly Row[]): readonly string[] {
  * loaded only while the user searches.
  */
 export function useOnCallNames(isSearching: boolean): ReadonlyMap<string, string> {
-  const { value } = useData<readonly AlertDetails[]>(
-    isSearching ? `${PATH}?hasPolicy=true` : null,
-    ['alerts', 'escalations', 'acks', 'config'],
-  );
+  const path = resource('/alerts/details', { query: { hasPolicy: true } });
+  const { value } = useData(isSearching ? path : null, ['alerts', 'escalations', 'acks', 'config']);
   return useMemo(
     () =>
       new Map(
@@ -90,12 +87,12 @@ interface Selected {
  * a member of an earlier release ignores the query and lists all alerts.
  */
 export function useSelectedAlerts(
-  query: Readonly<Record<string, string | readonly string[]>> | null,
+  query: QueryAt<'/alerts/details'> | null,
   topics: readonly Topic[],
   isSelected: (details: AlertDetails) => boolean,
 ): Selected {
-  const path = query && withQuery(PATH, query);
-  const { isOld, problem, value } = useData<readonly AlertDetails[]>(path, topics);
+  const path = query && resource('/alerts/details', { query });
+  const { isOld, problem, value } = useData(path, topics);
   // Going through a string keeps the identity of the set as long as its content is the same.
   const text = useMemo(() => {
     const selected = path === null ? [] : (value?.filter(isSelected) ?? []);

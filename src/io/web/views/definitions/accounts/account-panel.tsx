@@ -1,7 +1,6 @@
 /** Lets an admin invite a person, change the role, and end the account. People and the guided setup both show it. */
 
 import { useEffect, useState } from 'preact/hooks';
-import type { SignInMethods } from '../../../../service/api/administration.ts';
 import type { AccountRow, InvitationAnswer } from '../../../../service/api/people/accounts.ts';
 import { Button } from '../../../components/button.tsx';
 import { Command } from '../../../components/command.tsx';
@@ -13,8 +12,8 @@ import { Note } from '../../../components/signs.tsx';
 import { signedInName } from '../../../core/access.ts';
 import { useData } from '../../../core/data.ts';
 import { momentText } from '../../../core/days.ts';
+import { call } from '../../../core/request.ts';
 import { SelectField, useAction } from '../../setup/parts.tsx';
-import { request } from '../editor/requests.ts';
 import { isLocalUrl } from '../node-url.ts';
 import { ServerWarnings, showLateWarnings } from '../warnings/warnings.tsx';
 import { addedPerson, useAccounts } from './logins.ts';
@@ -52,25 +51,21 @@ export function AccountPanel({ isNew = false, person }: AccountPanelProps) {
   const role = chosen ?? account?.role ?? 'responder';
   const isOwn = signedInName() === person;
   const change = async <T extends Pick<InvitationAnswer, 'warnings'>>(
-    method: string,
-    part: string,
-    body?: object,
+    request: Promise<T>,
   ): Promise<T> => {
-    const answer = await request<T>(
-      method,
-      `tocsin/v1/people/${encodeURIComponent(person)}/${part}`,
-      { body },
-    );
+    const answer = await request;
     // An admin who gives up their own role no longer sees this panel.
     if (isOwn) void showLateWarnings('Your account has changed', answer);
     else setWarnings(answer.warnings);
     accounts.refresh();
     return answer;
   };
-  const invite = async (): Promise<void> =>
-    setInvitation(await change<InvitationAnswer>('POST', 'invitation', { role: chosen }));
+  const invite = async (): Promise<void> => {
+    const body = { role: chosen };
+    setInvitation(await change(call('POST /people/{name}/invitation', { name: person, body })));
+  };
   const saveRole = async (next = role): Promise<void> => {
-    await change('PUT', 'account', { role: next });
+    await change(call('PUT /people/{name}/account', { name: person, body: { role: next } }));
     showMessage(`${person} now has the role ${next}.`);
   };
   const pickRole = (next: Role): void => {
@@ -79,10 +74,10 @@ export function AccountPanel({ isNew = false, person }: AccountPanelProps) {
     if (invitation !== null && !isOwn) run(() => saveRole(next));
   };
   const end = async (): Promise<void> => {
-    await change('DELETE', 'account');
+    await change(call('DELETE /people/{name}/account', { name: person }));
     setInvitation(null);
   };
-  const methods = useData<SignInMethods>('login/methods').value;
+  const methods = useData('/login/methods').value;
   const hasSingleSignOn = methods && (methods.oidc || methods.proxy !== undefined);
   useEffect(() => {
     if (isNew && hasSingleSignOn === false) run(invite);

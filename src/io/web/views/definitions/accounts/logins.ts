@@ -1,7 +1,6 @@
 /** Finds out how each person signs in: with an account, with a password of the file, or with single sign-on. */
 
 import { signal } from '@preact/signals';
-import type { SignInMethods } from '../../../../service/api/administration.ts';
 import type { DefinitionItem } from '../../../../service/api/definitions.ts';
 import type { SetupProgress } from '../../../../service/api/forms.ts';
 import type { AccountRow } from '../../../../service/api/people/accounts.ts';
@@ -22,9 +21,7 @@ export function managesAccounts(): boolean {
 }
 
 export function useAccounts(): Data<readonly AccountRow[]> {
-  const accounts = useData<readonly AccountRow[]>(managesAccounts() ? 'tocsin/v1/accounts' : null, [
-    'config',
-  ]);
+  const accounts = useData(managesAccounts() ? '/accounts' : null, ['config']);
   // A redeemed invitation causes no event.
   usePolling(accounts.refresh, managesAccounts());
   return accounts;
@@ -43,7 +40,7 @@ export function useLogins(
   progress: SetupProgress | null,
 ): ((person: DefinitionItem) => Login) | null {
   const users = isPortOpen() ? undefined : progress?.fileUsers;
-  const methods = useData<SignInMethods>(users === undefined ? null : 'login/methods').value;
+  const methods = useData(users === undefined ? null : '/login/methods').value;
   const accounts = useAccounts().value;
   if (users === undefined || methods === null || (methods.accounts && accounts === null))
     return null;

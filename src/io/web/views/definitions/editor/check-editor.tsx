@@ -3,6 +3,7 @@
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
 import { Button } from '../../../components/button.tsx';
 import { messageOf } from '../../../core/data.ts';
+import { hasStatus } from '../../../core/request.ts';
 import { isOtherTeam } from '../ownership.ts';
 import { FieldWarnings } from '../warnings/field-warnings.tsx';
 import { isMap, type Definition } from '../words.ts';
@@ -29,7 +30,6 @@ import { hasUnitOfReadings, Preview } from './preview.tsx';
 import { problemsOf } from './problems.ts';
 import { extentOf, useRecorded } from './recorded.ts';
 import { RenameNotice } from './renaming.tsx';
-import { hasStatus } from './requests.ts';
 import { SeriesField } from './series-field.tsx';
 import { SummaryField } from './summary-field.tsx';
 import { TeamField, TeamWay } from './team-field.tsx';

@@ -10,6 +10,7 @@ import type { DefinitionItem } from '../../../../service/api/definitions.ts';
 import type { RoutingAnswer } from '../../../../service/api/routing.ts';
 import { access } from '../../../core/access.ts';
 import { selects } from '../../../core/filters.ts';
+import { call } from '../../../core/request.ts';
 import { routesTo } from '../../on-call/policies.tsx';
 import { ownDefinitions } from '../../setup/own.ts';
 import { quietPolicyFor, splitQuietRoute, withQuietRoute } from '../intakes/severities.ts';
@@ -17,7 +18,6 @@ import { teamToReturnTo } from '../kinds.ts';
 import { isOtherTeam } from '../ownership.ts';
 import { isMap, type Definition } from '../words.ts';
 import { boundsOf, routesOf, withKey } from './draft.ts';
-import { request } from './requests.ts';
 
 type Lists = Readonly<
   Record<'policies' | 'schedules' | 'subscriptions', readonly DefinitionItem[]>
@@ -41,13 +41,12 @@ export function isSource(kind: DefinitionKind): boolean {
 export async function loadTeamWays(kind: DefinitionKind): Promise<void> {
   loaded = null;
   if (!isSource(kind) || access.peek()?.teams === undefined) return;
-  const itemsOf = (listed: DefinitionKind) =>
-    request<readonly DefinitionItem[]>('GET', `tocsin/v1/definitions/${listed}`, {});
+  const itemsOf = (listed: DefinitionKind) => call(`GET /definitions/${listed}`, {});
   loaded = await Promise.all([
     itemsOf('escalations'),
     itemsOf('schedules'),
     itemsOf('subscriptions'),
-    request<RoutingAnswer>('GET', 'tocsin/v1/routing', {}),
+    call('GET /routing', {}),
   ]).then(
     ([policies, schedules, subscriptions, routing]) => ({
       policies,

@@ -14,6 +14,7 @@ import { messageOf } from '../../../core/data.ts';
 import { keepDraftTest, keepTestOfSameChannels } from '../../../core/last-tests.ts';
 import { onChange } from '../../../core/live.ts';
 import { pastPoint } from '../../../core/past.ts';
+import { hasStatus } from '../../../core/request.ts';
 import { go, leaving } from '../../../core/router.ts';
 import { author } from '../../../core/settings.ts';
 import { KINDS, linkAfterEditing } from '../kinds.ts';
@@ -25,7 +26,7 @@ import { withChosenTeam, withOwnTeam } from './chosen-team.ts';
 import { fieldText } from './draft.ts';
 import { problemsOf, type KeyProblem } from './problems.ts';
 import type { readYaml } from './read-yaml.ts';
-import { dryRun, hasStatus, readItem, renameItem, requireFreeName, writeItem } from './requests.ts';
+import { dryRun, readItem, renameItem, requireFreeName, writeItem } from './requests.ts';
 import { useAnswer } from './use-answer.ts';
 
 export interface Subject {

@@ -4,7 +4,6 @@
  */
 
 import { useId } from 'preact/hooks';
-import type { RoutingAnswer } from '../../../../service/api/routing.ts';
 import { Button } from '../../../components/button.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { TeamOptions } from '../../../components/teams/by-team.tsx';
@@ -26,7 +25,7 @@ export function NotifyField({
   readonly isOfFile: boolean;
 }) {
   const id = useId();
-  const { problem, refresh, value } = useData<RoutingAnswer>('tocsin/v1/routing', ['config']);
+  const { problem, refresh, value } = useData('/routing', ['config']);
   usePolling(refresh, pastPoint === null);
   const root = value?.routes[0];
   const isRootSilent =

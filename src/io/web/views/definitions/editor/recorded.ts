@@ -3,12 +3,11 @@
 import type { ReadingsAnswer } from '../../../../service/api/history.ts';
 import type { Preview as PreviewAnswer } from '../../../../service/api/preview.ts';
 import type { SeriesSearchAnswer } from '../../../../service/api/watched.ts';
-import { withQuery } from '../../../core/address.ts';
+import { resource } from '../../../core/api.ts';
 import { pastPoint, shownAt } from '../../../core/past.ts';
-import { read } from '../../../core/request.ts';
+import { call, hasStatus, read } from '../../../core/request.ts';
 import type { Definition } from '../words.ts';
 import { inputsOf, type Extent } from './draft.ts';
-import { hasStatus, request } from './requests.ts';
 import { useAnswer, type Answer } from './use-answer.ts';
 
 export interface Recorded {
@@ -48,11 +47,11 @@ export function useRecorded(check: Definition, hours: number, round: number): Re
   const hasExpression = patterns[0] !== '' && ('value' in check || 'when' in check);
   const isWorthAsking =
     range !== null && (isKnown || isMalformed || hasExpression || patterns.length > 1);
-  const body = { check, ...range, plot: true };
+  const body = { check, from: '', ...range, plot: true };
   const preview = useAnswer(
     isWorthAsking ? JSON.stringify([body, round]) : null,
     PREVIEW_PAUSE_MS,
-    (signal) => request<PreviewAnswer>('POST', 'tocsin/v1/preview', { body, signal }),
+    (signal) => call('POST /preview', { body, signal }),
   );
   // Until the preview has said which series fire, plot the first series that match.
   const plot = preview.value?.plot;
@@ -68,8 +67,8 @@ export function useRecorded(check: Definition, hours: number, round: number): Re
 
 async function matching(match: string, signal: AbortSignal) {
   if (match === '') return undefined;
-  const path = withQuery('tocsin/v1/series', { match, patternOnly: 'true', limit: PLOTTED_MAX });
-  return read<SeriesSearchAnswer>(path, signal).catch((error: unknown) => {
+  const path = resource('/series', { query: { match, patternOnly: 'true', limit: PLOTTED_MAX } });
+  return read(path, signal).catch((error: unknown) => {
     if (hasStatus(error, 400)) return undefined;
     throw error;
   });
@@ -98,8 +97,7 @@ async function readingsOf(
   const readAll = async (from: string, step: string): Promise<readonly ReadingsAnswer[]> => {
     const all: ReadingsAnswer[] = [];
     for (const series of names) {
-      const path = withQuery('tocsin/v1/readings', { ...range, series, from, step });
-      all.push(await request<ReadingsAnswer>('GET', path, { signal }));
+      all.push(await call('GET /readings', { query: { ...range, series, from, step }, signal }));
     }
     return all;
   };

@@ -10,34 +10,16 @@ import type {
 import type { SubscriptionPreview } from '../../../../service/api/routing.ts';
 import { messageOf } from '../../../core/data.ts';
 import { nounOf } from '../../../core/nouns.ts';
-import { fetchResponse, RequestError } from '../../../core/request.ts';
+import { call, hasStatus, RequestError } from '../../../core/request.ts';
 import type { Definition } from '../words.ts';
 
 const TIMEOUT_MS = 30_000;
 
-type Headers = Readonly<Record<string, string>>;
-
-export async function request<T>(
-  method: string,
-  path: string,
-  options: { readonly body?: unknown; readonly headers?: Headers; readonly signal?: AbortSignal },
-): Promise<T> {
-  const { body, signal = AbortSignal.timeout(TIMEOUT_MS) } = options;
-  const json = 'application/json';
-  const headers = { Accept: json, 'Content-Type': json, ...options.headers };
-  const sent = body === undefined ? {} : { body: JSON.stringify(body) };
-  const answer = await fetchResponse(path, { method, headers, cache: 'no-store', ...sent }, signal);
-  return (await answer.json()) as T;
-}
-
-export function hasStatus(error: unknown, status: number): boolean {
-  return error instanceof RequestError && error.status === status;
-}
-
-function pathOf(kind: DefinitionKind, name: string): string {
+/** Returns the input that names a definition. */
+function named(name: string): { readonly name: string; readonly signal: AbortSignal } {
   // A browser would resolve an empty name, `.` or `..` as part of the path, and request a different resource.
   if (/^\.{0,2}$/.test(name)) throw new RequestError(400, 'name: type a name.');
-  return `tocsin/v1/definitions/${kind}/${encodeURIComponent(name.toWellFormed())}`;
+  return { name, signal: AbortSignal.timeout(TIMEOUT_MS) };
 }
 
 /**
@@ -50,19 +32,17 @@ export async function readItem(
   position = 0,
 ): Promise<DefinitionItem | null> {
   if (position > 0) {
-    const all = await request<readonly DefinitionItem[]>(
-      'GET',
-      `tocsin/v1/definitions/${kind}`,
-      {},
-    );
+    const all = await call(`GET /definitions/${kind}`, {});
     return all.filter((each) => each.name === name)[position] ?? null;
   }
   // Tags keep each secret with its channel, whichever channels the user or another editor removes.
-  const query = kind === 'people' || kind === 'receivers' ? '?tagged=true' : '';
-  return request<DefinitionItem>('GET', pathOf(kind, name) + query, {}).catch((error: unknown) => {
-    if (hasStatus(error, 404)) return null;
-    throw error;
-  });
+  const query = { tagged: kind === 'people' || kind === 'receivers' || null };
+  return call(`GET /definitions/${kind}/{name}`, { ...named(name), query }).catch(
+    (error: unknown) => {
+      if (hasStatus(error, 404)) return null;
+      throw error;
+    },
+  );
 }
 
 /** Rejects if `name` cannot be the new name of a definition of this kind. */
@@ -84,8 +64,8 @@ export async function renameItem(
   to: string,
 ): Promise<readonly string[]> {
   try {
-    const path = `${pathOf(kind, from)}/rename`;
-    const answer = await request<Partial<DefinitionItem>>('POST', path, { body: { name: to } });
+    const body = { name: to };
+    const answer = await call(`POST /definitions/${kind}/{name}/rename`, { ...named(from), body });
     return answer.warnings ?? [];
   } catch (error) {
     if (!hasStatus(error, 400) && !hasStatus(error, 409)) throw error;
@@ -104,9 +84,11 @@ export async function writeItem<Written extends Definition | null>(
   over: DefinitionItem | null,
 ): Promise<Written extends null ? Partial<DefinitionItem> : DefinitionItem> {
   const headers = over === null ? { 'If-None-Match': '*' } : { 'If-Match': `"${over.version}"` };
-  const method = definition === null ? 'DELETE' : 'PUT';
-  const options = { headers, body: definition ?? undefined };
-  return request(method, pathOf(kind, name), options);
+  const input = { ...named(name), headers };
+  const answer = await (definition === null
+    ? call(`DELETE /definitions/${kind}/{name}`, input)
+    : call(`PUT /definitions/${kind}/{name}`, { ...input, body: definition }));
+  return answer as Written extends null ? Partial<DefinitionItem> : DefinitionItem;
 }
 
 /**
@@ -120,9 +102,13 @@ export async function dryRun(
   body: PlannedChange,
   over: DefinitionItem | null,
 ): Promise<ChangeWarnings> {
-  const headers: Headers = over === null ? { 'If-None-Match': '*' } : {};
+  const headers: Record<string, string> = over === null ? { 'If-None-Match': '*' } : {};
   try {
-    return await request('POST', `${pathOf(kind, name)}/dry-run`, { body, headers });
+    return await call(`POST /definitions/${kind}/{name}/dry-run`, {
+      ...named(name),
+      body,
+      headers,
+    });
   } catch (error) {
     const isRefused = [400, 401, 403].some((status) => hasStatus(error, status));
     const warnings = isRefused ? [] : [unknownConsequencesWarning('the dry run has failed')];
@@ -132,10 +118,10 @@ export async function dryRun(
 
 /** Asks what an unsaved subscription would do. If `onlyFiring` is false, the preview also covers the last day. */
 export function previewSubscription(
-  subscription: object,
+  subscription: Definition,
   signal: AbortSignal,
   onlyFiring = true,
 ): Promise<SubscriptionPreview> {
   const body = { subscription, onlyFiring };
-  return request('POST', 'tocsin/v1/subscription-preview', { body, signal });
+  return call('POST /subscription-preview', { body, signal });
 }

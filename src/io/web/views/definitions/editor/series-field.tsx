@@ -2,7 +2,7 @@
 
 import { useEffect, useId, useMemo, useRef, useState } from 'preact/hooks';
 import type { SeriesSearchAnswer } from '../../../../service/api/watched.ts';
-import { withQuery } from '../../../core/address.ts';
+import { resource } from '../../../core/api.ts';
 import { counted } from '../../../core/counted.ts';
 import { read } from '../../../core/request.ts';
 import { completionsOf, fragmentsOf, literalPattern } from './completions.ts';
@@ -27,13 +27,13 @@ export function SeriesField({ faults, matched, onChange, pattern, title }: Serie
   const input = useRef<HTMLInputElement>(null);
   const [isWanted, setWanted] = useState(false);
   const [active, setActive] = useState(-1);
-  const path = withQuery('tocsin/v1/series', {
-    search: fragmentsOf(pattern)[0],
-    limit: SEARCHED_MAX,
+  const path = resource('/series', {
+    query: {
+      search: fragmentsOf(pattern)[0],
+      limit: SEARCHED_MAX,
+    },
   });
-  const found = useAnswer(isWanted ? path : null, PAUSE_MS, (signal) =>
-    read<SeriesSearchAnswer>(path, signal),
-  ).value;
+  const found = useAnswer(isWanted ? path : null, PAUSE_MS, (signal) => read(path, signal)).value;
   const options = useMemo(() => completionsOf(pattern, found?.series ?? []), [pattern, found]);
   const isOpen = isWanted && options.some(({ text }) => text !== pattern);
   useEffect(() => {

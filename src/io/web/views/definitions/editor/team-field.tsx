@@ -4,7 +4,6 @@
  */
 
 import { useId } from 'preact/hooks';
-import type { DefinitionItem } from '../../../../service/api/definitions.ts';
 import { Options } from '../../../components/options.tsx';
 import { access } from '../../../core/access.ts';
 import { useData } from '../../../core/data.ts';
@@ -18,8 +17,8 @@ import { FieldErrors, type Form } from './fields.tsx';
 
 export function TeamField({ form }: { readonly form: Form }) {
   const id = useId();
-  const path = access.value?.teams === undefined ? null : 'tocsin/v1/definitions/teams';
-  const teams = useData<readonly DefinitionItem[]>(path, ['config']).value ?? [];
+  const path = access.value?.teams === undefined ? null : '/definitions/teams';
+  const teams = useData(path, ['config']).value ?? [];
   const [chosen, faults] = [fieldText(form.check['team']), form.faultsOf('team')];
   if (path === null && chosen === '') return null;
   const offered = teams.map(({ name }) => name).filter((name) => !isOtherTeam(name));

@@ -4,7 +4,6 @@ import type { ComponentChildren } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import { answerText } from '../../../../base/lib/text/failure-text.ts';
 import type { FormField } from '../../../../service/api/forms.ts';
-import type { IntegrationAnswer } from '../../../../service/api/notifications.ts';
 import { Button } from '../../../components/button.tsx';
 import { useData } from '../../../core/data.ts';
 import { storedPosition } from '../editor/masks.ts';
@@ -41,10 +40,7 @@ export function Channels({ children, path, types }: ChannelsProps) {
     return all.map((_, i) => ({ item, key, i, title: i === 0 ? title : `${title} ${i + 1}` }));
   });
   const { base, conflict } = editing;
-  const deliveries = useData<readonly IntegrationAnswer[]>(base && 'tocsin/v1/integrations', [
-    'notifications',
-    'config',
-  ]).value;
+  const deliveries = useData(base && '/integrations', ['notifications', 'config']).value;
   const failureOf = (key: string, i: number) => {
     // During a conflict, the positions of the integrations belong to the other version.
     if (base === null || conflict !== null) return null;

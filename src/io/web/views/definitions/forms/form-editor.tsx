@@ -13,6 +13,7 @@ import { TestPanel } from '../../../components/notifications/test-panel.tsx';
 import { Note } from '../../../components/signs.tsx';
 import { byTeam } from '../../../components/teams/by-team.tsx';
 import { access } from '../../../core/access.ts';
+import { resource } from '../../../core/api.ts';
 import { useData } from '../../../core/data.ts';
 import { route } from '../../../core/router.ts';
 import { proposedRoutes, setup } from '../../../core/setup.ts';
@@ -76,7 +77,7 @@ interface FormEditorProps {
 }
 
 export function FormEditor({ copy, item, kind, tool }: FormEditorProps) {
-  const { problem, refresh, value } = useData<FormField>(`tocsin/v1/forms/${kind}`);
+  const { problem, refresh, value } = useData(resource('/forms/{kind}', { kind }));
   const { isBusy, trimmed } = useWithoutEndedRotations(kind, item);
   if (value !== null && !isBusy)
     return <Loaded {...{ copy, item, kind, tool, trimmed }} form={value} />;
@@ -284,13 +285,10 @@ function useNamesOf(
   wanted: readonly DefinitionKind[],
   needsChannel = false,
 ): Draft['names'] {
-  const path = wanted.includes(kind) ? `tocsin/v1/definitions/${kind}` : null;
-  const { value } = useData<readonly DefinitionItem[]>(path, ['config']);
+  const path = wanted.includes(kind) ? (`/definitions/${kind}` as const) : null;
+  const { value } = useData(path, ['config']);
   const needsTeams = path !== null && kind === 'people' && access.value?.teams !== undefined;
-  const teams = useData<readonly DefinitionItem[]>(
-    needsTeams ? 'tocsin/v1/definitions/teams' : null,
-    ['config'],
-  ).value;
+  const teams = useData(needsTeams ? '/definitions/teams' : null, ['config']).value;
   return useMemo(() => {
     if (value === null) return {};
     // A member of several teams is listed once, and under a team of the user if possible.

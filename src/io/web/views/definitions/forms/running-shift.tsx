@@ -8,11 +8,12 @@ import type { DefinitionItem } from '../../../../service/api/definitions.ts';
 import type { FormKind, MovedShift, OnCallPreview } from '../../../../service/api/forms.ts';
 import type { BackupOffer } from '../../../../service/api/schedules.ts';
 import { Icon } from '../../../components/icon.tsx';
+import type { BodyAt } from '../../../core/api.ts';
 import { momentText } from '../../../core/days.ts';
+import { call, hasStatus } from '../../../core/request.ts';
 import { linkTo } from '../../../core/router.ts';
 import { BackupButton, saveBackupKey } from '../backup-button.tsx';
 import type { Editing } from '../editor/editing.ts';
-import { hasStatus, request } from '../editor/requests.ts';
 import { useAnswer } from '../editor/use-answer.ts';
 import { namesText } from '../sentences.ts';
 import { ServerWarnings } from '../warnings/warnings.tsx';
@@ -25,17 +26,18 @@ const PAUSE_MS = 250;
 /** The most moved shifts that the form names. More would cover the page. */
 const NAMED_MAX = 3;
 
-function askPreview(body: object, signal?: AbortSignal): Promise<OnCallPreview> {
+function askPreview(
+  body: BodyAt<'POST /on-call-preview'>,
+  signal?: AbortSignal,
+): Promise<OnCallPreview> {
   const options = { body, ...(signal && { signal }) };
-  return request<OnCallPreview>('POST', 'tocsin/v1/on-call-preview', options).catch(
-    (error: unknown) => {
-      // The editor would take a 404 for a deleted definition.
-      if (!hasStatus(error, 404)) throw error;
-      throw new Error(
-        'A member of an earlier release has answered. Try again, or finish the upgrade.',
-      );
-    },
-  );
+  return call('POST /on-call-preview', options).catch((error: unknown) => {
+    // The editor would take a 404 for a deleted definition.
+    if (!hasStatus(error, 404)) throw error;
+    throw new Error(
+      'A member of an earlier release has answered. Try again, or finish the upgrade.',
+    );
+  });
 }
 
 /**
@@ -46,7 +48,9 @@ export function useWithoutEndedRotations(kind: FormKind, item: DefinitionItem | 
   const { definition = {}, name = '', owner } = item ?? {};
   const rotations = listOf(definition['rotations']);
   const key = kind === 'schedules' && owner === 'api' && rotations.length > 1 ? name : null;
-  const { isBusy, value } = useAnswer(key, 0, () => askPreview({ kind, name, definition }));
+  const { isBusy, value } = useAnswer(key, 0, () =>
+    askPreview({ kind: 'schedules', name, definition }),
+  );
   const kept = keptItems(rotations, (i) => !value?.endedRotations.includes(i));
   // A schedule needs at least one rotation.
   const canDrop = kept.length > 0 && kept.length < rotations.length;
@@ -64,7 +68,10 @@ export function useRunningShift(editing: Editing) {
   // A refused save asks again, because a shift may have ended since the last answer.
   const key = canMove && isChanged && draft ? JSON.stringify([draft, refusals, addedKeys]) : null;
   const { isBusy, value } = useAnswer(key, PAUSE_MS, (signal) =>
-    askPreview({ kind, name, definition: draft }, signal),
+    askPreview(
+      { kind: kind === 'schedules' ? kind : 'time_intervals', name, definition: draft ?? {} },
+      signal,
+    ),
   );
   const deferred = isDeferring ? value?.deferred : null;
   const moved = (deferred ?? value)?.movedShifts ?? [];

@@ -1,15 +1,14 @@
 /** The calendar of a schedule that is being edited. The server computes the shifts from the draft. */
 
 import { useState } from 'preact/hooks';
-import type { ListedShift } from '../../../../service/api/schedules.ts';
 import { Button } from '../../../components/button.tsx';
 import { Mark } from '../../../components/mark.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { spanOf, Week } from '../../../components/time/week.tsx';
 import { messageOf } from '../../../core/data.ts';
 import { dayOf, daysAfter, momentText, mondayOf, startOf } from '../../../core/days.ts';
+import { call, hasStatus } from '../../../core/request.ts';
 import { now, zoneName } from '../../../core/time.ts';
-import { hasStatus, request } from '../editor/requests.ts';
 import { useAnswer } from '../editor/use-answer.ts';
 import { isMap, type Definition } from '../words.ts';
 import { keptItems } from './rotation-order.ts';
@@ -36,9 +35,13 @@ export function ShiftsPreview({ schedule }: { readonly schedule: Definition }) {
   const first = daysAfter(mondayOf(dayOf(present)), page * WEEKS * 7);
   const [from, to] = [startOf(first), startOf(daysAfter(first, WEEKS * 7))];
   const draft = withoutBlanks(schedule);
-  const body = { schedule: draft, from: new Date(from), to: new Date(to) };
+  const body = {
+    schedule: draft ?? {},
+    from: new Date(from).toISOString(),
+    to: new Date(to).toISOString(),
+  };
   const { error, isBusy, value } = useAnswer(draft && JSON.stringify(body), PAUSE_MS, (signal) =>
-    request<readonly ListedShift[]>('POST', 'tocsin/v1/schedule-preview', { body, signal }),
+    call('POST /schedule-preview', { body, signal }),
   );
   const spans = (value ?? []).map(spanOf);
   const coming = spans.filter(({ end }) => end > present);

@@ -1,7 +1,5 @@
 /** Finds the ntfy server that the team uses, so that a new channel does not send pages to ntfy.sh by accident. */
 
-import type { DefinitionItem } from '../../../../service/api/definitions.ts';
-import type { SetupProgress } from '../../../../service/api/forms.ts';
 import { read } from '../../../core/request.ts';
 import { listOf, valueAt } from './values.ts';
 
@@ -10,9 +8,9 @@ import { listOf, valueAt } from './values.ts';
  * `global` names a server: a channel with its own `api_url` would not inherit the token.
  */
 export async function usualNtfyServer(): Promise<string | undefined> {
-  const setup = await read<SetupProgress>('tocsin/v1/setup').catch(() => null);
+  const setup = await read('/setup').catch(() => null);
   if (setup?.providers.ntfy) return undefined;
-  const people = await read<DefinitionItem[]>('tocsin/v1/definitions/people').catch(() => []);
+  const people = await read('/definitions/people').catch(() => []);
   const counts = new Map<unknown, number>();
   for (const channel of people.flatMap(({ definition }) => listOf(definition['ntfy_configs']))) {
     const url = valueAt(channel, ['api_url']);

@@ -9,12 +9,13 @@ import { Mark } from '../../../components/mark.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { Time } from '../../../components/time/time.tsx';
 import { access } from '../../../core/access.ts';
+import { resource } from '../../../core/api.ts';
 import { counted } from '../../../core/counted.ts';
 import { messageOf, useData, usePolling } from '../../../core/data.ts';
 import { pastPoint } from '../../../core/past.ts';
+import { call, hasStatus } from '../../../core/request.ts';
 import type { Editing } from '../editor/editing.ts';
 import { problemsOf, type KeyProblem } from '../editor/problems.ts';
-import { hasStatus, request } from '../editor/requests.ts';
 import { useAnswer } from '../editor/use-answer.ts';
 import { randomKey } from '../forms/values.ts';
 import { indentedJson } from './indented-json.ts';
@@ -38,10 +39,9 @@ type BodyPreview = ReturnType<typeof useBodyPreview>;
 export function useBodyPreview({ base, definition, kind, name }: Editing, tool: Tool | undefined) {
   const isAdmin = access.value?.scopes.includes('admin') === true;
   const isOn = kind === 'intakes' && isAdmin && pastPoint === null;
-  const path = `tocsin/v1/intakes/${/^[\w-]+$/.test(name) ? name : 'draft'}`;
-  const received = useData<LastBodyAnswer>(isOn && base !== null ? `${path}/last-body` : null, [
-    'alerts',
-  ]);
+  const intake = { name: /^[\w-]+$/.test(name) ? name : 'draft' };
+  const path = resource('/intakes/{name}/last-body', intake);
+  const received = useData(isOn && base !== null ? path : null, ['alerts']);
   usePolling(received.refresh);
   const last = received.value?.last ?? null;
   /** What the user has entered in place of the last body. A new event then no longer replaces it. */
@@ -61,7 +61,7 @@ export function useBodyPreview({ base, definition, kind, name }: Editing, tool: 
       const draft = { key: randomKey(), labels, mapping, severity };
       // The server refuses a draft under a name that the file owns, and the form cannot change such an intake.
       const body = { body: text, route, ...(base?.owner !== 'file' && { definition: draft }) };
-      return request<IntakePreview>('POST', `${path}/preview`, { body, signal });
+      return call('POST /intakes/{name}/preview', { ...intake, body, signal });
     },
   );
   const invalid = hasStatus(answer.error, 400) ? problemsOf(messageOf(answer.error)) : [];

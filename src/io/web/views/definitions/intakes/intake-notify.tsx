@@ -1,7 +1,6 @@
 /** The fields that choose whom an intake notifies, and which of its severities page. */
 
 import type { DefinitionItem } from '../../../../service/api/definitions.ts';
-import type { RoutingAnswer } from '../../../../service/api/routing.ts';
 import { Note } from '../../../components/signs.tsx';
 import { useData } from '../../../core/data.ts';
 import { isQuietPolicy } from '../../setup/own.ts';
@@ -31,8 +30,8 @@ const CONDITIONS = ['matchers', 'match', 'match_re', 'routes'];
 
 /** The field Notify does not see the quiet route. So that route stays first, whatever the user adds or removes. */
 export function IntakeNotify({ form, isOfFile }: Props) {
-  const path = 'tocsin/v1/definitions/escalations';
-  const policies = useData<readonly DefinitionItem[]>(path, ['config']).value;
+  const path = '/definitions/escalations';
+  const policies = useData(path, ['config']).value;
   const change = (edit: (intake: Definition) => Definition): void =>
     form.change((intake) => {
       const [quiet, rest] = splitQuietRoute(intake);
@@ -66,7 +65,7 @@ interface SeveritiesProps extends Pick<Props, 'form'> {
 }
 
 function Severities({ form, policies }: SeveritiesProps) {
-  const routing = useData<RoutingAnswer>('tocsin/v1/routing', ['config']).value;
+  const routing = useData('/routing', ['config']).value;
   if (routing === null) return null;
   const team = { policies, isDefaultHeard: hasHeardDefault(routing) };
   const [quiet, rest] = splitQuietRoute(form.check);

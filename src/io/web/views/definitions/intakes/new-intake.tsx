@@ -1,13 +1,13 @@
 /** The beginning of a new intake: the choice of a tool, and the draft that the editor proposes for that tool. */
 
 import { useEffect } from 'preact/hooks';
-import type { DefinitionItem } from '../../../../service/api/definitions.ts';
+import type { DefinitionItem, DefinitionKind } from '../../../../service/api/definitions.ts';
 import type { RoutingAnswer } from '../../../../service/api/routing.ts';
 import { Help, HELP_OF_KIND } from '../../../components/help.tsx';
 import { access } from '../../../core/access.ts';
+import { call } from '../../../core/request.ts';
 import { route } from '../../../core/router.ts';
 import { isQuietPolicy, ownDefinitions } from '../../setup/own.ts';
-import { request } from '../editor/requests.ts';
 import { randomKey } from '../forms/values.ts';
 import { editLink, linkAfterEditing } from '../kinds.ts';
 import type { Definition } from '../words.ts';
@@ -66,14 +66,14 @@ export function intakeFor(
 
 /** Reads what the cluster has, and returns the first draft of an intake for `tool`. It pages the team that the address names, or else the user's team. */
 export async function proposeIntake(tool: Tool): Promise<Definition> {
-  const itemsOf = (kind: string) =>
-    request<readonly DefinitionItem[]>('GET', `tocsin/v1/definitions/${kind}`, {});
+  const itemsOf = (kind: DefinitionKind): Promise<readonly DefinitionItem[]> =>
+    call(`GET /definitions/${kind}`, {});
   const [intakes, policies, schedules, subscriptions, routing] = await Promise.all([
     itemsOf('intakes'),
     itemsOf('escalations'),
     itemsOf('schedules'),
     itemsOf('subscriptions'),
-    request<RoutingAnswer>('GET', 'tocsin/v1/routing', {}),
+    call('GET /routing', {}),
   ]);
   const all = { policies, schedules, subscriptions };
   const asked = route.peek().query.get('team');

@@ -21,7 +21,7 @@ type Deliveries = readonly IntegrationAnswer[];
 
 /** Loads the delivery statistics of all channels. The list is empty until the server has answered. */
 export function useDeliveries(): Deliveries {
-  return useData<Deliveries>('tocsin/v1/integrations', ['notifications', 'config']).value ?? [];
+  return useData('/integrations', ['notifications', 'config']).value ?? [];
 }
 
 /** Returns the names of the people and receivers that have a failing channel. */

@@ -22,7 +22,7 @@ interface DefinitionListProps extends TabProps {
 
 export function DefinitionList(props: DefinitionListProps) {
   const { children, kind, purpose, query, troubled = [] } = props;
-  const data = useData<readonly DefinitionItem[]>(`tocsin/v1/definitions/${kind}`, ['config']);
+  const data = useData(`/definitions/${kind}`, ['config']);
   // `Listing` sorts only when it gets a new array, so make one whenever other definitions are troubled.
   const items = useMemo(() => data.value && [...data.value], [data.value, troubled.join()]);
   const first = new Set(troubled);

@@ -1,6 +1,6 @@
 /** Saves one definition outside the editor, and asks first if the change causes warnings. */
 
-import type { FormField } from '../../../../service/api/forms.ts';
+import { resource } from '../../../core/api.ts';
 import { read, RequestError } from '../../../core/request.ts';
 import { dryRun, writeItem } from '../editor/requests.ts';
 import { confirmWarnings, showLateWarnings } from './warnings.tsx';
@@ -15,7 +15,7 @@ export const writeChecked: typeof writeItem = async (kind, name, definition, ove
   const form =
     warnings.length === 0
       ? undefined
-      : await read<FormField>(`tocsin/v1/forms/${kind}`).catch(() => undefined);
+      : await read(resource('/forms/{kind}', { kind })).catch(() => undefined);
   if (!(await confirmWarnings({ form, warnings }))) throw new RequestError(400, 'Not saved.');
   const saved = await writeItem(kind, name, definition, over);
   await showLateWarnings('Saved, with a warning', { form, warnings: saved.warnings ?? [] }, [

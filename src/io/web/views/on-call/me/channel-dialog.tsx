@@ -12,11 +12,11 @@ import { Dialog } from '../../../components/dialog.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { Note } from '../../../components/signs.tsx';
 import { submitWith } from '../../../components/submit.ts';
-import { request } from '../../definitions/editor/requests.ts';
+import { call } from '../../../core/request.ts';
 import { takesQuietMessages } from '../../definitions/forms/safe-defaults.ts';
 import { randomKey } from '../../definitions/forms/values.ts';
 import { SelectField, useAction } from '../../setup/parts.tsx';
-import { CHANNELS_PATH, isMask, TYPES, URGENCY_TEXTS } from './own-channels.ts';
+import { isMask, TYPES, URGENCY_TEXTS } from './own-channels.ts';
 
 /** The server waits up to 30 seconds for the provider that sends the code. */
 const TIMEOUT_MS = 40_000;
@@ -63,7 +63,7 @@ export function ChannelDialog({ integration, onClose, onSaved, overview }: Chann
       // Without null, an SMS to a new number would get the default urgency, and not the urgency that the user sees.
       const body = { channels: channels.map((each) => ({ urgency: null, ...each })) };
       const signal = AbortSignal.timeout(TIMEOUT_MS);
-      onSaved(await request<ChangedChannels>('PUT', CHANNELS_PATH, { body, signal }));
+      onSaved(await call('PUT /me/channels', { body, signal }));
     });
   const sharing = others.filter(
     (each) => isPhone(each) && isPhone(draft) && each.to === stored?.to,

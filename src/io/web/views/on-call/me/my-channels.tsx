@@ -17,19 +17,19 @@ import { submitWith } from '../../../components/submit.ts';
 import { access } from '../../../core/access.ts';
 import { useData } from '../../../core/data.ts';
 import { momentText } from '../../../core/days.ts';
+import { call } from '../../../core/request.ts';
 import { linkTo } from '../../../core/router.ts';
 import { now } from '../../../core/time.ts';
-import { request } from '../../definitions/editor/requests.ts';
 import { editLink } from '../../definitions/kinds.ts';
 import { ServerWarnings } from '../../definitions/warnings/warnings.tsx';
 import { useAction } from '../../setup/parts.tsx';
 import { ChannelDialog } from './channel-dialog.tsx';
-import { CHANNELS_PATH, isMask, TYPES, URGENCY_TEXTS } from './own-channels.ts';
+import { isMask, TYPES, URGENCY_TEXTS } from './own-channels.ts';
 
 type Row = OwnOverview['integrations'][number];
 
 export function MyChannels() {
-  const { problem, refresh, value } = useData<OwnOverview>('tocsin/v1/me/overview', ['config']);
+  const { problem, refresh, value } = useData('/me/overview', ['config']);
   /** The row whose dialog is open, or `new` for the dialog that adds a channel. */
   const [edited, setEdited] = useState<Row | 'new' | null>(null);
   const [warnings, setWarnings] = useState<readonly string[]>([]);
@@ -86,7 +86,7 @@ function ChannelRow({ onEdit, row }: { readonly row: Row; readonly onEdit: () =>
   const [tested, setTested] = useState<(ReceiverTestAnswer & { at: number }) | null>(null);
   const test = async (): Promise<void> => {
     setTested(null);
-    const answer = await request<ReceiverTestAnswer>('POST', `${CHANNELS_PATH}/test`, {
+    const answer = await call('POST /me/channels/test', {
       body: { integration },
       signal: AbortSignal.timeout(TEST_TIMEOUT_MS),
     });
@@ -127,7 +127,7 @@ function CodeForm({ onSaved, pending: { endsAt, to, type } }: CodeFormProps) {
   const [code, setCode] = useState('');
   const { isBusy, problem, run } = useAction();
   const verify = async (): Promise<void> =>
-    onSaved(await request<ChangedChannels>('POST', `${CHANNELS_PATH}/verify`, { body: { code } }));
+    onSaved(await call('POST /me/channels/verify', { body: { code } }));
   return (
     <form class="parts my-code" onSubmit={submitWith(() => run(verify))}>
       <p role="status">

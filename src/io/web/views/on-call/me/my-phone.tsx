@@ -1,12 +1,10 @@
 /** The card to which an invitation leads: the user of an account subscribes to their ntfy topic, and answers a test page. */
 
 import { useState } from 'preact/hooks';
-import type { DefinitionItem } from '../../../../service/api/definitions.ts';
-import type { SetupProgress } from '../../../../service/api/forms.ts';
-import type { OwnOverview } from '../../../../service/api/people/me.ts';
 import { Button } from '../../../components/button.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { access } from '../../../core/access.ts';
+import { resource } from '../../../core/api.ts';
 import { useData } from '../../../core/data.ts';
 import { linkTo } from '../../../core/router.ts';
 import { hasChannels, isPhoneTested } from '../../setup/cluster.ts';
@@ -22,15 +20,9 @@ interface MyPhoneProps {
 
 export function MyPhone({ isWelcome, name }: MyPhoneProps) {
   const [isOpen, setOpen] = useState(isWelcome);
-  const { refresh, value: progress } = useData<SetupProgress>('tocsin/v1/setup', [
-    'config',
-    'acks',
-  ]);
-  const person = useData<DefinitionItem>(
-    `tocsin/v1/definitions/people/${encodeURIComponent(name)}`,
-    ['config'],
-  ).value;
-  const overview = useData<OwnOverview>(isOpen ? 'tocsin/v1/me/overview?topics=true' : null, [
+  const { refresh, value: progress } = useData('/setup', ['config', 'acks']);
+  const person = useData(resource('/definitions/people/{name}', { name }), ['config']).value;
+  const overview = useData(isOpen ? resource('/me/overview', { query: { topics: true } }) : null, [
     'config',
   ]);
   if (progress === null || person === null || !hasChannels(person)) return null;

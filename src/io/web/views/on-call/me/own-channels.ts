@@ -1,8 +1,6 @@
-/** What the card "My channels" and its dialog share: the path of the API, and the words for each type of channel. */
+/** What the card "My channels" and its dialog share: the words for each type of channel. */
 
 import type { OwnChannel } from '../../../../service/api/people/me.ts';
-
-export const CHANNELS_PATH = 'tocsin/v1/me/channels';
 
 interface TypeWords {
   readonly title: string;

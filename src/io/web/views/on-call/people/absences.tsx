@@ -5,12 +5,12 @@ import { Button } from '../../../components/button.tsx';
 import { showMessage } from '../../../components/messages.tsx';
 import { showError } from '../../../components/show-error.ts';
 import { momentText } from '../../../core/days.ts';
-import { send } from '../../../core/request.ts';
+import { call } from '../../../core/request.ts';
 import { PeopleLinks } from '../names.tsx';
 import { useShowMore } from '../show-more.tsx';
 
 export function cancelAbsence({ id, person }: Pick<ListedAbsence, 'id' | 'person'>): void {
-  send('DELETE', `tocsin/v1/people/${encodeURIComponent(person)}/away/${id}`).then(
+  call('DELETE /people/{name}/away/{id}', { name: person, id }).then(
     () => showMessage('The absence is cancelled.'),
     showError,
   );

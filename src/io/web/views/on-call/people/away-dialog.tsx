@@ -1,7 +1,6 @@
 /** The dialog that gives a person's shifts in every schedule to a cover, for the time of an absence. */
 
 import { useState } from 'preact/hooks';
-import type { AwayAnswer, PostedAway } from '../../../../service/api/people/absences.ts';
 import { knownAuthor, withAuthor } from '../../../components/account/author.tsx';
 import { Button } from '../../../components/button.tsx';
 import { Dialog } from '../../../components/dialog.tsx';
@@ -12,13 +11,12 @@ import { Note } from '../../../components/signs.tsx';
 import { TimeField } from '../../../components/time/time-field.tsx';
 import { messageOf } from '../../../core/data.ts';
 import { dayOf, daysAfter, momentText, startOf } from '../../../core/days.ts';
-import { send } from '../../../core/request.ts';
+import { call } from '../../../core/request.ts';
 import { now, zoneName } from '../../../core/time.ts';
-import { request } from '../../definitions/editor/requests.ts';
 import { useAnswer } from '../../definitions/editor/use-answer.ts';
 import { useOnCall } from '../data.ts';
 import { cancelAbsence } from './absences.tsx';
-import { ColleagueField, PAUSE_MS, personPath, ResultingCalendars, Warnings } from './preview.tsx';
+import { ColleagueField, PAUSE_MS, ResultingCalendars, Warnings } from './preview.tsx';
 
 const NOT_STORED =
   'Nothing is saved: an absence without a shift can be stored only once the upgrade is finalized.';
@@ -41,21 +39,20 @@ export function AwayDialog({ onClose, person, span }: AwayDialogProps) {
   const [isSaving, setSaving] = useState(false);
   const [problem, setProblem] = useState<string | null>(null);
   const [addedKeys, setAddedKeys] = useState(0);
-  const path = personPath(person, 'away');
   const times = { startsAt: new Date(start).toISOString(), endsAt: new Date(end).toISOString() };
   const key = cover === '' || end <= start ? null : JSON.stringify([cover, times, addedKeys]);
   const { error, isBusy, value } = useAnswer(key, PAUSE_MS, (signal) => {
-    const body: PostedAway = { ...times, cover, author: 'preview', dryRun: true };
-    return request<AwayAnswer>('POST', path, { body, signal });
+    const body = { ...times, cover, author: 'preview', dryRun: true };
+    return call('POST /people/{name}/away', { name: person, body, signal });
   });
   const save = (author: string): void => {
     setSaving(true);
-    send<AwayAnswer>('POST', path, { ...times, cover, author } satisfies PostedAway).then(
+    call('POST /people/{name}/away', { name: person, body: { ...times, cover, author } }).then(
       (saved) => {
-        const id = saved?.id;
+        const id = saved.id;
         const text = `${cover} covers for ${person} from ${momentText(start)} until ${momentText(end)}.`;
         if (id) showMessage(text, { undo: () => cancelAbsence({ id, person }) });
-        else if (saved?.overrides.length) showMessage(text);
+        else if (saved.overrides.length) showMessage(text);
         else showMessage(NOT_STORED, { isProblem: true });
         onClose();
       },

@@ -10,15 +10,14 @@ import { Problem } from '../../../components/notices.tsx';
 import { watchedLink } from '../../../core/attention.ts';
 import { messageOf } from '../../../core/data.ts';
 import { nounOf } from '../../../core/nouns.ts';
-import { send } from '../../../core/request.ts';
+import { call } from '../../../core/request.ts';
 import { go } from '../../../core/router.ts';
 import { useDependents } from '../../definitions/dependents.tsx';
-import { request } from '../../definitions/editor/requests.ts';
 import { useAnswer } from '../../definitions/editor/use-answer.ts';
 import { namesText } from '../../definitions/sentences.ts';
 import { showLateWarnings } from '../../definitions/warnings/warnings.tsx';
 import { useOnCall } from '../data.ts';
-import { ColleagueField, PAUSE_MS, personPath, ResultingCalendars, Warnings } from './preview.tsx';
+import { ColleagueField, PAUSE_MS, ResultingCalendars, Warnings } from './preview.tsx';
 
 interface LeaveDialogProps {
   readonly person: string;
@@ -30,7 +29,6 @@ export function LeaveDialog({ onClose, person }: LeaveDialogProps) {
   const [successor, setSuccessor] = useState('');
   const [isSaving, setSaving] = useState(false);
   const [problem, setProblem] = useState<string | null>(null);
-  const path = personPath(person, 'leave');
   const [addedKeys, setAddedKeys] = useState(0);
   const isOnlyInTeams = useDependents('people', person).value?.usedBy.every(
     ({ kind }) => kind === 'teams',
@@ -38,20 +36,16 @@ export function LeaveDialog({ onClose, person }: LeaveDialogProps) {
   const body = successor === '' ? {} : { successor };
   const key = successor === '' && !isOnlyInTeams ? null : `${addedKeys} ${successor}`;
   const { error, isBusy, value } = useAnswer(key, PAUSE_MS, (signal) =>
-    request<LeaveAnswer>('POST', path, { body: { ...body, dryRun: true }, signal }),
+    call('POST /people/{name}/leave', { name: person, body: { ...body, dryRun: true }, signal }),
   );
   // The server also asks for a successor if the person is a cover, or has an open page.
   const needsSuccessor = isOnlyInTeams !== true || successor !== '' || Boolean(error);
   const save = (): void => {
     setSaving(true);
-    send<LeaveAnswer>('POST', path, body).then(
+    call('POST /people/{name}/leave', { name: person, body }).then(
       (answer) => {
         showMessage(`${person} has left${successor && `, and ${successor} has taken over`}.`);
-        void showLateWarnings(
-          `${person} has left`,
-          { warnings: answer?.warnings ?? [] },
-          value?.warnings,
-        );
+        void showLateWarnings(`${person} has left`, answer, value?.warnings);
         onClose();
         go(watchedLink('people'));
       },

@@ -16,10 +16,6 @@ export const PAUSE_MS = 200;
 /** The number of weeks that a calendar shows at once. */
 const WEEKS = 4;
 
-export function personPath(person: string, action: 'away' | 'leave'): string {
-  return `tocsin/v1/people/${encodeURIComponent(person)}/${action}`;
-}
-
 interface ColleagueFieldProps {
   readonly title: string;
   /** The person who is replaced. */

@@ -1,34 +1,30 @@
 /** Lists the users who are signed in, and lets an admin end the sessions of one user. */
 
 import { useState } from 'preact/hooks';
-import type { EndedSessions, SignedInUser } from '../../../../service/api/people/sessions.ts';
 import { Button } from '../../../components/button.tsx';
 import { Confirm } from '../../../components/confirm.tsx';
 import { showMessage } from '../../../components/messages.tsx';
 import { showError } from '../../../components/show-error.ts';
 import { Time } from '../../../components/time/time.tsx';
 import { useData, usePolling } from '../../../core/data.ts';
-import { send } from '../../../core/request.ts';
+import { call } from '../../../core/request.ts';
 import { showLateWarnings } from '../../definitions/warnings/warnings.tsx';
 import { PeopleLinks } from '../names.tsx';
 import { useShowMore } from '../show-more.tsx';
 
 /** Shows nothing while nobody is signed in, as in an installation without logins. Only an admin may load it. */
 export function Sessions() {
-  const { refresh, value } = useData<readonly SignedInUser[]>('tocsin/v1/sessions', ['config']);
+  const { refresh, value } = useData('/sessions', ['config']);
   // A sign-in causes no event.
   usePolling(refresh, true);
   const [chosen, setChosen] = useState<string | null>(null);
   const [shown, more] = useShowMore(value ?? [], 10, 'user');
   const end = (user: string): void => {
-    send<EndedSessions>('DELETE', `tocsin/v1/sessions/${encodeURIComponent(user)}`).then(
-      (answer) => {
-        showMessage(`${user} is signed out.`);
-        void showLateWarnings('Signed out, with a warning', { warnings: answer?.warnings ?? [] });
-        refresh();
-      },
-      showError,
-    );
+    call('DELETE /sessions/{user}', { user }).then((answer) => {
+      showMessage(`${user} is signed out.`);
+      void showLateWarnings('Signed out, with a warning', { warnings: answer.warnings ?? [] });
+      refresh();
+    }, showError);
   };
   if (shown.length === 0) return null;
   return (

@@ -1,7 +1,6 @@
 /** Lists the tokens of the API, and lets an admin make and revoke them. */
 
 import { useState } from 'preact/hooks';
-import type { DefinitionItem } from '../../../../service/api/definitions.ts';
 import type { CreatedToken, TokenRow } from '../../../../service/api/people/accounts.ts';
 import { Button } from '../../../components/button.tsx';
 import { Command } from '../../../components/command.tsx';
@@ -14,13 +13,12 @@ import { submitWith } from '../../../components/submit.ts';
 import { Time } from '../../../components/time/time.tsx';
 import { useData, usePolling } from '../../../core/data.ts';
 import { momentText } from '../../../core/days.ts';
-import { send } from '../../../core/request.ts';
+import { call } from '../../../core/request.ts';
 import { ServerWarnings } from '../../definitions/warnings/warnings.tsx';
 import { InputError, SelectField, TextField, useAction } from '../../setup/parts.tsx';
 import { useShowMore } from '../show-more.tsx';
 import './people.css';
 
-const PATH = 'tocsin/v1/tokens';
 const DAY_MS = 86_400_000;
 
 const SCOPES = [
@@ -40,14 +38,14 @@ const LIFETIMES_IN_DAYS = [
 ] as const;
 
 export function Tokens() {
-  const { problem, refresh, value } = useData<readonly TokenRow[]>(PATH, ['config']);
+  const { problem, refresh, value } = useData('/tokens', ['config']);
   // A new token causes no event.
   usePolling(refresh);
   const [isMaking, setMaking] = useState(false);
   const [chosen, setChosen] = useState<string | null>(null);
   const [shown, more] = useShowMore(value ?? [], 10, 'token');
   const revoke = (name: string): void => {
-    send('DELETE', `${PATH}/${encodeURIComponent(name)}`).then(() => {
+    call('DELETE /tokens/{name}', { name }).then(() => {
       showMessage(`The token ${name} is revoked.`);
       refresh();
     }, showError);
@@ -120,22 +118,25 @@ export function Tokens() {
 
 function TokenDialog({ onClose, onMade }: Readonly<Record<'onClose' | 'onMade', () => void>>) {
   const [name, setName] = useState('');
-  const [scopes, setScopes] = useState<readonly string[]>(['push']);
+  const [scopes, setScopes] = useState<TokenRow['scopes']>(['push']);
   const [teams, setTeams] = useState<readonly string[]>([]);
   const [days, setDays] = useState('');
   const [made, setMade] = useState<CreatedToken | null>(null);
-  const allTeams = useData<readonly DefinitionItem[]>('tocsin/v1/definitions/teams').value ?? [];
+  const allTeams = useData('/definitions/teams').value ?? [];
   const { isBusy, problem, run } = useAction();
   const asksForTeams = scopes.includes('define') && allTeams.length > 0;
   const make = async (): Promise<void> => {
     if (scopes.length === 0) throw new InputError('Choose at least one scope.');
-    const expiresAt = days === '' ? null : new Date(Date.now() + Number(days) * DAY_MS);
+    const expiresAt =
+      days === '' ? null : new Date(Date.now() + Number(days) * DAY_MS).toISOString();
     setMade(
-      await send<CreatedToken>('POST', PATH, {
-        name: name.trim(),
-        scopes,
-        expiresAt,
-        ...(asksForTeams && { teams }),
+      await call('POST /tokens', {
+        body: {
+          name: name.trim(),
+          scopes,
+          expiresAt,
+          ...(asksForTeams && { teams }),
+        },
       }),
     );
     onMade();
@@ -179,15 +180,20 @@ function TokenDialog({ onClose, onMade }: Readonly<Record<'onClose' | 'onMade', 
   );
 }
 
-interface CheckboxesProps {
+interface CheckboxesProps<Value> {
   readonly label: string;
-  readonly options: readonly (readonly [value: string, title: string])[];
-  readonly values: readonly string[];
-  readonly onInput: (values: readonly string[]) => void;
+  readonly options: readonly (readonly [value: Value, title: string])[];
+  readonly values: readonly Value[];
+  readonly onInput: (values: readonly Value[]) => void;
 }
 
-function Checkboxes({ label, onInput, options, values }: CheckboxesProps) {
-  const toggle = (value: string): void =>
+function Checkboxes<Value extends string>({
+  label,
+  onInput,
+  options,
+  values,
+}: CheckboxesProps<Value>) {
+  const toggle = (value: Value): void =>
     onInput(values.includes(value) ? values.filter((each) => each !== value) : [...values, value]);
   return (
     <div class="field" role="group" aria-label={label}>

@@ -6,7 +6,7 @@ import { Button } from '../../../components/button.tsx';
 import { Loading, Problem } from '../../../components/notices.tsx';
 import { acknowledge } from '../../../components/notifications/acknowledge.ts';
 import { alertName } from '../../../components/notifications/alert-names.ts';
-import { withQuery } from '../../../core/address.ts';
+import { resource } from '../../../core/api.ts';
 import { counted } from '../../../core/counted.ts';
 import { useData } from '../../../core/data.ts';
 import { filterText } from '../../../core/filters.ts';
@@ -28,14 +28,13 @@ type OpenAlert = AlertDetails & AlertAnswer;
 /** Loads the first alerts of a team that satisfy the matchers in `filter`. A null filter loads nothing. */
 function useAlerts(team: string, filter: readonly string[] | null) {
   const path =
-    filter && withQuery('tocsin/v1/alerts/details', { team, filter, limit: `${LISTED_MAX}` });
-  const { problem, value } = useData<readonly AlertDetails[]>(path, TOPICS);
+    filter && resource('/alerts/details', { query: { team, filter, limit: `${LISTED_MAX}` } });
+  const { problem, value } = useData(path, TOPICS);
   const details = (filter && value) ?? [];
   const query = { fingerprint: details.map((each) => each.fingerprint) };
-  const answers = useData<readonly AlertAnswer[]>(
-    details.length === 0 ? null : withQuery('tocsin/v1/alerts', query),
-    ['silences'],
-  );
+  const answers = useData(details.length === 0 ? null : resource('/alerts', { query }), [
+    'silences',
+  ]);
   const alerts = details.flatMap((each): OpenAlert[] => {
     const answer = answers.value?.find(({ fingerprint }) => fingerprint === each.fingerprint);
     return answer ? [{ ...answer, ...each }] : [];

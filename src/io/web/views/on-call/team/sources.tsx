@@ -1,6 +1,5 @@
 /** Says which alerts reach the policies of a team, and lists the team's checks, heartbeats and intakes. */
 
-import type { DefinitionItem } from '../../../../service/api/definitions.ts';
 import { ButtonLink } from '../../../components/button.tsx';
 import { NameLink } from '../../../components/name-link.tsx';
 import { Problem } from '../../../components/notices.tsx';
@@ -153,9 +152,7 @@ export function Sources(props: TeamProps) {
 
 function SourcesOfKind(props: TeamProps & (typeof SOURCE_KINDS)[number]) {
   const { kind, policies, team, title } = props;
-  const { problem, value } = useData<readonly DefinitionItem[]>(`tocsin/v1/definitions/${kind}`, [
-    'config',
-  ]);
+  const { problem, value } = useData(`/definitions/${kind}`, ['config']);
   const own = (value ?? []).filter(
     ({ definition, team: owner }) =>
       [owner, valueAt(definition, ['labels', 'team'])].includes(team.name) ||

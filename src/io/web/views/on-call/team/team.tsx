@@ -1,8 +1,6 @@
 /** The page of a team. Each section describes one part of the team's work, and leads to the form that changes that part. */
 
 import { useLayoutEffect } from 'preact/hooks';
-import type { PageList } from '../../../../service/api/pages.ts';
-import type { RoutingAnswer } from '../../../../service/api/routing.ts';
 import { ButtonLink } from '../../../components/button.tsx';
 import { NameLink } from '../../../components/name-link.tsx';
 import { NotLoaded, Problem } from '../../../components/notices.tsx';
@@ -32,8 +30,8 @@ import './team.css';
 export function TeamPage({ name }: { readonly name: string }) {
   const { cluster, problem: clusterProblem } = useCluster({ team: name });
   const onCall = useOnCall();
-  const routing = useData<RoutingAnswer>('tocsin/v1/routing', ['config', 'notifications']);
-  const targets = useData<PageList>('tocsin/v1/pages', ['config']).value?.targets ?? [];
+  const routing = useData('/routing', ['config', 'notifications']);
+  const targets = useData('/pages', ['config']).value?.targets ?? [];
   useLayoutEffect(() => {
     document.title = `Team ${name} · Tocsin`;
     scrollTo({ top: 0 });

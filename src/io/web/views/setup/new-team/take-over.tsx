@@ -8,6 +8,7 @@ import { previewSubscription } from '../../definitions/editor/requests.ts';
 import { useAnswer } from '../../definitions/editor/use-answer.ts';
 import { namesText } from '../../definitions/sentences.ts';
 import { ServerWarnings } from '../../definitions/warnings/warnings.tsx';
+import type { Definition } from '../../definitions/words.ts';
 import type { Cluster } from '../cluster.ts';
 
 const PAUSE_MS = 250;
@@ -89,6 +90,6 @@ export function subscriptionDraft(
   stored: Cluster['subscription'],
   matchers: readonly string[] | undefined,
   escalation: string | undefined,
-): object {
+): Definition {
   return { ...stored?.definition, name: stored?.name, matchers, escalation };
 }

@@ -9,8 +9,8 @@ import { Help } from '../../../components/help.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { access } from '../../../core/access.ts';
 import { messageOf } from '../../../core/data.ts';
+import { call } from '../../../core/request.ts';
 import { isPortOpen } from '../../definitions/accounts/logins.ts';
-import { request } from '../../definitions/editor/requests.ts';
 import { prometheusLines, TOKEN_FILE } from '../addresses.ts';
 import { TextField, useAction } from '../parts.tsx';
 import { LocalCommand } from '../restart.tsx';
@@ -19,8 +19,8 @@ const NAMES_TRIED_MAX = 50;
 
 /** Makes a token under the first name that is free, also in the file. An earlier token stays for its own Prometheus. */
 function makeToken(n = 1): Promise<CreatedToken> {
-  const body = { name: n === 1 ? 'prometheus' : `prometheus-${n}`, scopes: ['push'] };
-  return request<CreatedToken>('POST', 'tocsin/v1/tokens', { body }).catch((error: unknown) => {
+  const body = { name: n === 1 ? 'prometheus' : `prometheus-${n}`, scopes: ['push'] as const };
+  return call('POST /tokens', { body }).catch((error: unknown) => {
     if (n < NAMES_TRIED_MAX && messageOf(error).includes('exists already')) return makeToken(n + 1);
     throw error;
   });

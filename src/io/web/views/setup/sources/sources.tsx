@@ -5,7 +5,6 @@ import { useState } from 'preact/hooks';
 import { curlLine } from '../../../../base/lib/text/curl-line.ts';
 import type { DefinitionItem } from '../../../../service/api/definitions.ts';
 import type { SetupProgress } from '../../../../service/api/forms.ts';
-import type { SeriesSearchAnswer } from '../../../../service/api/watched.ts';
 import { Button, ButtonLink } from '../../../components/button.tsx';
 import { Command } from '../../../components/command.tsx';
 import { Help } from '../../../components/help.tsx';
@@ -13,6 +12,7 @@ import { Problem } from '../../../components/notices.tsx';
 import { Note, Sign } from '../../../components/signs.tsx';
 import { submitWith } from '../../../components/submit.ts';
 import { serverUrl } from '../../../core/address.ts';
+import { resource } from '../../../core/api.ts';
 import { counted } from '../../../core/counted.ts';
 import { useData, usePolling } from '../../../core/data.ts';
 import { linkTo } from '../../../core/router.ts';
@@ -127,7 +127,7 @@ const SERIES_ASKED = 50;
 
 function Graphite({ progress }: SourceProps) {
   const { isDemo, reach } = progress;
-  const found = useData<SeriesSearchAnswer>(`tocsin/v1/series?limit=${SERIES_ASKED}`);
+  const found = useData(resource('/series', { query: { limit: SERIES_ASKED } }));
   usePolling(found.refresh);
   const { count = 0, series: all = [] } = found.value ?? {};
   // The series of the watches and of the demo, and the series that count failed deliveries, come from no relay.
@@ -190,10 +190,7 @@ const RHYTHMS = [
 
 function CronJob({ progress }: SourceProps) {
   const { reach } = progress;
-  const heartbeats = useData<readonly DefinitionItem<'heartbeats'>[]>(
-    'tocsin/v1/definitions/heartbeats',
-    ['config'],
-  );
+  const heartbeats = useData('/definitions/heartbeats', ['config']);
   usePolling(heartbeats.refresh);
   const [typed, setTyped] = useState('');
   const [interval, setInterval] = useState('1d');

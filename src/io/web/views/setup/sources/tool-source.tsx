@@ -2,7 +2,6 @@
 
 import { useState } from 'preact/hooks';
 import type { DefinitionItem } from '../../../../service/api/definitions.ts';
-import type { RoutingAnswer } from '../../../../service/api/routing.ts';
 import { Button } from '../../../components/button.tsx';
 import { Loading, Problem } from '../../../components/notices.tsx';
 import { useData } from '../../../core/data.ts';
@@ -50,7 +49,7 @@ export function OtherToolSource({ cluster }: { readonly cluster: Cluster }) {
 export function ToolSource({ cluster, tool }: { readonly cluster: Cluster; readonly tool: Tool }) {
   const { intakes, policies, policy, progress, refresh } = cluster;
   const { isBusy, problem, run } = useAction();
-  const routing = useData<RoutingAnswer>('tocsin/v1/routing', ['config']);
+  const routing = useData('/routing', ['config']);
   /** The intake that was just saved. It is shown until the list of intakes has it, so that no second intake is made. */
   const [saved, setSaved] = useState<DefinitionItem<'intakes'> | null>(null);
   const noun = tool.noun ?? tool.title;
