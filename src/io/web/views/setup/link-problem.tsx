@@ -3,12 +3,12 @@
 import { useState } from 'preact/hooks';
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import type { SetupProgress } from '../../../service/api/forms.ts';
+import { SelectField } from '../../components/fields.tsx';
 import { Help } from '../../components/help.tsx';
 import { Note } from '../../components/signs.tsx';
 import { missingScopeMessage } from '../../core/access.ts';
 import { openingFlags } from './addresses.ts';
 import { channelsOf } from './cluster.ts';
-import { SelectField } from './parts.tsx';
 import { Restart } from './restart.tsx';
 
 /** Whether a channel of the person needs the node's address. With `interactive`, Tocsin fetches the answers, except for a call. */

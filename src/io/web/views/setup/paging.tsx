@@ -5,6 +5,7 @@ import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import { Button } from '../../components/button.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { Note, Sign } from '../../components/signs.tsx';
+import { useAction } from '../../components/use-action.ts';
 import { ServerWarnings } from '../definitions/warnings/warnings.tsx';
 import {
   CHOICES,
@@ -20,7 +21,7 @@ import { AlreadyNotified, useDrops, useRouting } from './file-routes.tsx';
 import { FiringNow } from './firing-now.tsx';
 import { subscriptionDraft, useTakeOver } from './new-team/take-over.tsx';
 import { matchersOf } from './own.ts';
-import { formLink, useAction } from './parts.tsx';
+import { formLink } from './parts.tsx';
 import { useSelector } from './selector-fields.tsx';
 
 export function Paging({

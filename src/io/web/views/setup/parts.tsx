@@ -1,10 +1,8 @@
-/** The parts that the steps of the setup share. The page Me uses some of them too. */
+/** The parts that the steps of the setup share. */
 
 import type { ComponentChildren } from 'preact';
-import { useId, useState } from 'preact/hooks';
 import type { DefinitionKind } from '../../../service/api/definitions.ts';
 import { ButtonLink } from '../../components/button.tsx';
-import { messageOf } from '../../core/data.ts';
 import { editLink, setupLink, setupTarget } from '../definitions/kinds.ts';
 
 export type StepName = 'phone' | 'test' | 'name' | 'team' | 'alerts' | 'catch-all' | 'done';
@@ -49,102 +47,4 @@ export function Onward({ children, isDone, to }: OnwardProps) {
       )}
     </div>
   );
-}
-
-interface TextFieldProps {
-  readonly label: string;
-  readonly value: string;
-  readonly onInput: (value: string) => void;
-  readonly type?: 'text' | 'time' | 'password' | 'email' | 'tel';
-  readonly help?: string | undefined;
-  readonly placeholder?: string;
-  readonly isOptional?: boolean;
-}
-
-export function TextField({ help, isOptional, label, onInput, ...input }: TextFieldProps) {
-  const id = useId();
-  // Preact's types accept only a literal as the type of an input.
-  const kind: object = { type: input.type ?? 'text' };
-  return (
-    <div>
-      <label class="field">
-        <span>{label}</span>
-        <input
-          class="input"
-          {...kind}
-          value={input.value}
-          placeholder={input.placeholder}
-          required={isOptional !== true}
-          autocomplete="off"
-          autocapitalize="none"
-          spellcheck={false}
-          aria-describedby={help === undefined ? undefined : id}
-          onInput={(event) => onInput(event.currentTarget.value)}
-        />
-      </label>
-      {help !== undefined && (
-        <p id={id} class="soft small">
-          {help}
-        </p>
-      )}
-    </div>
-  );
-}
-
-interface SelectFieldProps<Value> {
-  readonly label: string;
-  readonly value: Value;
-  readonly options: readonly (readonly [value: Value, title: string])[];
-  readonly onInput: (value: Value) => void;
-}
-
-export function SelectField<Value extends string>({
-  label,
-  onInput,
-  options,
-  value,
-}: SelectFieldProps<Value>) {
-  return (
-    <label class="field">
-      <span>{label}</span>
-      <select
-        class="input"
-        value={value}
-        onChange={(event) => onInput(event.currentTarget.value as Value)}
-      >
-        {options.map(([each, title]) => (
-          <option key={each} value={each}>
-            {title}
-          </option>
-        ))}
-      </select>
-    </label>
-  );
-}
-
-/** An error in what the user has typed. Its message is shown as it is. */
-export class InputError extends Error {}
-
-interface Action {
-  readonly isBusy: boolean;
-  /** Why the last run failed, or null. */
-  readonly problem: string | null;
-  /** Starts `work`, unless the previous work is still running. */
-  readonly run: (work: () => Promise<unknown>) => void;
-}
-
-export function useAction(): Action {
-  const [isBusy, setBusy] = useState(false);
-  const [problem, setProblem] = useState<string | null>(null);
-  const run: Action['run'] = (work) => {
-    if (isBusy) return;
-    setBusy(true);
-    setProblem(null);
-    void work()
-      .catch((error: unknown) =>
-        setProblem(error instanceof InputError ? error.message : messageOf(error)),
-      )
-      .finally(() => setBusy(false));
-  };
-  return { isBusy, problem, run };
 }

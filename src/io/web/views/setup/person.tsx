@@ -7,16 +7,18 @@ import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import { Button } from '../../components/button.tsx';
 import { Command } from '../../components/command.tsx';
 import { Confirm } from '../../components/confirm.tsx';
+import { TextField } from '../../components/fields.tsx';
 import { Help } from '../../components/help.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { Note } from '../../components/signs.tsx';
 import { submitWith } from '../../components/submit.ts';
+import { InputError, useAction } from '../../components/use-action.ts';
 import { access } from '../../core/access.ts';
 import { isLocalUrl } from '../definitions/node-url.ts';
 import type { Cluster } from './cluster.ts';
 import { named } from './names.ts';
 import { androidLink, PUBLIC_SERVER, randomTopic, serverOf, webLink, type Topic } from './ntfy.ts';
-import { formLink, InputError, TextField, useAction, type StepName } from './parts.tsx';
+import { formLink, type StepName } from './parts.tsx';
 import {
   newPerson,
   ntfyChannelsOf,

@@ -3,11 +3,12 @@
 import { useState } from 'preact/hooks';
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import { Button } from '../../components/button.tsx';
+import { TextField } from '../../components/fields.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { submitWith } from '../../components/submit.ts';
+import { InputError, useAction } from '../../components/use-action.ts';
 import { readItem } from '../definitions/editor/requests.ts';
 import type { Cluster } from './cluster.ts';
-import { InputError, TextField, useAction } from './parts.tsx';
 import { withNumber, type Providers } from './person-definition.ts';
 
 export function offersNumber({ call, sms }: Providers): boolean {

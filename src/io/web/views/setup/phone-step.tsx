@@ -3,6 +3,7 @@
 import { useState } from 'preact/hooks';
 import { knownAuthor } from '../../components/account/author.tsx';
 import { Button, ButtonLink } from '../../components/button.tsx';
+import { SelectField } from '../../components/fields.tsx';
 import { Loading } from '../../components/notices.tsx';
 import { Sign } from '../../components/signs.tsx';
 import { access } from '../../core/access.ts';
@@ -12,7 +13,7 @@ import { ownLogin } from '../definitions/forms/own-login.ts';
 import { namesText } from '../definitions/sentences.ts';
 import { channelKindsOf, hasChannels, type Cluster } from './cluster.ts';
 import { named } from './names.ts';
-import { formLink, Onward, SelectField, stepLink } from './parts.tsx';
+import { formLink, Onward, stepLink } from './parts.tsx';
 import { hasPhoneCode, PersonForm, PersonPhone } from './person.tsx';
 
 /** Returns what the sign-in or the browser knows of the user. An address links the new person to the user's account. */

@@ -3,12 +3,12 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
+import { TextField } from '../../components/fields.tsx';
 import { resource } from '../../core/api.ts';
 import { useData } from '../../core/data.ts';
 import { filterText } from '../../core/filters.ts';
 import type { Cluster } from './cluster.ts';
 import { selectorOf } from './own.ts';
-import { TextField } from './parts.tsx';
 import { selectorFor, selectorIn, valuesIn, type Selector } from './selector.ts';
 
 interface Selecting {

@@ -3,11 +3,13 @@
 import { useState } from 'preact/hooks';
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import { Button, ButtonLink } from '../../components/button.tsx';
+import { SelectField, TextField } from '../../components/fields.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { showMessage } from '../../components/messages.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { Note, Sign } from '../../components/signs.tsx';
 import { submitWith } from '../../components/submit.ts';
+import { useAction } from '../../components/use-action.ts';
 import { go, linkTo } from '../../core/router.ts';
 import { AddedPersonDialog } from '../definitions/accounts/account-panel.tsx';
 import { isPortOpen } from '../definitions/accounts/logins.ts';
@@ -25,15 +27,7 @@ import { ComingShifts } from './coming-shifts.tsx';
 import { named } from './names.ts';
 import { useComingShifts, useTurnWarnings } from './on-call-now.ts';
 import { stepsOf } from './own.ts';
-import {
-  formLink,
-  isSingleStep,
-  Onward,
-  SelectField,
-  stepLink,
-  TextField,
-  useAction,
-} from './parts.tsx';
+import { formLink, isSingleStep, Onward, stepLink } from './parts.tsx';
 import { RequireLogin } from './restart.tsx';
 import { handOverOf, lastHandOver, wallTime, type HandOver } from './rotation.ts';
 import { Outcome, peopleOf } from './team-outcome.tsx';

@@ -7,14 +7,16 @@ import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
 import { Button } from '../../components/button.tsx';
+import { TextField } from '../../components/fields.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { Sign } from '../../components/signs.tsx';
 import { submitWith } from '../../components/submit.ts';
+import { InputError, useAction } from '../../components/use-action.ts';
 import { useData, usePolling } from '../../core/data.ts';
 import { writeItem } from '../definitions/editor/requests.ts';
 import { lengthText } from '../definitions/sentences.ts';
 import { unusedName } from './names.ts';
-import { formLink, InputError, TextField, useAction } from './parts.tsx';
+import { formLink } from './parts.tsx';
 
 const READY_PATH = '/-/ready';
 

@@ -9,13 +9,14 @@ import type {
 import { Button } from '../../../components/button.tsx';
 import { Confirm } from '../../../components/confirm.tsx';
 import { Dialog } from '../../../components/dialog.tsx';
+import { SelectField } from '../../../components/fields.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { Note } from '../../../components/signs.tsx';
 import { submitWith } from '../../../components/submit.ts';
+import { useAction } from '../../../components/use-action.ts';
 import { call } from '../../../core/request.ts';
 import { takesQuietMessages } from '../../definitions/forms/safe-defaults.ts';
 import { randomKey } from '../../definitions/forms/values.ts';
-import { SelectField, useAction } from '../../setup/parts.tsx';
 import { isMask, TYPES, URGENCY_TEXTS } from './own-channels.ts';
 
 /** The server waits up to 30 seconds for the provider that sends the code. */

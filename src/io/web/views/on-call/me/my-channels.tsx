@@ -14,6 +14,7 @@ import { Loading, Problem } from '../../../components/notices.tsx';
 import { TEST_TIMEOUT_MS, TestResult } from '../../../components/notifications/test-panel.tsx';
 import { Note } from '../../../components/signs.tsx';
 import { submitWith } from '../../../components/submit.ts';
+import { useAction } from '../../../components/use-action.ts';
 import { access } from '../../../core/access.ts';
 import { useData } from '../../../core/data.ts';
 import { momentText } from '../../../core/days.ts';
@@ -22,7 +23,6 @@ import { linkTo } from '../../../core/router.ts';
 import { now } from '../../../core/time.ts';
 import { editLink } from '../../definitions/kinds.ts';
 import { ServerWarnings } from '../../definitions/warnings/warnings.tsx';
-import { useAction } from '../../setup/parts.tsx';
 import { ChannelDialog } from './channel-dialog.tsx';
 import { isMask, TYPES, URGENCY_TEXTS } from './own-channels.ts';
 

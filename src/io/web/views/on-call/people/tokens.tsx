@@ -6,16 +6,17 @@ import { Button } from '../../../components/button.tsx';
 import { Command } from '../../../components/command.tsx';
 import { Confirm } from '../../../components/confirm.tsx';
 import { Dialog } from '../../../components/dialog.tsx';
+import { SelectField, TextField } from '../../../components/fields.tsx';
 import { showMessage } from '../../../components/messages.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { showError } from '../../../components/show-error.ts';
 import { submitWith } from '../../../components/submit.ts';
 import { Time } from '../../../components/time/time.tsx';
+import { InputError, useAction } from '../../../components/use-action.ts';
 import { useData, usePolling } from '../../../core/data.ts';
 import { momentText } from '../../../core/days.ts';
 import { call } from '../../../core/request.ts';
 import { ServerWarnings } from '../../definitions/warnings/warnings.tsx';
-import { InputError, SelectField, TextField, useAction } from '../../setup/parts.tsx';
 import { useShowMore } from '../show-more.tsx';
 import './people.css';
 

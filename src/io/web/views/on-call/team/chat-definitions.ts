@@ -2,6 +2,7 @@
 
 import { isChatChannel } from '../../../../../commands/config/channel-traits.ts';
 import type { DefinitionItem } from '../../../../service/api/definitions.ts';
+import { InputError } from '../../../components/use-action.ts';
 import type { Filter } from '../../../core/filters.ts';
 import { readItem, writeItem } from '../../definitions/editor/requests.ts';
 import { CHAT_RECEIVER_DEFAULTS, chatDefaults } from '../../definitions/forms/safe-defaults.ts';
@@ -9,7 +10,6 @@ import { maySave } from '../../definitions/ownership.ts';
 import { channelsOf } from '../../setup/cluster.ts';
 import { named } from '../../setup/names.ts';
 import { isQuietPolicy, stepsOf } from '../../setup/own.ts';
-import { InputError } from '../../setup/parts.tsx';
 import type { TeamProps } from './parts.tsx';
 
 type Items = readonly DefinitionItem[];

@@ -3,18 +3,19 @@
 import { useState } from 'preact/hooks';
 import { Button } from '../../../components/button.tsx';
 import { Dialog } from '../../../components/dialog.tsx';
+import { TextField } from '../../../components/fields.tsx';
 import { showMessage } from '../../../components/messages.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { TestPanel } from '../../../components/notifications/test-panel.tsx';
 import { OptionGroup } from '../../../components/options.tsx';
 import { Note } from '../../../components/signs.tsx';
 import { submitWith } from '../../../components/submit.ts';
+import { useAction } from '../../../components/use-action.ts';
 import { linkTo } from '../../../core/router.ts';
 import { writeItem } from '../../definitions/editor/requests.ts';
 import { CHAT_RECEIVER_DEFAULTS, chatDefaults } from '../../definitions/forms/safe-defaults.ts';
 import { named, unusedName } from '../../setup/names.ts';
 import { isQuietPolicy } from '../../setup/own.ts';
-import { TextField, useAction } from '../../setup/parts.tsx';
 import { joined } from '../names.tsx';
 import {
   addMissingKeys,

@@ -6,6 +6,7 @@
 import { Button } from '../../../components/button.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { Note, Sign } from '../../../components/signs.tsx';
+import { useAction } from '../../../components/use-action.ts';
 import { messageOf } from '../../../core/data.ts';
 import { previewSubscription } from '../../definitions/editor/requests.ts';
 import { useAnswer } from '../../definitions/editor/use-answer.ts';
@@ -13,7 +14,7 @@ import { namesText } from '../../definitions/sentences.ts';
 import type { Cluster } from '../cluster.ts';
 import { named } from '../names.ts';
 import { isForSomeAlerts } from '../own.ts';
-import { formLink, Onward, stepLink, useAction } from '../parts.tsx';
+import { formLink, Onward, stepLink } from '../parts.tsx';
 import { FirstTeamForm } from './first-team-form.tsx';
 import { firstTeamOf, makeCatchAllsYield } from './first-team.ts';
 

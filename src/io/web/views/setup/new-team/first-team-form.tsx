@@ -2,17 +2,19 @@
 
 import { useState } from 'preact/hooks';
 import { Button, ButtonLink } from '../../../components/button.tsx';
+import { TextField } from '../../../components/fields.tsx';
 import { showMessage } from '../../../components/messages.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { showError } from '../../../components/show-error.ts';
 import { submitWith } from '../../../components/submit.ts';
+import { InputError, useAction } from '../../../components/use-action.ts';
 import { go } from '../../../core/router.ts';
 import { renameItem } from '../../definitions/editor/requests.ts';
 import { teamLink } from '../../definitions/kinds.ts';
 import { namesText } from '../../definitions/sentences.ts';
 import { useCluster, type Cluster } from '../cluster.ts';
 import { named } from '../names.ts';
-import { InputError, stepLink, TextField, useAction } from '../parts.tsx';
+import { stepLink } from '../parts.tsx';
 import { firstTeamOf, nameFirstTeam, policyRenames } from './first-team.ts';
 import '../../on-call/team/team.css';
 

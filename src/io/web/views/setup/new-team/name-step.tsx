@@ -2,14 +2,16 @@
 
 import { useState } from 'preact/hooks';
 import { Button } from '../../../components/button.tsx';
+import { TextField } from '../../../components/fields.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { Sign } from '../../../components/signs.tsx';
 import { submitWith } from '../../../components/submit.ts';
+import { useAction } from '../../../components/use-action.ts';
 import { go, linkTo } from '../../../core/router.ts';
 import { editLink } from '../../definitions/kinds.ts';
 import type { Cluster } from '../cluster.ts';
 import { named } from '../names.ts';
-import { Onward, TextField, useAction } from '../parts.tsx';
+import { Onward } from '../parts.tsx';
 
 export function NameStep({ cluster }: { readonly cluster: Cluster }) {
   const [typed, setName] = useState('');

@@ -5,14 +5,15 @@ import type { SetupProgress } from '../../../../service/api/forms.ts';
 import type { CreatedToken } from '../../../../service/api/people/accounts.ts';
 import { Button } from '../../../components/button.tsx';
 import { Command } from '../../../components/command.tsx';
+import { TextField } from '../../../components/fields.tsx';
 import { Help } from '../../../components/help.tsx';
 import { Problem } from '../../../components/notices.tsx';
+import { useAction } from '../../../components/use-action.ts';
 import { access } from '../../../core/access.ts';
 import { messageOf } from '../../../core/data.ts';
 import { call } from '../../../core/request.ts';
 import { isPortOpen } from '../../definitions/accounts/logins.ts';
 import { prometheusLines, TOKEN_FILE } from '../addresses.ts';
-import { TextField, useAction } from '../parts.tsx';
 import { LocalCommand } from '../restart.tsx';
 
 const NAMES_TRIED_MAX = 50;

@@ -3,7 +3,9 @@
 import { useState } from 'preact/hooks';
 import type { DefinitionItem } from '../../../../service/api/definitions.ts';
 import { Button } from '../../../components/button.tsx';
+import { SelectField } from '../../../components/fields.tsx';
 import { Loading, Problem } from '../../../components/notices.tsx';
+import { useAction } from '../../../components/use-action.ts';
 import { useData } from '../../../core/data.ts';
 import { route, setQuery } from '../../../core/router.ts';
 import { writeItem } from '../../definitions/editor/requests.ts';
@@ -23,7 +25,7 @@ import { addQuietPolicy, newQuietPolicy } from '../choices.ts';
 import type { Cluster } from '../cluster.ts';
 import { ownerKeys } from '../names.ts';
 import { isQuietPolicy } from '../own.ts';
-import { formLink, SelectField, stepLink, useAction } from '../parts.tsx';
+import { formLink, stepLink } from '../parts.tsx';
 import { Restart } from '../restart.tsx';
 
 /** The tools that have their own button among the sources. */
