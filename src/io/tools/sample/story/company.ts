@@ -4,7 +4,8 @@
  */
 
 import type { DefinitionKind } from '../../../../commands/config/definitions.ts';
-import { DAY_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
+import { offsetAt } from '../../../base/lib/time/zone.ts';
 
 export interface Team {
   readonly name: string;
@@ -40,6 +41,11 @@ export const CONFIG_FILE = 'tocsin.yml';
 /** The team whose chat is in step 1 of its policies. The chats of the other teams are receivers of the routing tree. */
 const TEAM_WITH_CHAT = 'search';
 const SLOW_INTERVAL = '2h';
+/**
+ * The fourth shift of each schedule begins this long after the start of the story. The sample has no incident within an
+ * hour of its two shift changes, so daylight saving time can move a shift change without changing who is paged.
+ */
+const FOURTH_SHIFT_AFTER_MS = 9 * DAY_MS + 14 * HOUR_MS;
 const NEWCOMERS = ['zoe', 'abe', 'bea', 'cyd', 'dov', 'eva', 'flo', 'gil', 'hal', 'ida'];
 const NOT_ON_PURPOSE = 'alertname!~"Watchdog|DeadMansSwitch|DemoWaveHigh"';
 
@@ -109,14 +115,18 @@ export function teamDraft({ name, people }: Team): Draft {
   return { kind: 'teams', name, value: { people } };
 }
 
-/** Returns the two schedules of a team. Their weekly shifts count from a Monday before `at`. */
+/**
+ * Returns the two schedules of a team. Their weekly shifts follow the start of the story, and not the calendar, so that
+ * each incident pages the same people on every date.
+ */
 export function scheduleDrafts(
   { name, people, zone }: Team,
-  at: number,
+  beginsAt: number,
   hasBackups: boolean,
 ): readonly Draft[] {
-  const monday = new Date(at - (new Date(at).getUTCDay() + 6) * DAY_MS);
-  const start = `${monday.toISOString().slice(0, 10)}T09:00`;
+  const fourthShiftAt = beginsAt + FOURTH_SHIFT_AFTER_MS;
+  const localStart = fourthShiftAt + offsetAt(fourthShiftAt, zone) - 3 * 7 * DAY_MS;
+  const start = new Date(localStart).toISOString().replace(/:[\d.]+Z$/, '');
   return ['primary', 'secondary'].map((role, ahead) => {
     const turns = [...people.slice(ahead), ...people.slice(0, ahead)];
     const value = { location: zone, rotations: [{ people: turns, start, shift: '1w' }] };
