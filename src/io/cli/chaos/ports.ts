@@ -1,6 +1,6 @@
 /**
- * Finds free ports for the members. They lie below the system's range for outgoing connections. Otherwise an outgoing
- * connection could take the port of a member while that member is down.
+ * Finds free ports for the members of `tocsin chaos`, and for the inbox of the sample. The ports lie below the system's
+ * range for outgoing connections. Otherwise an outgoing connection could take a port while its owner is down.
  */
 
 import { once } from 'node:events';
@@ -15,7 +15,7 @@ const TRIES_MAX = 1_000;
 export async function freePorts(
   count: number,
   hosts: readonly string[],
-  random: Random,
+  random: Pick<Random, 'next'>,
   reserved: readonly number[],
 ): Promise<readonly number[]> {
   const ports = new Set<number>();

@@ -3,11 +3,12 @@
 import { existsSync } from 'node:fs';
 import { rmdir } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
+import { freePorts } from '../chaos/ports.ts';
 import { example } from '../programs.ts';
 import type { Terminals } from '../shared/command-io.ts';
 
-/** The port that examples/quickstart.yml and the sample company notify. */
-export const INBOX_PORT = 9095;
+/** The port that examples/quickstart.yml notifies. So does a sample that an earlier release has written. */
+const INBOX_PORT = 9095;
 export const DATA = '.tocsin/quickstart';
 export const SAMPLE = '.tocsin/sample';
 /** The other flags of `tocsin start` could give the sample a real configuration, or connect it to other machines. */
@@ -23,6 +24,8 @@ export interface Scene {
   /** The flags and the environment of `tocsin start`. */
   readonly flags: readonly string[];
   readonly env: NodeJS.ProcessEnv;
+  /** The port on 127.0.0.1 to which the node sends its notifications. */
+  readonly inboxPort: number;
   /** A warning of the node that is expected, and so goes only to the log. */
   readonly expectedWarning?: RegExp;
   /** Called once the node listens. Returns the text that tells the user what to try. */
@@ -33,6 +36,7 @@ export function plainScene(): Scene {
   return {
     flags: [`--config=${fileURLToPath(example('quickstart.yml'))}`, `--data-dir=${DATA}`],
     env: process.env,
+    inboxPort: INBOX_PORT,
     begin: plainWelcome,
   };
 }
@@ -51,12 +55,14 @@ export function areSampleFlags(words: readonly string[], { stderr }: Terminals):
 
 /** Writes the sample company, unless an earlier run has written it. Returns null after it has printed an error. */
 export async function sampleScene({ stderr, stdout }: Terminals): Promise<Scene | null> {
-  const { keepSending, sampleFlags, writeSample } = await import('../../tools/sample/sample.ts');
+  const { inboxPortOf, keepSending, sampleFlags, writeSample } =
+    await import('../../tools/sample/sample.ts');
   // The user may have emptied the folder to begin anew. `rmdir` removes only an empty folder.
   await rmdir(SAMPLE).catch(() => undefined);
   if (!existsSync(SAMPLE)) {
     stdout.write(`Writing two weeks of a sample company to ${SAMPLE} …\n`);
-    const refusal = await writeSample(SAMPLE, INBOX_PORT);
+    const [port = INBOX_PORT] = await freePorts(1, ['127.0.0.1'], { next: Math.random }, []);
+    const refusal = await writeSample(SAMPLE, port);
     if (refusal !== null) {
       stderr.write(`error: ${refusal}\n`);
       return null;
@@ -66,6 +72,7 @@ export async function sampleScene({ stderr, stdout }: Terminals): Promise<Scene 
   return {
     flags: sampleFlags(SAMPLE),
     env: Object.fromEntries(variables),
+    inboxPort: (await inboxPortOf(SAMPLE)) ?? INBOX_PORT,
     expectedWarning: /^links to acknowledge alerts work only on this machine/,
     begin: (addresses) => {
       keepSending(addresses);

@@ -24,7 +24,6 @@ import type { Terminals } from '../shared/command-io.ts';
 import {
   areSampleFlags,
   DATA,
-  INBOX_PORT,
   plainScene,
   SAMPLE,
   SAMPLE_FLAGS,
@@ -77,7 +76,8 @@ async function demo(flags: readonly string[], isSample: boolean, io: Terminals):
   });
   const scene = isSample ? await sampleScene(io) : plainScene();
   if (scene === null) return EXIT.refused;
-  const inbox = await openInbox(io);
+  const inbox = await openInbox(scene.inboxPort, isSample, io);
+  if (inbox === null && isSample) return EXIT.refused;
   // The demo runs beside a browser, so no web page of another origin may read it.
   const args = [MAIN, 'start', ...scene.flags, '--cors-read-origin=', ...flags];
   // The node gets a separate process group, so that it receives Ctrl-C only when this process forwards it.
@@ -115,15 +115,21 @@ function openLog(file: string, { stderr }: Terminals): WriteStream | null {
   }
 }
 
-async function openInbox({ stdout }: Terminals): Promise<Server | null> {
+/** Returns null if the port cannot be used, and says so. The sample then does not start, and the plain demo goes on. */
+async function openInbox(
+  port: number,
+  isSample: boolean,
+  { stderr, stdout }: Terminals,
+): Promise<Server | null> {
   const { startInbox } = (await import(/* @vite-ignore */ example('inbox.mjs').href)) as Inbox;
   try {
-    return await startInbox(INBOX_PORT, (line) => stdout.write(`${escapedLines(line)}\n`));
+    return await startInbox(port, (line) => stdout.write(`${escapedLines(line)}\n`));
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    stdout.write(
-      `No inbox: port ${INBOX_PORT} cannot be used (${code}). Notifications go to the program that uses it.\n`,
-    );
+    const problem = `port ${port} cannot be used (${code})`;
+    const hint = `if the sample already runs, use that demo; otherwise free the port, or delete ${SAMPLE} to begin anew on another port`;
+    if (isSample) stderr.write(`error: the sample has no inbox: ${problem} (hint: ${hint})\n`);
+    else stdout.write(`No inbox: ${problem}. Notifications go to the program that uses it.\n`);
     return null;
   }
 }

@@ -4,7 +4,7 @@
  */
 
 import { existsSync } from 'node:fs';
-import { rename, rm } from 'node:fs/promises';
+import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -32,6 +32,9 @@ const SAMPLE: AgedOptions = {
   endsInIncidents: true,
 };
 
+/** This file in the sample's folder names the port to which all receivers send. */
+const PORT_FILE = 'inbox-port';
+
 const READING_INTERVAL_MS = 10 * SECOND_MS;
 const PING_INTERVAL_MS = HOUR_MS;
 
@@ -53,11 +56,17 @@ export async function writeSample(folder: string, port: number): Promise<string 
     const unfinished = path.join(workFolder, 'sample');
     await rm(unfinished, { recursive: true, force: true });
     await writeInstallation(unfinished, { ...SAMPLE, port });
+    await writeFile(path.join(unfinished, PORT_FILE), `${port}\n`);
     await rename(unfinished, folder);
   }
   await locked.lock.release();
   await rm(workFolder, { recursive: true, force: true });
   return null;
+}
+
+/** Returns the port to which the sample in this folder sends, or null if an earlier release has written the sample. */
+export function inboxPortOf(folder: string): Promise<number | null> {
+  return readFile(path.join(folder, PORT_FILE), 'utf8').then(Number, () => null);
 }
 
 /** Returns the flags with which `tocsin start` runs the sample in this folder. */

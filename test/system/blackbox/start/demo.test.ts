@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, symlink } from 'node:fs/promises';
+import { createServer } from 'node:net';
 import path from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { writeSample } from '../../../../src/io/tools/sample/sample.ts';
@@ -161,10 +162,9 @@ it(
     });
     const first = await starting;
     expect(first.printed.text).toContain('runs a sample company');
-    // Another program of this machine may have the port of the inbox.
     await expect
       .poll(() => first.printed.text)
-      .toMatch(/push message to pages-of-\w+ .*checkout-1|No inbox/);
+      .toMatch(/push message to pages-of-abe .*checkout-1/);
 
     const advised = new Map(
       [...first.printed.text.matchAll(/^  (\S+(?: if)?) +(tocsin .*)/gm)].map(([, a, b]) => [a, b]),
@@ -183,8 +183,22 @@ it(
     // A demo that gets the lock just after the first demo has finished keeps the finished sample.
     expect(await writeSample(path.join(folder, '.tocsin/sample'), 1)).toBeNull();
 
+    // The kept sample pages the port that it took at first, so it must not start while another program has that port.
+    const config = await readFile(path.join(folder, '.tocsin/sample/tocsin.yml'), 'utf8');
+    const port = Number(/127\.0\.0\.1:(\d+)/.exec(config)?.[1]);
+    expect(port).not.toBe(9095);
+    const other = createServer().listen(port, '127.0.0.1');
+    onTestFinished(() => void other.close());
+    await once(other, 'listening');
+    const refused = await startDemo(folder, ['--sample']);
+    expect(refused.printed.text).toMatch(new RegExp(`^error: .* port ${port}\\b.*\\(hint: `));
+    expect(await refused.stop()).toBe(1);
+    await once(other.close(), 'close');
+
     const second = await startDemo(folder, ['--sample']);
     expect(second.printed.text).not.toContain('Writing');
+    await run(folder, `tocsin page ana 'Are you there?' --url ${second.url}`);
+    await expect.poll(() => second.printed.text).toMatch(/push message to pages-of-ana /);
     await expect
       .poll(() => second.get('api/v2/alerts?filter=severity=critical'))
       .toHaveProperty('length', 2);
