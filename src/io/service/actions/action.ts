@@ -6,6 +6,9 @@
 import type { Command } from '../../../commands/command.ts';
 import { ACKS_PER_COMMAND } from '../../../commands/on-call/acks.ts';
 import type { StateAtTime } from '../../../projections/decisions/suppressors/suppressor.ts';
+import { ruleRefusal, type FoldRule } from '../../../projections/fold/state/fold-rules.ts';
+import type { State } from '../../../projections/fold/state/state.ts';
+import type { Parsed } from '../../base/lib/parsed.ts';
 
 /** The alerts that a person has selected, in the state in which the action is planned. */
 export interface SelectedAlerts extends StateAtTime {
@@ -16,8 +19,11 @@ export interface SelectedAlerts extends StateAtTime {
 
 export interface Refusal {
   readonly ok: false;
-  /** `conflict` means that the state does not allow the action, for example until an upgrade is finalized. */
-  readonly code: 'forbidden' | 'not-found' | 'conflict' | 'too-many';
+  /**
+   * `conflict` means that the state does not allow the action, for example until an upgrade is finalized. `too-many`
+   * means that the request names too much, and `full` that the state has reached a limit.
+   */
+  readonly code: 'invalid' | 'forbidden' | 'not-found' | 'conflict' | 'too-many' | 'full';
   /** The error text of the API. */
   readonly message: string;
 }
@@ -29,6 +35,17 @@ export type Planned<Details = unknown> =
 
 export function refusal(code: Refusal['code'], message: string): Refusal {
   return { ok: false, code, message };
+}
+
+/** Refuses input that could not be parsed, and says how to fix it. */
+export function invalid({ hint, message }: Extract<Parsed<never>, { ok: false }>): Refusal {
+  return refusal('invalid', `${message}; ${hint}`);
+}
+
+/** Refuses `what` until the cluster has the fold rule. Returns null if the cluster has the fold rule. */
+export function refusalIfTooEarly(state: State, rule: FoldRule, what: string): Refusal | null {
+  const message = ruleRefusal(state, rule, what);
+  return message === null ? null : refusal('conflict', message);
 }
 
 /** Splits the alerts into lists that each fit into one command, and returns the command for each list. */

@@ -24,7 +24,7 @@ import {
   tokensMadeBy,
   voidedLinkWarnings,
 } from '../../../service/queries/accounts.ts';
-import { peopleOf, unknownName } from '../../../service/queries/on-call/schedules.ts';
+import { peopleOf, unknownPerson } from '../../../service/queries/on-call/schedules.ts';
 import type { WebSettings } from '../auth/web-settings.ts';
 import { problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
@@ -60,8 +60,7 @@ export async function postInvitation(
     );
   const isNewPerson = !hasPerson(before, person);
   if (isNewPerson) {
-    if (posted.createPerson !== true)
-      return problem(c, 404, unknownName('person', person, peopleOf(before)));
+    if (posted.createPerson !== true) return problem(c, 404, unknownPerson(before, person));
     const mistake = mistakeInNewName(before, person);
     if (mistake !== null) return problem(c, 409, mistake);
     const change = { kind: 'people', name: person, value: {}, expected: 0 } as const;

@@ -106,10 +106,12 @@ export function refusalResponse(c: Context<HttpEnv>, refusal: RefusedProposal): 
 }
 
 const STATUS_OF_REFUSAL = {
+  invalid: 400,
   forbidden: 403,
   'not-found': 404,
   conflict: 409,
   'too-many': 400,
+  full: 429,
 } as const;
 
 export function refusedAction(c: Context<HttpEnv>, { code, message }: Refusal): Response {

@@ -1,5 +1,6 @@
 /** Validates the body of `POST /schedules/{name}/overrides`. */
 
+import type { ZodSafeParseResult } from 'zod';
 import {
   OVERRIDE_COMMENT_MAX,
   OVERRIDE_KEEP_MS,
@@ -15,7 +16,7 @@ import {
   readInstant,
   readText,
 } from '../../../service/actions/posted-fields.ts';
-import { postedOverrideSchema, type PostedOverride } from '../../../service/api/schedules.ts';
+import type { PostedOverride } from '../../../service/api/schedules.ts';
 
 type Content = Pick<
   SetOverride,
@@ -29,9 +30,10 @@ type Content = Pick<
 const FORM =
   'write {"person": NAME, "startsAt"?: TIME, "endsAt": TIME, "author": TEXT, "comment"?: TEXT}, or "people": [NAME, …] in place of "person"';
 
-export function readPostedOverride(body: unknown, now: number): Parsed<Content> {
-  // Reject unknown keys. With a misspelt `startsAt`, the override would begin at once.
-  const parsed = postedOverrideSchema.strict().safeParse(body);
+export function readPostedOverride(
+  parsed: ZodSafeParseResult<PostedOverride>,
+  now: number,
+): Parsed<Content> {
   if (!parsed.success) {
     const isAboutPeople = parsed.error.issues[0]?.path[0] === 'people';
     return bad(isAboutPeople ? 'people must be a list of names' : bodyProblem(parsed.error), FORM);

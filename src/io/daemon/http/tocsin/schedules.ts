@@ -6,21 +6,13 @@
  */
 
 import type { Context } from 'hono';
-import { ABSENCES, peopleOfOverride } from '../../../../commands/on-call/overrides.ts';
 import { teamOf } from '../../../../projections/fold/admin/definitions/teams.ts';
-import { hasPerson } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import {
-  coveredOverridesOf,
-  storedIn,
-} from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
+import { storedIn } from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
 import {
   rosterOf,
   type Roster,
 } from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
-import { refusalIfNoChannel } from '../../../../projections/fold/alerting/on-call/without-channels.ts';
-import { ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { good } from '../../../base/lib/parsed.ts';
 import { DAY_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
 import { readInstant } from '../../../service/actions/posted-fields.ts';
@@ -33,7 +25,6 @@ import {
   shiftsOfFeed,
   shiftsOfRange,
 } from '../../../service/queries/on-call/calendar-shifts.ts';
-import { overrideEffects } from '../../../service/queries/on-call/override-effects.ts';
 import {
   onCallNow,
   peopleOf,
@@ -42,6 +33,7 @@ import {
   shiftRange,
   shiftsBetween,
   unknownName,
+  unknownSchedule,
 } from '../../../service/queries/on-call/schedules.ts';
 import {
   badRequest,
@@ -49,22 +41,15 @@ import {
   jsonText,
   listText,
   problem,
-  refusalResponse,
   textStream,
   type TextParts,
 } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
+import { serveChange } from '../serve-change.ts';
 import type { Serve } from '../serve.ts';
 import { calendarText } from './calendar.ts';
-import { forbidden } from './identity.ts';
-import {
-  commitOverrides,
-  planReplacement,
-  refusalIfFull,
-  withPlanned,
-} from './people/replacing-overrides.ts';
-import { readPostedOverride } from './posted-override.ts';
+import { cancelOverride, createOverride } from './people/replacing-overrides.ts';
 import { getServedShifts, withServedShifts } from './served-shifts.ts';
 
 /** A range that began this recently, and goes on, counts as beginning now. A client's "now" is always a little old. */
@@ -82,8 +67,8 @@ export function scheduleRoutes(serve: Serve, modules: HttpModules): void {
   serve(API.schedules.shifts, getShifts);
   serve(API.schedules.served, getServedShifts);
   serve(API.schedules.calendar, getCalendar);
-  serve(API.schedules.createOverride, postOverride);
-  serve(API.schedules.cancelOverride, deleteOverride);
+  serveChange(serve, API.schedules.createOverride, createOverride);
+  serveChange(serve, API.schedules.cancelOverride, cancelOverride);
 }
 
 /**
@@ -237,79 +222,6 @@ function calendarAnswer(c: Context<HttpEnv>, text: TextParts): Response {
   return textStream(c, 'text/calendar; charset=utf-8', text);
 }
 
-async function postOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
-  const { node } = modules;
-  const schedule = c.req.param('name') ?? '';
-  const denied = forbidden(c, modules, 'override', { schedule });
-  if (denied !== null) return denied;
-  const { state } = node.view();
-  const tooEarly = ruleRefusal(state, 'overrides', 'an override');
-  if (tooEarly !== null) return problem(c, 409, tooEarly);
-  const [before] = rostersOf(modules, schedule);
-  if (before === undefined) return noSchedule(c, modules, schedule);
-  const { at, offsetMs } = node.time();
-  const posted = readPostedOverride(c.get('body'), at + offsetMs);
-  if (!posted.ok) return badRequest(c, posted);
-  const { endsAt, replaces, startsAt } = posted.value;
-  const people = peopleOfOverride(posted.value);
-  const unknown = [people, replaces ?? []].flat().find((person) => !hasPerson(state, person));
-  const work = c.get('work');
-  const wanted = { people, startsAt, endsAt };
-  const plan =
-    replaces === undefined
-      ? good([{ schedule, ...wanted }])
-      : await work.steps(planReplacement([before], replaces, wanted));
-  if (!plan.ok) return badRequest(c, plan);
-  const planned = plan.value;
-  const notYet = planned.some((each) => each.people.length !== 1)
-    ? ruleRefusal(state, 'overridePeople', 'an override with several people or nobody')
-    : null;
-  if (notYet !== null) return problem(c, 409, notYet);
-  if (unknown !== undefined)
-    return problem(c, 400, unknownName('person', unknown, peopleOf(state)));
-  const unpageable = refusalIfNoChannel(state, people);
-  if (unpageable !== null) return problem(c, 400, unpageable);
-  if (planned.length === 0)
-    return problem(c, 400, `${JSON.stringify(replaces)} is not on call in this time`);
-  const ids = posted.value.isDryRun
-    ? (refusalIfFull(c, modules, planned) ?? [])
-    : await commitOverrides(c, modules, planned, posted.value);
-  if (ids instanceof Response) return ids;
-  const change = { before, wanted, planned, stored: withPlanned(storedIn(state), planned, ids) };
-  const effects = await work.steps(overrideEffects(state, change, at + offsetMs));
-  const overrides = planned.map((each, i) => ({
-    id: ids[i] ?? '',
-    startsAt: timeText(each.startsAt),
-    endsAt: timeText(each.endsAt),
-  }));
-  return c.json({
-    id: ids[0] ?? '',
-    ...(replaces !== undefined && { overrides }),
-    ...effects,
-  });
-}
-
-/** Cancels an override, or gives back a covered shift of an absence. This works even if its schedule is no longer in the configuration. */
-async function deleteOverride(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
-  const [schedule, id] = [c.req.param('name') ?? '', c.req.param('id') ?? ''];
-  const denied = forbidden(c, modules, 'cancelOverride', { schedule });
-  if (denied !== null) return denied;
-  if (!hasOverride(modules, schedule, id)) {
-    if (rostersOf(modules, schedule).length === 0) return noSchedule(c, modules, schedule);
-    return problem(c, 404, `the schedule "${schedule}" has no override ${JSON.stringify(id)}`);
-  }
-  const actor = c.get('actor');
-  const proposed = await modules.node.propose([{ kind: 'cancelOverride', schedule, id, actor }]);
-  return proposed.ok ? c.json({ id }) : refusalResponse(c, proposed);
-}
-
-function hasOverride({ node }: HttpModules, schedule: string, id: string): boolean {
-  const stored = storedIn(node.view().state);
-  const covered = stored(ABSENCES).flatMap((each) => coveredOverridesOf(each, schedule));
-  return [...stored(schedule), ...covered].some((each) => each.id === id);
-}
-
 export function noSchedule(c: Context<HttpEnv>, modules: HttpModules, name: string): Response {
-  const known = rostersOf(modules).map(({ schedule }) => schedule.name);
-  return problem(c, 404, unknownName('schedule', name, known));
+  return problem(c, 404, unknownSchedule(modules.node.view().state, name));
 }

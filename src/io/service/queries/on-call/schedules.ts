@@ -196,6 +196,15 @@ export function peopleOf({ config }: State): readonly string[] {
   return receivers.filter(({ isPerson }) => isPerson === true).map(({ name }) => name);
 }
 
+export function unknownPerson(state: State, name: string): string {
+  return unknownName('person', name, peopleOf(state));
+}
+
+export function unknownSchedule({ config }: State, name: string): string {
+  const known = (config?.command.config.schedules ?? []).map((each) => each.name);
+  return unknownName('schedule', name, known);
+}
+
 function iso(epochMs: number): string {
   return new Date(epochMs).toISOString();
 }

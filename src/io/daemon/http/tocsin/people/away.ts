@@ -1,6 +1,5 @@
-/** Serves the routes of absences. An absence gives a person's shifts in every schedule to a cover for a while. */
+/** Enters and ends absences. An absence gives a person's shifts in every schedule to a cover for a while. */
 
-import type { Context } from 'hono';
 import type { Config } from '../../../../../commands/config/config.ts';
 import {
   ABSENCE_ITEMS_MAX,
@@ -28,8 +27,7 @@ import {
   absentPerson,
   type Span,
 } from '../../../../../projections/fold/alerting/on-call/schedules/stand-ins.ts';
-import { refusalIfNoChannel } from '../../../../../projections/fold/alerting/on-call/without-channels.ts';
-import { hasRule, ruleRefusal } from '../../../../../projections/fold/state/fold-rules.ts';
+import { hasRule } from '../../../../../projections/fold/state/fold-rules.ts';
 import { configOf } from '../../../../../projections/fold/state/match/routing.ts';
 import type { State } from '../../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../../projections/fold/state/store/interruptible.ts';
@@ -39,20 +37,27 @@ import { listText } from '../../../../base/lib/text/message-words.ts';
 import { DAY_MS } from '../../../../base/lib/time/durations.ts';
 import { timeText } from '../../../../base/lib/time/time-text.ts';
 import {
+  invalid,
+  refusal,
+  refusalIfTooEarly,
+  type Planned,
+} from '../../../../service/actions/action.ts';
+import type { ActionInput, PlannedChange, Situation } from '../../../../service/actions/change.ts';
+import { mayAct } from '../../../../service/actions/may-act.ts';
+import {
   bodyProblem,
   readAuthor,
   readInstant,
   readText,
 } from '../../../../service/actions/posted-fields.ts';
-import { postedAwaySchema, type AwayAnswer } from '../../../../service/api/people/absences.ts';
+import type { API } from '../../../../service/api/operations.ts';
+import type { AwayAnswer } from '../../../../service/api/people/absences.ts';
 import {
-  absenceJson,
   absencesDuring,
   awayText,
   comingAbsences,
   lacksCover,
   standInWarnings,
-  type KnownAbsence,
 } from '../../../../service/queries/on-call/absences.ts';
 import {
   coveredPeriods,
@@ -72,22 +77,21 @@ import {
   rostersIn,
   type RosterOf,
 } from '../../../../service/queries/on-call/resulting-shifts.ts';
-import { peopleOf, unknownName } from '../../../../service/queries/on-call/schedules.ts';
+import { unknownPerson } from '../../../../service/queries/on-call/schedules.ts';
 import { unopenedInvitationWarnings } from '../../../../service/queries/on-call/unopened-invitations.ts';
-import { badRequest, problem, refusalResponse } from '../../body/responses.ts';
-import type { HttpEnv } from '../../env.ts';
-import { clientTime, type HttpModules } from '../../modules.ts';
-import { forbidden } from '../identity.ts';
 import {
-  commitOverrides,
   planReplacement,
-  refusalIfFull,
-  withPlanned,
+  refusalIfUnpageable,
+  storeOverrides,
+  type NewOverrides,
 } from './replacing-overrides.ts';
 
 const FORM = 'write {"startsAt"?: TIME, "endsAt": TIME, "cover": NAME, "author": TEXT}';
 /** The most policies that a warning names. */
 const NAMED_MAX = 10;
+
+type Enter = typeof API.absences.away;
+type End = typeof API.absences.end;
 
 interface AwayRequest extends Absence {
   readonly cover: string;
@@ -96,154 +100,135 @@ interface AwayRequest extends Absence {
   readonly isDryRun: boolean;
 }
 
-/** An absence that was entered, or that a dry run would enter. */
-interface Entered {
-  /** Null if nothing was stored. */
+/** An absence as it will be stored. `ids` has the id of the override for each of the periods. */
+interface Entered extends NewOverrides {
+  /** Null if nothing will be stored. */
   readonly id: string | null;
   readonly periods: readonly CoveredPeriod[];
-  /** The id of the override for each of the periods. Empty in a dry run. */
-  readonly ids: readonly string[];
-  /** The overrides and absences, including this absence. */
-  readonly stored: StoredOverrides;
 }
 
-export async function postAway(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
-  const denied = forbidden(c, modules, 'override');
-  if (denied !== null) return denied;
-  const [{ state }, person] = [modules.node.view(), c.req.param('name') ?? ''];
-  const tooEarly = ruleRefusal(state, 'absences', 'an absence');
-  if (tooEarly !== null) return problem(c, 409, tooEarly);
-  if (!hasPerson(state, person))
-    return problem(c, 404, unknownName('person', person, peopleOf(state)));
-  const now = clientTime(modules.node);
-  const read = readAbsence(c.get('body'), person, now);
-  if (!read.ok) return badRequest(c, read);
+export function* enterAbsence(
+  { body, name: person }: ActionInput<Enter>,
+  situation: Situation,
+): Interruptible<PlannedChange<Enter>> {
+  const { principal, state, wallTime } = situation;
+  const refused =
+    mayAct(principal, 'override', { state }) ?? refusalIfTooEarly(state, 'absences', 'an absence');
+  if (refused !== null) return refused;
+  if (!hasPerson(state, person)) return refusal('not-found', unknownPerson(state, person));
+  const read = readAbsence(body, person, wallTime);
+  if (!read.ok) return invalid(read);
   const absence = read.value;
   const { cover } = absence;
-  if (!hasPerson(state, cover))
-    return problem(c, 400, `cover: ${unknownName('person', cover, peopleOf(state))}`);
-  const unpageable = refusalIfNoChannel(state, [cover, person]);
-  if (unpageable !== null) return problem(c, 400, unpageable);
-  const enter = hasRule(state, 'storedAbsences') ? storeAbsence : storeAsOverrides;
-  const entered = await enter(c, modules, state, absence);
-  if (entered instanceof Response) return entered;
-  return c.json(await c.get('work').steps(answerOf(state, absence, entered, now)));
+  if (!hasPerson(state, cover)) return refusal('invalid', `cover: ${unknownPerson(state, cover)}`);
+  const unpageable = refusalIfUnpageable(state, [cover, person]);
+  if (unpageable !== null) return unpageable;
+  const store = hasRule(state, 'storedAbsences') ? storeAbsence : storeAsOverrides;
+  const entered = yield* store(absence, situation);
+  if (!entered.ok) return entered;
+  return { ...entered, answer: yield* answerOf(state, absence, entered, wallTime) };
 }
 
-export async function getAbsences(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
-  const absences = await askedAbsences(c, modules);
-  if (absences instanceof Response) return absences;
-  const { config } = configOf(modules.node.view().state).command;
-  return c.json(absences.map((each) => absenceJson(config, each)));
-}
-
-export async function deleteAbsence(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
-  const absences = forbidden(c, modules, 'cancelOverride') ?? (await askedAbsences(c, modules));
-  if (absences instanceof Response) return absences;
-  const [id, actor] = [c.req.param('id') ?? '', c.get('actor')];
-  const absence = absences.find(({ parts }) => parts.some((each) => each.id === id));
-  if (absence === undefined) {
-    const who = JSON.stringify(c.req.param('name'));
-    return problem(c, 404, `${who} has no running or coming absence ${JSON.stringify(id)}`);
-  }
-  const proposed = await modules.node.propose(
-    absence.parts.map((each) => ({ kind: 'cancelOverride', ...each, actor })),
+export function* endAbsence(
+  { id, name: person }: ActionInput<End>,
+  { principal, state, wallTime }: Situation,
+): Interruptible<PlannedChange<End>> {
+  const denied = mayAct(principal, 'cancelOverride', { state });
+  if (denied !== null) return denied;
+  if (!hasPerson(state, person)) return refusal('not-found', unknownPerson(state, person));
+  const all = yield* comingAbsences(configOf(state).command.config, storedIn(state), wallTime);
+  const absence = all.find(
+    (each) => each.person === person && each.parts.some((part) => part.id === id),
   );
-  return proposed.ok ? c.json({ id }) : refusalResponse(c, proposed);
+  if (absence === undefined) {
+    const who = JSON.stringify(person);
+    return refusal('not-found', `${who} has no running or coming absence ${JSON.stringify(id)}`);
+  }
+  const { actor } = principal;
+  const commands = absence.parts.map((each) => ({
+    kind: 'cancelOverride' as const,
+    ...each,
+    actor,
+  }));
+  return { ok: true, commands, answer: { id } };
 }
 
-/** Resolves to the running and coming absences of the person in the path, or to the response with 404. */
-async function askedAbsences(
-  c: Context<HttpEnv>,
-  { node }: HttpModules,
-): Promise<readonly KnownAbsence[] | Response> {
-  const [{ state }, person] = [node.view(), c.req.param('name') ?? ''];
-  if (!hasPerson(state, person))
-    return problem(c, 404, unknownName('person', person, peopleOf(state)));
-  const { config } = configOf(state).command;
-  const all = await c.get('work').steps(comingAbsences(config, storedIn(state), clientTime(node)));
-  return all.filter((each) => each.person === person);
-}
-
-async function storeAbsence(
-  c: Context<HttpEnv>,
-  { node, random }: HttpModules,
-  state: State,
+function* storeAbsence(
   { author, comment, cover, endsAt, isDryRun, person, startsAt }: AwayRequest,
-): Promise<Entered | Response> {
-  const [{ config }, work, absence] = [
-    configOf(state).command,
-    c.get('work'),
-    { person, startsAt, endsAt },
-  ];
-  const [id, forgetAt] = [random.uuid(), endsAt - node.time().offsetMs + OVERRIDE_KEEP_MS];
+  { newId, now, principal: { actor }, state, wallTime }: Situation,
+): Interruptible<Planned<Entered>> {
+  const [{ config }, absence] = [configOf(state).command, { person, startsAt, endsAt }];
+  const [id, forgetAt] = [newId(), endsAt - (wallTime - now) + OVERRIDE_KEEP_MS];
   const content = { id, person: cover, startsAt, endsAt, forgetAt, author, comment, absence };
   const withAbsence = (more: Partial<Override>): StoredOverrides =>
     editedOverrides(storedIn(state), (list, key) =>
       key === ABSENCES ? [...list, { ...content, at: 0, ...more }] : list,
     );
   const stored = withAbsence({});
-  if (await work.steps(lacksCover(config, stored, absence, startsAt))) {
-    const all = await work.steps(comingAbsences(config, stored, startsAt));
+  if (yield* lacksCover(config, stored, absence, startsAt)) {
+    const all = yield* comingAbsences(config, stored, startsAt);
     const ofCover = absencesDuring(all, [cover], absence).map((each) => awayText(config, each));
     const why = 'so the covers would form a circle, or end with a deleted person';
-    return problem(c, 409, `cover: ${ofCover.join(', and ')}, ${why}; name another cover`);
+    return refusal('conflict', `cover: ${ofCover.join(', and ')}, ${why}; name another cover`);
   }
   // The person may also have shifts as the cover of somebody else.
   const absent = stored(ABSENCES)
     .filter((each) => overlaps(each, absence))
     .map(absentPerson);
-  const rosters = await work.steps(rostersNaming(config, stored, new Set(absent)));
-  const plan = await work.steps(coveredPeriods(rosters, absence));
-  if (!plan.ok) return badRequest(c, plan);
+  const rosters = yield* rostersNaming(config, stored, new Set(absent));
+  const plan = yield* coveredPeriods(rosters, absence);
+  if (!plan.ok) return invalid(plan);
   const periods = plan.value;
   const coveredShifts = periods.map(({ cover: taker, people: _people, ...period }) => ({
     ...period,
-    id: isDryRun ? 'new' : random.uuid(),
+    id: isDryRun ? 'new' : newId(),
     person: taker,
   }));
-  const full = `not accepted: a cluster can have ${ABSENCE_ITEMS_MAX} absences and covered shifts, including the absences that ended in the last 30 days; end some absences`;
-  if (!hasRoomFor(ABSENCES, overridesOf(state, ABSENCES), [{ coveredShifts }]))
-    return problem(c, 429, full);
-  const entered = { periods, stored: withAbsence({ coveredShifts }) };
-  if (isDryRun) return { ...entered, id: null, ids: [] };
-  const proposed = await node.propose([
-    { kind: 'override', schedule: ABSENCES, ...content, coveredShifts, actor: c.get('actor') },
-  ]);
-  if (!proposed.ok) return refusalResponse(c, proposed);
-  // The fold drops the absence if a concurrent request has reached the limit first, or has removed a person's last channel.
-  const { state: after } = node.view();
-  if (!overridesOf(after, ABSENCES).some((each) => each.id === id)) {
-    const unpageable = refusalIfNoChannel(after, [cover, person]);
-    return unpageable === null ? problem(c, 429, full) : problem(c, 400, unpageable);
-  }
-  return { ...entered, id, ids: coveredShifts.map((each) => each.id) };
+  const full = refusal(
+    'full',
+    `not accepted: a cluster can have ${ABSENCE_ITEMS_MAX} absences and covered shifts, including the absences that ended in the last 30 days; end some absences`,
+  );
+  if (!hasRoomFor(ABSENCES, overridesOf(state, ABSENCES), [{ coveredShifts }])) return full;
+  return {
+    ok: true,
+    commands: [{ kind: 'override', schedule: ABSENCES, ...content, coveredShifts, actor }],
+    id: isDryRun ? null : id,
+    ids: isDryRun ? [] : coveredShifts.map((each) => each.id),
+    periods,
+    stored: withAbsence({ coveredShifts }),
+    // The fold drops the absence if a concurrent request has reached the limit first, or has removed a person's last channel.
+    refusalIfDropped: (after) =>
+      overridesOf(after, ABSENCES).some((each) => each.id === id)
+        ? null
+        : (refusalIfUnpageable(after, [cover, person]) ?? full),
+  };
 }
 
 /** Enters an absence in the form that members before reducer version 12 know: one override for each shift. */
-async function storeAsOverrides(
-  c: Context<HttpEnv>,
-  modules: HttpModules,
-  state: State,
+function* storeAsOverrides(
   request: AwayRequest,
-): Promise<Entered | Response> {
-  const { cover, endsAt, person, startsAt } = request;
-  const [{ config }, stored, work] = [configOf(state).command, storedIn(state), c.get('work')];
-  const own = await work.steps(rostersNaming(config, stored, new Set([person])));
-  const plan = await work.steps(planReplacement(own, person, { ...request, people: [cover] }));
-  if (!plan.ok) return badRequest(c, plan);
+  situation: Situation,
+): Interruptible<Planned<Entered>> {
+  const [{ cover, endsAt, person, startsAt }, { state }] = [request, situation];
+  const own = yield* rostersNaming(
+    configOf(state).command.config,
+    storedIn(state),
+    new Set([person]),
+  );
+  const plan = yield* planReplacement(own, person, { ...request, people: [cover] });
+  if (!plan.ok) return invalid(plan);
   const absence = { person, startsAt, endsAt };
-  const ids = request.isDryRun
-    ? (refusalIfFull(c, modules, plan.value) ?? [])
-    : await commitOverrides(c, modules, plan.value, { ...request, absence });
-  if (ids instanceof Response) return ids;
+  const change = storeOverrides(plan.value, { ...request, absence }, situation);
+  if (!change.ok) return change;
   const periods = plan.value.map((each) => ({ ...each, cover }));
-  return { id: ids[0] ?? null, periods, ids, stored: withPlanned(stored, plan.value, ids) };
+  return { ...change, id: change.ids[0] ?? null, periods };
 }
 
-function readAbsence(body: unknown, person: string, now: number): Parsed<AwayRequest> {
-  // Reject unknown keys. With a misspelt `dryRun`, the absence would be entered.
-  const parsed = postedAwaySchema.strict().safeParse(body);
+function readAbsence(
+  parsed: ActionInput<Enter>['body'],
+  person: string,
+  now: number,
+): Parsed<AwayRequest> {
   if (!parsed.success) return bad(bodyProblem(parsed.error), FORM);
   const { cover, dryRun } = parsed.data;
   if (cover === person) return bad('cover is the person who is away', 'name somebody else');

@@ -1,12 +1,9 @@
 /**
- * Serves `POST /people/{name}/leave`. One `define` command deletes the person, and puts the successor in their place in
+ * Removes a person who leaves. One `define` command deletes the person, and puts the successor in their place in
  * every definition. The fold then does the rest: see `projections/fold/admin/definitions/leavers.ts`.
  */
 
-import type { Context } from 'hono';
-import type { Actor } from '../../../../../commands/actor.ts';
 import type { Command } from '../../../../../commands/command.ts';
-import type { Config } from '../../../../../commands/config/config.ts';
 import { definitionKey } from '../../../../../commands/config/definitions.ts';
 import {
   isCalendarLinkOf,
@@ -22,7 +19,6 @@ import {
 } from '../../../../../projections/fold/alerting/on-call/directory.ts';
 import { storedIn } from '../../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
 import { listShifts } from '../../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
-import { ruleRefusal } from '../../../../../projections/fold/state/fold-rules.ts';
 import { configOf, routingOf } from '../../../../../projections/fold/state/match/routing.ts';
 import type { State } from '../../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../../projections/fold/state/store/interruptible.ts';
@@ -30,11 +26,23 @@ import { entries, get } from '../../../../../projections/fold/state/store/table.
 import { isOfAccount } from '../../../../../projections/fold/state/tables/accounts.ts';
 import { listText } from '../../../../base/lib/text/message-words.ts';
 import { DAY_MS } from '../../../../base/lib/time/durations.ts';
-import type { Declined, WantedChange } from '../../../../base/ports/definitions.ts';
-import { commandsFor } from '../../../../service/actions/action.ts';
+import type { WantedChange } from '../../../../base/ports/definitions.ts';
+import {
+  commandsFor,
+  refusal,
+  refusalIfTooEarly,
+  type Refusal,
+} from '../../../../service/actions/action.ts';
+import type {
+  ActionInput,
+  ChangedDefinitions,
+  PlannedChange,
+  Situation,
+} from '../../../../service/actions/change.ts';
 import { planSuccession } from '../../../../service/actions/people/succession.ts';
 import { bodyProblem } from '../../../../service/actions/posted-fields.ts';
-import { postedLeaveSchema, type LeaveAnswer } from '../../../../service/api/people/absences.ts';
+import type { API } from '../../../../service/api/operations.ts';
+import type { LeaveAnswer } from '../../../../service/api/people/absences.ts';
 import {
   onlyAdminWarnings,
   personOf,
@@ -62,15 +70,8 @@ import {
   rostersIn,
   withReplacedPeople,
 } from '../../../../service/queries/on-call/resulting-shifts.ts';
-import { peopleOf, unknownName } from '../../../../service/queries/on-call/schedules.ts';
+import { unknownPerson } from '../../../../service/queries/on-call/schedules.ts';
 import { unopenedInvitationWarnings } from '../../../../service/queries/on-call/unopened-invitations.ts';
-import type { WebSettings } from '../../auth/web-settings.ts';
-import { problem } from '../../body/responses.ts';
-import type { HttpEnv } from '../../env.ts';
-import { clientTime, logTimeNow, type HttpModules } from '../../modules.ts';
-import { waysInWarnings } from '../../sign-in/ways-in.ts';
-import { refusedChange } from '../definition-changes.ts';
-import { principalOf } from '../identity.ts';
 import { silenceWarnings } from './leaver-silences.ts';
 
 const FORM = 'write {"successor": NAME, "dryRun"?: true}';
@@ -81,61 +82,45 @@ const CALENDAR_MS = 12 * 7 * DAY_MS;
 /** The most definitions of the file that a refusal names. */
 const NAMED_MAX = 10;
 
+type Leave = typeof API.absences.leave;
+
 interface Leaving {
   readonly leaver: string;
   readonly successor: string | undefined;
 }
 
-interface Rejection {
-  readonly status: 400 | 404 | 409;
-  readonly message: string;
-}
+/** Returns the warnings about the grants and passwords of the web configuration that still let the leaver in. */
+type WaysIn = (leaver: {
+  readonly name: string;
+  readonly email: string | null;
+  readonly login: string;
+  readonly groups: readonly string[] | null;
+}) => readonly string[];
 
-export async function postLeave(
-  c: Context<HttpEnv>,
-  modules: HttpModules,
-  settings: WebSettings,
-): Promise<Response> {
-  // Reject unknown keys. With a misspelt `dryRun`, the person would be deleted.
-  const parsed = postedLeaveSchema.strict().safeParse(c.get('body'));
-  if (!parsed.success) return problem(c, 400, `${bodyProblem(parsed.error)}; ${FORM}`);
-  const leaving = { leaver: c.req.param('name') ?? '', successor: parsed.data.successor };
-  const work = c.get('work');
-  const principal = principalOf(c, modules);
-  let wanted: readonly WantedChange[] = [];
-  const changed = await modules.definitions.change<Rejection>(
-    async (state) => {
-      const planned = await work.steps(planLeaving(state, leaving, logTimeNow(modules.node)));
-      if (!('declined' in planned)) wanted = planned;
-      return planned;
+export function leave({ body, name }: ActionInput<Leave>, waysIn: WaysIn): PlannedChange<Leave> {
+  if (!body.success) return refusal('invalid', `${bodyProblem(body.error)}; ${FORM}`);
+  const leaving = { leaver: name, successor: body.data.successor };
+  return {
+    ok: true,
+    definitions: (situation) => planLeaving(leaving, situation),
+    *finish(changed, situation) {
+      const answer = yield* answerOf({ ...leaving, ...changed }, situation, waysIn);
+      return {
+        commands: leaving.successor === undefined ? yield* endingCommands(name, situation) : [],
+        answer,
+        partialAnswer: { ...answer, warnings: [NOT_ENDED, ...answer.warnings] },
+      };
     },
-    principal,
-    { isDryRun: parsed.data.dryRun === true },
-  );
-  if ('declined' in changed) return problem(c, changed.declined.status, changed.declined.message);
-  if (!changed.ok) return refusedChange(c, changed);
-  const change = { ...leaving, wanted, before: changed.before, after: changed.config };
-  const answer = await work.steps(answerOf(change, modules, settings));
-  if (leaving.successor !== undefined || parsed.data.dryRun === true) return c.json(answer);
-  const endings = await work.steps(
-    endingCommands(changed.state, leaving.leaver, logTimeNow(modules.node), principal.actor),
-  );
-  const hasEnded = endings.length === 0 || (await modules.node.propose(endings)).ok;
-  return c.json(hasEnded ? answer : { ...answer, warnings: [NOT_ENDED, ...answer.warnings] });
+  };
 }
 
 function* planLeaving(
-  state: State,
   { leaver, successor }: Leaving,
-  now: number,
-): Interruptible<readonly WantedChange[] | Declined<Rejection>> {
-  const decline = (status: Rejection['status'], message: string): Declined<Rejection> => ({
-    declined: { status, message },
-  });
-  const tooEarly = ruleRefusal(state, 'leavers', 'a person who leaves with a successor');
-  if (tooEarly !== null) return decline(409, tooEarly);
-  if (!hasPerson(state, leaver))
-    return decline(404, unknownName('person', leaver, peopleOf(state)));
+  { now, state }: Situation,
+): Interruptible<readonly WantedChange[] | Refusal> {
+  const tooEarly = refusalIfTooEarly(state, 'leavers', 'a person who leaves with a successor');
+  if (tooEarly !== null) return tooEarly;
+  if (!hasPerson(state, leaver)) return refusal('not-found', unknownPerson(state, leaver));
   const key = definitionKey('people', leaver);
   // The file can refer only to its own people. So for a person of the API, the API owns every reference.
   if (get(state.definitions, key) === undefined) {
@@ -148,19 +133,22 @@ function* planLeaving(
         ? ''
         : `write the successor's name in ${listText(users.slice(0, NAMED_MAX), users.length)}, then `;
     const fix = `${first}remove the person from the file, and reload`;
-    return decline(409, `${titleOf('people', leaver)} is owned by the configuration file: ${fix}`);
+    return refusal(
+      'conflict',
+      `${titleOf('people', leaver)} is owned by the configuration file: ${fix}`,
+    );
   }
   if (successor === leaver)
-    return decline(400, 'successor is the person who leaves: name somebody else');
+    return refusal('invalid', 'successor is the person who leaves: name somebody else');
   if (successor === undefined && (yield* hasDuties(state, leaver, now)))
-    return decline(
-      400,
+    return refusal(
+      'invalid',
       `${titleOf('people', leaver)} has a turn, a step, an override or an open page: name a successor`,
     );
   if (successor !== undefined && !hasPerson(state, successor))
-    return decline(400, `successor: ${unknownName('person', successor, peopleOf(state))}`);
+    return refusal('invalid', `successor: ${unknownPerson(state, successor)}`);
   const planned = yield* planSuccession(state, leaver, successor);
-  return 'declined' in planned ? decline(409, planned.declined) : planned;
+  return 'declined' in planned ? refusal('conflict', planned.declined) : planned;
 }
 
 /** Whether the leaver has anything that a successor must take. */
@@ -179,10 +167,8 @@ function* hasDuties(state: State, leaver: string, now: number): Interruptible<bo
 
 /** Returns the commands that end the leaver's acknowledgements and calendar links. The fold ends them only if there is a successor. */
 function* endingCommands(
-  state: State,
   leaver: string,
-  now: number,
-  actor: Actor | undefined,
+  { now, principal: { actor }, state }: Situation,
 ): Interruptible<Command[]> {
   const acknowledged: string[] = [];
   for (const [fingerprint, { dip }] of entries(state.alerts)) {
@@ -198,20 +184,15 @@ function* endingCommands(
   return commands;
 }
 
-interface Change extends Leaving {
-  readonly wanted: readonly WantedChange[];
-  /** The state that still has the leaver. */
-  readonly before: State;
-  readonly after: Config;
-}
+type Change = Leaving & ChangedDefinitions;
 
 function* answerOf(
   change: Change,
-  modules: HttpModules,
-  settings: WebSettings,
+  { now, wallTime }: Situation,
+  waysIn: WaysIn,
 ): Interruptible<LeaveAnswer> {
+  // `before` is the state that still has the leaver.
   const { before, leaver, wanted } = change;
-  const now = logTimeNow(modules.node);
   const changed = wanted
     .filter(({ value }) => value !== null)
     .map(({ kind, name }) => ({ kind, name }));
@@ -246,23 +227,23 @@ function* answerOf(
   const person = routingOf(configOf(before).command.config).receivers.get(leaver);
   const ofProvider = [...sessions.values()].filter((each) => !isOfAccount(each));
   const groups = ofProvider.length === 0 ? null : ofProvider.flatMap((each) => each.groups);
-  const waysIn = waysInWarnings(settings, {
+  const stillLetIn = waysIn({
     name: leaver,
     email: person?.email ?? null,
     // A person without `login` may still have a password, most likely under their own name.
     login: person?.login ?? leaver,
     groups,
   });
-  const calendars = yield* calendarsOf(change, [...schedules].sort(), modules);
+  const calendars = yield* calendarsOf(change, [...schedules].sort(), wallTime);
   const silences = yield* silenceWarnings(before, leaver, now);
-  const tokens = yield* tokensMadeBy(before, leaver, clientTime(modules.node));
+  const tokens = yield* tokensMadeBy(before, leaver, wallTime);
   const lastAdmin = yield* onlyAdminWarnings(before, leaver);
   const warnings = [
     ...lastAdmin,
-    ...(yield* voidedLinkWarnings(before, (each) => each === leaver, clientTime(modules.node))),
+    ...(yield* voidedLinkWarnings(before, (each) => each === leaver, wallTime)),
     ...calendars.warnings,
     ...silences,
-    ...waysIn,
+    ...stillLetIn,
     ...tokens.warnings,
   ];
   return {
@@ -277,12 +258,11 @@ function* answerOf(
 
 /** Returns the resulting shifts of the changed `schedules`, and the warnings about the successor. */
 function* calendarsOf(
-  { after: config, before, leaver, successor, wanted }: Change,
+  { before, config, leaver, successor, wanted }: Change,
   schedules: readonly string[],
-  { node }: HttpModules,
+  from: number,
 ): Interruptible<Pick<LeaveAnswer, 'backupOffers' | 'schedules' | 'warnings'>> {
   if (successor === undefined) return { schedules: [], warnings: [] };
-  const from = clientTime(node);
   const stored = withReplacedPeople(storedIn(before), (name) =>
     name === leaver ? successor : name,
   );

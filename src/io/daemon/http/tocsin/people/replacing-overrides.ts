@@ -1,18 +1,21 @@
-/** Plans and commits the overrides that replace one person, in one schedule or in all schedules. */
+/** Makes and cancels overrides. An override puts people on call in one schedule for a while. */
 
-import type { Context } from 'hono';
 import {
   ABSENCES,
   COVERED_SHIFTS_MAX,
   OVERRIDE_KEEP_MS,
   overridePeopleFields,
   OVERRIDES_PER_SCHEDULE_MAX,
+  peopleOfOverride,
   type SetOverride,
 } from '../../../../../commands/on-call/overrides.ts';
 import { PEOPLE_ON_CALL_MAX } from '../../../../../commands/on-call/schedules.ts';
+import { hasPerson } from '../../../../../projections/fold/alerting/on-call/directory.ts';
 import {
+  coveredOverridesOf,
   despiteField,
   overridesOf,
+  storedIn,
   type StoredOverrides,
 } from '../../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
 import type { Roster } from '../../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
@@ -20,17 +23,120 @@ import {
   peopleNamedBy,
   refusalIfNoChannel,
 } from '../../../../../projections/fold/alerting/on-call/without-channels.ts';
+import type { State } from '../../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../../projections/fold/state/store/interruptible.ts';
 import { bad, good, type Parsed } from '../../../../base/lib/parsed.ts';
+import { timeText } from '../../../../base/lib/time/time-text.ts';
+import {
+  invalid,
+  refusal,
+  refusalIfTooEarly,
+  type Planned,
+  type Refusal,
+} from '../../../../service/actions/action.ts';
+import type {
+  ActionInput,
+  CommandsChange,
+  Dropped,
+  PlannedChange,
+  Situation,
+} from '../../../../service/actions/change.ts';
+import { mayAct } from '../../../../service/actions/may-act.ts';
+import type { API } from '../../../../service/api/operations.ts';
+import { overrideEffects } from '../../../../service/queries/on-call/override-effects.ts';
 import { replacing, type Period } from '../../../../service/queries/on-call/replacement.ts';
-import { editedOverrides } from '../../../../service/queries/on-call/resulting-shifts.ts';
-import { shiftsBetween } from '../../../../service/queries/on-call/schedules.ts';
-import { problem, refusalResponse } from '../../body/responses.ts';
-import type { HttpEnv } from '../../env.ts';
-import type { HttpModules } from '../../modules.ts';
+import {
+  editedOverrides,
+  rostersIn,
+} from '../../../../service/queries/on-call/resulting-shifts.ts';
+import {
+  shiftsBetween,
+  unknownPerson,
+  unknownSchedule,
+} from '../../../../service/queries/on-call/schedules.ts';
+import { readPostedOverride } from '../posted-override.ts';
 
-export interface PlannedOverride extends Period {
+type Create = typeof API.schedules.createOverride;
+type Cancel = typeof API.schedules.cancelOverride;
+
+interface PlannedOverride extends Period {
   readonly schedule: string;
+}
+
+export function* createOverride(
+  { body, name: schedule }: ActionInput<Create>,
+  situation: Situation,
+): Interruptible<PlannedChange<Create>> {
+  const { principal, state, wallTime } = situation;
+  const refused =
+    mayAct(principal, 'override', { state, schedule }) ??
+    refusalIfTooEarly(state, 'overrides', 'an override');
+  if (refused !== null) return refused;
+  const before = rosterNamed(state, schedule);
+  if (before === undefined) return refusal('not-found', unknownSchedule(state, schedule));
+  const posted = readPostedOverride(body, wallTime);
+  if (!posted.ok) return invalid(posted);
+  const { endsAt, replaces, startsAt } = posted.value;
+  const people = peopleOfOverride(posted.value);
+  const wanted = { people, startsAt, endsAt };
+  const plan =
+    replaces === undefined
+      ? good([{ schedule, ...wanted }])
+      : yield* planReplacement([before], replaces, wanted);
+  if (!plan.ok) return invalid(plan);
+  const planned = plan.value;
+  const tooEarly = planned.some((each) => each.people.length !== 1)
+    ? refusalIfTooEarly(state, 'overridePeople', 'an override with several people or nobody')
+    : null;
+  if (tooEarly !== null) return tooEarly;
+  const unknown = [people, replaces ?? []].flat().find((person) => !hasPerson(state, person));
+  if (unknown !== undefined) return refusal('invalid', unknownPerson(state, unknown));
+  const unpageable = refusalIfUnpageable(state, people);
+  if (unpageable !== null) return unpageable;
+  if (planned.length === 0)
+    return refusal('invalid', `${JSON.stringify(replaces)} is not on call in this time`);
+  const change = storeOverrides(planned, posted.value, situation);
+  if (!change.ok) return change;
+  const { ids, stored } = change;
+  const effects = yield* overrideEffects(state, { before, wanted, planned, stored }, wallTime);
+  const overrides = planned.map((each, i) => ({
+    id: ids[i] ?? '',
+    startsAt: timeText(each.startsAt),
+    endsAt: timeText(each.endsAt),
+  }));
+  const answer = { id: ids[0] ?? '', ...(replaces !== undefined && { overrides }), ...effects };
+  return { ...change, answer };
+}
+
+/** Cancels an override, or gives back a covered shift of an absence. This works even if its schedule is no longer in the configuration. */
+export function cancelOverride(
+  { id, name: schedule }: ActionInput<Cancel>,
+  { principal, state }: Situation,
+): PlannedChange<Cancel> {
+  const denied = mayAct(principal, 'cancelOverride', { state, schedule });
+  if (denied !== null) return denied;
+  const covered = overridesOf(state, ABSENCES).flatMap((each) =>
+    coveredOverridesOf(each, schedule),
+  );
+  if (![...overridesOf(state, schedule), ...covered].some((each) => each.id === id)) {
+    if (rosterNamed(state, schedule) === undefined)
+      return refusal('not-found', unknownSchedule(state, schedule));
+    return refusal('not-found', `the schedule "${schedule}" has no override ${JSON.stringify(id)}`);
+  }
+  const { actor } = principal;
+  return { ok: true, commands: [{ kind: 'cancelOverride', schedule, id, actor }], answer: { id } };
+}
+
+function rosterNamed(state: State, schedule: string): Roster | undefined {
+  return state.config === null
+    ? undefined
+    : rostersIn(state.config.command.config, storedIn(state))(schedule);
+}
+
+/** Refuses to put a person on call who has no channel. */
+export function refusalIfUnpageable(state: State, people: readonly string[]): Refusal | null {
+  const message = refusalIfNoChannel(state, people);
+  return message === null ? null : refusal('invalid', message);
 }
 
 /** Returns the overrides that put `wanted.people` in the place of `replaced`, during the period `wanted`. */
@@ -56,7 +162,7 @@ export function* planReplacement(
 }
 
 /** Returns the overrides as they are once the planned overrides exist. In a dry run, each has the id `new`. */
-export function withPlanned(
+function withPlanned(
   stored: StoredOverrides,
   planned: readonly PlannedOverride[],
   ids: readonly string[],
@@ -77,64 +183,71 @@ export function withPlanned(
   ]);
 }
 
-/** Returns the response with 429 if a schedule has no room for its planned overrides, or else null. */
-export function refusalIfFull(
-  c: Context<HttpEnv>,
-  { node }: HttpModules,
+/** What the commands of an override or an absence will store. */
+export interface NewOverrides extends Pick<CommandsChange<never>, 'refusalIfDropped'> {
+  /** The id of each new override. Empty in a dry run. */
+  readonly ids: readonly string[];
+  /** All overrides and absences, including the new overrides. */
+  readonly stored: StoredOverrides;
+}
+
+/** Returns the commands that store the planned overrides. Either all these overrides stay, or none. */
+export function storeOverrides(
   planned: readonly PlannedOverride[],
-): Response | null {
-  const { state } = node.view();
+  {
+    absence,
+    author,
+    comment,
+    isDryRun,
+  }: Pick<SetOverride, 'absence' | 'author' | 'comment'> & { readonly isDryRun: boolean },
+  { newId, now, principal: { actor }, state, wallTime }: Situation,
+): Planned<NewOverrides> {
   const counts = new Map<string, number>();
   for (const { schedule } of planned) {
     const count = (counts.get(schedule) ?? overridesOf(state, schedule).length) + 1;
-    if (count > OVERRIDES_PER_SCHEDULE_MAX) return tooMany(c, schedule);
+    if (count > OVERRIDES_PER_SCHEDULE_MAX) return scheduleIsFull(schedule);
     counts.set(schedule, count);
   }
-  return null;
-}
-
-/** Commits all the overrides in one entry, or none. Resolves to their ids, or to the response that refuses them. */
-export async function commitOverrides(
-  c: Context<HttpEnv>,
-  modules: HttpModules,
-  planned: readonly PlannedOverride[],
-  { absence, author, comment }: Pick<SetOverride, 'absence' | 'author' | 'comment'>,
-): Promise<readonly string[] | Response> {
-  const { node, random } = modules;
-  const full = refusalIfFull(c, modules, planned);
-  if (full !== null || planned.length === 0) return full ?? [];
-  const [{ offsetMs }, actor] = [node.time(), c.get('actor')];
   const commands = planned.map(({ people, ...period }): SetOverride => ({
     kind: 'override',
-    id: random.uuid(),
+    id: newId(),
     ...period,
     ...overridePeopleFields(people),
-    forgetAt: period.endsAt - offsetMs + OVERRIDE_KEEP_MS,
+    forgetAt: period.endsAt - (wallTime - now) + OVERRIDE_KEEP_MS,
     author,
     comment,
     actor,
     ...(absence && { absence }),
   }));
-  const proposed = await node.propose(commands);
-  if (!proposed.ok) return refusalResponse(c, proposed);
-  const { state } = node.view();
-  const isStored = ({ id, schedule }: SetOverride): boolean =>
-    overridesOf(state, schedule).some((each) => each.id === id);
-  const dropped = commands.find((each) => !isStored(each));
-  if (dropped === undefined) return commands.map(({ id }) => id);
-  // The fold drops an override if a concurrent request has reached the limit first, or has removed a person's last
-  // channel. The other overrides must not stay.
-  const cancellations = commands
-    .filter(isStored)
-    .map(({ id, schedule }) => ({ kind: 'cancelOverride' as const, schedule, id, actor }));
-  const undone = cancellations.length === 0 ? null : await node.propose(cancellations);
-  if (undone?.ok === false) return refusalResponse(c, undone);
-  const unpageable = refusalIfNoChannel(state, peopleNamedBy(dropped));
-  return unpageable === null ? tooMany(c, dropped.schedule) : problem(c, 400, unpageable);
+  const ids = isDryRun ? [] : commands.map(({ id }) => id);
+  return {
+    ok: true,
+    commands,
+    ids,
+    stored: withPlanned(storedIn(state), planned, ids),
+    refusalIfDropped: (after) => droppedOverride(after, commands),
+  };
 }
 
-function tooMany(c: Context<HttpEnv>, schedule: string): Response {
+/**
+ * The fold drops an override if a concurrent request has reached the limit first, or has removed a person's last
+ * channel. The other overrides must not stay.
+ */
+function droppedOverride(after: State, commands: readonly SetOverride[]): Dropped | null {
+  const isStored = ({ id, schedule }: SetOverride): boolean =>
+    overridesOf(after, schedule).some((each) => each.id === id);
+  const dropped = commands.find((each) => !isStored(each));
+  if (dropped === undefined) return null;
+  const undo = commands
+    .filter(isStored)
+    .map(({ actor, id, schedule }) => ({ kind: 'cancelOverride' as const, schedule, id, actor }));
+  const refused =
+    refusalIfUnpageable(after, peopleNamedBy(dropped)) ?? scheduleIsFull(dropped.schedule);
+  return { ...refused, undo };
+}
+
+function scheduleIsFull(schedule: string): Refusal {
   const limit = `${OVERRIDES_PER_SCHEDULE_MAX} overrides, including the overrides that ended in the last 30 days`;
   const message = `not accepted: the schedule ${JSON.stringify(schedule)} can have ${limit}; cancel some`;
-  return problem(c, 429, message);
+  return refusal('full', message);
 }
