@@ -15,6 +15,7 @@ import {
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { DAY_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
+import { cancelOverride, createOverride } from '../../../service/actions/people/overrides.ts';
 import { readInstant } from '../../../service/actions/posted-fields.ts';
 import { API } from '../../../service/api/operations.ts';
 import type { Unreachable } from '../../../service/api/unreachable.ts';
@@ -49,7 +50,6 @@ import { clientTime, type HttpModules } from '../modules.ts';
 import { serveChange } from '../serve-change.ts';
 import type { Serve } from '../serve.ts';
 import { calendarText } from './calendar.ts';
-import { cancelOverride, createOverride } from './people/replacing-overrides.ts';
 import { getServedShifts, withServedShifts } from './served-shifts.ts';
 
 /** A range that began this recently, and goes on, counts as beginning now. A client's "now" is always a little old. */

@@ -4,6 +4,8 @@ import type { Context } from 'hono';
 import { hasPerson } from '../../../../../projections/fold/alerting/on-call/directory.ts';
 import { storedIn } from '../../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
 import { configOf } from '../../../../../projections/fold/state/match/routing.ts';
+import { endAbsence, enterAbsence } from '../../../../service/actions/people/absences.ts';
+import { leave } from '../../../../service/actions/people/leave.ts';
 import { API } from '../../../../service/api/operations.ts';
 import { absenceJson, comingAbsences } from '../../../../service/queries/on-call/absences.ts';
 import { unknownPerson } from '../../../../service/queries/on-call/schedules.ts';
@@ -14,8 +16,6 @@ import { clientTime, type HttpModules } from '../../modules.ts';
 import { serveChange } from '../../serve-change.ts';
 import type { Serve } from '../../serve.ts';
 import { waysInWarnings } from '../../sign-in/ways-in.ts';
-import { endAbsence, enterAbsence } from './away.ts';
-import { leave } from './leave.ts';
 import { deleteSessions, getSessions } from './sessions.ts';
 
 /** `settings` returns the current web settings, which a reload can replace. */

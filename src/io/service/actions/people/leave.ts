@@ -3,59 +3,42 @@
  * every definition. The fold then does the rest: see `projections/fold/admin/definitions/leavers.ts`.
  */
 
-import type { Command } from '../../../../../commands/command.ts';
-import { definitionKey } from '../../../../../commands/config/definitions.ts';
+import type { Command } from '../../../../commands/command.ts';
+import { definitionKey } from '../../../../commands/config/definitions.ts';
 import {
   isCalendarLinkOf,
   isLeaversName,
   isOverrideOf,
   isPageTo,
-} from '../../../../../projections/fold/admin/definitions/leavers.ts';
-import { titleOf } from '../../../../../projections/fold/admin/definitions/references.ts';
-import { suspendedAck } from '../../../../../projections/fold/alerting/on-call/dips.ts';
-import {
-  directoryOf,
-  hasPerson,
-} from '../../../../../projections/fold/alerting/on-call/directory.ts';
-import { storedIn } from '../../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
-import { listShifts } from '../../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
-import { configOf, routingOf } from '../../../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../../../projections/fold/state/store/table.ts';
-import { isOfAccount } from '../../../../../projections/fold/state/tables/accounts.ts';
-import { listText } from '../../../../base/lib/text/message-words.ts';
-import { DAY_MS } from '../../../../base/lib/time/durations.ts';
-import type { WantedChange } from '../../../../base/ports/definitions.ts';
-import {
-  commandsFor,
-  refusal,
-  refusalIfTooEarly,
-  type Refusal,
-} from '../../../../service/actions/action.ts';
-import type {
-  ActionInput,
-  ChangedDefinitions,
-  PlannedChange,
-  Situation,
-} from '../../../../service/actions/change.ts';
-import { planSuccession } from '../../../../service/actions/people/succession.ts';
-import { bodyProblem } from '../../../../service/actions/posted-fields.ts';
-import type { API } from '../../../../service/api/operations.ts';
-import type { LeaveAnswer } from '../../../../service/api/people/absences.ts';
+} from '../../../../projections/fold/admin/definitions/leavers.ts';
+import { titleOf } from '../../../../projections/fold/admin/definitions/references.ts';
+import { suspendedAck } from '../../../../projections/fold/alerting/on-call/dips.ts';
+import { directoryOf, hasPerson } from '../../../../projections/fold/alerting/on-call/directory.ts';
+import { storedIn } from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
+import { listShifts } from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
+import { configOf, routingOf } from '../../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { entries, get } from '../../../../projections/fold/state/store/table.ts';
+import { isOfAccount } from '../../../../projections/fold/state/tables/accounts.ts';
+import { listText } from '../../../base/lib/text/message-words.ts';
+import { DAY_MS } from '../../../base/lib/time/durations.ts';
+import type { WantedChange } from '../../../base/ports/definitions.ts';
+import type { API } from '../../api/operations.ts';
+import type { LeaveAnswer } from '../../api/people/absences.ts';
 import {
   onlyAdminWarnings,
   personOf,
   sessionsWhere,
   tokensMadeBy,
   voidedLinkWarnings,
-} from '../../../../service/queries/accounts.ts';
-import { referrersOf } from '../../../../service/queries/dependents.ts';
+} from '../../queries/accounts.ts';
+import { referrersOf } from '../../queries/dependents.ts';
 import {
   comingAbsences,
   lostCoverWarnings,
   standInWarnings,
-} from '../../../../service/queries/on-call/absences.ts';
+} from '../../queries/on-call/absences.ts';
 import {
   backupOffersField,
   LOOK_AHEAD_MS,
@@ -63,16 +46,20 @@ import {
   ownBackupsIn,
   ownBackupTexts,
   type OwnBackup,
-} from '../../../../service/queries/on-call/own-backups.ts';
+} from '../../queries/on-call/own-backups.ts';
 import {
   backupSchedulesOf,
   resultingCalendars,
   rostersIn,
   withReplacedPeople,
-} from '../../../../service/queries/on-call/resulting-shifts.ts';
-import { unknownPerson } from '../../../../service/queries/on-call/schedules.ts';
-import { unopenedInvitationWarnings } from '../../../../service/queries/on-call/unopened-invitations.ts';
+} from '../../queries/on-call/resulting-shifts.ts';
+import { unknownPerson } from '../../queries/on-call/schedules.ts';
+import { unopenedInvitationWarnings } from '../../queries/on-call/unopened-invitations.ts';
+import { commandsFor, refusal, refusalIfTooEarly, type Refusal } from '../action.ts';
+import type { ActionInput, ChangedDefinitions, PlannedChange, Situation } from '../change.ts';
+import { bodyProblem } from '../posted-fields.ts';
 import { silenceWarnings } from './leaver-silences.ts';
+import { planSuccession } from './succession.ts';
 
 const FORM = 'write {"successor": NAME, "dryRun"?: true}';
 const NOT_ENDED =

@@ -1,6 +1,6 @@
 /** Enters and ends absences. An absence gives a person's shifts in every schedule to a cover for a while. */
 
-import type { Config } from '../../../../../commands/config/config.ts';
+import type { Config } from '../../../../commands/config/config.ts';
 import {
   ABSENCE_ITEMS_MAX,
   ABSENCES,
@@ -8,83 +8,73 @@ import {
   OVERRIDE_KEEP_MS,
   peopleOfOverride,
   type Absence,
-} from '../../../../../commands/on-call/overrides.ts';
-import { peopleInRotations } from '../../../../../commands/on-call/schedules.ts';
-import { hasPerson } from '../../../../../projections/fold/alerting/on-call/directory.ts';
+} from '../../../../commands/on-call/overrides.ts';
+import { peopleInRotations } from '../../../../commands/on-call/schedules.ts';
+import { hasPerson } from '../../../../projections/fold/alerting/on-call/directory.ts';
 import {
   hasRoomFor,
   overlaps,
   overridesOf,
   storedIn,
   type StoredOverrides,
-} from '../../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
+} from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
 import {
   listShifts,
   RANGE_DAYS_MAX,
   type Roster,
-} from '../../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
+} from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
 import {
   absentPerson,
   type Span,
-} from '../../../../../projections/fold/alerting/on-call/schedules/stand-ins.ts';
-import { hasRule } from '../../../../../projections/fold/state/fold-rules.ts';
-import { configOf } from '../../../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../../projections/fold/state/store/interruptible.ts';
-import type { Override } from '../../../../../projections/fold/state/tables/on-call/overrides.ts';
-import { bad, good, type Parsed } from '../../../../base/lib/parsed.ts';
-import { listText } from '../../../../base/lib/text/message-words.ts';
-import { DAY_MS } from '../../../../base/lib/time/durations.ts';
-import { timeText } from '../../../../base/lib/time/time-text.ts';
-import {
-  invalid,
-  refusal,
-  refusalIfTooEarly,
-  type Planned,
-} from '../../../../service/actions/action.ts';
-import type { ActionInput, PlannedChange, Situation } from '../../../../service/actions/change.ts';
-import { mayAct } from '../../../../service/actions/may-act.ts';
-import {
-  bodyProblem,
-  readAuthor,
-  readInstant,
-  readText,
-} from '../../../../service/actions/posted-fields.ts';
-import type { API } from '../../../../service/api/operations.ts';
-import type { AwayAnswer } from '../../../../service/api/people/absences.ts';
+} from '../../../../projections/fold/alerting/on-call/schedules/stand-ins.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
+import { configOf } from '../../../../projections/fold/state/match/routing.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import type { Override } from '../../../../projections/fold/state/tables/on-call/overrides.ts';
+import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
+import { listText } from '../../../base/lib/text/message-words.ts';
+import { DAY_MS } from '../../../base/lib/time/durations.ts';
+import { timeText } from '../../../base/lib/time/time-text.ts';
+import type { API } from '../../api/operations.ts';
+import type { AwayAnswer } from '../../api/people/absences.ts';
 import {
   absencesDuring,
   awayText,
   comingAbsences,
   lacksCover,
   standInWarnings,
-} from '../../../../service/queries/on-call/absences.ts';
+} from '../../queries/on-call/absences.ts';
 import {
   coveredPeriods,
   keptParts,
   type CoveredPeriod,
-} from '../../../../service/queries/on-call/covered-shifts.ts';
+} from '../../queries/on-call/covered-shifts.ts';
 import {
   backupOffersField,
   ownBackupsIn,
   ownBackupTexts,
   type OwnBackup,
-} from '../../../../service/queries/on-call/own-backups.ts';
+} from '../../queries/on-call/own-backups.ts';
 import {
   backupSchedulesOf,
   editedOverrides,
   resultingCalendars,
   rostersIn,
   type RosterOf,
-} from '../../../../service/queries/on-call/resulting-shifts.ts';
-import { unknownPerson } from '../../../../service/queries/on-call/schedules.ts';
-import { unopenedInvitationWarnings } from '../../../../service/queries/on-call/unopened-invitations.ts';
+} from '../../queries/on-call/resulting-shifts.ts';
+import { unknownPerson } from '../../queries/on-call/schedules.ts';
+import { unopenedInvitationWarnings } from '../../queries/on-call/unopened-invitations.ts';
+import { invalid, refusal, refusalIfTooEarly, type Planned } from '../action.ts';
+import type { ActionInput, PlannedChange, Situation } from '../change.ts';
+import { mayAct } from '../may-act.ts';
+import { bodyProblem, readAuthor, readInstant, readText } from '../posted-fields.ts';
 import {
   planReplacement,
   refusalIfUnpageable,
   storeOverrides,
   type NewOverrides,
-} from './replacing-overrides.ts';
+} from './overrides.ts';
 
 const FORM = 'write {"startsAt"?: TIME, "endsAt": TIME, "cover": NAME, "author": TEXT}';
 /** The most policies that a warning names. */

@@ -10,13 +10,8 @@ import {
 import { PEOPLE_ON_CALL_MAX } from '../../../../commands/on-call/schedules.ts';
 import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
-import {
-  bodyProblem,
-  readAuthor,
-  readInstant,
-  readText,
-} from '../../../service/actions/posted-fields.ts';
-import type { PostedOverride } from '../../../service/api/schedules.ts';
+import type { PostedOverride } from '../../api/schedules.ts';
+import { bodyProblem, readAuthor, readInstant, readText } from '../posted-fields.ts';
 
 type Content = Pick<
   SetOverride,

@@ -8,53 +8,34 @@ import {
   OVERRIDES_PER_SCHEDULE_MAX,
   peopleOfOverride,
   type SetOverride,
-} from '../../../../../commands/on-call/overrides.ts';
-import { PEOPLE_ON_CALL_MAX } from '../../../../../commands/on-call/schedules.ts';
-import { hasPerson } from '../../../../../projections/fold/alerting/on-call/directory.ts';
+} from '../../../../commands/on-call/overrides.ts';
+import { PEOPLE_ON_CALL_MAX } from '../../../../commands/on-call/schedules.ts';
+import { hasPerson } from '../../../../projections/fold/alerting/on-call/directory.ts';
 import {
   coveredOverridesOf,
   despiteField,
   overridesOf,
   storedIn,
   type StoredOverrides,
-} from '../../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
-import type { Roster } from '../../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
+} from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
+import type { Roster } from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
 import {
   peopleNamedBy,
   refusalIfNoChannel,
-} from '../../../../../projections/fold/alerting/on-call/without-channels.ts';
-import type { State } from '../../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../../projections/fold/state/store/interruptible.ts';
-import { bad, good, type Parsed } from '../../../../base/lib/parsed.ts';
-import { timeText } from '../../../../base/lib/time/time-text.ts';
-import {
-  invalid,
-  refusal,
-  refusalIfTooEarly,
-  type Planned,
-  type Refusal,
-} from '../../../../service/actions/action.ts';
-import type {
-  ActionInput,
-  CommandsChange,
-  Dropped,
-  PlannedChange,
-  Situation,
-} from '../../../../service/actions/change.ts';
-import { mayAct } from '../../../../service/actions/may-act.ts';
-import type { API } from '../../../../service/api/operations.ts';
-import { overrideEffects } from '../../../../service/queries/on-call/override-effects.ts';
-import { replacing, type Period } from '../../../../service/queries/on-call/replacement.ts';
-import {
-  editedOverrides,
-  rostersIn,
-} from '../../../../service/queries/on-call/resulting-shifts.ts';
-import {
-  shiftsBetween,
-  unknownPerson,
-  unknownSchedule,
-} from '../../../../service/queries/on-call/schedules.ts';
-import { readPostedOverride } from '../posted-override.ts';
+} from '../../../../projections/fold/alerting/on-call/without-channels.ts';
+import type { State } from '../../../../projections/fold/state/state.ts';
+import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
+import { timeText } from '../../../base/lib/time/time-text.ts';
+import type { API } from '../../api/operations.ts';
+import { overrideEffects } from '../../queries/on-call/override-effects.ts';
+import { replacing, type Period } from '../../queries/on-call/replacement.ts';
+import { editedOverrides, rostersIn } from '../../queries/on-call/resulting-shifts.ts';
+import { shiftsBetween, unknownPerson, unknownSchedule } from '../../queries/on-call/schedules.ts';
+import { invalid, refusal, refusalIfTooEarly, type Planned, type Refusal } from '../action.ts';
+import type { ActionInput, CommandsChange, Dropped, PlannedChange, Situation } from '../change.ts';
+import { mayAct } from '../may-act.ts';
+import { readPostedOverride } from './posted-override.ts';
 
 type Create = typeof API.schedules.createOverride;
 type Cancel = typeof API.schedules.cancelOverride;
