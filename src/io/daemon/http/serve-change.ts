@@ -17,11 +17,10 @@ import type {
   Situation,
 } from '../../service/actions/change.ts';
 import type { Operation } from '../../service/api/operation.ts';
-import { refusalResponse, refusedAction } from './body/responses.ts';
+import { refusalResponse, refusedAction, refusedChange } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';
 import type { Serve } from './serve.ts';
-import { refusedChange } from './tocsin/definition-changes.ts';
 import { principalOf } from './tocsin/identity.ts';
 
 type ChangeOperation = Operation & { readonly body?: { readonly 'application/json': z.ZodObject } };

@@ -26,11 +26,10 @@ import {
 } from '../../../service/queries/accounts.ts';
 import { peopleOf, unknownPerson } from '../../../service/queries/on-call/schedules.ts';
 import type { WebSettings } from '../auth/web-settings.ts';
-import { problem, refusalResponse } from '../body/responses.ts';
+import { problem, refusalResponse, refusedChange } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime } from '../modules.ts';
 import { topicWarnings, waysInWarnings } from '../sign-in/ways-in.ts';
-import { refusedChange } from '../tocsin/definition-changes.ts';
 import { principalOf } from '../tocsin/identity.ts';
 import { clientRoot, externalRoot } from './client-root.ts';
 import { flagWarnings, newSecret, readBody, type AccountModules } from './requests.ts';

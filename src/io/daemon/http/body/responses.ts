@@ -10,6 +10,7 @@ import { ReadableStream } from 'node:stream/web';
 import type { Context, Hono, MiddlewareHandler } from 'hono';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import type { Parsed } from '../../../base/lib/parsed.ts';
+import type { DefinitionsChanged } from '../../../base/ports/definitions.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';
 import type { Refusal } from '../../../service/actions/action.ts';
 import { PROBLEM_JSON, type ProblemParts } from '../../../service/api/problems.ts';
@@ -116,6 +117,33 @@ const STATUS_OF_REFUSAL = {
 
 export function refusedAction(c: Context<HttpEnv>, { code, message }: Refusal): Response {
   return problem(c, STATUS_OF_REFUSAL[code], message);
+}
+
+export function refusedChange(
+  c: Context<HttpEnv>,
+  { code, message }: Extract<DefinitionsChanged, { readonly ok: false }>,
+): Response {
+  switch (code) {
+    case 'invalid':
+    case 'unknown':
+    case 'taken':
+      return problem(c, 400, message);
+    case 'forbidden':
+      return problem(c, 403, message);
+    case 'not-found':
+      return problem(c, 404, message);
+    case 'file':
+    case 'in-use':
+    case 'too-early':
+    case 'changed':
+      return problem(c, 409, message);
+    case 'limit':
+      return refusalResponse(c, { ok: false, code: 'over-limit', message });
+    case 'not-ready':
+      return refusalResponse(c, { ok: false, code: 'busy', message });
+    default:
+      return refusalResponse(c, { ok: false, code, message });
+  }
 }
 
 export function failureOfProposal({ code, message }: RefusedProposal): Failure {

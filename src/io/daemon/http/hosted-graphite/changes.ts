@@ -9,10 +9,9 @@ import { keysOfUse } from '../../../../projections/fold/admin/definitions/refere
 import type { State } from '../../../../projections/fold/state/state.ts';
 import { entries } from '../../../../projections/fold/state/store/table.ts';
 import type { WantedChange } from '../../../base/ports/definitions.ts';
-import { problem } from '../body/responses.ts';
+import { problem, refusedChange } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
-import { refusedChange } from '../tocsin/definition-changes.ts';
 import { principalOf } from '../tocsin/identity.ts';
 import { Refusal, type Form } from './form.ts';
 import { rewritten, type Item } from './items.ts';

@@ -21,10 +21,10 @@ import {
   type ChangedChannels,
   type OwnChannel,
 } from '../../../service/api/people/me.ts';
-import { badRequest, problem, refusalResponse } from '../body/responses.ts';
+import { badRequest, problem, refusalResponse, refusedChange } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, logTimeNow, type HttpModules } from '../modules.ts';
-import { refusedChange, validatedDraft } from '../tocsin/definition-changes.ts';
+import { validatedDraft } from '../tocsin/definition-changes.ts';
 import { forbidden, principalOf } from '../tocsin/identity.ts';
 import { codeSender, newCode, sealChannels, unsealChannels, withoutCode } from './codes.ts';
 import {

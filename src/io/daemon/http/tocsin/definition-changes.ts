@@ -45,7 +45,7 @@ import {
 } from '../../../service/queries/dependents.ts';
 import { definitionWarnings } from '../../../service/queries/shards/shard-writes.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
-import { jsonText, problem, refusalResponse, textStream } from '../body/responses.ts';
+import { jsonText, problem, refusedChange, textStream } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
@@ -307,31 +307,4 @@ function failedPrecondition(
   }
   if (unwanted === undefined || !matches(unwanted)) return null;
   return `${title} exists already, with version ${version}`;
-}
-
-export function refusedChange(
-  c: Context<HttpEnv>,
-  { code, message }: Extract<DefinitionsChanged, { readonly ok: false }>,
-): Response {
-  switch (code) {
-    case 'invalid':
-    case 'unknown':
-    case 'taken':
-      return problem(c, 400, message);
-    case 'forbidden':
-      return problem(c, 403, message);
-    case 'not-found':
-      return problem(c, 404, message);
-    case 'file':
-    case 'in-use':
-    case 'too-early':
-    case 'changed':
-      return problem(c, 409, message);
-    case 'limit':
-      return refusalResponse(c, { ok: false, code: 'over-limit', message });
-    case 'not-ready':
-      return refusalResponse(c, { ok: false, code: 'busy', message });
-    default:
-      return refusalResponse(c, { ok: false, code, message });
-  }
 }
