@@ -125,7 +125,7 @@ const STRICTEST = {
   'api-is-schemas': [
     'io/service/api/',
     'io/base/(ports/forms|lib/text/password-length).ts',
-    'commands/(cluster/(accounts|roles)|config/definitions|on-call/channel-codes).ts',
+    'commands/(cluster/(accounts|audit-actions|roles)|config/definitions|on-call/channel-codes).ts',
   ],
   'web-runs-in-a-browser': [
     'io/web/',

@@ -3,9 +3,10 @@
  * goes back as far as the audit log in the state does.
  */
 
+import type { AuditAction } from '../../../../commands/cluster/audit-actions.ts';
 import { auditEvents } from '../../../../projections/fold/state/audit.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
-import type { AuditAction, AuditEvent } from '../../../../projections/fold/state/tables/audit.ts';
+import type { AuditEvent } from '../../../../projections/fold/state/tables/audit.ts';
 import { timeOrNull } from '../../../base/lib/time/time-text.ts';
 import type { ConfigurationsAnswer } from '../../../service/api/administration.ts';
 

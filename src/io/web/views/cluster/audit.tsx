@@ -1,6 +1,6 @@
 /** Lists recent entries of the audit trail: who did what, and when. */
 
-import type { AuditAnswer } from '../../../service/api/administration.ts';
+import type { AuditAction, AuditAnswer } from '../../../service/api/administration.ts';
 import { Time } from '../../components/time/time.tsx';
 import { access } from '../../core/access.ts';
 import { resource } from '../../core/api.ts';
@@ -10,7 +10,7 @@ import { nounOf } from '../../core/nouns.ts';
 import { linkTo } from '../../core/router.ts';
 import { objectText } from './audit-text.ts';
 
-const WORDS: Readonly<Record<string, string>> = {
+const WORDS: Readonly<Record<AuditAction, string>> = {
   createSilence: 'silenced alerts',
   updateSilence: 'changed a silence',
   expireSilence: 'ended a silence',
@@ -106,7 +106,8 @@ export function Audit() {
               <strong>
                 <bdi>{createdBy || actor?.name || actor?.kind || 'somebody'}</bdi>
               </strong>{' '}
-              {WORDS[action] ?? action}{' '}
+              {/* A member of a later release may know more actions. */}
+              {WORDS[action as AuditAction] ?? action}{' '}
               <span class="soft">
                 {action.endsWith('Silence') ? (
                   <a href={linkTo(['silences', subject])}>{subject.slice(0, 8)}</a>

@@ -1,8 +1,7 @@
 /** The audit table: the most recent actions of users and who performed them, keyed by sequence number. */
 
 import { actorText, type Actor } from '../../../../commands/actor.ts';
-import type { CredentialAction } from '../../../../commands/cluster/accounts.ts';
-import type { AdminAction } from '../../../../commands/cluster/admin.ts';
+import type { AuditAction } from '../../../../commands/cluster/audit-actions.ts';
 import { shownDetail } from '../../../../commands/cluster/roles.ts';
 import { rowsOf, type PagedTable } from '../store/paged-table.ts';
 import { numbered, section } from './layout.ts';
@@ -29,32 +28,6 @@ export interface AuditEvent {
 
 /** The detail of an edit or a reload after which the people have the same channels, so that their tests still count. */
 export const SAME_CHANNELS = "no person's channel has changed";
-
-export type AuditAction =
-  | 'createSilence'
-  | 'updateSilence'
-  | 'expireSilence'
-  | 'applyConfig'
-  | 'createDefinition'
-  | 'updateDefinition'
-  | 'deleteDefinition'
-  | 'acknowledge'
-  | 'unacknowledge'
-  | 'escalate'
-  | 'note'
-  | 'withdrawNote'
-  | 'reassign'
-  | 'page'
-  | 'closePage'
-  | 'closeAlert'
-  | 'createOverride'
-  | 'cancelOverride'
-  | 'createCalendarLink'
-  | 'revokeCalendarLink'
-  | 'forgetSender'
-  | 'forgetSeries'
-  | CredentialAction
-  | AdminAction;
 
 /** The count is not printed when it is 0, because reducer versions before 3 record no events. */
 export const AUDIT = {
