@@ -12,6 +12,8 @@ interface Action {
   readonly problem: string | null;
   /** Starts `work`, unless the previous work is still running. */
   readonly run: (work: () => Promise<unknown>) => void;
+  /** Shows a problem that did not come from `run`. */
+  readonly fail: (problem: string) => void;
 }
 
 export function useAction(): Action {
@@ -27,5 +29,5 @@ export function useAction(): Action {
       )
       .finally(() => setBusy(false));
   };
-  return { isBusy, problem, run };
+  return { isBusy, problem, run, fail: setProblem };
 }

@@ -4,7 +4,6 @@ import type { ComponentChildren } from 'preact';
 import { useId, useState } from 'preact/hooks';
 import { PASSWORD_CHARACTERS_MIN } from '../../../base/lib/text/password-length.ts';
 import { serverUrl } from '../../core/address.ts';
-import { messageOf } from '../../core/data.ts';
 import {
   foreignError,
   ownErrorIn,
@@ -14,6 +13,7 @@ import {
 } from '../../core/request.ts';
 import { Button } from '../button.tsx';
 import { Problem } from '../notices.tsx';
+import { useAction } from '../use-action.ts';
 
 const TIMEOUT_MS = 30_000;
 
@@ -45,20 +45,15 @@ interface PasswordFormProps {
 }
 
 export function PasswordForm({ children, does, onSubmit, person }: PasswordFormProps) {
-  const [isBusy, setBusy] = useState(false);
-  const [problem, setProblem] = useState<string | null>(null);
+  const { isBusy, problem, run } = useAction();
   return (
     <form
       class="token-form"
       method="post"
       onSubmit={(event) => {
         event.preventDefault();
-        setBusy(true);
-        setProblem(null);
         // A password manager may fill a field without an input event, so the values are read from the form.
-        void onSubmit(Object.fromEntries(new FormData(event.currentTarget)) as Fields)
-          .catch((error: unknown) => setProblem(messageOf(error)))
-          .finally(() => setBusy(false));
+        run(() => onSubmit(Object.fromEntries(new FormData(event.currentTarget)) as Fields));
       }}
     >
       <label class="field">

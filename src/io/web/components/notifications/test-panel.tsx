@@ -10,13 +10,14 @@ import {
   rememberTest,
   type LastTest,
 } from '../../core/last-tests.ts';
-import { call, RequestError } from '../../core/request.ts';
+import { call, hasStatus, RequestError } from '../../core/request.ts';
 import { now } from '../../core/time.ts';
 import { Button } from '../button.tsx';
 import { Mark } from '../mark.tsx';
 import { Problem } from '../notices.tsx';
 import { Time } from '../time/time.tsx';
 import './test-panel.css';
+import { useAction } from '../use-action.ts';
 import { failureText } from './failure-text.ts';
 
 /** The server gives each channel 30 seconds for the test alert, and 30 more for its resolution. */
@@ -36,14 +37,10 @@ interface TestPanelProps {
 }
 
 export function TestPanel({ draft = null, kind, name, onInvalid, version }: TestPanelProps) {
-  const [isBusy, setBusy] = useState(false);
-  const [problem, setProblem] = useState<string | null>(null);
+  const { isBusy, problem, run } = useAction();
   const [ofDraft, setOfDraft] = useState<{ text: string; at: number; sent: Sent } | null>(null);
   const text = JSON.stringify(draft);
-  const run = async (): Promise<void> => {
-    if (isBusy) return;
-    setBusy(true);
-    setProblem(null);
+  const send = async (): Promise<void> => {
     try {
       const body = draft === null ? {} : { kind, definition: draft };
       const test = { sent: await sendTest(name, body), at: now.peek() };
@@ -51,17 +48,15 @@ export function TestPanel({ draft = null, kind, name, onInvalid, version }: Test
       else rememberDraftTest(draft, test);
       setOfDraft({ ...test, text });
     } catch (error) {
-      const isInvalid = error instanceof RequestError && error.status === 400;
-      if (isInvalid && onInvalid !== undefined) onInvalid(error.message);
-      else setProblem(messageOf(error));
+      if (!hasStatus(error, 400) || onInvalid === undefined) throw error;
+      onInvalid(messageOf(error));
     }
-    setBusy(false);
   };
   const last = draft === null ? lastTestOf(name, version) : ofDraft?.text === text ? ofDraft : null;
   return (
     <div class="test-panel">
       <div class="bar changes">
-        <Button icon="notifications" needs="admin" onClick={() => void run()}>
+        <Button icon="notifications" needs="admin" onClick={() => run(send)}>
           {isBusy ? 'Sending…' : 'Send a test'}
         </Button>
         <span class="soft small">
@@ -76,7 +71,10 @@ export function TestPanel({ draft = null, kind, name, onInvalid, version }: Test
   );
 }
 
-async function sendTest(name: string, body: BodyAt<'POST /receivers/{name}/test'>): Promise<Sent> {
+export async function sendTest(
+  name: string,
+  body: BodyAt<'POST /receivers/{name}/test'>,
+): Promise<Sent> {
   // A browser would resolve an empty name, `.` or `..` as part of the path, and request a different resource.
   if (/^\.{0,2}$/.test(name)) throw new RequestError(400, 'name: type a name.');
   const signal = AbortSignal.timeout(TEST_TIMEOUT_MS);

@@ -12,11 +12,12 @@ import { Dialog } from '../../components/dialog.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { AnswersMark } from '../../components/notifications/answers-mark.tsx';
+import { sendTest } from '../../components/notifications/test-panel.tsx';
 import { Time } from '../../components/time/time.tsx';
+import { useAction } from '../../components/use-action.ts';
 import { watchedLink } from '../../core/attention.ts';
-import { messageOf, useData } from '../../core/data.ts';
+import { useData } from '../../core/data.ts';
 import { channelName } from '../../core/integrations.ts';
-import { call } from '../../core/request.ts';
 import { linkTo } from '../../core/router.ts';
 import { failedText } from '../../core/time.ts';
 
@@ -139,17 +140,11 @@ interface TestProps {
 }
 
 function Test({ receiver, onClose }: TestProps) {
-  const [state, setState] = useState<
-    { readonly sent: ReceiverTestAnswer['sent'] } | { readonly problem: string } | 'sending' | null
-  >(null);
-  const run = async (): Promise<void> => {
-    setState('sending');
-    try {
-      const { sent } = await call('POST /receivers/{name}/test', { name: receiver, body: {} });
-      setState({ sent });
-    } catch (error) {
-      setState({ problem: messageOf(error) });
-    }
+  const [sent, setSent] = useState<ReceiverTestAnswer['sent'] | null>(null);
+  const { isBusy, problem, run } = useAction();
+  const send = async (): Promise<void> => {
+    setSent([]);
+    setSent(await sendTest(receiver, {}));
   };
   return (
     <Dialog title={`Test ${receiver}`} onClose={onClose}>
@@ -158,13 +153,11 @@ function Test({ receiver, onClose }: TestProps) {
         then resolves the alert. This may wake somebody.
       </p>
       <div aria-live="polite">
-        {state === 'sending' && <p class="soft">Sending…</p>}
-        {state !== null && typeof state === 'object' && 'problem' in state && (
-          <Problem message={state.problem} />
-        )}
-        {state !== null && typeof state === 'object' && 'sent' in state && (
+        {isBusy && <p class="soft">Sending…</p>}
+        <Problem message={problem} />
+        {sent !== null && sent.length > 0 && (
           <ul class="matched">
-            {state.sent.map(({ alert, detail, integration, result, status, tookMs }) => (
+            {sent.map(({ alert, detail, integration, result, status, tookMs }) => (
               <li key={`${integration} ${alert}`}>
                 <span>
                   <bdi>{channelName(integration)}</bdi> <span class="soft">({alert})</span>
@@ -194,8 +187,8 @@ function Test({ receiver, onClose }: TestProps) {
       </div>
       <div class="actions">
         <Button onClick={onClose}>Close</Button>
-        <Button kind="primary" disabled={state === 'sending'} onClick={() => void run()}>
-          {state === null ? 'Send the test' : 'Send again'}
+        <Button kind="primary" disabled={isBusy} onClick={() => run(send)}>
+          {sent === null ? 'Send the test' : 'Send again'}
         </Button>
       </div>
     </Dialog>

@@ -13,7 +13,8 @@ import { Help } from '../../components/help.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { Note } from '../../components/signs.tsx';
 import { TimeField } from '../../components/time/time-field.tsx';
-import { messageOf, useData } from '../../core/data.ts';
+import { useAction } from '../../components/use-action.ts';
+import { useData } from '../../core/data.ts';
 import { momentText } from '../../core/days.ts';
 import { plainText } from '../../core/plain-text.ts';
 import { zoneName } from '../../core/time.ts';
@@ -63,8 +64,7 @@ export function OverrideDialog({ schedule, people, shift, part, onClose, ...firs
   /** The person whom the user has chosen to replace, or null for everybody. Undefined until the user chooses. */
   const [wanted, setWanted] = useState<string | null>();
   const [isAway, setAway] = useState(false);
-  const [isBusy, setBusy] = useState(false);
-  const [problem, setProblem] = useState<string | null>(null);
+  const { fail, isBusy, problem, run } = useAction();
   const [held, setHeld] = useState<Held | null>(null);
   const [start, end] = span;
   const loaded = useShiftsIn(schedule, span);
@@ -84,9 +84,9 @@ export function OverrideDialog({ schedule, people, shift, part, onClose, ...firs
   const times = { startsAt: new Date(start).toISOString(), endsAt: new Date(end).toISOString() };
   const choice = JSON.stringify([span, replaced]);
   const give = (takers: readonly string[], isConfirmed = false): void => {
-    if (end <= start) return setProblem('The end must be after the start.');
+    if (end <= start) return fail('The end must be after the start.');
     if (replaced !== null && affected.length === 0)
-      return setProblem(`${replaced} is not on call in this time.`);
+      return fail(`${replaced} is not on call in this time.`);
     const outcome =
       replaced === null
         ? onCallText(takers)
@@ -94,23 +94,14 @@ export function OverrideDialog({ schedule, people, shift, part, onClose, ...firs
           ? `${replaced} is off call`
           : `${onCallText(takers)} in place of ${replaced}`;
     return withAuthor((author) => {
-      setBusy(true);
       const only = replaced === null ? {} : { replaces: replaced };
       const posted = { people: takers, ...times, ...only, author, comment };
       const hold = (preview: AddedOverride): void => setHeld({ choice, preview, takers });
-      postOverride(
-        schedule,
-        posted,
-        outcome,
-        isConfirmed ? undefined : hold,
-        held?.preview.warnings,
-      ).then(
-        (isCreated) => (isCreated ? onClose() : setBusy(false)),
-        (error) => {
-          setProblem(messageOf(error));
-          setBusy(false);
-        },
-      );
+      run(async () => {
+        const seen = held?.preview.warnings;
+        if (await postOverride(schedule, posted, outcome, isConfirmed ? undefined : hold, seen))
+          onClose();
+      });
     });
   };
   /** Whether giving the time to this person alone would put nobody new on call. */

@@ -11,9 +11,10 @@ import { Problem } from '../../components/notices.tsx';
 import { closePage } from '../../components/notifications/escalate.ts';
 import { submitWith } from '../../components/submit.ts';
 import { Time } from '../../components/time/time.tsx';
+import { useAction } from '../../components/use-action.ts';
 import { resource } from '../../core/api.ts';
 import { counted } from '../../core/counted.ts';
-import { messageOf, useData, usePolling } from '../../core/data.ts';
+import { useData, usePolling } from '../../core/data.ts';
 import { pastPoint } from '../../core/past.ts';
 import { call } from '../../core/request.ts';
 import { go, linkTo, route, setQuery } from '../../core/router.ts';
@@ -52,8 +53,7 @@ interface PageDialogProps extends PageButtonProps {
 function PageDialog({ targets, to: first = '', onClose }: PageDialogProps) {
   const [to, setTo] = useState(first);
   const [summary, setSummary] = useState('');
-  const [isBusy, setBusy] = useState(false);
-  const [problem, setProblem] = useState<string | null>(null);
+  const { isBusy, problem, run } = useAction();
   // The end of a shift causes no event, so the courses are polled too.
   const { refresh, value } = useData(resource('/pages', { query: { courses: true } }), [
     'config',
@@ -63,26 +63,22 @@ function PageDialog({ targets, to: first = '', onClose }: PageDialogProps) {
   const current = value?.targets ?? targets;
   const course = current.find(({ name }) => name === to)?.course;
   const page = async (author: string): Promise<void> => {
-    setBusy(true);
-    try {
-      const answer = await call('POST /pages', { body: { to, summary, author } });
-      const [warning] = answer.warnings ?? [];
-      const { notifies = [to] } = answer.course ?? {};
-      if (warning === undefined && notifies.length > 0)
-        showMessage(`Paging ${notifies.join(', ')}.`);
-      else
-        showMessage(`The page is open, but ${warning ?? 'it reaches nobody now'}.`, {
-          isProblem: true,
-        });
-      onClose();
-    } catch (error) {
-      setProblem(messageOf(error));
-      setBusy(false);
-    }
+    const answer = await call('POST /pages', { body: { to, summary, author } });
+    const [warning] = answer.warnings ?? [];
+    const { notifies = [to] } = answer.course ?? {};
+    if (warning === undefined && notifies.length > 0) showMessage(`Paging ${notifies.join(', ')}.`);
+    else
+      showMessage(`The page is open, but ${warning ?? 'it reaches nobody now'}.`, {
+        isProblem: true,
+      });
+    onClose();
   };
   return (
     <Dialog title="Page somebody" onClose={onClose}>
-      <form class="travel" onSubmit={submitWith(() => withAuthor(page))}>
+      <form
+        class="travel"
+        onSubmit={submitWith(() => withAuthor((author) => run(() => page(author))))}
+      >
         <label class="field">
           <span>Whom</span>
           <select

@@ -13,8 +13,9 @@ import { Confirm } from '../../components/confirm.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { Options } from '../../components/options.tsx';
+import { useAction } from '../../components/use-action.ts';
 import { resource } from '../../core/api.ts';
-import { messageOf, useData } from '../../core/data.ts';
+import { useData } from '../../core/data.ts';
 import { momentText } from '../../core/days.ts';
 import { call } from '../../core/request.ts';
 import { useShowMore } from './show-more.tsx';
@@ -33,17 +34,10 @@ export function SubscribeDialog({ schedule, people, only, onClose }: SubscribePr
   const [comment, setComment] = useState('');
   const [created, setCreated] = useState<CreatedCalendarLink | null>(null);
   const [toRevoke, setToRevoke] = useState<ListedCalendarLink | null>(null);
-  const [isBusy, setBusy] = useState(false);
-  const [problem, setProblem] = useState<string | null>(null);
+  const { isBusy, problem, run } = useAction();
   const listed = (links.value ?? []).filter((link) => only === undefined || link.person === only);
   const [shown, more] = useShowMore(listed.toReversed(), 10, 'link');
-  const change = (request: Promise<unknown>): void => {
-    setBusy(true);
-    setProblem(null);
-    void request
-      .then(links.refresh, (error) => setProblem(messageOf(error)))
-      .then(() => setBusy(false));
-  };
+  const change = (work: () => Promise<unknown>): void => run(() => work().then(links.refresh));
   const create = (author: string): void => {
     const body: PostedCalendarLink = {
       schedule: schedule.name,
@@ -51,10 +45,10 @@ export function SubscribeDialog({ schedule, people, only, onClose }: SubscribePr
       author,
       comment,
     };
-    change(call('POST /calendar-links', { body }).then(setCreated));
+    change(() => call('POST /calendar-links', { body }).then(setCreated));
   };
   const revoke = ({ id }: ListedCalendarLink): void =>
-    change(
+    change(() =>
       call('DELETE /calendar-links/{id}', { id }).then(
         () => id === created?.id && setCreated(null),
       ),

@@ -9,8 +9,10 @@ import { Button, ButtonLink } from '../../components/button.tsx';
 import { Help } from '../../components/help.tsx';
 import { showMessage } from '../../components/messages.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
+import { submitWith } from '../../components/submit.ts';
+import { useAction } from '../../components/use-action.ts';
 import { resource } from '../../core/api.ts';
-import { messageOf, useData } from '../../core/data.ts';
+import { useData } from '../../core/data.ts';
 import { filterText, filtersOf, type Filter } from '../../core/filters.ts';
 import { go, linkTo } from '../../core/router.ts';
 import { author } from '../../core/settings.ts';
@@ -77,8 +79,7 @@ interface FormProps {
 
 function Form({ title, draft }: FormProps) {
   const [{ comment, createdBy, filters, span }, setDraft] = useState(draft);
-  const [problem, setProblem] = useState<string | null>(null);
-  const [isSending, setSending] = useState(false);
+  const { isBusy: isSending, problem, run } = useAction();
   const change = (changes: Partial<Draft>): void => {
     setDraft((before) => ({ ...before, ...changes }));
   };
@@ -93,33 +94,25 @@ function Form({ title, draft }: FormProps) {
     asked !== null && asked === wanted && !preview.isOld && preview.problem === null;
   const matching = isCurrent ? (preview.value?.matching ?? null) : null;
 
-  const submit = async (event: Event): Promise<void> => {
-    event.preventDefault();
-    setSending(true);
-    setProblem(null);
-    try {
-      const now = Date.now();
-      const id = await store({
-        ...(draft.id === undefined ? {} : { id: draft.id }),
-        ...(draft.annotations === undefined ? {} : { annotations: draft.annotations }),
-        matchers: named.map(matcherOf),
-        // An empty start means now on the server's clock.
-        startsAt: span.startsAt === null ? '' : new Date(span.startsAt).toISOString(),
-        endsAt: new Date(endOf(span, now)).toISOString(),
-        createdBy,
-        comment,
-      });
-      if (draft.id === undefined) author.value = createdBy;
-      const state = (span.startsAt ?? now) > now ? 'planned' : 'in force';
-      showMessage(`The silence is ${draft.id === undefined ? state : 'changed'}.`);
-      go(linkTo(['silences', id]), { replace: true });
-    } catch (error) {
-      setProblem(messageOf(error));
-      setSending(false);
-    }
+  const submit = async (): Promise<void> => {
+    const now = Date.now();
+    const id = await store({
+      ...(draft.id === undefined ? {} : { id: draft.id }),
+      ...(draft.annotations === undefined ? {} : { annotations: draft.annotations }),
+      matchers: named.map(matcherOf),
+      // An empty start means now on the server's clock.
+      startsAt: span.startsAt === null ? '' : new Date(span.startsAt).toISOString(),
+      endsAt: new Date(endOf(span, now)).toISOString(),
+      createdBy,
+      comment,
+    });
+    if (draft.id === undefined) author.value = createdBy;
+    const state = (span.startsAt ?? now) > now ? 'planned' : 'in force';
+    showMessage(`The silence is ${draft.id === undefined ? state : 'changed'}.`);
+    go(linkTo(['silences', id]), { replace: true });
   };
   return (
-    <form class="page silence-form" onSubmit={(event) => void submit(event)}>
+    <form class="page silence-form" onSubmit={submitWith(() => run(submit))}>
       <div class="bar">
         <h1>{title}</h1>
         <span class="end">

@@ -12,6 +12,7 @@ import { Problem } from '../../../components/notices.tsx';
 import { titleOf } from '../../../components/notifications/alert-title.ts';
 import { showError } from '../../../components/show-error.ts';
 import { OtherTeams } from '../../../components/teams/other-teams.tsx';
+import { useAction } from '../../../components/use-action.ts';
 import { resource } from '../../../core/api.ts';
 import { counted } from '../../../core/counted.ts';
 import { messageOf } from '../../../core/data.ts';
@@ -49,7 +50,7 @@ export function Durations({ rows, onClose }: DurationsProps) {
   useEffect(() => {
     if (isGroup)
       coverOf(rows).then(setCover, (error: unknown) =>
-        setProblem(`${sentence(messageOf(error))} ${BY_NAME}`),
+        fail(`${sentence(messageOf(error))} ${BY_NAME}`),
       );
   }, [rows]);
   const [scopes, setScopes] = useState(() => scopesOf(labels));
@@ -60,40 +61,33 @@ export function Durations({ rows, onClose }: DurationsProps) {
   const chosenFilters = scope === undefined ? cover?.filters : [scope.filter];
   const isReady = scope !== undefined || !isGroup || cover !== null;
   const [typed, setTyped] = useState('');
-  const [problem, setProblem] = useState<string | null>(null);
-  const [isSending, setSending] = useState(false);
+  const { isBusy: isSending, fail, problem, run } = useAction();
   const known = knownAuthor();
   const silence = async (ms: number): Promise<void> => {
-    setSending(true);
-    try {
-      const filters = chosenFilters ?? (await onlyFor(labels));
-      const answer = await call('POST /api/v2/silences', {
-        body: {
-          matchers: filters.map(({ name, operator, value }) => ({
-            name,
-            value,
-            isRegex: operator === '=~',
-          })),
-          // An empty start means now on the server's clock.
-          startsAt: '',
-          endsAt: new Date(Date.now() + ms).toISOString(),
-          createdBy: known || typed.trim() || NOBODY,
-          comment: COMMENT,
-        },
-      });
-      if (known === '') author.value = typed.trim();
-      onClose();
-      const subject = isGroup
-        ? `${rows.length + (cover?.others ?? 0)} alerts are`
-        : `${titleOf(labels, rows[0]?.alert.annotations)} is`;
-      const wider = scope && `${scope.title} ${scope.filter.name === 'alertname' ? 'are' : 'is'}`;
-      showMessage(`${wider ?? subject} silenced for ${spanText(ms)}.`, {
-        undo: () => void undo(answer.silenceID),
-      });
-    } catch (error) {
-      setProblem(messageOf(error));
-      setSending(false);
-    }
+    const filters = chosenFilters ?? (await onlyFor(labels));
+    const answer = await call('POST /api/v2/silences', {
+      body: {
+        matchers: filters.map(({ name, operator, value }) => ({
+          name,
+          value,
+          isRegex: operator === '=~',
+        })),
+        // An empty start means now on the server's clock.
+        startsAt: '',
+        endsAt: new Date(Date.now() + ms).toISOString(),
+        createdBy: known || typed.trim() || NOBODY,
+        comment: COMMENT,
+      },
+    });
+    if (known === '') author.value = typed.trim();
+    onClose();
+    const subject = isGroup
+      ? `${rows.length + (cover?.others ?? 0)} alerts are`
+      : `${titleOf(labels, rows[0]?.alert.annotations)} is`;
+    const wider = scope && `${scope.title} ${scope.filter.name === 'alertname' ? 'are' : 'is'}`;
+    showMessage(`${wider ?? subject} silenced for ${spanText(ms)}.`, {
+      undo: () => void undo(answer.silenceID),
+    });
   };
   const others = cover?.others ? ` and ${counted(cover.others, 'other')}` : '';
   const group = `These ${rows.length} alerts${others}`;
@@ -127,7 +121,11 @@ export function Durations({ rows, onClose }: DurationsProps) {
           <span>For how long</span>
           <div class="durations">
             {DURATIONS_MS.map((ms) => (
-              <Button key={ms} disabled={isSending || !isReady} onClick={() => void silence(ms)}>
+              <Button
+                key={ms}
+                disabled={isSending || !isReady}
+                onClick={() => run(() => silence(ms))}
+              >
                 {spanText(ms)}
               </Button>
             ))}

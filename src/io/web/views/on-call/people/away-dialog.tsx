@@ -9,6 +9,7 @@ import { showMessage } from '../../../components/messages.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { Note } from '../../../components/signs.tsx';
 import { TimeField } from '../../../components/time/time-field.tsx';
+import { useAction } from '../../../components/use-action.ts';
 import { messageOf } from '../../../core/data.ts';
 import { dayOf, daysAfter, momentText, startOf } from '../../../core/days.ts';
 import { call } from '../../../core/request.ts';
@@ -36,8 +37,7 @@ export function AwayDialog({ onClose, person, span }: AwayDialogProps) {
     () => span ?? [now.peek(), startOf(daysAfter(dayOf(now.peek()), 7))],
   );
   const [cover, setCover] = useState('');
-  const [isSaving, setSaving] = useState(false);
-  const [problem, setProblem] = useState<string | null>(null);
+  const { isBusy: isSaving, problem, run } = useAction();
   const [addedKeys, setAddedKeys] = useState(0);
   const times = { startsAt: new Date(start).toISOString(), endsAt: new Date(end).toISOString() };
   const key = cover === '' || end <= start ? null : JSON.stringify([cover, times, addedKeys]);
@@ -45,22 +45,14 @@ export function AwayDialog({ onClose, person, span }: AwayDialogProps) {
     const body = { ...times, cover, author: 'preview', dryRun: true };
     return call('POST /people/{name}/away', { name: person, body, signal });
   });
-  const save = (author: string): void => {
-    setSaving(true);
-    call('POST /people/{name}/away', { name: person, body: { ...times, cover, author } }).then(
-      (saved) => {
-        const id = saved.id;
-        const text = `${cover} covers for ${person} from ${momentText(start)} until ${momentText(end)}.`;
-        if (id) showMessage(text, { undo: () => cancelAbsence({ id, person }) });
-        else if (saved.overrides.length) showMessage(text);
-        else showMessage(NOT_STORED, { isProblem: true });
-        onClose();
-      },
-      (failure) => {
-        setProblem(messageOf(failure));
-        setSaving(false);
-      },
-    );
+  const save = async (author: string): Promise<void> => {
+    const body = { ...times, cover, author };
+    const { id, overrides } = await call('POST /people/{name}/away', { name: person, body });
+    const text = `${cover} covers for ${person} from ${momentText(start)} until ${momentText(end)}.`;
+    if (id) showMessage(text, { undo: () => cancelAbsence({ id, person }) });
+    else if (overrides.length > 0) showMessage(text);
+    else showMessage(NOT_STORED, { isProblem: true });
+    onClose();
   };
   return (
     <Dialog title={person === knownAuthor() ? 'I am away' : `${person} is away`} onClose={onClose}>
@@ -116,7 +108,7 @@ export function AwayDialog({ onClose, person, span }: AwayDialogProps) {
             kind="primary"
             needs="silence"
             disabled={value === null || isBusy || isSaving}
-            onClick={() => withAuthor(save)}
+            onClick={() => withAuthor((author) => run(() => save(author)))}
           >
             Save
           </Button>

@@ -7,6 +7,7 @@ import { Dialog } from '../../../components/dialog.tsx';
 import { Help } from '../../../components/help.tsx';
 import { showMessage } from '../../../components/messages.tsx';
 import { Problem } from '../../../components/notices.tsx';
+import { useAction } from '../../../components/use-action.ts';
 import { watchedLink } from '../../../core/attention.ts';
 import { messageOf } from '../../../core/data.ts';
 import { nounOf } from '../../../core/nouns.ts';
@@ -27,8 +28,7 @@ interface LeaveDialogProps {
 export function LeaveDialog({ onClose, person }: LeaveDialogProps) {
   const onCall = useOnCall();
   const [successor, setSuccessor] = useState('');
-  const [isSaving, setSaving] = useState(false);
-  const [problem, setProblem] = useState<string | null>(null);
+  const { isBusy: isSaving, problem, run } = useAction();
   const [addedKeys, setAddedKeys] = useState(0);
   const isOnlyInTeams = useDependents('people', person).value?.usedBy.every(
     ({ kind }) => kind === 'teams',
@@ -40,20 +40,12 @@ export function LeaveDialog({ onClose, person }: LeaveDialogProps) {
   );
   // The server also asks for a successor if the person is a cover, or has an open page.
   const needsSuccessor = isOnlyInTeams !== true || successor !== '' || Boolean(error);
-  const save = (): void => {
-    setSaving(true);
-    call('POST /people/{name}/leave', { name: person, body }).then(
-      (answer) => {
-        showMessage(`${person} has left${successor && `, and ${successor} has taken over`}.`);
-        void showLateWarnings(`${person} has left`, answer, value?.warnings);
-        onClose();
-        go(watchedLink('people'));
-      },
-      (failure) => {
-        setProblem(messageOf(failure));
-        setSaving(false);
-      },
-    );
+  const save = async (): Promise<void> => {
+    const answer = await call('POST /people/{name}/leave', { name: person, body });
+    showMessage(`${person} has left${successor && `, and ${successor} has taken over`}.`);
+    void showLateWarnings(`${person} has left`, answer, value?.warnings);
+    onClose();
+    go(watchedLink('people'));
   };
   return (
     <Dialog title={`${person} leaves`} onClose={onClose}>
@@ -93,7 +85,7 @@ export function LeaveDialog({ onClose, person }: LeaveDialogProps) {
             kind="danger"
             needs="admin"
             disabled={value === null || isBusy || isSaving}
-            onClick={save}
+            onClick={() => run(save)}
           >
             {needsSuccessor ? 'Hand over' : 'Delete'}
           </Button>
