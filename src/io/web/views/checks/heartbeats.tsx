@@ -31,7 +31,9 @@ function isLate({ status: { dueAt, state } }: Heartbeat, at: number): boolean {
 
 function rankOf(heartbeat: Heartbeat): number {
   const { state } = heartbeat.status;
-  return state === 'down' ? 0 : isLate(heartbeat, now.peek()) ? 1 : state === 'new' ? 2 : 3;
+  if (state === 'down') return 0;
+  if (isLate(heartbeat, now.peek())) return 1;
+  return state === 'new' ? 2 : 3;
 }
 
 export function Heartbeats({ query }: TabProps) {

@@ -86,21 +86,22 @@ function showsRefusal({ status }: Intake): boolean {
   return status.hasRecentRefusal === true || isRefusing(status);
 }
 
+function stateOf(intake: Intake) {
+  const { lastEvent, lastRefusal, open } = intake.status;
+  if (isFull(intake)) return ['bad', 'warning', 'full'] as const;
+  if (showsRefusal(intake))
+    return [
+      'warn',
+      'warning',
+      isWarning(lastRefusal?.reason ?? '') ? 'warning' : 'refused',
+    ] as const;
+  if (open > 0) return ['bad', 'firing', `${open.toLocaleString('en')} open`] as const;
+  if (lastEvent === null) return ['calm', 'question', 'new'] as const;
+  return ['good', 'check', 'none open'] as const;
+}
+
 function State(intake: Intake) {
-  const { status } = intake;
-  const [tone, icon, word] = isFull(intake)
-    ? (['bad', 'warning', 'full'] as const)
-    : showsRefusal(intake)
-      ? ([
-          'warn',
-          'warning',
-          isWarning(status.lastRefusal?.reason ?? '') ? 'warning' : 'refused',
-        ] as const)
-      : status.open > 0
-        ? (['bad', 'firing', `${status.open.toLocaleString('en')} open`] as const)
-        : status.lastEvent === null
-          ? (['calm', 'question', 'new'] as const)
-          : (['good', 'check', 'none open'] as const);
+  const [tone, icon, word] = stateOf(intake);
   return (
     <Mark tone={tone} icon={icon}>
       {word}

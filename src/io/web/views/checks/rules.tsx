@@ -28,7 +28,9 @@ interface Row {
 const ALERTS_SHOWN_MAX = 10;
 
 function rankOf({ health, state }: Rule): number {
-  return health === 'err' ? 0 : state === 'firing' ? 1 : state === 'pending' ? 2 : 3;
+  if (health === 'err') return 0;
+  if (state === 'firing') return 1;
+  return state === 'pending' ? 2 : 3;
 }
 
 /**

@@ -61,13 +61,10 @@ function Health({ leader, members, ready, role, shadow, troubles }: NodeStatusAn
   const isWeak = members.some(isMissed);
   const removal = troubles?.find(({ kind }) => kind === 'removed')?.problem;
   const hasUnknownHealth = unknown.length > 0;
-  const tone = isBad
-    ? 'bad'
-    : isWeak
-      ? 'warn'
-      : hasUnknownHealth || voters.length === 1
-        ? 'info'
-        : 'good';
+  let tone: keyof typeof HEALTH_ICONS = 'good';
+  if (isBad) tone = 'bad';
+  else if (isWeak) tone = 'warn';
+  else if (hasUnknownHealth || voters.length === 1) tone = 'info';
   return (
     <p class={`health tone-${tone}`}>
       <Icon name={HEALTH_ICONS[tone]} />

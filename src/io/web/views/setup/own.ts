@@ -195,8 +195,9 @@ export function ownDefinitions<T extends Item>(all: Definitions<T>, target: Targ
     if (!isQuietPolicy(each) || !(isMadeWithPolicy || startsAlike(each, policy))) return -1;
     return 2 * Number(quietOf(each) !== undefined) + Number(isMadeWithPolicy);
   });
+  const askedRun = target.team === undefined ? 'first' : 'team';
   return {
-    run: policy === undefined ? (target.team === undefined ? 'first' : 'team') : runOf(policy),
+    run: policy === undefined ? askedRun : runOf(policy),
     policy,
     isSetupPolicy: policy !== undefined && isOfSetup(policy),
     subscription,

@@ -71,7 +71,8 @@ export function filterOf({
   name,
   value,
 }: SilenceAnswer['matchers'][number]): Filter {
-  return { name, operator: isRegex ? (isEqual ? '=~' : '!~') : isEqual ? '=' : '!=', value };
+  if (isRegex) return { name, operator: isEqual ? '=~' : '!~', value };
+  return { name, operator: isEqual ? '=' : '!=', value };
 }
 
 export function matcherOf({ name, operator, value }: Filter): SilenceAnswer['matchers'][number] {

@@ -1,6 +1,7 @@
 /** The two buttons of an alert, a group or a selection: the main action for its state, and the menu of the other actions. */
 
 import { signal } from '@preact/signals';
+import type { ComponentProps } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { knownAuthor } from '../../../components/account/author.tsx';
 import { Button } from '../../../components/button.tsx';
@@ -11,7 +12,7 @@ import { closing } from '../../../core/dialogs.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { ofColleagues } from '../list/needs.ts';
 import { canClose, isUnacked, type Row } from '../list/rows.ts';
-import type { OpenMenu } from './action-menu.tsx';
+import type { MainAction, OpenMenu } from './action-menu.tsx';
 import type { ROW_ACTIONS } from './row-actions.ts';
 
 const loadMenu = async () => (await import('./action-menu.tsx')).ActionMenu;
@@ -33,13 +34,36 @@ export function runAction(action: keyof typeof ROW_ACTIONS, rows: readonly Row[]
   import('../after-rows.ts').then((loaded) => loaded.ROW_ACTIONS[action](rows), showNotLoaded);
 }
 
-/** Returns the main action, and the number of alerts that it acts on. Silenced alerts need no action. */
-function mainActionOf(rows: readonly Row[]): readonly [OpenMenu['main'], number] {
-  if (pastPoint !== null || rows.every(({ state }) => state === 'silenced')) return [null, 0];
-  const unacked = rows.filter(isUnacked).length;
-  if (unacked > 0) return ['Acknowledge', unacked];
-  if (ofColleagues(rows, knownAuthor()).length === rows.length) return ['Take over', rows.length];
-  return [rows.every(canClose) ? 'Close' : 'Silence', rows.length];
+const VERBS: Readonly<Record<MainAction, string>> = {
+  acknowledge: 'Acknowledge',
+  takeOver: 'Take over',
+  close: 'Close',
+  silence: 'Silence',
+};
+
+/** Returns the main action of these alerts. Silenced alerts need no action. */
+function mainActionOf(rows: readonly Row[]): MainAction | null {
+  if (pastPoint !== null || rows.every(({ state }) => state === 'silenced')) return null;
+  if (rows.some(isUnacked)) return 'acknowledge';
+  if (ofColleagues(rows, knownAuthor()).length === rows.length) return 'takeOver';
+  return rows.every(canClose) ? 'close' : 'silence';
+}
+
+/** Returns the text and the style of the main button. A short button has a longer name for screen readers. */
+function looksOf(
+  main: MainAction,
+  { isShort, rows }: ActionButtonsProps,
+): ComponentProps<typeof Button> {
+  const verb = VERBS[main];
+  const count = main === 'acknowledge' ? rows.filter(isUnacked).length : rows.length;
+  if (isShort) {
+    const what = rows.length === 1 ? 'this alert' : counted(count, 'alert');
+    if (main === 'acknowledge') return { name: `Ack: acknowledge ${what}`, children: 'Ack' };
+    return { kind: 'quiet', name: `${verb} ${what}`, children: verb };
+  }
+  if (rows.length !== 1) return { kind: 'primary', children: `${verb} ${count}` };
+  // On the open alert, Close alone would seem to close the panel.
+  return { kind: 'primary', children: main === 'close' ? 'Close alert' : verb };
 }
 
 interface ActionButtonsProps extends Pick<OpenMenu, 'details' | 'rows'> {
@@ -51,9 +75,7 @@ interface ActionButtonsProps extends Pick<OpenMenu, 'details' | 'rows'> {
 
 export function ActionButtons(props: ActionButtonsProps) {
   const { children, details, isShort, rows } = props;
-  const [main, count] = children ? [null, 0] : mainActionOf(rows);
-  const isOne = rows.length === 1;
-  const what = isOne ? 'this alert' : counted(count, 'alert');
+  const main = children ? null : mainActionOf(rows);
   const open = ({ currentTarget }: MouseEvent, form: OpenMenu['form']): void => {
     const anchor = (currentTarget as Element).getBoundingClientRect();
     const menu = { anchor, details, form, main, rows };
@@ -61,22 +83,18 @@ export function ActionButtons(props: ActionButtonsProps) {
   };
   const runMain = (event: MouseEvent): void => {
     // The first click of a double click may have changed the main action already.
-    if (event.detail > 1) return;
-    if (main === 'Silence') open(event, 'silence');
-    else if (main === 'Close') closing.value = rows.map(({ alert }) => alert);
-    else runAction(main === 'Take over' ? 'takeOver' : 'acknowledge', rows);
+    if (event.detail > 1 || main === null) return;
+    if (main === 'silence') open(event, 'silence');
+    else if (main === 'close') closing.value = rows.map(({ alert }) => alert);
+    else runAction(main, rows);
   };
-  // On the open alert, Close alone would seem to close the panel.
-  const title = main === 'Close' ? 'Close alert' : main;
-  const looks = !isShort
-    ? ({ kind: 'primary', children: isOne ? title : `${main} ${count}` } as const)
-    : main === 'Acknowledge'
-      ? { name: `Ack: acknowledge ${what}`, children: 'Ack' }
-      : ({ kind: 'quiet', name: `${main} ${what}`, children: main } as const);
+  // In the past, the menu can only copy or send the link of a single alert.
+  const hasMenu = pastPoint === null || rows.length === 1;
   return (
     <>
-      {children || (main && <Button {...looks} needs="silence" onClick={runMain} />)}
-      {(pastPoint === null || isOne) && (
+      {children}
+      {main && <Button {...looksOf(main, props)} needs="silence" onClick={runMain} />}
+      {hasMenu && (
         <Button
           icon="dots"
           opensMenu

@@ -25,13 +25,15 @@ import { Durations } from './quick-silence.tsx';
 import { ROW_ACTIONS } from './row-actions.ts';
 import { SendTo } from './send-to.tsx';
 
+/** The actions that can have their own button beside the menu. */
+export type MainAction = 'acknowledge' | 'takeOver' | 'close' | 'silence';
+
 export interface OpenMenu {
   /** The alerts as they were when the menu opened. No action takes an alert that joins their group later. */
   readonly rows: readonly Row[];
   /** The details of the alert. They are used only if `rows` has a single alert. */
   readonly details?: AlertDetails | undefined;
-  /** The action that has its own button beside the menu. */
-  readonly main: 'Acknowledge' | 'Take over' | 'Close' | 'Silence' | null;
+  readonly main: MainAction | null;
   /** The form to show at once, or null to show the menu first. */
   readonly form: 'ack' | 'forget' | 'note' | 'reassign' | 'silence' | null;
   readonly anchor: DOMRect;
@@ -68,7 +70,7 @@ export function ActionMenu(props: OpenMenu & { readonly onClose: () => void }) {
     { length }: readonly unknown[],
     action: OpenMenu['form'] | (() => unknown),
   ) => {
-    if (pastPoint !== null || length === 0 || title === main) return null;
+    if (pastPoint !== null || length === 0) return null;
     const choose = ({ detail }: MouseEvent): void => {
       // The menu can open under the finger, so the second tap of a double tap must choose nothing.
       if (detail > 1) return;
@@ -89,8 +91,9 @@ export function ActionMenu(props: OpenMenu & { readonly onClose: () => void }) {
   const heading = only ? titleOf(only.labels, only.annotations) : counted(rows.length, 'alert');
   return (
     <Dialog title={heading} isMenu anchor={anchor} onClose={onClose}>
-      {item('Acknowledge', 'check', open, () => ROW_ACTIONS.acknowledge(rows))}
-      {item('Silence', 'silences', rows, 'silence')}
+      {main !== 'acknowledge' &&
+        item('Acknowledge', 'check', open, () => ROW_ACTIONS.acknowledge(rows))}
+      {main !== 'silence' && item('Silence', 'silences', rows, 'silence')}
       {item(morning.title, 'moon', ackable, morning.run)}
       {item(
         own ? 'Change comment or duration' : 'Acknowledge with comment or duration',
@@ -98,12 +101,13 @@ export function ActionMenu(props: OpenMenu & { readonly onClose: () => void }) {
         ackable,
         'ack',
       )}
-      {item('Take over', 'person', ofColleagues(rows, user), () => ROW_ACTIONS.takeOver(rows))}
+      {main !== 'takeOver' &&
+        item('Take over', 'person', ofColleagues(rows, user), () => ROW_ACTIONS.takeOver(rows))}
       {item('Unacknowledge', 'refresh', acks, () => ROW_ACTIONS.unacknowledge(rows))}
       {item('Escalate', 'up', escalated, () => escalate(escalated))}
       {item('Reassign', 'routing', firing, 'reassign')}
       {item('Add note', 'edit', firing, 'note')}
-      {main !== 'Close' &&
+      {main !== 'close' &&
         item(
           only ? 'Close alert' : 'Close alerts',
           'cross',

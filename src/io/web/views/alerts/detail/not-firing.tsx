@@ -33,6 +33,32 @@ export function NotFiring({ fingerprint }: { readonly fingerprint: string }) {
   const ending = ended?.origin?.kind === 'intake' ? ended.origin.text : undefined;
   const labels = (pending ?? last)?.labels;
   const isResolved = ending === undefined && story?.unrecovered === undefined;
+  const whatHappened = () => {
+    if (pending !== undefined) return <Waiting {...pending} />;
+    if (last?.replacedBy?.length === 0)
+      return (
+        <p>
+          An edit has changed the query of this alert <Time at={endedAt} />. It has not recovered:
+          the new query decides.
+        </p>
+      );
+    if (successor !== undefined)
+      return (
+        <p>
+          {last?.hasRisen ? 'A higher severity' : 'An edit'} has replaced the alert of this link{' '}
+          <Time at={endedAt} />. Its problem goes on in{' '}
+          <a href={linkTo(['alerts', successor])}>its successor</a>
+          {others.length > 0 && ` and ${others.length} more`}.
+        </p>
+      );
+    if (endedAt === null) return <p>The alert of this link does not fire.</p>;
+    return (
+      <p>
+        The alert of this link does not fire. {isResolved ? 'It was resolved' : 'It ended'}{' '}
+        <Time at={endedAt} />. {ending !== undefined && <bdi>{ending}.</bdi>}
+      </p>
+    );
+  };
   return (
     <section class="card gone">
       {labels !== undefined && (
@@ -40,32 +66,7 @@ export function NotFiring({ fingerprint }: { readonly fingerprint: string }) {
           <bdi>{titleOf(labels, last?.annotations)}</bdi>
         </h2>
       )}
-      {pending !== undefined ? (
-        <Waiting {...pending} />
-      ) : last?.replacedBy?.length === 0 ? (
-        <p>
-          An edit has changed the query of this alert <Time at={endedAt} />. It has not recovered:
-          the new query decides.
-        </p>
-      ) : successor !== undefined ? (
-        <p>
-          {last?.hasRisen ? 'A higher severity' : 'An edit'} has replaced the alert of this link{' '}
-          <Time at={endedAt} />. Its problem goes on in{' '}
-          <a href={linkTo(['alerts', successor])}>its successor</a>
-          {others.length > 0 && ` and ${others.length} more`}.
-        </p>
-      ) : (
-        <p>
-          The alert of this link does not fire.
-          {endedAt !== null && (
-            <>
-              {' '}
-              {isResolved ? 'It was resolved' : 'It ended'} <Time at={endedAt} />.{' '}
-              {ending !== undefined && <bdi>{ending}.</bdi>}
-            </>
-          )}
-        </p>
-      )}
+      {whatHappened()}
       {endedAt !== null && successor === undefined && (
         <div class="bar">
           <NoteButton

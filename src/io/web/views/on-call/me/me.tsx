@@ -85,30 +85,38 @@ export function Me() {
   );
 }
 
-/** Says what lets Tocsin recognize the user. `named` is the person whose name this browser remembers, or null. */
-function NoPerson({ named }: { readonly named: string | null }) {
-  const { actor, scopes = [], signedIn } = access.value ?? {};
-  const isAdmin = scopes.includes('admin');
+/** Says what lets Tocsin recognize the user. */
+function HowToLink({ isAdmin }: { readonly isAdmin: boolean }) {
+  const { actor, signedIn } = access.value ?? {};
   const who = isAdmin ? 'Enter' : 'Ask an administrator to enter';
+  if (signedIn !== undefined)
+    return (
+      <p>
+        Your sign-in <bdi>{actor?.name}</bdi> is not linked to a profile. {who} your verified
+        address in your profile, under “E-mail address for signing in”.
+      </p>
+    );
+  if (actor?.kind === 'user')
+    return (
+      <p>
+        Your sign-in is not linked to a profile. {who} <code>{actor.name}</code> in your profile,
+        under “User name for signing in”, unless others share this password.
+      </p>
+    );
+  if (actor?.kind === 'token')
+    return <p>You are using a token. Sign in as yourself to see your channels.</p>;
+  return <p>Your channels are in your profile, under People.</p>;
+}
+
+/** The card of a user who has no profile. `named` is the person whose name this browser remembers, or null. */
+function NoPerson({ named }: { readonly named: string | null }) {
+  const { scopes = [], signedIn } = access.value ?? {};
+  const isAdmin = scopes.includes('admin');
   return (
     <section class="card parts">
       <h2>My channels</h2>
       <Note tone="info">
-        {signedIn !== undefined ? (
-          <p>
-            Your sign-in <bdi>{actor?.name}</bdi> is not linked to a profile. {who} your verified
-            address in your profile, under “E-mail address for signing in”.
-          </p>
-        ) : actor?.kind === 'user' ? (
-          <p>
-            Your sign-in is not linked to a profile. {who} <code>{actor.name}</code> in your
-            profile, under “User name for signing in”, unless others share this password.
-          </p>
-        ) : actor?.kind === 'token' ? (
-          <p>You are using a token. Sign in as yourself to see your channels.</p>
-        ) : (
-          <p>Your channels are in your profile, under People.</p>
-        )}
+        <HowToLink isAdmin={isAdmin} />
       </Note>
       <div class="bar">
         {isAdmin && (

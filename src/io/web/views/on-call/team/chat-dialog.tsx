@@ -46,7 +46,8 @@ export function ChatDialog({ from, onClose, ...props }: ChatDialogProps) {
   const chats = receivers.filter(isChat).map((each) => each.name);
   const withChat = policiesWith(from ?? '', policies);
   // The choice is a key of SERVICES, or a slash and the name of a receiver.
-  const [choice, setChoice] = useState(from === undefined ? (isAdmin ? 'Slack' : '') : `/${from}`);
+  const firstService = isAdmin ? 'Slack' : '';
+  const [choice, setChoice] = useState(from === undefined ? firstService : `/${from}`);
   const [url, setUrl] = useState('');
   const [hearsWarnings, setHearsWarnings] = useState(
     withChat.length === 0 || withChat.some(isQuietPolicy),
