@@ -90,16 +90,15 @@ describe('lint: a pure folder may not look at the world', () => {
     const everywhere = report.includes('msgpackr');
     return ['commands', 'log', 'projections', 'raft', ...(everywhere ? ['io'] : [])];
   }
+});
 
-  /** One line for each finding: `file:line:column: what`. */
-  function lint(): readonly string[] {
-    const oxlint = path.join(root, 'node_modules/oxlint/bin/oxlint');
-    const { stdout } = spawnSync(process.execPath, [oxlint, '--format=unix', 'src'], {
-      cwd: scratch,
-      encoding: 'utf8',
-    });
-    return stdout.split('\n').filter((line) => line.startsWith('src/'));
-  }
+it('lint: a view may not spell a path of the API', () => {
+  plant('src/io/web/views/a.ts', "export const a = 'tocsin/v1/tokens';");
+  plant('src/io/web/views/b.ts', 'export const b = `/tocsin/v1/tokens/${1}`;');
+  plant('src/io/web/views/c.ts', "export const c = '/tokens';");
+
+  const reported = new Set(lint().map((line) => line.split(':')[0]));
+  expect(reported).toEqual(new Set(['src/io/web/views/a.ts', 'src/io/web/views/b.ts']));
 });
 
 describe('arrows: who may import whom', () => {
@@ -203,4 +202,14 @@ function plant(name: string, code: string): void {
   const file = path.join(scratch, name);
   mkdirSync(path.dirname(file), { recursive: true });
   writeFileSync(file, `${code}\n`);
+}
+
+/** One line for each finding: `file:line:column: what`. */
+function lint(): readonly string[] {
+  const oxlint = path.join(root, 'node_modules/oxlint/bin/oxlint');
+  const { stdout } = spawnSync(process.execPath, [oxlint, '--format=unix', 'src'], {
+    cwd: scratch,
+    encoding: 'utf8',
+  });
+  return stdout.split('\n').filter((line) => line.startsWith('src/'));
 }

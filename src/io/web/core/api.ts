@@ -37,5 +37,6 @@ export function resource<Path extends keyof Reads>(
 
 /** Returns the path of an operation from the root of the server, for `serverUrl` or `fetchResponse`. */
 export function serverPath(path: string): string {
+  // oxlint-disable-next-line api/no-spelled-path -- This is the only place that knows the root of the API.
   return /^\/(?:api\/v2|login)\//.test(path) ? path.slice(1) : `tocsin/v1${path}`;
 }

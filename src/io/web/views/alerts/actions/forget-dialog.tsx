@@ -39,7 +39,7 @@ async function forget(alert: AlertAnswer, author: string): Promise<void> {
         author,
       },
     });
-    const { endedCount = 0, series = 0, warnings = [] } = answer ?? {};
+    const { endedCount, series, warnings } = answer;
     const done = `Forgot ${series} series of ${titleOf(alert.labels, alert.annotations)}, and ended ${counted(endedCount, 'alert')}.`;
     showMessage([done, ...warnings.map((each) => `${each}.`)].join(' '));
   } catch (error) {
