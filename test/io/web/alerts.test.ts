@@ -185,6 +185,35 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     expect(shown).not.toMatch(/database-pager/i);
   });
 
+  it.for([
+    [
+      'this release',
+      { detail: 'any other sentence', code: 'not-firing' },
+      'Nothing to acknowledge: it has ended.',
+    ],
+    // Every earlier release sends this sentence, and no code.
+    [
+      'an earlier release',
+      'none of these alerts is firing',
+      'Nothing to acknowledge: it has ended.',
+    ],
+    ['a release without the route', 'no such route', 'No such route.'],
+  ])('tells an ended alert from another 404 of a member of %s', async ([, body, message]) => {
+    const { page: own } = await openPage(browser, `${night.url}/`);
+    await own.route('**/v1/acks', (route) =>
+      route.request().method() === 'POST'
+        ? route.fulfill({ status: 404, body: JSON.stringify(body) })
+        : route.continue(),
+    );
+    await own.evaluate(`localStorage.setItem('tocsin.author', 'ann')`);
+    await own.reload();
+
+    await own.getByRole('button', { name: 'Ack: acknowledge this alert' }).first().click();
+
+    await expectMessage(own, message);
+    await own.context().close();
+  });
+
   longIt('says that the alert of an old link has ended', async () => {
     await open('#/alerts/0123456789abcdef');
     await page.getByText('The alert of this link does not fire.').waitFor();

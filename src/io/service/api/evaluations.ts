@@ -79,6 +79,7 @@ const levelSchema = z.object({
     'When a pending level will fire. Null if that depends on further readings.',
   ),
   text: z.string().describe('The reason for `state`, in words.'),
+  reason: z.string().optional().describe('`text` without its first words, which name the state.'),
 });
 
 export const unknownSchema = z.object({

@@ -14,13 +14,15 @@ import type { AnswerAt, Resource, Source } from './api.ts';
 import { credentials } from './credentials.ts';
 import { onChange, type Topic } from './live.ts';
 import { readsHistory } from './past.ts';
-import { read, RequestError } from './request.ts';
+import { hasStatus, read, RequestError } from './request.ts';
 
 export interface Data<T> {
   /** The last successful answer; null before the first. */
   readonly value: T | null;
   /** The error message for the user if the last request failed, and otherwise null. */
   readonly problem: string | null;
+  /** Whether `problem` is the server's answer to a malformed request, such as a filter that it cannot read. */
+  readonly isMalformed: boolean;
   /** Whether `value` still belongs to a previous `path`, because the current path has not been answered yet. */
   readonly isOld: boolean;
   /** How long the request for `value` took. */
@@ -44,7 +46,8 @@ const POLL_MS = 5_000;
 interface Held<T> {
   readonly path: string | null;
   readonly value: T | null;
-  readonly problem: string | null;
+  /** Why the last request failed. Absent if it succeeded. */
+  readonly error?: unknown;
   readonly tookMs: number;
 }
 
@@ -67,7 +70,7 @@ export function useData<Path extends Source>(
   patchFor: (before: AnswerAt<Path>, changed: Changed) => Patch<AnswerAt<Path>> | null = () => null,
 ): Data<AnswerAt<Path>> {
   type T = AnswerAt<Path>;
-  const [held, setHeld] = useState<Held<T>>({ path: null, value: null, problem: null, tookMs: 0 });
+  const [held, setHeld] = useState<Held<T>>({ path: null, value: null, tookMs: 0 });
   const reader = useRef<Reader | null>(null);
   const about = topics.join();
   useEffect(() => {
@@ -91,10 +94,10 @@ export function useData<Path extends Source>(
           clearTimeout(settling);
           settling = undefined;
         } else settling ??= setTimeout(() => own.ask(null), SETTLE_MS);
-        setHeld({ path, value, problem: null, tookMs: performance.now() - begunAt });
+        setHeld({ path, value, tookMs: performance.now() - begunAt });
         return true;
       } catch (error) {
-        if (!signal.aborted) setHeld((before) => ({ ...before, problem: messageOf(error) }));
+        if (!signal.aborted) setHeld((before) => ({ ...before, error }));
         failures++;
         if (!isHistory) return false;
         // A query that has failed after long work would only do that work again.
@@ -117,10 +120,11 @@ export function useData<Path extends Source>(
     };
   }, [path, about]);
   const refresh = (): void => reader.current?.ask(null, true);
-  const { tookMs, value } = held;
+  const { error, tookMs, value } = held;
   // If the page is signed out, every request fails, and one banner says so for all of them.
-  const problem = credentials.value === 'good' ? held.problem : null;
-  return { value, problem, tookMs, isOld: held.path !== path, refresh };
+  const problem = credentials.value === 'good' && error !== undefined ? messageOf(error) : null;
+  const isMalformed = hasStatus(error, 400);
+  return { value, problem, isMalformed, tookMs, isOld: held.path !== path, refresh };
 }
 
 /** Calls `refresh` periodically, for data whose changes cause no event. Polling pauses while the page is hidden. */

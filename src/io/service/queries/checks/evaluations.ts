@@ -309,7 +309,7 @@ export class Evaluator {
       state: stateOf(verdict),
       since: phase === 'clear' ? null : timeOrNull(alert?.since ?? 0),
       firesAt: timeOrNull(firesAt ?? 0),
-      text: levelReason(context),
+      ...levelReason(context),
     };
   }
 }

@@ -67,12 +67,16 @@ function isWithinThreshold({ alert, check, level, value }: LevelContext): boolea
   return !inBreach(threshold, value, was);
 }
 
-export function levelReason(context: LevelContext): string {
-  const reasons = reasonsOf(context);
+/** Returns the reasons for a level's state: in `text` after the name of the state, and in `reason` alone. */
+export function levelReason(context: LevelContext): Readonly<Record<'reason' | 'text', string>> {
+  const reason = reasonsOf(context);
+  return { text: `${stateText(context)}: ${reason}`, reason };
+}
+
+function stateText(context: LevelContext): string {
   const phase = context.alert?.phase ?? 'clear';
-  if (phase === 'firing') return `firing: ${reasons}`;
-  if (phase === 'clear') return `does not fire: ${reasons}`;
-  return `${waitingLevelText(context)}: ${reasons}`;
+  if (phase === 'firing') return 'firing';
+  return phase === 'clear' ? 'does not fire' : waitingLevelText(context);
 }
 
 /** Returns the reasons for a level's state, without naming the state. */

@@ -79,14 +79,11 @@ function Part({
   );
 }
 
-/** Matches the start of a reason, which is dropped because the state mark and the countdown already say it. */
-const STATE_WORDS = /^(?:firing|does not fire|pending.*?): /;
-
 type LevelProps = EvaluationAnswer['levels'][number] &
   Omit<InstanceMarkProps, 'severity'> & { readonly isLinked: boolean };
 
 function Level(level: LevelProps) {
-  const { fingerprint, firesAt, isLinked, severity, state, text, threshold } = level;
+  const { fingerprint, firesAt, isLinked, reason, severity, state, text, threshold } = level;
   const hasAlert = state !== 'ok' && state !== 'no-data';
   return (
     <li>
@@ -105,7 +102,7 @@ function Level(level: LevelProps) {
             <a href={linkTo(['alerts', fingerprint])}>Show the alert</a>
           </>
         )}
-        <span class="soft small because">{inPageZone(text.replace(STATE_WORDS, ''))}</span>
+        <span class="soft small because">{inPageZone(reason ?? text)}</span>
       </span>
       <InstanceMark state={state} unknown={level.unknown} severity={level.labels['severity']} />
     </li>

@@ -49,7 +49,7 @@ export function useAlerts(filters: readonly Filter[]): AlertsData {
   const hasAll = useRef(false);
   const first = useData(hasAll.current ? null : firstPath);
   const isBegun = first.value !== null || first.problem !== null;
-  const { value, isOld, problem, refresh } = useData(
+  const { value, isMalformed, isOld, problem, refresh } = useData(
     isBegun ? resource('/api/v2/alerts', { query: { owners: 'true', filter } }) : null,
     topics,
     (before, changed) => (before.length < PATCHED_FROM ? null : patchFor(changed, filter)),
@@ -109,7 +109,7 @@ export function useAlerts(filters: readonly Filter[]): AlertsData {
     dropped.fingerprints,
     user,
   ]);
-  const isRefusal = problem !== null && filter.length > 0 && /matcher|filter/i.test(problem);
+  const isRefusal = isMalformed && filter.length > 0;
   return {
     rows,
     needs,

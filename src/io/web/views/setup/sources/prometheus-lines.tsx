@@ -10,8 +10,7 @@ import { Help } from '../../../components/help.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { useAction } from '../../../components/use-action.ts';
 import { access } from '../../../core/access.ts';
-import { messageOf } from '../../../core/data.ts';
-import { call } from '../../../core/request.ts';
+import { call, hasStatus } from '../../../core/request.ts';
 import { isPortOpen } from '../../definitions/accounts/logins.ts';
 import { prometheusLines, TOKEN_FILE } from '../addresses.ts';
 import { LocalCommand } from '../restart.tsx';
@@ -22,7 +21,7 @@ const NAMES_TRIED_MAX = 50;
 function makeToken(n = 1): Promise<CreatedToken> {
   const body = { name: n === 1 ? 'prometheus' : `prometheus-${n}`, scopes: ['push'] as const };
   return call('POST /tokens', { body }).catch((error: unknown) => {
-    if (n < NAMES_TRIED_MAX && messageOf(error).includes('exists already')) return makeToken(n + 1);
+    if (n < NAMES_TRIED_MAX && hasStatus(error, 409)) return makeToken(n + 1);
     throw error;
   });
 }
