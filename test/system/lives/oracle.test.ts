@@ -5,6 +5,7 @@ import path from 'node:path';
 import { expect, test } from 'vitest';
 import { SEED } from '../../support/seed.ts';
 import { episodesOfRelease05, episodesOfRelease06, lifeOf } from './generate.ts';
+import { CATCH_ALL, HOUR, MINUTE } from './life.ts';
 import { Oracle, type Cause } from './oracle.ts';
 import { play } from './play.ts';
 
@@ -49,6 +50,66 @@ test.for(RELEASES)(
     expect([...missing]).toEqual([]);
   },
 );
+
+/**
+ * An alert fires at 09:00, while lea's push messages and SMS are refused until `refusedUntil`. Returns the first failure if
+ * she gets her first page `minutes` after the alert.
+ */
+function failureIfPagedAfter(minutes, refusedUntil) {
+  const [start, until] = [9 * HOUR, 9 * HOUR + 12 * MINUTE];
+  const team = {
+    name: CATCH_ALL,
+    people: ['lea', 'ben'],
+    changeOfShifts: 24 * HOUR,
+    hasNightShift: true,
+    hasChat: false,
+    isUnheard: false,
+  };
+  const problem = { source: 'Prometheus', name: 'DiskFull', team: CATCH_ALL };
+  const life = {
+    seed: 0,
+    from: 8 * HOUR,
+    until,
+    teams: [team],
+    groupsByJob: false,
+    withoutNumber: [],
+    alerts: [{ problem, machine: 'db-1', labels: {}, firings: [{ from: start, until }] }],
+    events: [
+      {
+        kind: 'refusal',
+        at: 8 * HOUR,
+        person: 'lea',
+        channels: ['push', 'SMS'],
+        until: refusedUntil,
+      },
+    ],
+  };
+  const call = {
+    at: start + minutes * MINUTE,
+    to: 'lea',
+    channel: 'call',
+    text: 'DiskFull on db-1',
+    isPage: true,
+    isRefused: false,
+  };
+  return new Oracle(life, { messages: [call], answers: [], reassignments: [] }).failures()[0]?.text;
+}
+
+test('a phone that works again while its call is due does not move the deadline', () => {
+  const [duringTheAlert, muchLater] = [9 * HOUR + 3 * MINUTE, 12 * HOUR];
+  for (const refusedUntil of [duringTheAlert, muchLater]) {
+    expect(failureIfPagedAfter(6, refusedUntil)).toBeUndefined();
+    expect(failureIfPagedAfter(9, refusedUntil)).toMatch(
+      /^nobody on call was paged .* within 480 s/,
+    );
+  }
+});
+
+test('a refusal that has ended before the alert allows no delay', () => {
+  expect(failureIfPagedAfter(6, 9 * HOUR - MINUTE)).toMatch(
+    /^nobody on call was paged .* within 120 s/,
+  );
+});
 
 test('the oracle and the generator import nothing from the product', () => {
   const files = [

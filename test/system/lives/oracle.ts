@@ -142,6 +142,9 @@ export class Oracle {
   #missedDeadline(alert: Alert): Failure | undefined {
     // For how long each law has been unmet. A dip restarts the first clock, and only pauses the second clock.
     let [withoutFirst, withoutSecond, previous] = [0, 0, 0];
+    // The longest delay that was allowed while each clock ran. A phone that works again does not undo the time that
+    // Tocsin spent on trying it.
+    let [delayOfFirst, delayOfSecond] = [0, 0];
     for (const open of this.whileOpen(alert)) {
       const { at, paged, pagedInFiring, responders } = open;
       if (at !== previous + TICK) withoutFirst = 0;
@@ -156,8 +159,10 @@ export class Oracle {
       if (withoutFirst === 0 && withoutSecond === 0) continue;
 
       const delay = this.#allowedDelay(open);
-      const isLate = withoutFirst > delay;
-      if (!isLate && withoutSecond <= DELAYS.step + delay) continue;
+      delayOfFirst = withoutFirst > TICK ? Math.max(delayOfFirst, delay) : delay;
+      delayOfSecond = withoutSecond > TICK ? Math.max(delayOfSecond, delay) : delay;
+      const isLate = withoutFirst > delayOfFirst;
+      if (!isLate && withoutSecond <= DELAYS.step + delayOfSecond) continue;
       const [who, waited] = isLate
         ? ['nobody on call', withoutFirst]
         : ['no second person', withoutSecond];
