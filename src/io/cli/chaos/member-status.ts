@@ -4,7 +4,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { request, type Dispatcher } from 'undici';
 import { z } from 'zod';
 import { alertSchema } from '../../service/api/alertmanager.ts';
-import { nodeStatusSchema } from '../../service/api/status.ts';
+import { NOTIFICATION_OPERATIONS } from '../../service/api/notifications.ts';
+import { nodeStatusSchema, STATUS_OPERATIONS } from '../../service/api/status.ts';
+import { API_V2 } from '../shared/api-v2.ts';
+import { pathOf } from '../shared/node-operations.ts';
 
 const statusSchema = nodeStatusSchema.unwrap().pick({
   role: true,
@@ -33,7 +36,7 @@ const LIST_RETRY_MS = { every: 200, max: 10_000 };
 
 /** Returns the status of a member, or null if it does not answer or answers with an error. */
 export async function statusOf(http: string, agent: Dispatcher): Promise<MemberStatus | null> {
-  const json = await getJson(`http://${http}/tocsin/v1/status`, agent, ASK_LIMIT_MS);
+  const json = await getJson(http, pathOf(STATUS_OPERATIONS.get, {}), agent, ASK_LIMIT_MS);
   const parsed = statusSchema.safeParse(json);
   return parsed.success ? parsed.data : null;
 }
@@ -43,12 +46,8 @@ export async function statusOf(http: string, agent: Dispatcher): Promise<MemberS
  * answer.
  */
 export async function hasPendingNotifications(http: string, agent: Dispatcher): Promise<boolean> {
-  const query = 'status=owed,trying&limit=1';
-  const json = await getJson(
-    `http://${http}/tocsin/v1/notifications?${query}`,
-    agent,
-    ASK_LIMIT_MS,
-  );
+  const path = pathOf(NOTIFICATION_OPERATIONS.list, { query: { status: 'owed,trying', limit: 1 } });
+  const json = await getJson(http, path, agent, ASK_LIMIT_MS);
   const parsed = rowsSchema.safeParse(json);
   return !parsed.success || parsed.data.length > 0;
 }
@@ -60,7 +59,7 @@ export async function alertsOf(
   agent: Dispatcher,
 ): Promise<ReadonlySet<string> | null> {
   const list = (): Promise<unknown> =>
-    getJson(`http://${http}/api/v2/alerts`, agent, LIST_LIMIT_MS);
+    getJson(http, pathOf(API_V2.listAlerts, {}), agent, LIST_LIMIT_MS);
   const untilMs = performance.now() + LIST_RETRY_MS.max;
   let json = await list();
   while (json === null && performance.now() < untilMs) {
@@ -71,9 +70,14 @@ export async function alertsOf(
   return parsed.success ? new Set(parsed.data.map(({ labels }) => labels[label] ?? '')) : null;
 }
 
-async function getJson(url: string, dispatcher: Dispatcher, limitMs: number): Promise<unknown> {
+async function getJson(
+  http: string,
+  path: string,
+  dispatcher: Dispatcher,
+  limitMs: number,
+): Promise<unknown> {
   try {
-    const { statusCode, body } = await request(url, {
+    const { statusCode, body } = await request(`http://${http}${path}`, {
       dispatcher,
       signal: AbortSignal.timeout(limitMs),
     });

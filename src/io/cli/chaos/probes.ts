@@ -8,7 +8,10 @@
 
 import { Agent, request } from 'undici';
 import type { Random } from '../../base/ports/system.ts';
+import { ADMINISTRATION_OPERATIONS } from '../../service/api/administration.ts';
 import type { PostedAlert } from '../../service/api/alertmanager.ts';
+import { API_V2 } from '../shared/api-v2.ts';
+import { pathOf } from '../shared/node-operations.ts';
 
 /** The `alertname` of the probe alert. Its annotation `probe` holds the number of the probe. */
 export const PROBE_ALERT = 'TocsinChaosProbe';
@@ -45,7 +48,7 @@ export class Probes {
 
   async #push(target: string, probe: number): Promise<void> {
     const isAlert = probe % 2 === 0;
-    const path = isAlert ? '/api/v2/alerts' : '/tocsin/v1/observations';
+    const path = pathOf(isAlert ? API_V2.pushAlerts : ADMINISTRATION_OPERATIONS.observe, {});
     try {
       const { body, statusCode } = await request(`http://${target}${path}`, {
         method: 'POST',

@@ -14,12 +14,14 @@ import { Command } from 'commander';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { syncDirectory } from '../../base/lib/durable-files.ts';
 import { timeTextIn } from '../../base/lib/time/time-text.ts';
+import { ADMINISTRATION_OPERATIONS } from '../../service/api/administration.ts';
 import { BackupDamaged, readBackup, type BackupHead } from '../../storage/disk/backup-format.ts';
 import { credentialsHint, withNodeOptions } from '../shared/client.ts';
 import { CommandFailed } from '../shared/command-failed.ts';
 import type { CommandIo, Terminal, Terminals } from '../shared/command-io.ts';
 import { askInTurn, urlOf, type NodeFlags } from '../shared/failover.ts';
 import { send, textOf } from '../shared/http-request.ts';
+import { pathOf } from '../shared/node-operations.ts';
 import { barOn, transferStep, type Bar } from '../shared/progress-bar.ts';
 import { Output } from '../shared/render-output.ts';
 import { zoneOption } from '../shared/time-flags.ts';
@@ -158,7 +160,7 @@ async function fetchBackup<Result>(
   take: (chunks: Chunks) => Promise<Result>,
 ): Promise<Result> {
   const { timeout, webClientConfig: web } = flags;
-  const endpoint = `${urlOf(flags)}/tocsin/v1/backup`;
+  const endpoint = urlOf(flags) + pathOf(ADMINISTRATION_OPERATIONS.backup, {});
   const answer = await send(endpoint, { web, silenceMsMax: timeout }).catch((error: Error) => {
     throw new CommandFailed(EXIT.unavailable, `${endpoint} did not respond: ${error.message}`);
   });

@@ -10,12 +10,20 @@ import { Command } from 'commander';
 import { z } from 'zod';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { spanText } from '../../base/lib/time/time-text.ts';
-import { finalizedSchema, type TransferRequest } from '../../service/api/administration.ts';
-import { memberSchema } from '../../service/api/status.ts';
-import { callNode, fetchDocument, flagsForMember, type NodeFlags } from '../shared/ask-node.ts';
-import { CLIENT_EXIT_CODES, nodeSubcommands, type Call } from '../shared/client.ts';
+import { ADMINISTRATION_OPERATIONS, finalizedSchema } from '../../service/api/administration.ts';
+import { SENDER_OPERATIONS } from '../../service/api/senders.ts';
+import { memberSchema, STATUS_OPERATIONS } from '../../service/api/status.ts';
+import {
+  callNode,
+  fetchDocument,
+  flagsForMember,
+  type NodeCall,
+  type NodeFlags,
+} from '../shared/ask-node.ts';
+import { CLIENT_EXIT_CODES, nodeSubcommands } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { urlOf } from '../shared/failover.ts';
+import { withAnswer } from '../shared/node-operations.ts';
 import { Output } from '../shared/render-output.ts';
 import {
   cellText,
@@ -33,9 +41,6 @@ interface Flags extends NodeFlags {
   readonly output?: Format;
 }
 
-const MEMBERS_PATH = '/tocsin/v1/members';
-const FINALIZE_PATH = '/tocsin/v1/finalize';
-
 export function membersCommand(io: CommandIo): Command {
   const command = new Command('members').addHelpText('after', HELP);
   const sub = nodeSubcommands(command);
@@ -48,9 +53,9 @@ export function membersCommand(io: CommandIo): Command {
   )
     .argument('<node>', 'member name, or node id if the name is ambiguous')
     .action(async (node: string, flags: Flags) => {
-      const path = `${MEMBERS_PATH}/${encodeURIComponent(node)}`;
       const warnings = await historyWarnings(node, flags);
-      io.finish(await change({ method: 'DELETE', path }, flags, io, () => printDone(io, warnings)));
+      const answer = await callNode(ADMINISTRATION_OPERATIONS.removeMember, { node }, flags);
+      io.finish(await printChange(answer, flags, io, () => printDone(io, warnings)));
     });
   sub(
     'forget-sender',
@@ -58,24 +63,22 @@ export function membersCommand(io: CommandIo): Command {
   )
     .argument('<name>', 'name of the shard or cluster, as `tocsin status` lists it')
     .action(async (name: string, flags: Flags) => {
-      const path = `/tocsin/v1/senders/${encodeURIComponent(name)}`;
-      io.finish(await change({ method: 'DELETE', path }, flags, io));
+      const answer = await callNode(SENDER_OPERATIONS.forget, { name }, flags);
+      io.finish(await printChange(answer, flags, io));
     });
   sub('transfer', 'make another member the leader')
     .argument('[node]', 'name of the new leader (default: the current leader chooses)')
     .action(async (node: string | undefined, flags: Flags) => {
-      const body: TransferRequest = { to: node ?? null };
-      io.finish(await change({ method: 'POST', path: '/tocsin/v1/leader', body }, flags, io));
+      const body = { to: node ?? null };
+      const answer = await callNode(ADMINISTRATION_OPERATIONS.transferLeadership, { body }, flags);
+      io.finish(await printChange(answer, flags, io));
     });
   sub(
     'finalize',
     'finalize an upgrade now; after that, members cannot return to the earlier release',
   )
     .addOption(outputOption(['table', 'json']))
-    .action(async (flags: Flags) => {
-      const request = { method: 'POST', path: FINALIZE_PATH } as const;
-      io.finish(await change(request, flags, io, (json) => printFinalized(json, flags, io)));
-    });
+    .action(async (flags: Flags) => io.finish(await finalize(flags, io)));
   return command;
 }
 
@@ -122,12 +125,12 @@ const COLUMNS: readonly Column<Member>[] = [
 ];
 
 async function listMembers(flags: Flags, io: Terminals): Promise<ExitCode> {
-  const asked = await fetchDocument(MEMBERS_PATH, listSchema, flags);
+  const operation = withAnswer(STATUS_OPERATIONS.members, listSchema);
+  const asked = await fetchDocument(operation, {}, flags);
   if (!asked.ok) return new Output(io.stderr).fail(EXIT.unavailable, asked.message);
   // Ask the leader too, because only the leader knows how far each member lags.
   const leader = asked.value.find(({ role }) => role === 'leader');
-  const itself =
-    leader && (await fetchDocument(MEMBERS_PATH, listSchema, flagsForMember(flags, leader)));
+  const itself = leader && (await fetchDocument(operation, {}, flagsForMember(flags, leader)));
   const members = itself?.ok === true ? itself.value : asked.value;
   await new Output(io.stdout).lines(
     listLines('members', COLUMNS, members, flags.output ?? 'table'),
@@ -160,24 +163,25 @@ async function historyWarnings(node: string, flags: Flags): Promise<readonly str
   return removed === undefined ? [] : removalWarnings(removed, others);
 }
 
-type Change = Pick<Call, 'method' | 'body'> & { readonly path: string };
+async function finalize(flags: Flags, io: Terminals): Promise<ExitCode> {
+  const answer = await callNode(ADMINISTRATION_OPERATIONS.finalize, {}, flags);
+  if (answer.ok && answer.status === 404) {
+    const why = `${urlOf(flags)} runs an earlier release, or is not a Tocsin node: upgrade every member first`;
+    return new Output(io.stderr).fail(EXIT.refused, why);
+  }
+  return printChange(answer, flags, io, (json) => printFinalized(json, flags, io));
+}
 
-async function change(
-  request: Change,
+async function printChange(
+  answer: NodeCall,
   flags: Flags,
   io: Terminals,
   print: (json: unknown) => Promise<ExitCode> = () => printDone(io),
 ): Promise<ExitCode> {
-  const answer = await callNode(request, flags);
   if (!answer.ok) return new Output(io.stderr).fail(EXIT.unavailable, answer.message);
   const { json, status } = answer;
   if (status === 200) return print(json);
-  const url = urlOf(flags);
-  if (status === 404 && request.path === FINALIZE_PATH) {
-    const why = `${url} runs an earlier release, or is not a Tocsin node: upgrade every member first`;
-    return new Output(io.stderr).fail(EXIT.refused, why);
-  }
-  const message = typeof json === 'string' ? json : `${url} answered ${status}`;
+  const message = typeof json === 'string' ? json : `${urlOf(flags)} answered ${status}`;
   return new Output(io.stderr).fail(status < 500 ? EXIT.refused : EXIT.unavailable, message);
 }
 

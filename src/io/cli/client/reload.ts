@@ -3,11 +3,19 @@
 import { Command } from 'commander';
 import { z } from 'zod';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
+import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { nodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { urlOf } from '../shared/failover.ts';
+import { withTextAnswer } from '../shared/node-operations.ts';
 import { Output } from '../shared/render-output.ts';
+
+/** The answer is the line `OK`, followed by one line for each warning. */
+const RELOAD = withTextAnswer(
+  { method: 'POST', root: '', path: '/-/reload', answer: {} } as const,
+  /^text\/plain/,
+  z.string().startsWith('OK\n'),
+);
 
 export function reloadCommand(io: CommandIo): Command {
   const [url, timeout, web] = nodeOptions();
@@ -39,9 +47,7 @@ Examples:
   tocsin check config tocsin.yml && tocsin reload --url http://10.0.0.7:9093`;
 
 async function reload(flags: NodeFlags, io: Terminals): Promise<ExitCode> {
-  const request = { method: 'POST', path: '/-/reload', textType: /^text\/plain/ } as const;
-  // The answer is the line `OK`, followed by one line for each warning.
-  const asked = await askNode(request, z.string().startsWith('OK\n'), flags);
+  const asked = await ask(RELOAD, {}, flags);
   if (asked.ok) {
     await new Output(io.stderr).lines(linesOf(asked.value).slice(1));
     await new Output(io.stdout).lines([`${urlOf(flags)} has reloaded its configuration`]);

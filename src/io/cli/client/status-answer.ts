@@ -1,8 +1,9 @@
 /** Asks a node or another member for its status, for `tocsin status` and `tocsin members`. */
 
 import { z } from 'zod';
-import { memberSchema, nodeStatusSchema } from '../../service/api/status.ts';
+import { memberSchema, nodeStatusSchema, STATUS_OPERATIONS } from '../../service/api/status.ts';
 import { fetchDocument, flagsForMember, type Fetched, type NodeFlags } from '../shared/ask-node.ts';
+import { withAnswer } from '../shared/node-operations.ts';
 import { withLocalTimes } from '../shared/time-flags.ts';
 
 /** Only the fields that this command reads. Members of an earlier build may lack the other fields. */
@@ -89,6 +90,6 @@ export async function fetchMemberStatus(
 }
 
 export async function fetchStatus(flags: NodeFlags): Promise<Fetched<NodeAnswer>> {
-  const answer = await fetchDocument('/tocsin/v1/status', nodeSchema, flags);
+  const answer = await fetchDocument(withAnswer(STATUS_OPERATIONS.get, nodeSchema), {}, flags);
   return answer.ok ? { ...answer, value: withLocalTimes(answer.value, flags) } : answer;
 }

@@ -14,15 +14,17 @@ import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { unreachedText } from '../../base/lib/text/failure-text.ts';
 import { MINUTE_MS } from '../../base/lib/time/durations.ts';
+import { RULE_OPERATIONS } from '../../service/api/rules.ts';
 import type { Fetched, NodeFlags } from '../shared/ask-node.ts';
 import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { pathOf } from '../shared/node-operations.ts';
 import { Output } from '../shared/render-output.ts';
 import {
   bytesText,
   cellText,
-  tableLines,
   outputOption,
+  tableLines,
   type Column,
 } from '../shared/render-table.ts';
 import { zoneOption } from '../shared/time-flags.ts';
@@ -367,7 +369,8 @@ function attentionWarnings({ attention }: NodeAnswer): readonly string[] {
   ] as const;
   return kinds.flatMap(([found, singular, plural, kind]) => {
     if (found === undefined || found.count === 0) return [];
-    const where = kind === null ? 'GET /tocsin/v1/rules' : `tocsin definition ls ${kind}`;
+    const where =
+      kind === null ? `GET ${pathOf(RULE_OPERATIONS.list, {})}` : `tocsin definition ls ${kind}`;
     return `warning: ${counted(found.count, singular, plural)}: ${namesText(found)} (see ${where})`;
   });
 }

@@ -5,12 +5,13 @@
 
 import { Command, InvalidArgumentError } from 'commander';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { HISTORY_PATHS, toolLineSchema } from '../../service/api/history.ts';
+import { HISTORY_OPERATIONS, toolLineSchema } from '../../service/api/history.ts';
 import { credentialsHint, errorText, jsonOf, readNodeFlags } from '../shared/client.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { askInTurn, type NodeFlags } from '../shared/failover.ts';
 import { send, textOf } from '../shared/http-request.ts';
 import { historyNodeOptions } from '../shared/node-address.ts';
+import { pathOf } from '../shared/node-operations.ts';
 import { barOn, type Bar } from '../shared/progress-bar.ts';
 import { Output, OutputFailed } from '../shared/render-output.ts';
 import { zoneOption, type ZoneFlag } from '../shared/time-flags.ts';
@@ -81,8 +82,6 @@ export async function askTool(
   const [name = '', ...flags] = rest;
   // The format that the file name implies goes first. The last `--output` wins, so the user's flag overrides it.
   const format = file === undefined ? [] : [`--output=${formatOf(file)}`];
-  const query = new URLSearchParams({ catch_up: 'true', progress: 'true' });
-  if (stdout.columns !== undefined) query.set('columns', String(stdout.columns));
   const line = [name, ...format, ...flags, ...zoneFlag(name, flags)];
   let body: object | undefined;
   if (isWhatIfCall(line)) {
@@ -90,14 +89,14 @@ export async function askTool(
     const request = await whatIfRequest(line);
     if (!request.ok) return diagnostics.fail(EXIT.usage, sentenceOf(request));
     body = request.value;
-  } else for (const arg of line) query.append('arg', arg);
+  }
   const hint = own.has('--url') || typeof node.url !== 'string' ? '' : `\n${NO_NODE_HINT}`;
   const targets = { out, diagnostics, file, bar: barOn(stderr) };
   const { url: list } = node;
   let [busy, leader]: (string | undefined)[] = [];
   let outcome: Outcome = await askInTurn(node, async (url) => {
     const hasChoice = typeof list !== 'string';
-    const answered = await printAnswer({ url, query, body, hint, hasChoice }, node, targets);
+    const answered = await printAnswer({ url, line, body, hint, hasChoice }, node, targets);
     if (!answered.ok && answered.isBusy === true) busy ??= url;
     if (!answered.ok && answered.isLeader === true) leader = url;
     return answered;
@@ -106,7 +105,7 @@ export async function askTool(
   const url = busy ?? leader;
   if (url !== undefined && typeof list !== 'string' && list.chosen === undefined) {
     list.chosen = url;
-    outcome = await printAnswer({ url, query, body, hint, hasChoice: false }, node, targets);
+    outcome = await printAnswer({ url, line, body, hint, hasChoice: false }, node, targets);
   }
   targets.bar.clear();
   if (!outcome.ok) return diagnostics.fail(outcome.exit, outcome.message);
@@ -123,7 +122,8 @@ export async function askTool(
 async function printAnswer(
   asked: {
     readonly url: string;
-    readonly query: URLSearchParams;
+    /** The name of the tool, and its arguments. */
+    readonly line: readonly string[];
     /** The body of the request for a what-if. Undefined for any other tool. */
     readonly body: object | undefined;
     readonly hint: string;
@@ -133,8 +133,14 @@ async function printAnswer(
   { bar, diagnostics, file, out }: Targets,
 ): Promise<Outcome> {
   const isWhatIf = asked.body !== undefined;
-  const url = `${asked.url}${isWhatIf ? HISTORY_PATHS.whatIf : HISTORY_PATHS.output}`;
-  const query = `${asked.query.toString()}${isWhatIf && asked.hasChoice ? '&not_leader=true' : ''}`;
+  const query = { catch_up: true, progress: true, columns: out.columns };
+  const path = isWhatIf
+    ? pathOf(HISTORY_OPERATIONS.whatIf, {
+        query: { ...query, not_leader: asked.hasChoice || null },
+      })
+    : pathOf(HISTORY_OPERATIONS.output, { query: { ...query, arg: asked.line } });
+  // Messages name the URL without its long query.
+  const url = asked.url + path.replace(/\?.*/, '');
   // Once a part of the answer is printed, no other member is asked, because it would print that part again.
   let hasPrinted = false;
   const failure = (message: string, exit: ExitCode = EXIT.unavailable): Outcome => {
@@ -151,7 +157,7 @@ async function printAnswer(
   };
   const began = performance.now();
   try {
-    const answer = await send(`${url}?${query}`, {
+    const answer = await send(asked.url + path, {
       web,
       silenceMsMax,
       ...(isWhatIf && { method: 'POST', body: asked.body }),
@@ -160,7 +166,7 @@ async function printAnswer(
     if (status !== 200) {
       const json = jsonOf(await textOf(answer), status);
       const hint = status === 401 ? ` (hint: ${credentialsHint(answer, web)})` : '';
-      return refusal(status, json, hint || upgradeHint(json, asked.query.get('arg')));
+      return refusal(status, json, hint || upgradeHint(json, isWhatIf ? undefined : asked.line[0]));
     }
     let report = '';
     for await (const text of linesOf(body)) {
@@ -196,9 +202,9 @@ async function printAnswer(
 }
 
 /** Returns a hint if a member has refused a flag of a tool that members of this release accept. Otherwise returns ''. */
-function upgradeHint(refusal: unknown, tool: string | null): string {
+function upgradeHint(refusal: unknown, tool = ''): string {
   const [, flag = ''] = /^(--[\w-]+)\S* cannot be used with --url/.exec(String(refusal)) ?? [];
-  return NODE_FLAGS[tool ?? '']?.includes(flag) === true
+  return NODE_FLAGS[tool]?.includes(flag) === true
     ? `\nhint: the member runs an earlier release than this command; upgrade the member, or leave out ${flag}`
     : '';
 }

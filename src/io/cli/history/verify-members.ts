@@ -8,12 +8,13 @@
 
 import { z } from 'zod';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { HISTORY_PATHS, toolLineSchema } from '../../service/api/history.ts';
-import { nodeStatusSchema } from '../../service/api/status.ts';
-import { askNode, fetchDocument, flagsForMember } from '../shared/ask-node.ts';
+import { HISTORY_OPERATIONS, toolLineSchema } from '../../service/api/history.ts';
+import { nodeStatusSchema, STATUS_OPERATIONS } from '../../service/api/status.ts';
+import { ask, fetchDocument, flagsForMember } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import type { ListRow } from '../shared/documents.ts';
 import { PROBE_MS_MAX, urlOf, type NodeFlags } from '../shared/failover.ts';
+import { withAnswer, withTextAnswer } from '../shared/node-operations.ts';
 import { barOn } from '../shared/progress-bar.ts';
 import { Output } from '../shared/render-output.ts';
 import { cellText, listLines, type Column, type Format } from '../shared/render-table.ts';
@@ -21,7 +22,6 @@ import { cellText, listLines, type Column, type Format } from '../shared/render-
 type Row = ListRow<'replicas'>;
 type Hashes = Row['hashes'][number];
 
-const STATUS_PATH = '/tocsin/v1/status';
 const statusSchema = nodeStatusSchema
   .unwrap()
   .pick({ name: true, nodeId: true, clusterId: true, firstIndex: true, appliedIndex: true })
@@ -87,8 +87,9 @@ export async function verifyMembers(
 /** Returns a row for each URL of a list, or for each member that is not away if there is only one URL. */
 async function findMembers(flags: NodeFlags): Promise<readonly Row[]> {
   const timeout = Math.min(flags.timeout, PROBE_MS_MAX);
-  const ask = async (url: string, expected?: { name: string; nodeId: string }) => {
-    const answer = await fetchDocument(STATUS_PATH, statusSchema, { ...flags, timeout, url });
+  const operation = withAnswer(STATUS_OPERATIONS.get, statusSchema);
+  const askMember = async (url: string, expected?: { name: string; nodeId: string }) => {
+    const answer = await fetchDocument(operation, {}, { ...flags, timeout, url });
     if (!answer.ok || (expected && expected.nodeId !== answer.value.nodeId)) {
       const problem = answer.ok ? `${url} leads to another node` : answer.message;
       const row: Row = {
@@ -108,15 +109,15 @@ async function findMembers(flags: NodeFlags): Promise<readonly Row[]> {
     };
   };
   if (typeof flags.url !== 'string') {
-    const rows = await Promise.all(flags.url.all.map(async (url) => (await ask(url)).row));
+    const rows = await Promise.all(flags.url.all.map(async (url) => (await askMember(url)).row));
     // A node with two addresses must not be compared with itself.
     return rows.filter(
       ({ nodeId }, i) => !nodeId || rows.findIndex((each) => each.nodeId === nodeId) === i,
     );
   }
-  const { others, row } = await ask(flags.url);
+  const { others, row } = await askMember(flags.url);
   const asked = await Promise.all(
-    others.map((each) => ask(urlOf(flagsForMember(flags, each)), each)),
+    others.map((each) => askMember(urlOf(flagsForMember(flags, each)), each)),
   );
   return [row, ...asked.map((each) => each.row)];
 }
@@ -124,16 +125,12 @@ async function findMembers(flags: NodeFlags): Promise<readonly Row[]> {
 /** Asks a member for its hashes at each of `indexes` that it has applied. It may no longer have the older entries. */
 async function withHashes(row: Row, indexes: readonly number[], flags: NodeFlags): Promise<Row> {
   const hashes: Hashes[] = [];
+  const operation = withTextAnswer(HISTORY_OPERATIONS.output, /json/, outputSchema);
   for (const index of indexes.filter((each) => each <= (row.appliedIndex ?? 0))) {
     // The command needs no rows of the state, so it selects a table that has only one row.
     const args = ['snapshot', 'show', String(index), '--table=facts', '--output=jsonl'];
-    const query = new URLSearchParams(args.map((arg): [string, string] => ['arg', arg]));
-    query.set('progress', 'true');
-    const request = { method: 'GET', path: HISTORY_PATHS.output, query, textType: /json/ } as const;
-    const answer = await askNode({ ...request, isStreamed: true }, outputSchema, {
-      ...flags,
-      url: row.url,
-    });
+    const input = { query: { arg: args, progress: true }, isStreamed: true };
+    const answer = await ask(operation, input, { ...flags, url: row.url });
     if (!answer.ok) return { ...row, hashes, state: 'no answer', problem: answer.message };
     const { exit, head, problem } = answer.value;
     if (head?.index === index) hashes.push({ ...head, chain: head.chain ?? null });

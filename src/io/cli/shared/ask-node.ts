@@ -1,10 +1,12 @@
-/** Sends one API request to a running node, and returns either the validated answer or an error with an exit code. */
+/** Calls one operation of the API on a running node, and returns either the validated answer or an error with an exit code. */
 
 import type { z } from 'zod';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
+import type { AnswerOf, AnyInput, InputOf } from '../../service/api/operation-types.ts';
 import { call, errorText, type Call, type CallAnswer } from './client.ts';
 import type { Terminals } from './command-io.ts';
 import { askInTurn, urlOf, type NodeFlags } from './failover.ts';
+import { pathOf, type KnownQuery, type NodeOperation } from './node-operations.ts';
 import { Output } from './render-output.ts';
 
 export type { NodeFlags };
@@ -12,23 +14,21 @@ export type { NodeFlags };
 /** The maximum size of an answer. It is generous, because the list of alerts can be long during a large outage. */
 const LIST_BYTES_MAX = 256 * 1024 * 1024;
 
-interface Request extends Pick<
-  Call,
-  'method' | 'body' | 'textType' | 'answerBytesMax' | 'isStreamed'
-> {
-  readonly path: string;
-  readonly query?: URLSearchParams;
+/** How to send a request. A command gives these traits together with the input of the operation. */
+interface Traits extends Pick<Call, 'answerBytesMax' | 'isStreamed'> {
   /** Whether the request changes nothing, and may therefore be sent twice. By default, that is true only for GET. */
   readonly isRead?: boolean;
   /** True if the node reads its history before it answers. The timeout then counts only while the node is not healthy. */
   readonly readsHistory?: boolean;
 }
 
+type Input<Op, Names extends string> = InputOf<Op> & KnownQuery<Op, Names> & Traits;
+
 const UNKNOWN_OUTCOME =
   'the outcome is unknown, because the node may have applied the change. Before you repeat the command, check with the matching ls command, or with: tocsin replay --from -5m';
 
 /** A server's answer with the URL that was requested, or the reason why there is no usable answer. */
-type NodeCall =
+export type NodeCall =
   | (Extract<CallAnswer, { readonly ok: true }> & { readonly url: string })
   | {
       readonly ok: false;
@@ -41,14 +41,17 @@ type NodeCall =
  * Sends a request to the node of `--url`, or to one member of a list. A read goes on to the next member after a failure.
  * A change goes on only if the member cannot have received it.
  */
-export function callNode(
-  { path, query, isRead, readsHistory = false, ...request }: Request,
+export function callNode<Op extends NodeOperation, Names extends string>(
+  operation: Op,
+  input: Input<Op, Names>,
   flags: NodeFlags,
 ): Promise<NodeCall> {
-  const asked = query?.toString() ?? '';
-  const isChange = !(isRead ?? request.method === 'GET');
+  const { method, textType } = operation;
+  const { answerBytesMax, body, isRead, isStreamed, readsHistory } = input as AnyInput & Traits;
+  const request = { answerBytesMax, body, isStreamed, method, textType };
+  const isChange = !(isRead ?? method === 'GET');
   return askInTurn(flags, async (base): Promise<NodeCall> => {
-    const url = `${base}${path}${asked === '' ? '' : '?'}${asked}`;
+    const url = base + pathOf(operation, input as never);
     const web = flags.webClientConfig;
     const probe = readsHistory && { healthUrl: `${base}/-/healthy` };
     const answer = await call({ ...request, ...probe, url, timeoutMs: flags.timeout, web });
@@ -75,15 +78,13 @@ export type NodeResponse<Answer> =
       readonly isUnauthorized?: true | undefined;
     };
 
-/**
- * Sends a request to `path` on the node, and validates the answer with `schema`. Failures are returned, never thrown.
- */
-export async function askNode<Answer>(
-  request: Request,
-  schema: z.ZodType<Answer>,
+/** Calls an operation, and validates the answer with the operation's schema. Failures are returned, never thrown. */
+export async function ask<Op extends NodeOperation, Names extends string>(
+  operation: Op,
+  input: Input<Op, Names>,
   flags: NodeFlags,
-): Promise<NodeResponse<Answer>> {
-  const answer = await callNode({ ...request, answerBytesMax: LIST_BYTES_MAX }, flags);
+): Promise<NodeResponse<AnswerOf<Op>>> {
+  const answer = await callNode(operation, { ...input, answerBytesMax: LIST_BYTES_MAX }, flags);
   if (!answer.ok) {
     const { isUnauthorized, message } = answer;
     return { ok: false, exit: EXIT.unavailable, message, isUnauthorized };
@@ -96,10 +97,27 @@ export async function askNode<Answer>(
     const message = errorText(url, answer);
     return { ok: false, exit, message, status, reason: typeof json === 'string' ? json : message };
   }
-  const parsed = schema.safeParse(json);
+  const parsed = schemaOf(operation).safeParse(json);
   if (parsed.success) return { ok: true, value: parsed.data, status };
   const message = `${url} is neither an Alertmanager nor a Tocsin node: unexpected response`;
   return { ok: false, exit: EXIT.unavailable, message };
+}
+
+function schemaOf<Op extends NodeOperation>({ answer }: Op): z.ZodType<AnswerOf<Op>> {
+  return answer['application/json'] as z.ZodType<AnswerOf<Op>>;
+}
+
+/** Calls an operation, and prints either the lines for its answer to stdout, or its error. Returns the exit code. */
+export async function askAndPrint<Op extends NodeOperation, Names extends string>(
+  operation: Op,
+  input: Input<Op, Names>,
+  { flags, io }: { readonly flags: NodeFlags; readonly io: Terminals },
+  linesOf: (answer: AnswerOf<Op>) => readonly string[] = () => [],
+): Promise<ExitCode> {
+  const asked = await ask(operation, input, flags);
+  if (!asked.ok) return printFailure(asked, io);
+  await new Output(io.stdout).lines(linesOf(asked.value));
+  return EXIT.ok;
 }
 
 /** Prints the error message of a failed request, and returns its exit code. */
@@ -115,19 +133,19 @@ export type Fetched<Answer> =
   | { readonly ok: false; readonly message: string; readonly isUnauthorized?: true };
 
 /**
- * Fetches a small document that only a Tocsin node has, such as its status. Unlike {@link askNode}, it also returns the
+ * Fetches a small document that only a Tocsin node has, such as its status. Unlike {@link ask}, it also returns the
  * JSON as it came, and its failures have no exit code.
  */
-export async function fetchDocument<Answer>(
-  path: string,
-  schema: z.ZodType<Answer>,
+export async function fetchDocument<Op extends NodeOperation, Names extends string>(
+  operation: Op,
+  input: Input<Op, Names>,
   flags: NodeFlags,
-): Promise<Fetched<Answer>> {
-  const answer = await callNode({ method: 'GET', path }, flags);
+): Promise<Fetched<AnswerOf<Op>>> {
+  const answer = await callNode(operation, input, flags);
   if (!answer.ok) return answer;
   const { url } = answer;
   if (answer.status !== 200) return { ok: false, message: errorText(url, answer) };
-  const parsed = schema.safeParse(answer.json);
+  const parsed = schemaOf(operation).safeParse(answer.json);
   if (parsed.success) return { ok: true, value: parsed.data, json: answer.json };
   return { ok: false, message: `${url} is not a Tocsin node: unexpected response` };
 }
@@ -140,4 +158,20 @@ export function flagsForMember(
   const url = new URL(urlOf(flags));
   url.host = member.httpAddress;
   return { ...flags, url: url.href.replace(/\/+$/, '') };
+}
+
+/** Like {@link ask}, for the commands that still spell their paths. */
+export function askNode<Answer>(
+  request: Traits &
+    Pick<NodeOperation, 'method' | 'path' | 'textType'> & {
+      body?: unknown;
+      query?: URLSearchParams;
+    },
+  schema: z.ZodType<Answer>,
+  flags: NodeFlags,
+): Promise<NodeResponse<Answer>> {
+  const { query, ...rest } = request;
+  const path = query?.size ? `${rest.path}?${query.toString()}` : rest.path;
+  const operation = { ...rest, root: '', path, answer: { 'application/json': schema } };
+  return ask(operation, rest as never, flags) as Promise<NodeResponse<Answer>>;
 }

@@ -25,17 +25,17 @@ export interface Call {
   readonly body?: unknown;
   readonly timeoutMs: number;
   /** True if `timeoutMs` applies to each pause in the answer, and not to the whole answer. */
-  readonly isStreamed?: boolean;
+  readonly isStreamed?: boolean | undefined;
   /** If set, this URL is asked during the wait, and each healthy answer starts `timeoutMs` again. */
   readonly healthUrl?: string;
   /** The client's credentials and TLS settings, from `--web-client-config`. Undefined if that flag is not given. */
   readonly web: WebClient | undefined;
   /** The maximum size of the answer. A longer answer is an error. The default is 4 MiB. */
-  readonly answerBytesMax?: number;
+  readonly answerBytesMax?: number | undefined;
   /**
    * If a successful answer has a media type that matches this, its body is returned as a string and not parsed as JSON.
    */
-  readonly textType?: RegExp;
+  readonly textType?: RegExp | undefined;
 }
 
 export type CallAnswer =

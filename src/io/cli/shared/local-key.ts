@@ -10,6 +10,9 @@ import { isLoopback } from '../../base/lib/net/addresses.ts';
 import { ADMIN_KEY_PREFIX, keyProof } from '../../base/lib/net/key-proof.ts';
 import { BACKUP_KEY_FILE } from '../../service/api/backup-key.ts';
 
+/** Where releases up to 0.5.0 serve a backup. This path does not follow the operation, because those releases never change. */
+const BACKUP_PATH_OF_0_5 = '/tocsin/v1/backup';
+
 const KEY_FILE_BYTES = 65;
 
 export const DIRECT_HINT =
@@ -46,7 +49,7 @@ export async function readLocalKey(
   const key = text.trim();
   // Releases up to 0.5.0 send no proof. They have no accounts, and ask for the key only for a backup.
   const needsProof =
-    key.startsWith(ADMIN_KEY_PREFIX) || !url.endsWith('/tocsin/v1/backup') || !isLoopbackUrl(url);
+    key.startsWith(ADMIN_KEY_PREFIX) || !url.endsWith(BACKUP_PATH_OF_0_5) || !isLoopbackUrl(url);
   return needsProof && proof !== keyProof(key, address, port)
     ? { problem: `${asks}, but has not proved that this is its own key: ${DIRECT_HINT}` }
     : { key };
