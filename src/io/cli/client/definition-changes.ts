@@ -19,10 +19,14 @@ import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { printable } from '../../base/lib/text/characters.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { jsonOf } from '../../config/files/json.ts';
-import { doneSchema, pathsOfKind, type DefinitionKind } from '../../service/api/definitions.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
-import { askNode, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
+import {
+  operationsOfKind,
+  type DefinitionKind,
+  type doneSchema,
+} from '../../service/api/definitions.ts';
+import { ask, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
+import { withAnswer } from '../shared/node-operations.ts';
 import { Output } from '../shared/render-output.ts';
 import type { ApplyFlags, Outcome } from '../vendors/apply-imported.ts';
 import {
@@ -98,7 +102,7 @@ export async function removeDefinition(
   if (!isAddressable(name)) {
     return printFailure({ exit: EXIT.refused, message: printable(unaddressable(name)) }, io);
   }
-  const asked = await askNode({ method: 'DELETE', path: pathOf(kind, name) }, doneSchema, flags);
+  const asked = await ask(operationsOfKind(kind).delete, { name }, flags);
   return printChange(asked, `${definitionKey(kind, name)} deleted`, io);
 }
 
@@ -111,8 +115,7 @@ export async function renameDefinition(
   if (!isAddressable(from)) {
     return printFailure({ exit: EXIT.refused, message: printable(unaddressable(from)) }, io);
   }
-  const path = `${TOCSIN_API}/definitions/${kind}/${encodeURIComponent(from)}/rename`;
-  const asked = await askNode({ method: 'POST', path, body: { name: to } }, doneSchema, flags);
+  const asked = await ask(operationsOfKind(kind).rename, { name: from, body: { name: to } }, flags);
   return printChange(asked, `${definitionKey(kind, from)} renamed to ${to}`, io);
 }
 
@@ -150,8 +153,8 @@ async function askStored(
 ): Promise<NodeResponse<Stored>> {
   const stored = new Map<string, z.infer<typeof storedSchema>>();
   for (const kind of new Set(kinds)) {
-    const path = listPathOf(kind);
-    const asked = await askNode({ method: 'GET', path }, z.array(storedSchema), flags);
+    const operation = withAnswer(operationsOfKind(kind).list, z.array(storedSchema));
+    const asked = await ask(operation, {}, flags);
     // A token may be allowed to change definitions but not to read them. The items are then sent without a comparison.
     if (!asked.ok && asked.status === 403) continue;
     if (!asked.ok) return asked;
@@ -244,12 +247,8 @@ async function apply(
     return { ok: true, value: { change: 'unchanged', definition: body, warnings: [] } };
   }
   // The node hides secrets in its answers, so only the node can tell whether an item with secrets has changed.
-  const query = new URLSearchParams({ onlyIfChanged: 'true' });
-  const asked = await askNode(
-    { method: 'PUT', path: pathOf(kind, name), query, body },
-    putSchema,
-    flags,
-  );
+  const input = { name, query: { onlyIfChanged: true }, body };
+  const asked = await ask(withAnswer(operationsOfKind(kind).put, putSchema), input, flags);
   if (!asked.ok) return asked;
   const { definition, version, warnings } = asked.value;
   const change = version === before?.version ? 'unchanged' : 'changed';
@@ -264,15 +263,6 @@ async function apply(
  * that it is about.
  */
 const NEXT_PROBLEM = /; (?=[\w-]+(?:\.[\w-]+|\[[^\]]*\])*: )/;
-
-/** Returns the path of the definitions of a kind. It is the short path if there is one, which every release serves. */
-export function listPathOf(kind: DefinitionKind): string {
-  return `${TOCSIN_API}${pathsOfKind(kind)[0]}`;
-}
-
-function pathOf(kind: DefinitionKind, name: string): string {
-  return `${listPathOf(kind)}/${encodeURIComponent(name)}`;
-}
 
 /**
  * Returns whether a name can be a path segment of a URL. It cannot be empty, `.` or `..`, which URLs resolve however

@@ -11,9 +11,8 @@ import { counted } from '../../base/lib/text/counted.ts';
 import { offsetText } from '../../base/lib/time/time-text.ts';
 import { offsetAt } from '../../base/lib/time/zone.ts';
 import { parseRange, type WrittenRange } from '../../replay/recording/written-range.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
-import { PREVIEW_PATH, previewSchema, type Preview } from '../../service/api/preview.ts';
-import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
+import { PREVIEW_OPERATIONS, type Preview } from '../../service/api/preview.ts';
+import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { barOn } from '../shared/progress-bar.ts';
 import { Output } from '../shared/render-output.ts';
@@ -66,9 +65,8 @@ export async function previewDefinitions(
   const previews: Named[] = [];
   for (const { definition: check, located, name } of itemsOf('checks')) {
     const body = { check, from, to, ...Object.fromEntries(assumed) };
-    const request = { method: 'POST', path: TOCSIN_API + PREVIEW_PATH, body } as const;
     const asked = await barOn(io.stderr).during(
-      () => askNode({ ...request, isRead: true, readsHistory: true }, previewSchema, flags),
+      () => ask(PREVIEW_OPERATIONS.check, { body, isRead: true, readsHistory: true }, flags),
       () => ({ text: `previewing ${name}` }),
     );
     if (!asked.ok) {
@@ -84,11 +82,10 @@ export async function previewDefinitions(
 }
 
 /** A node reads times in UTC, so with `--tz` they are converted here. The node reports a range that is invalid. */
-function rangeForNode({
-  from,
-  inputZone: tz,
-  to,
-}: PreviewFlags): Record<'from' | 'to', string | undefined> {
+function rangeForNode({ from, inputZone: tz, to }: PreviewFlags): {
+  readonly from: string;
+  readonly to: string | undefined;
+} {
   const read = tz === undefined ? null : parseRange({ from, to }, { now: Date.now(), zone: tz });
   if (!read?.ok) return { from, to };
   const textOf = (point: WrittenRange['to'], text?: string): string | undefined => {

@@ -16,28 +16,25 @@ import { isWarning } from '../../base/lib/text/refusal-text.ts';
 import {
   checkStatusSchema,
   DEFINITION_KINDS,
+  DEFINITION_OPERATIONS,
   heartbeatStatusSchema,
   intakeStatusSchema,
   listedDefinitionSchema,
   monitorStatusSchema,
+  operationsOfKind,
   recipientStatusSchema,
   type DefinitionKind,
   type IntakeStatus,
 } from '../../service/api/definitions.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
-import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
+import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands, withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { withAnswer, withTextAnswer } from '../shared/node-operations.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
 import { setInputZone, withLocalTimes, zoneOption } from '../shared/time-flags.ts';
 import type { ApplyFlags } from '../vendors/apply-imported.ts';
-import {
-  applyDefinitions,
-  listPathOf,
-  removeDefinition,
-  renameDefinition,
-} from './definition-changes.ts';
+import { applyDefinitions, removeDefinition, renameDefinition } from './definition-changes.ts';
 import { previewDefinitions, type PreviewFlags } from './definition-preview.ts';
 import { checkTeam, teamOption, type TeamFlags } from './team-option.ts';
 import { unreachableText } from './unreachable.ts';
@@ -145,14 +142,8 @@ export function listChecksCommand(io: CommandIo): Command {
 }
 
 async function exportDefinitions(flags: ExportFlags, io: Terminals): Promise<ExitCode> {
-  const query = new URLSearchParams(flags.tagged === true ? { tagged: 'true' } : {});
-  const request = {
-    method: 'GET',
-    path: `${TOCSIN_API}/definitions`,
-    query,
-    textType: /yaml/,
-  } as const;
-  const asked = await askNode(request, z.string(), flags);
+  const operation = withTextAnswer(DEFINITION_OPERATIONS.export, /yaml/, z.string());
+  const asked = await ask(operation, { query: { tagged: flags.tagged } }, flags);
   if (!asked.ok) return printFailure(asked, io);
   await new Output(io.stdout).text(asked.value);
   return EXIT.ok;
@@ -168,7 +159,7 @@ async function listDefinitions(
   const schema = z.array(listedDefinitionSchema.omit({ kind: true }));
   let rows: readonly Row[] = [];
   for (const kind of kinds) {
-    const asked = await askNode({ method: 'GET', path: listPathOf(kind) }, schema, flags);
+    const asked = await ask(withAnswer(operationsOfKind(kind).list, schema), {}, flags);
     // A node of an earlier release does not know every kind.
     if (!asked.ok && asked.status === 404 && kind !== kinds[0]) continue;
     if (!asked.ok) return printFailure(asked, io);

@@ -4,8 +4,9 @@ import { Option } from 'commander';
 import { z } from 'zod';
 import { EXIT } from '../../base/exit.ts';
 import { didYouMean } from '../../config/nearest.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
-import { askNode, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
+import { operationsOfKind } from '../../service/api/definitions.ts';
+import { ask, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
+import { withAnswer } from '../shared/node-operations.ts';
 
 export interface TeamFlags extends NodeFlags {
   readonly team?: string;
@@ -16,14 +17,22 @@ export function teamOption(what: string): Option {
   return new Option('--team <name>', `show only the ${what} of this team`);
 }
 
+/** Returns the names of all teams, or of all people. */
+export function askNames(
+  kind: 'people' | 'teams',
+  flags: NodeFlags,
+): Promise<NodeResponse<readonly string[]>> {
+  const namesSchema = z.array(z.object({ name: z.string() }).transform(({ name }) => name));
+  return ask(withAnswer(operationsOfKind(kind).list, namesSchema), {}, flags);
+}
+
 /** Fails if `--team` names no team. An empty list would say that all is well with a team whose name was mistyped. */
 export async function checkTeam(flags: TeamFlags): Promise<NodeResponse<null>> {
   const { team } = flags;
   if (team === undefined) return { ok: true, value: null };
-  const request = { method: 'GET', path: `${TOCSIN_API}/definitions/teams` } as const;
-  const asked = await askNode(request, z.array(z.object({ name: z.string() })), flags);
+  const asked = await askNames('teams', flags);
   if (!asked.ok) return asked;
-  const names = asked.value.map(({ name }) => name);
+  const names = asked.value;
   if (names.includes(team)) return { ok: true, value: null };
   const hint = didYouMean(team, names) || 'see `tocsin definition ls teams`';
   const message = `--team: there is no team ${JSON.stringify(team)} (hint: ${hint})`;

@@ -7,10 +7,11 @@ import { z } from 'zod';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { printable } from '../../base/lib/text/characters.ts';
 import { counted } from '../../base/lib/text/counted.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
+import { STATUS_OPERATIONS } from '../../service/api/status.ts';
 import { keyOf, recordFileOf, titleOf, type FileItem } from '../client/definition-file.ts';
-import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
+import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
+import { withAnswer } from '../shared/node-operations.ts';
 import { Output } from '../shared/render-output.ts';
 import {
   apiCollision,
@@ -63,8 +64,8 @@ export async function applyImported(
   }
   const fixed = items.filter((item) => isInConfig(item) && overwritten.has(keyOf(item)));
   if (fixed.length > 0) return refuse(fixed.map(cannotOverwriteText));
-  const request = { method: 'GET', path: `${TOCSIN_API}/status` } as const;
-  const status = await askNode(request, z.object({ clusterId: z.string() }), flags);
+  const schema = z.object({ clusterId: z.string() });
+  const status = await ask(withAnswer(STATUS_OPERATIONS.get, schema), {}, flags);
   if (!status.ok) return printFailure(status, io);
   const record = new ApplyRecord(file, saved, status.value.clusterId);
   const by: Record<Standing, FileItem[]> = {

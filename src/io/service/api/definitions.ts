@@ -410,6 +410,12 @@ export const REFERENCE_OPERATIONS = DEFINITION_KINDS.map(
   (kind) => [kind, referenceOperations(kind)] as const,
 );
 
+/** Returns the operations of a kind. They use the short path if the kind has one, because every release serves that path. */
+export const operationsOfKind = <Kind extends DefinitionKind>(kind: Kind) => ({
+  ...operationsAt(kind, pathsOfKind(kind)[0] as PathOfKind<DefinitionKind>),
+  ...referenceOperations(kind),
+});
+
 export const DEFINITION_OPERATIONS = {
   directory: {
     method: 'GET',
