@@ -2,21 +2,15 @@
  * `tocsin oncall link`, `links` and `revoke` manage the secret URLs from which calendar applications read a schedule.
  */
 
-import { z } from 'zod';
 import { calendarLinkId, tokenOfFileName } from '../../base/lib/calendar-tokens.ts';
 import {
-  calendarLinkIdSchema,
-  calendarLinkSchema,
-  createdCalendarLinkSchema,
+  CALENDAR_LINK_OPERATIONS,
   type ListedCalendarLink,
   type PostedCalendarLink,
 } from '../../service/api/calendar-links.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
-import { askNode, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
+import { ask, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { listLines, type Column, type Format } from '../shared/render-table.ts';
 import { withLocalTimes } from '../shared/time-flags.ts';
-
-const PATH = `${TOCSIN_API}/calendar-links`;
 
 type Lines = NodeResponse<readonly string[]>;
 
@@ -45,21 +39,12 @@ export async function createLink(
 ): Promise<Lines> {
   const { author, comment } = flags;
   const body: PostedCalendarLink = { schedule, person, author, comment };
-  const asked = await askNode(
-    { method: 'POST', path: PATH, body },
-    createdCalendarLinkSchema,
-    flags,
-  );
+  const asked = await ask(CALENDAR_LINK_OPERATIONS.create, { body }, flags);
   return asked.ok ? { ok: true, value: [asked.value.url] } : asked;
 }
 
 export async function listLinks(schedule: string | undefined, flags: LinksFlags): Promise<Lines> {
-  const query = new URLSearchParams(schedule === undefined ? {} : { schedule });
-  const asked = await askNode(
-    { method: 'GET', path: PATH, query },
-    z.array(calendarLinkSchema),
-    flags,
-  );
+  const asked = await ask(CALENDAR_LINK_OPERATIONS.list, { query: { schedule } }, flags);
   if (!asked.ok) return asked;
   return {
     ok: true,
@@ -73,7 +58,7 @@ export async function listLinks(schedule: string | undefined, flags: LinksFlags)
  */
 export async function revokeLink(idOrUrl: string, flags: NodeFlags): Promise<Lines> {
   const token = tokenOfFileName(idOrUrl.slice(idOrUrl.lastIndexOf('/') + 1));
-  const path = `${PATH}/${encodeURIComponent(token === null ? idOrUrl : calendarLinkId(token))}`;
-  const asked = await askNode({ method: 'DELETE', path }, calendarLinkIdSchema, flags);
+  const id = token === null ? idOrUrl : calendarLinkId(token);
+  const asked = await ask(CALENDAR_LINK_OPERATIONS.revoke, { id }, flags);
   return asked.ok ? { ok: true, value: [asked.value.id] } : asked;
 }

@@ -6,8 +6,8 @@
 import { Command, Option } from 'commander';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { preciseSpanText } from '../../base/lib/time/time-text.ts';
-import { receiverTestedSchema, type ReceiverTestAnswer } from '../../service/api/receivers.ts';
-import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
+import { RECEIVER_OPERATIONS, type ReceiverTestAnswer } from '../../service/api/receivers.ts';
+import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { nodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { collectPairs, type LabelPairs } from '../shared/label-arguments.ts';
@@ -78,9 +78,8 @@ async function checkReceiver(
   { label, output, ...flags }: Flags,
   io: Terminals,
 ): Promise<ExitCode> {
-  const path = `/tocsin/v1/receivers/${encodeURIComponent(name)}/test`;
-  const request = { method: 'POST', path, body: { labels: Object.fromEntries(label) } } as const;
-  const asked = await askNode(request, receiverTestedSchema, { ...flags, timeout: TEST_ANSWER_MS });
+  const input = { name, body: { labels: Object.fromEntries(label) } };
+  const asked = await ask(RECEIVER_OPERATIONS.test, input, { ...flags, timeout: TEST_ANSWER_MS });
   if (!asked.ok) return printFailure(asked, io);
   const { sent } = asked.value;
   if (sent.length === 0) {

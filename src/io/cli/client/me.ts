@@ -3,23 +3,15 @@
 import { Argument, Command, Option } from 'commander';
 import { OWN_CHANNEL_TYPES, type OwnChannelType } from '../../../commands/on-call/channel-codes.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
-import {
-  changedChannelsSchema,
-  ownOverviewSchema,
-  type OwnChannel,
-  type OwnOverview,
-} from '../../service/api/people/me.ts';
-import { receiverTestedSchema } from '../../service/api/receivers.ts';
-import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
+import type { AnswerOf } from '../../service/api/operation-types.ts';
+import { ME_OPERATIONS, type OwnChannel, type OwnOverview } from '../../service/api/people/me.ts';
+import { ask, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
 import { withLocalTimes, zoneOption } from '../shared/time-flags.ts';
 import { printTested, TEST_ANSWER_MS } from './check-receiver.ts';
-
-const PATH = `${TOCSIN_API}/me`;
 
 type Row = OwnOverview['integrations'][number] & { readonly number: number };
 
@@ -73,9 +65,10 @@ export function meCommand(io: CommandIo): Command {
     });
   sub('verify', 'apply a change with the code that the new destination has got')
     .argument('<code>', 'the six digits')
-    .action(async (code: string, flags: NodeFlags) =>
-      io.finish(await send({ method: 'POST', path: '/verify', body: { code } }, flags, io)),
-    );
+    .action(async (code: string, flags: NodeFlags) => {
+      const asked = await ask(ME_OPERATIONS.verify, { body: { code } }, withLongTimeout(flags));
+      io.finish(await printChange(asked, flags, io));
+    });
   sub('test', 'send a test notification to your channels')
     .argument('[number]', `${NUMBER}; by default, all channels`)
     .addOption(outputOption())
@@ -112,11 +105,7 @@ async function readRows(
   flags: NodeFlags,
   io: Terminals,
 ): Promise<{ readonly rows: readonly Row[]; readonly chosen: Row | undefined } | ExitCode> {
-  const asked = await askNode(
-    { method: 'GET', path: `${PATH}/overview` },
-    ownOverviewSchema,
-    flags,
-  );
+  const asked = await ask(ME_OPERATIONS.overview, {}, flags);
   if (!asked.ok) return printFailure(asked, io);
   const rows = asked.value.integrations.map((each, i) => ({ number: i + 1, ...each }));
   const chosen = rows.find((each) => String(each.number) === number);
@@ -140,8 +129,7 @@ async function test(
   const read = await readRows(number, flags, io);
   if (typeof read === 'number') return read;
   const body = { integration: read.chosen?.integration };
-  const request = { method: 'POST', path: `${PATH}/channels/test`, body } as const;
-  const asked = await askNode(request, receiverTestedSchema, { ...flags, timeout: TEST_ANSWER_MS });
+  const asked = await ask(ME_OPERATIONS.test, { body }, { ...flags, timeout: TEST_ANSWER_MS });
   return asked.ok ? printTested(asked.value.sent, flags.output, io) : printFailure(asked, io);
 }
 
@@ -162,7 +150,8 @@ async function change(
   }
   const stored = rows.flatMap(({ channel }) => channel ?? []);
   const body = { channels: edit(stored, chosen?.channel) };
-  return send({ method: 'PUT', path: '', body }, flags, io);
+  const asked = await ask(ME_OPERATIONS.putChannels, { body }, withLongTimeout(flags));
+  return printChange(asked, flags, io);
 }
 
 function edited(
@@ -184,15 +173,16 @@ function timingOf({ after, urgency }: ChannelFlags): Pick<OwnChannel, 'after' | 
   };
 }
 
-async function send(
-  request: { readonly method: 'POST' | 'PUT'; readonly path: string; readonly body: object },
+/** The node answers only once the provider has taken the message with the code. */
+function withLongTimeout(flags: NodeFlags): NodeFlags {
+  return { ...flags, timeout: Math.max(flags.timeout, TEST_ANSWER_MS) };
+}
+
+async function printChange(
+  asked: NodeResponse<AnswerOf<typeof ME_OPERATIONS.putChannels>>,
   flags: NodeFlags,
   io: Terminals,
 ): Promise<ExitCode> {
-  const path = `${PATH}/channels${request.path}`;
-  // The node answers only once the provider has taken the message with the code.
-  const timeout = Math.max(flags.timeout, TEST_ANSWER_MS);
-  const asked = await askNode({ ...request, path }, changedChannelsSchema, { ...flags, timeout });
   if (!asked.ok) return printFailure(asked, io);
   const { pending, warnings = [] } = withLocalTimes(asked.value, flags);
   await new Output(io.stderr).lines(warnings.map((each) => `warning: ${each}`));

@@ -4,11 +4,10 @@ import { z } from 'zod';
 import { isSameList } from '../../../projections/fold/state/store/collections.ts';
 import { EXIT } from '../../base/exit.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
-import { HISTORY_PATHS } from '../../service/api/history.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
-import { servedShiftsSchema, type OnCallNow } from '../../service/api/schedules.ts';
+import { SCHEDULE_OPERATIONS, type OnCallNow } from '../../service/api/schedules.ts';
 import { unknownName } from '../../service/queries/on-call/schedules.ts';
-import { askNode, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
+import { ask, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
+import { withAnswer } from '../shared/node-operations.ts';
 import type { TimeFlag } from '../shared/time-flags.ts';
 import type { ScheduleZoneFlags } from './people/absences.ts';
 
@@ -24,8 +23,7 @@ export async function whoWasOnCall(
   written: TimeFlag,
   flags: NodeFlags & ScheduleZoneFlags,
 ): Promise<NodeResponse<readonly OnCallNow[]>> {
-  const path = `${TOCSIN_API}/on-call`;
-  const today = await askNode({ method: 'GET', path }, zonesSchema, flags);
+  const today = await ask(withAnswer(SCHEDULE_OPERATIONS.onCall, zonesSchema), {}, flags);
   if (!today.ok) return today;
   const { now, schedules } = today.value;
   const zones = schedules.filter((it) => it.name === (name ?? it.name)).map((it) => it.location);
@@ -39,9 +37,8 @@ export async function whoWasOnCall(
     );
   if (at >= Date.parse(now))
     return refused('--at is not in the past: for the future, use `tocsin oncall shifts`');
-  const query = new URLSearchParams({ from: timeText(at), to: now });
-  const request = { method: 'GET', path: HISTORY_PATHS.shifts, query, readsHistory: true } as const;
-  const served = await askNode(request, servedShiftsSchema, flags);
+  const query = { from: timeText(at), to: now };
+  const served = await ask(SCHEDULE_OPERATIONS.served, { query, readsHistory: true }, flags);
   if (!served.ok) return served;
   if (served.value.unknown[0]?.startsAt === timeText(at))
     return refused(

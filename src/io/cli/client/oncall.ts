@@ -12,12 +12,10 @@ import { DAY_MS } from '../../base/lib/time/durations.ts';
 import { timeTextIn } from '../../base/lib/time/time-text.ts';
 import { localTimeIn } from '../../base/lib/time/zone.ts';
 import { problemText } from '../../config/problems.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
 import {
-  addedOverrideSchema,
   onCallNowSchema,
   onCallSchema,
-  overrideIdSchema,
+  SCHEDULE_OPERATIONS,
   shiftSchema,
   type ListedShift,
   type OnCallNow,
@@ -29,17 +27,18 @@ import {
   shiftsBetween,
   unknownName,
 } from '../../service/queries/on-call/schedules.ts';
-import { askNode, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
+import { ask, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands } from '../shared/client.ts';
 import type { CommandIo } from '../shared/command-io.ts';
+import { withAnswer } from '../shared/node-operations.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
 import {
   daysLater,
   printedZone,
+  setInputZone,
   timeParser,
   withLocalTimes,
-  setInputZone,
   zoneOption,
   type TimeFlag,
 } from '../shared/time-flags.ts';
@@ -163,10 +162,9 @@ export function oncallCommand(io: CommandIo): Command {
   sub('cancel', 'cancel an override')
     .argument('<schedule>', 'name of the schedule')
     .argument('<id>', 'id of the override')
-    .action((name: string, id: string, flags: NodeFlags) => {
-      const path = pathOf(name, `overrides/${encodeURIComponent(id)}`);
-      return print(idOf(askNode({ method: 'DELETE', path }, overrideIdSchema, flags)));
-    });
+    .action((name: string, id: string, flags: NodeFlags) =>
+      print(idOf(ask(SCHEDULE_OPERATIONS.cancelOverride, { name, id }, flags))),
+    );
   sub(
     'link',
     'create a secret link to the calendar of a schedule, and print its URL; the URL cannot be shown again',
@@ -274,13 +272,9 @@ async function who(name: string | undefined, flags: ListFlags): Promise<Lines> {
 }
 
 async function everybodyOnCall(flags: ListFlags): Promise<NodeResponse<readonly OnCallNow[]>> {
-  const path = `${TOCSIN_API}/schedules`;
+  const schema = z.array(onCallNowSchema.partial({ people: true }).transform(withPeople));
   if (flags.config === undefined)
-    return askNode(
-      { method: 'GET', path },
-      z.array(onCallNowSchema.partial({ people: true }).transform(withPeople)),
-      flags,
-    );
+    return ask(withAnswer(SCHEDULE_OPERATIONS.list, schema), {}, flags);
   const rosters = await rostersIn(flags.config);
   if (!rosters.ok) return rosters;
   return {
@@ -329,14 +323,10 @@ async function nodeShifts(name: string, flags: ListFlags): Promise<NodeResponse<
   if (!clock.ok) return clock;
   const { now, zone } = clock.value;
   const from = flags.from?.at(flags.inputZone ?? zone, now) ?? now;
-  const query = new URLSearchParams({ from: iso(from) });
-  if (flags.to !== undefined) query.set('to', iso(flags.to.at(flags.inputZone ?? zone, from)));
-  const path = pathOf(name, 'shifts');
-  const asked = await askNode(
-    { method: 'GET', path, query, readsHistory: true },
-    z.array(shiftSchema.unwrap().partial({ people: true }).transform(withPeople)),
-    flags,
-  );
+  const to = flags.to && iso(flags.to.at(flags.inputZone ?? zone, from));
+  const schema = z.array(shiftSchema.unwrap().partial({ people: true }).transform(withPeople));
+  const input = { name, query: { from: iso(from), to }, readsHistory: true };
+  const asked = await ask(withAnswer(SCHEDULE_OPERATIONS.shifts, schema), input, flags);
   return asked.ok ? { ok: true, value: { zone, rows: asked.value } } : asked;
 }
 
@@ -397,8 +387,7 @@ async function override(
     replaces: flags.replace,
     dryRun: flags.dryRun,
   };
-  const path = pathOf(name, 'overrides');
-  const added = await askNode({ method: 'POST', path, body }, addedOverrideSchema, flags);
+  const added = await ask(SCHEDULE_OPERATIONS.createOverride, { name, body }, flags);
   if (!added.ok) return added;
   const { warnings = [], overrides = [added.value] } = added.value;
   await new Output(io.stderr).lines(warnings.map((each) => `warning: ${each}`));
@@ -419,8 +408,8 @@ async function clockOf(
   schedule: string,
   flags: NodeFlags,
 ): Promise<NodeResponse<{ readonly now: number; readonly zone: string }>> {
-  const [path, query] = [`${TOCSIN_API}/on-call`, new URLSearchParams({ schedule })];
-  const asked = await askNode({ method: 'GET', path, query }, clockSchema, flags);
+  const operation = withAnswer(SCHEDULE_OPERATIONS.onCall, clockSchema);
+  const asked = await ask(operation, { query: { schedule } }, flags);
   if (!asked.ok) return asked;
   const { now, schedules } = asked.value;
   return { ok: true, value: { now: Date.parse(now), zone: schedules[0]?.location ?? 'UTC' } };
@@ -429,10 +418,6 @@ async function clockOf(
 async function idOf(asked: Promise<NodeResponse<{ readonly id: string }>>): Promise<Lines> {
   const answer = await asked;
   return answer.ok ? { ok: true, value: [answer.value.id] } : answer;
-}
-
-function pathOf(schedule: string, rest: string): string {
-  return `${TOCSIN_API}/schedules/${encodeURIComponent(schedule)}/${rest}`;
 }
 
 function noSchedule(

@@ -7,17 +7,14 @@ import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { printable } from '../../base/lib/text/characters.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import { timeText, timeTextIn } from '../../base/lib/time/time-text.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
 import {
-  addedOverrideSchema,
-  onCallSchema,
-  overrideIdSchema,
+  SCHEDULE_OPERATIONS,
   type ListedOverride,
   type PostedOverride,
 } from '../../service/api/schedules.ts';
 import type { Override } from '../../tools/importer/conversion.ts';
 import type { SavedOverrides } from '../../tools/importer/source/saved-overrides.ts';
-import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
+import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 
@@ -42,7 +39,7 @@ export async function postOverrides(
   node: NodeFlags,
   io: Terminals,
 ): Promise<ExitCode> {
-  const asked = await askNode({ method: 'GET', path: `${TOCSIN_API}/on-call` }, onCallSchema, node);
+  const asked = await ask(SCHEDULE_OPERATIONS.onCall, {}, node);
   if (!asked.ok) return printFailure(asked, io);
   const [stdout, stderr] = [new Output(io.stdout), new Output(io.stderr)];
   const tell = (line: string): Promise<void> => stdout.lines([printable(line)]);
@@ -81,12 +78,8 @@ export async function postOverrides(
   let [posted, cancelled] = [0, 0];
   // New overrides are posted before old overrides are cancelled, so that the rotation's person is not on call in between.
   for (const override of missing.filter(({ schedule }) => zones.has(schedule))) {
-    const body = bodyOf(override, author, fetchedAt);
-    const added = await askNode(
-      { method: 'POST', path: pathOf(override), body },
-      addedOverrideSchema,
-      node,
-    );
+    const input = { name: override.schedule, body: bodyOf(override, author, fetchedAt) };
+    const added = await ask(SCHEDULE_OPERATIONS.createOverride, input, node);
     if (!added.ok) {
       const isKnown = override.people.every((name) => asked.value.people.includes(name));
       const hint = isKnown ? '' : `. Apply the definitions first: ${applyCommand}`;
@@ -110,8 +103,8 @@ export async function postOverrides(
     }
   }
   for (const override of stale) {
-    const path = `${pathOf(override)}/${encodeURIComponent(override.id)}`;
-    const removed = await askNode({ method: 'DELETE', path }, overrideIdSchema, node);
+    const { id, schedule: name } = override;
+    const removed = await ask(SCHEDULE_OPERATIONS.cancelOverride, { name, id }, node);
     if (!removed.ok) return printFailure(removed, io);
     cancelled++;
     await tell(`cancelled ${textOf(override)}, because ${vendorTitle} no longer has this override`);
@@ -170,8 +163,4 @@ function overrideText(
   const local = (at: number): string =>
     timeTextIn(at, zones.get(schedule) ?? null).replace('.000', '');
   return `${schedule}: ${people.join(', ') || 'nobody'} from ${local(from)} to ${local(to)}`;
-}
-
-function pathOf({ schedule }: Override): string {
-  return `${TOCSIN_API}/schedules/${encodeURIComponent(schedule)}/overrides`;
 }

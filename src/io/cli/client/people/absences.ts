@@ -1,25 +1,20 @@
 /** `tocsin oncall away`, `absences` and `back` enter, list and end absences. `leave` replaces a person for good. */
 
-import { z } from 'zod';
 import { EXIT } from '../../../base/exit.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
 import { timeText, timeTextIn } from '../../../base/lib/time/time-text.ts';
-import { TOCSIN_API } from '../../../service/api/operation.ts';
 import {
-  awaySchema,
-  leaveSchema,
+  ABSENCE_OPERATIONS,
   type PostedAway,
   type ResultingCalendar,
 } from '../../../service/api/people/absences.ts';
 import {
-  absenceSchema,
-  onCallSchema,
-  overrideIdSchema,
+  SCHEDULE_OPERATIONS,
   type ListedAbsence,
   type OnCallAnswer,
 } from '../../../service/api/schedules.ts';
 import { unknownName } from '../../../service/queries/on-call/schedules.ts';
-import { askNode, type NodeFlags, type NodeResponse } from '../../shared/ask-node.ts';
+import { ask, type NodeFlags, type NodeResponse } from '../../shared/ask-node.ts';
 import type { Terminals } from '../../shared/command-io.ts';
 import { Output } from '../../shared/render-output.ts';
 import { listLines, type Column, type Format } from '../../shared/render-table.ts';
@@ -65,8 +60,7 @@ export async function away(person: string, flags: AwayFlags, io: Terminals): Pro
   const to = (flags.end ?? flags.duration)?.at(flags.inputZone ?? zone, from) ?? from;
   const times = { startsAt: timeText(from), endsAt: timeText(to) };
   const body: PostedAway = { ...times, cover, author, comment, dryRun };
-  const path = pathOf(person, 'away');
-  const asked = await askNode({ method: 'POST', path, body }, awaySchema, flags);
+  const asked = await ask(ABSENCE_OPERATIONS.away, { name: person, body }, flags);
   if (!asked.ok) return asked;
   const { id = null, overrides, partlyCovered = [], warnings } = asked.value;
   await new Output(io.stderr).lines(warnings.map((each) => `warning: ${each}`));
@@ -100,8 +94,7 @@ export async function listAbsences(
   const [anybody] = people;
   if (absences.length === 0 && anybody !== undefined) {
     // A member of an earlier release lists no absences, even if there are some. It refuses this route.
-    const path = pathOf(anybody, 'away');
-    const probed = await askNode({ method: 'GET', path }, z.array(absenceSchema), flags);
+    const probed = await ask(ABSENCE_OPERATIONS.list, { name: anybody }, flags);
     if (!probed.ok) return probed;
   }
   const zoneOf = (row: ListedAbsence): string =>
@@ -124,8 +117,7 @@ export async function endAbsence(
   id: string | undefined,
   flags: NodeFlags,
 ): Promise<Lines> {
-  const path = pathOf(person, 'away');
-  const listed = await askNode({ method: 'GET', path }, z.array(absenceSchema), flags);
+  const listed = await ask(ABSENCE_OPERATIONS.list, { name: person }, flags);
   if (!listed.ok) return listed;
   const [first, second] = listed.value;
   const chosen = id ?? (second === undefined ? first?.id : undefined);
@@ -136,8 +128,7 @@ export async function endAbsence(
         : `${person} has ${listed.value.length} absences; give one of the ids that \`tocsin oncall absences\` shows`;
     return { ok: false, exit: EXIT.refused, message };
   }
-  const request = { method: 'DELETE', path: `${path}/${encodeURIComponent(chosen)}` } as const;
-  const ended = await askNode(request, overrideIdSchema, flags);
+  const ended = await ask(ABSENCE_OPERATIONS.end, { name: person, id: chosen }, flags);
   return ended.ok ? { ok: true, value: [ended.value.id] } : ended;
 }
 
@@ -145,8 +136,8 @@ export async function leave(person: string, flags: LeaveFlags, io: Terminals): P
   const onCall = await askOnCall(flags);
   if (!onCall.ok) return onCall;
   const { dryRun = false, successor } = flags;
-  const [path, body] = [pathOf(person, 'leave'), { successor, dryRun }];
-  const asked = await askNode({ method: 'POST', path, body }, leaveSchema, flags);
+  const body = { successor, dryRun };
+  const asked = await ask(ABSENCE_OPERATIONS.leave, { name: person, body }, flags);
   if (!asked.ok) return asked;
   const { changed, ended, handedOver, schedules, tokens = [], warnings } = asked.value;
   await new Output(io.stderr).lines(warnings.map((each) => `warning: ${each}`));
@@ -164,7 +155,7 @@ export async function leave(person: string, flags: LeaveFlags, io: Terminals): P
 
 /** The answer has the node's clock, and the time zone of each schedule. */
 function askOnCall(flags: NodeFlags): Promise<NodeResponse<OnCallAnswer>> {
-  return askNode({ method: 'GET', path: `${TOCSIN_API}/on-call` }, onCallSchema, flags);
+  return ask(SCHEDULE_OPERATIONS.onCall, {}, flags);
 }
 
 /** Returns the time zone of the person's first schedule. */
@@ -187,10 +178,6 @@ function spanText(
   zone: string,
 ): string {
   return `from ${local(startsAt, zone)} until ${local(endsAt, zone)}`;
-}
-
-function pathOf(person: string, action: string): string {
-  return `${TOCSIN_API}/people/${encodeURIComponent(person)}/${action}`;
 }
 
 /** Returns a table of the shifts, each in the time zone of its schedule or of `--tz`, followed by an empty line. */

@@ -5,17 +5,17 @@ import { z } from 'zod';
 import { ROLES, type Role } from '../../../../commands/cluster/roles.ts';
 import { EXIT, type ExitCode } from '../../../base/exit.ts';
 import { PASSWORD_CHARACTERS_MIN } from '../../../base/lib/text/password-length.ts';
-import { TOCSIN_API } from '../../../service/api/operation.ts';
 import {
-  accountSchema,
-  changedAccountSchema,
+  ACCOUNT_OPERATIONS,
   type AccountRow,
   type ChangedAccount,
 } from '../../../service/api/people/accounts.ts';
-import { askNode, printFailure, type NodeFlags, type NodeResponse } from '../../shared/ask-node.ts';
+import { SCHEDULE_OPERATIONS } from '../../../service/api/schedules.ts';
+import { ask, printFailure, type NodeFlags, type NodeResponse } from '../../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands } from '../../shared/client.ts';
 import type { CommandIo, Terminals } from '../../shared/command-io.ts';
 import { notEmpty } from '../../shared/flag-values.ts';
+import { withAnswer } from '../../shared/node-operations.ts';
 import { Output } from '../../shared/render-output.ts';
 import {
   cellText,
@@ -25,6 +25,7 @@ import {
   type Format,
 } from '../../shared/render-table.ts';
 import { withLocalTimes, zoneOption } from '../../shared/time-flags.ts';
+import { askNames } from '../team-option.ts';
 import { readPasswords } from './read-passwords.ts';
 
 interface ListFlags extends NodeFlags {
@@ -104,8 +105,7 @@ export const ACCOUNT_COLUMNS: readonly Column<AccountRow>[] = [
 ];
 
 async function list(flags: ListFlags, io: Terminals): Promise<ExitCode> {
-  const path = `${TOCSIN_API}/accounts`;
-  const asked = await askNode({ method: 'GET', path }, z.array(accountSchema), flags);
+  const asked = await ask(ACCOUNT_OPERATIONS.list, {}, flags);
   if (!asked.ok) return printFailure(asked, io);
   const rows = withLocalTimes(asked.value, flags);
   await new Output(io.stdout).lines(listLines('accounts', ACCOUNT_COLUMNS, rows, flags.output));
@@ -119,21 +119,14 @@ async function readinessNotes(
   accounts: readonly AccountRow[],
   flags: NodeFlags,
 ): Promise<readonly string[]> {
+  const peopleSchema = z.object({ people: z.array(z.string()) });
   const [all, pageable] = await Promise.all([
-    askNode(
-      { method: 'GET', path: `${TOCSIN_API}/definitions/people` },
-      z.array(z.object({ name: z.string() })),
-      flags,
-    ),
-    askNode(
-      { method: 'GET', path: `${TOCSIN_API}/on-call` },
-      z.object({ people: z.array(z.string()) }),
-      flags,
-    ),
+    askNames('people', flags),
+    ask(withAnswer(SCHEDULE_OPERATIONS.onCall, peopleSchema), {}, flags),
   ]);
   if (!all.ok || !pageable.ok) return [];
   const note = (what: string, others: readonly string[]): readonly string[] => {
-    const names = all.value.map(({ name }) => name).filter((name) => !others.includes(name));
+    const names = all.value.filter((name) => !others.includes(name));
     return names.length === 0 ? [] : [cellText(`note: ${what}: ${names.join(', ')}`)];
   };
   return [
@@ -146,9 +139,8 @@ async function readinessNotes(
 }
 
 function setRole(name: string, role: Role | null, flags: NodeFlags): Change {
-  const path = `${TOCSIN_API}/people/${encodeURIComponent(name)}/account`;
-  if (role === null) return askNode({ method: 'DELETE', path }, changedAccountSchema, flags);
-  return askNode({ method: 'PUT', path, body: { role } }, changedAccountSchema, flags);
+  if (role === null) return ask(ACCOUNT_OPERATIONS.end, { name }, flags);
+  return ask(ACCOUNT_OPERATIONS.setRole, { name, body: { role } }, flags);
 }
 
 async function changePassword(name: string | undefined, flags: NodeFlags, io: Terminals): Change {
@@ -156,12 +148,12 @@ async function changePassword(name: string | undefined, flags: NodeFlags, io: Te
     return { ok: false, exit: EXIT.usage, message: 'give your name: tocsin account password NAME' };
   const typed = await readPasswords(['old password', 'new password'], io);
   if (!typed.ok) return typed;
-  const [oldPassword, password] = typed.value;
-  const [path, body] = [`${TOCSIN_API}/me/password`, { oldPassword, password }];
-  const request = { method: 'PUT', path, body } as const;
-  if (name === undefined) return askNode(request, changedAccountSchema, flags);
+  const [oldPassword = '', password = ''] = typed.value;
+  const body = { oldPassword, password };
+  if (name === undefined) return ask(ACCOUNT_OPERATIONS.changePassword, { body }, flags);
   const login = `Basic ${Buffer.from(`${name}:${oldPassword}`).toString('base64')}`;
-  const asked = await askNode(request, changedAccountSchema, withAuthorization(flags, login));
+  const signedIn = withAuthorization(flags, login);
+  const asked = await ask(ACCOUNT_OPERATIONS.changePassword, { body }, signedIn);
   if (asked.ok || asked.isUnauthorized !== true) return asked;
   const message =
     'the name or the old password is wrong: try again, or ask an admin for a new link';
@@ -169,15 +161,15 @@ async function changePassword(name: string | undefined, flags: NodeFlags, io: Te
 }
 
 async function redeem(link: string, flags: NodeFlags, io: Terminals): Change {
-  const [path, secret] = [`${TOCSIN_API}/invitations`, link.trim().split('/').at(-1)];
+  const secret = link.trim().split('/').at(-1) ?? '';
   // Check the link first, so that nobody types a password in vain.
-  const check = { method: 'POST', path: `${path}/check`, body: { secret }, isRead: true } as const;
-  const checked = await askNode(check, accountSchema, flags);
+  const check = { body: { secret }, isRead: true };
+  const checked = await ask(ACCOUNT_OPERATIONS.checkInvitation, check, flags);
   if (!checked.ok) return checked;
   const typed = await readPasswords(['new password'], io);
   if (!typed.ok) return typed;
-  const body = { secret, password: typed.value[0] };
-  return askNode({ method: 'POST', path: `${path}/redeem`, body }, changedAccountSchema, flags);
+  const [password = ''] = typed.value;
+  return ask(ACCOUNT_OPERATIONS.redeem, { body: { secret, password } }, flags);
 }
 
 /** Replaces the credentials of `--web-client-config`, and keeps its TLS settings. */

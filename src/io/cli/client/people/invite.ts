@@ -3,9 +3,8 @@
 import { Command, Option } from 'commander';
 import { ROLES, type Role } from '../../../../commands/cluster/roles.ts';
 import { EXIT, type ExitCode } from '../../../base/exit.ts';
-import { TOCSIN_API } from '../../../service/api/operation.ts';
-import { invitationSchema, type InvitationAnswer } from '../../../service/api/people/accounts.ts';
-import { askNode, printFailure, type NodeFlags } from '../../shared/ask-node.ts';
+import { ACCOUNT_OPERATIONS, type InvitationAnswer } from '../../../service/api/people/accounts.ts';
+import { ask, printFailure, type NodeFlags } from '../../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, withNodeOptions } from '../../shared/client.ts';
 import type { CommandIo, Terminals } from '../../shared/command-io.ts';
 import { notEmpty } from '../../shared/flag-values.ts';
@@ -45,9 +44,8 @@ Examples:
   tocsin invite ben`;
 
 async function invite(name: string, flags: Flags, io: Terminals): Promise<ExitCode> {
-  const path = `${TOCSIN_API}/people/${encodeURIComponent(name)}/invitation`;
   const body = { role: flags.role, createPerson: true };
-  const asked = await askNode({ method: 'POST', path, body }, invitationSchema, flags);
+  const asked = await ask(ACCOUNT_OPERATIONS.invite, { name, body }, flags);
   if (!asked.ok) return printFailure(asked, io);
   const { expiresAt, isNewPerson, role, url, warnings } = withLocalTimes(asked.value, flags);
   const document = { schema: 'tocsin.invitation/1', person: name, ...asked.value };

@@ -1,23 +1,15 @@
 /** `tocsin session` shows who is signed in, and ends the sessions of a user on every member. */
 
 import { Command } from 'commander';
-import { z } from 'zod';
 import { EXIT, type ExitCode } from '../../../base/exit.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
-import { TOCSIN_API } from '../../../service/api/operation.ts';
-import {
-  endedSessionsSchema,
-  signedInUserSchema,
-  type SignedInUser,
-} from '../../../service/api/people/sessions.ts';
-import { askNode, printFailure, type NodeFlags } from '../../shared/ask-node.ts';
+import { SESSION_OPERATIONS, type SignedInUser } from '../../../service/api/people/sessions.ts';
+import { ask, askAndPrint, printFailure, type NodeFlags } from '../../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands } from '../../shared/client.ts';
 import type { CommandIo, Terminals } from '../../shared/command-io.ts';
 import { Output } from '../../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../../shared/render-table.ts';
 import { withLocalTimes, zoneOption } from '../../shared/time-flags.ts';
-
-const PATH = `${TOCSIN_API}/sessions`;
 
 interface ListFlags extends NodeFlags {
   readonly output: Format;
@@ -55,17 +47,14 @@ const COLUMNS: readonly Column<SignedInUser>[] = [
   { title: 'SIGNED-IN', text: ({ signedInAt }) => signedInAt },
 ];
 
-async function list(flags: ListFlags, io: Terminals): Promise<ExitCode> {
-  const asked = await askNode({ method: 'GET', path: PATH }, z.array(signedInUserSchema), flags);
-  if (!asked.ok) return printFailure(asked, io);
-  const rows = withLocalTimes(asked.value, flags);
-  await new Output(io.stdout).lines(listLines('sessions', COLUMNS, rows, flags.output));
-  return EXIT.ok;
+function list(flags: ListFlags, io: Terminals): Promise<ExitCode> {
+  return askAndPrint(SESSION_OPERATIONS.list, {}, { flags, io }, (users) =>
+    listLines('sessions', COLUMNS, withLocalTimes(users, flags), flags.output),
+  );
 }
 
 async function end(user: string, flags: NodeFlags, io: Terminals): Promise<ExitCode> {
-  const path = `${PATH}/${encodeURIComponent(user)}`;
-  const asked = await askNode({ method: 'DELETE', path }, endedSessionsSchema, flags);
+  const asked = await ask(SESSION_OPERATIONS.end, { user }, flags);
   if (!asked.ok) return printFailure(asked, io);
   const { ended, warnings } = asked.value;
   await new Output(io.stderr).lines(warnings.map((each) => `warning: ${each}`));

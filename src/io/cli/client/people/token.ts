@@ -1,17 +1,11 @@
 /** `tocsin token` makes, lists and revokes the tokens with which Prometheus and scripts use the API. */
 
 import { Command, InvalidArgumentError } from 'commander';
-import { z } from 'zod';
 import { actorText } from '../../../../commands/actor.ts';
 import { SCOPES } from '../../../../commands/cluster/roles.ts';
 import { EXIT, type ExitCode } from '../../../base/exit.ts';
-import { TOCSIN_API } from '../../../service/api/operation.ts';
-import {
-  createdTokenSchema,
-  tokenSchema,
-  type TokenRow,
-} from '../../../service/api/people/accounts.ts';
-import { askNode, printFailure, type NodeFlags } from '../../shared/ask-node.ts';
+import { TOKEN_OPERATIONS, type TokenRow } from '../../../service/api/people/accounts.ts';
+import { ask, askAndPrint, printFailure, type NodeFlags } from '../../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands } from '../../shared/client.ts';
 import type { CommandIo, Terminals } from '../../shared/command-io.ts';
 import { notEmpty } from '../../shared/flag-values.ts';
@@ -19,11 +13,11 @@ import { Output } from '../../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../../shared/render-table.ts';
 import { timeParser, withLocalTimes, zoneOption, type TimeFlag } from '../../shared/time-flags.ts';
 
-const PATH = `${TOCSIN_API}/tokens`;
+type Scope = (typeof SCOPES)[number];
 
 interface Flags extends NodeFlags {
   readonly output: Format;
-  readonly scope?: readonly string[];
+  readonly scope?: readonly Scope[];
   readonly team?: readonly string[];
   readonly expires?: TimeFlag;
 }
@@ -77,10 +71,9 @@ Examples:
   tocsin token add ci --scope what-if
   tocsin token revoke deploy`;
 
-function addScopes(text: string, earlier: readonly string[] = []): readonly string[] {
-  const scopes = text.split(',').map((each) => each.trim());
-  if (scopes.every((each) => SCOPES.some((scope) => scope === each)))
-    return [...earlier, ...scopes];
+function addScopes(text: string, earlier: readonly Scope[] = []): readonly Scope[] {
+  const scopes = text.split(',').map((each) => SCOPES.find((scope) => scope === each.trim()));
+  if (scopes.every((each) => each !== undefined)) return [...earlier, ...scopes];
   throw new InvalidArgumentError(`write one or more of ${SCOPES.join(', ')}.`);
 }
 
@@ -88,7 +81,7 @@ async function add(name: string, flags: Flags, io: Terminals): Promise<ExitCode>
   const { expires, scope = ['push'], team, tz = 'UTC' } = flags;
   const expiry = expires && new Date(expires.at(tz, Date.now())).toISOString();
   const body = { name, scopes: scope, teams: team, expiresAt: expiry };
-  const asked = await askNode({ method: 'POST', path: PATH, body }, createdTokenSchema, flags);
+  const asked = await ask(TOKEN_OPERATIONS.create, { body }, flags);
   if (!asked.ok) return printFailure(asked, io);
   const { expiresAt, scopes, token, warnings } = withLocalTimes(asked.value, flags);
   const document = { schema: 'tocsin.token/1', ...asked.value };
@@ -112,24 +105,18 @@ export const TOKEN_COLUMNS: readonly Column<TokenRow>[] = [
   { title: 'BY', text: ({ createdBy }) => (createdBy === null ? '' : actorText(createdBy)) },
 ];
 
-async function list(flags: Flags, io: Terminals): Promise<ExitCode> {
-  const asked = await askNode({ method: 'GET', path: PATH }, z.array(tokenSchema), flags);
-  if (!asked.ok) return printFailure(asked, io);
-  const rows = withLocalTimes(asked.value, flags);
+function list(flags: Flags, io: Terminals): Promise<ExitCode> {
   const lastUse: Column<TokenRow> = {
     title: 'LAST-USED-HERE',
     text: ({ lastUsedAt = '' }) => lastUsedAt,
   };
-  await new Output(io.stdout).lines(
-    listLines('tokens', [...TOKEN_COLUMNS, lastUse], rows, flags.output),
+  return askAndPrint(TOKEN_OPERATIONS.list, {}, { flags, io }, (tokens) =>
+    listLines('tokens', [...TOKEN_COLUMNS, lastUse], withLocalTimes(tokens, flags), flags.output),
   );
-  return EXIT.ok;
 }
 
-async function revoke(name: string, flags: NodeFlags, io: Terminals): Promise<ExitCode> {
-  const path = `${PATH}/${encodeURIComponent(name)}`;
-  const asked = await askNode({ method: 'DELETE', path }, tokenSchema, flags);
-  if (!asked.ok) return printFailure(asked, io);
-  await new Output(io.stdout).lines([`Revoked the token ${name}.`]);
-  return EXIT.ok;
+function revoke(name: string, flags: NodeFlags, io: Terminals): Promise<ExitCode> {
+  return askAndPrint(TOKEN_OPERATIONS.revoke, { name }, { flags, io }, () => [
+    `Revoked the token ${name}.`,
+  ]);
 }
