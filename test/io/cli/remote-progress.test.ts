@@ -4,9 +4,11 @@ import { expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
 import { askTool } from '../../../src/io/cli/history/ask-tool.ts';
 import { runTool } from '../../../src/io/cli/node-tools.ts';
-import { askNode } from '../../../src/io/cli/shared/ask-node.ts';
+import { ask as askNode } from '../../../src/io/cli/shared/ask-node.ts';
 import { send } from '../../../src/io/cli/shared/http-request.ts';
+import { withTextAnswer } from '../../../src/io/cli/shared/node-operations.ts';
 import { SIGN_OF_LIFE_MS } from '../../../src/io/daemon/http/tool-answer.ts';
+import { HISTORY_OPERATIONS } from '../../../src/io/service/api/history.ts';
 import { openHarness } from '../daemon/http/harness.ts';
 import { incident, recorded } from '../replay/incident.ts';
 import { Captured } from './recording.ts';
@@ -65,8 +67,8 @@ test.for([
 });
 
 async function askFor(kind: object, url: string): Promise<boolean> {
-  const request = { method: 'GET', path: OUTPUT, textType: /json/, ...kind } as const;
-  return (await askNode(request, z.string(), { url, timeout: 1_000 })).ok;
+  const operation = withTextAnswer(HISTORY_OPERATIONS.output, /json/, z.string());
+  return (await askNode(operation, { query: { arg: [] }, ...kind }, { url, timeout: 1_000 })).ok;
 }
 
 test('a query that is stuck times out', async () => {

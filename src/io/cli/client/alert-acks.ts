@@ -15,26 +15,22 @@ import { counted } from '../../base/lib/text/counted.ts';
 import { durationText } from '../../base/lib/time/durations.ts';
 import { didYouMean } from '../../config/nearest.ts';
 import {
-  ackSchema,
-  escalationSchema,
+  ACK_OPERATIONS,
   type AckAnswer,
   type AckRequest,
-  type EscalateRequest,
   type EscalationAnswer,
 } from '../../service/api/acks.ts';
-import { accessSchema } from '../../service/api/administration.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
-import { onCallSchema } from '../../service/api/schedules.ts';
-import { askNode, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
+import { accessSchema, ADMINISTRATION_OPERATIONS } from '../../service/api/administration.ts';
+import { onCallSchema, SCHEDULE_OPERATIONS } from '../../service/api/schedules.ts';
+import { ask, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { urlOf } from '../shared/failover.ts';
 import { matchersArgument } from '../shared/label-arguments.ts';
+import { withAnswer } from '../shared/node-operations.ts';
 import { Output } from '../shared/render-output.ts';
 import { tableLines, type Column } from '../shared/render-table.ts';
 import { withLocalTimes, zoneOption } from '../shared/time-flags.ts';
 import { durationOf, userName } from './change-flags.ts';
-
-const PATH = `${TOCSIN_API}/acks`;
 
 interface AckFlags extends NodeFlags {
   readonly author: string;
@@ -79,7 +75,7 @@ export function ackCommands(io: CommandIo): readonly Command[] {
 }
 
 export function askAcks(flags: NodeFlags): Promise<NodeResponse<readonly AckAnswer[]>> {
-  return askNode({ method: 'GET', path: PATH }, z.array(ackSchema), flags);
+  return ask(ACK_OPERATIONS.list, {}, flags);
 }
 
 async function acknowledge(
@@ -95,7 +91,7 @@ async function acknowledge(
     ...(duration === undefined ? {} : { duration: durationText(duration) }),
     ...(take && { take }),
   };
-  const asked = await askNode({ method: 'POST', path: PATH, body }, z.array(ackSchema), flags);
+  const asked = await ask(ACK_OPERATIONS.create, { body }, flags);
   if (!asked.ok) return printFailure(asked, io);
   const signedIn = await askSignedInName(flags);
   const earlier = new Map<string, number>();
@@ -122,16 +118,16 @@ async function acknowledge(
  * password of a person's `login`. Returns null if the node keeps `--author`, or if the request fails.
  */
 async function askSignedInName(flags: NodeFlags): Promise<string | null> {
-  const request = { method: 'GET', path: `${TOCSIN_API}/access` } as const;
-  const asked = await askNode(request, accessSchema.pick({ actor: true, signedIn: true }), flags);
+  const schema = accessSchema.pick({ actor: true, signedIn: true });
+  const asked = await ask(withAnswer(ADMINISTRATION_OPERATIONS.access, schema), {}, flags);
   if (!asked.ok || asked.value.signedIn === undefined) return null;
   return asked.value.signedIn.person ?? asked.value.actor.name;
 }
 
 /** Warns if people are configured and the author is none of them. The change is committed, so a failure is ignored. */
 async function warnOfUnknownAuthor(flags: AckFlags, io: Terminals): Promise<void> {
-  const request = { method: 'GET', path: `${TOCSIN_API}/on-call` } as const;
-  const asked = await askNode(request, onCallSchema.pick({ people: true }), flags);
+  const schema = onCallSchema.pick({ people: true });
+  const asked = await ask(withAnswer(SCHEDULE_OPERATIONS.onCall, schema), {}, flags);
   const people = asked.ok ? asked.value.people : [];
   if (people.length === 0 || people.includes(flags.author)) return;
   const hint = didYouMean(flags.author, people) || 'give your name in people with --author';
@@ -145,8 +141,7 @@ async function unacknowledge(
   flags: NodeFlags,
   io: Terminals,
 ): Promise<ExitCode> {
-  const request = { method: 'GET', path: `${PATH}?suspended=true` } as const;
-  const asked = await askNode(request, z.array(ackSchema), flags);
+  const asked = await ask(ACK_OPERATIONS.list, { query: { suspended: true } }, flags);
   if (!asked.ok) return printFailure(asked, io);
   const found = asked.value.filter(({ labels }) =>
     matchesAll(matchers, labelsFrom(Object.entries(labels))),
@@ -157,8 +152,7 @@ async function unacknowledge(
   }
   let exit: ExitCode = EXIT.ok;
   for (const { fingerprint } of found) {
-    const path = `${PATH}/${fingerprint}`;
-    const ended = await askNode({ method: 'DELETE', path }, z.unknown(), flags);
+    const ended = await ask(withAnswer(ACK_OPERATIONS.delete, z.unknown()), { fingerprint }, flags);
     if (ended.ok) await new Output(io.stdout).lines([fingerprint]);
     else exit = await printFailure(ended, io);
     // Stop if the node is unavailable, because each further request would also wait for its timeout.
@@ -186,9 +180,8 @@ async function takeNextStep(
   io: Terminals,
 ): Promise<ExitCode> {
   const { author, comment } = flags;
-  const body: EscalateRequest = { filter: filterText(matchers), author, comment };
-  const request = { method: 'POST', path: `${TOCSIN_API}/escalations/next`, body } as const;
-  const asked = await askNode(request, z.array(escalationSchema), flags);
+  const body = { filter: filterText(matchers), author, comment };
+  const asked = await ask(ACK_OPERATIONS.escalate, { body }, flags);
   if (!asked.ok) return printFailure(asked, io);
   if (asked.value.length === 0) await new Output(io.stderr).lines([NO_STEP_YET]);
   const rows = withLocalTimes(asked.value, flags);

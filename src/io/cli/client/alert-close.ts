@@ -9,9 +9,8 @@ import { Command } from 'commander';
 import type { Matcher } from '../../../commands/matchers.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { counted } from '../../base/lib/text/counted.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
-import { closeAnswerSchema, type CloseRequest } from '../../service/api/pages.ts';
-import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
+import { PAGE_OPERATIONS, type CloseRequest } from '../../service/api/pages.ts';
+import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { collectMatchers } from '../shared/label-arguments.ts';
 import { Output } from '../shared/render-output.ts';
@@ -50,8 +49,7 @@ async function close(
 ): Promise<ExitCode> {
   const { author, comment } = flags;
   const body: CloseRequest = { filter: filterText(matchers), author, comment };
-  const request = { method: 'POST', path: `${TOCSIN_API}/alerts/close`, body } as const;
-  const asked = await askNode(request, closeAnswerSchema, flags);
+  const asked = await ask(PAGE_OPERATIONS.closeAlerts, { body }, flags);
   if (!asked.ok) return printFailure(asked, io);
   const { closed, notClosed, notClosedCount } = asked.value;
   const named = notClosed.slice(0, WARNINGS_MAX);

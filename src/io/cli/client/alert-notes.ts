@@ -15,16 +15,16 @@ import { shellQuoted } from '../../base/lib/text/text.ts';
 import { timeText, timeTextIn } from '../../base/lib/time/time-text.ts';
 import { precisionMsOf } from '../../base/ports/noted-incidents.ts';
 import {
+  ACK_OPERATIONS,
   noteAnswerSchema,
-  reassignAnswerSchema,
   type NoteRequest,
   type ReassignRequest,
 } from '../../service/api/acks.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
-import { upgradeSchema } from '../../service/api/status.ts';
-import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
+import { STATUS_OPERATIONS, upgradeSchema } from '../../service/api/status.ts';
+import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { matchersArgument } from '../shared/label-arguments.ts';
+import { withAnswer } from '../shared/node-operations.ts';
 import { Output } from '../shared/render-output.ts';
 import { cellText } from '../shared/render-table.ts';
 import { timeParser, zoneOption, type TimeFlag, type ZoneFlag } from '../shared/time-flags.ts';
@@ -101,8 +101,8 @@ async function writeNote(
   const tooEarly = withdraw || incident !== undefined ? await upgradeRefusal(flags) : null;
   if (tooEarly !== null) return new Output(io.stderr).fail(EXIT.refused, tooEarly);
   const body: NoteRequest = { ...selectionOf(matchers), author, text, incident, withTitles: true };
-  const path = `${TOCSIN_API}/alerts/notes${withdraw ? '/withdraw' : ''}`;
-  const asked = await askNode({ method: 'POST', path, body }, noteAnswerSchema.partial(), flags);
+  const operation = withdraw ? ACK_OPERATIONS.withdrawNote : ACK_OPERATIONS.note;
+  const asked = await ask(withAnswer(operation, noteAnswerSchema.partial()), { body }, flags);
   if (!asked.ok) {
     const hint = asked.status === 404 && body.filter !== undefined ? nameHint(matchers) : '';
     return printFailure({ ...asked, message: asked.message + hint }, io);
@@ -158,7 +158,7 @@ function selectionOf(matchers: readonly Matcher[]): Pick<NoteRequest, 'alerts' |
 /** Returns why the cluster cannot amend an incident yet, or null. Release 0.5.0 would ignore `incident`, and note another incident. */
 async function upgradeRefusal(flags: NoteFlags): Promise<string | null> {
   const schema = z.object({ upgrade: upgradeSchema.unwrap().pick({ reducerVersion: true }) });
-  const asked = await askNode({ method: 'GET', path: `${TOCSIN_API}/status` }, schema, flags);
+  const asked = await ask(withAnswer(STATUS_OPERATIONS.get, schema), {}, flags);
   if (!asked.ok) return null;
   const reducers = { version: asked.value.upgrade.reducerVersion, since: 0 };
   return ruleRefusal({ reducers }, 'lateNotes', flags.withdraw ? '--withdraw' : '--incident');
@@ -171,8 +171,7 @@ async function reassignAlerts(
 ): Promise<ExitCode> {
   const { author, comment = '', to } = flags;
   const body: ReassignRequest = { filter: filterText(matchers), author, comment, to };
-  const request = { method: 'POST', path: `${TOCSIN_API}/alerts/reassign`, body } as const;
-  const asked = await askNode(request, reassignAnswerSchema, flags);
+  const asked = await ask(ACK_OPERATIONS.reassign, { body }, flags);
   if (!asked.ok) return printFailure(asked, io);
   const { notifies, reassigned } = asked.value;
   await new Output(io.stderr).lines([`the first step notifies ${cellText(notifies.join(', '))}`]);

@@ -4,9 +4,8 @@ import type { Matcher } from '../../../commands/matchers.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { numberText } from '../../base/lib/text/evaluation-text.ts';
 import type { PendingAlert } from '../../service/api/notifications.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
-import { pendingListSchema } from '../../service/api/watched.ts';
-import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
+import { WATCHED_OPERATIONS } from '../../service/api/watched.ts';
+import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { filterQuery, labelText } from '../shared/label-arguments.ts';
 import { Output } from '../shared/render-output.ts';
@@ -30,10 +29,8 @@ export async function listPending(
   flags: NodeFlags & { readonly output: Format },
   io: Terminals,
 ): Promise<ExitCode> {
-  const query = filterQuery(matchers);
-  query.set('limit', String(LISTED_MAX));
-  const request = { method: 'GET', path: `${TOCSIN_API}/pending`, query } as const;
-  const asked = await askNode(request, pendingListSchema, flags);
+  const query = { ...filterQuery(matchers), limit: LISTED_MAX };
+  const asked = await ask(WATCHED_OPERATIONS.pending, { query }, flags);
   if (!asked.ok) return printFailure(asked, io);
   const { count, pending } = withLocalTimes(asked.value, flags);
   await new Output(io.stdout).lines(listLines('pending', COLUMNS, pending, flags.output));

@@ -1,10 +1,9 @@
 /** Asks a node for what Alertmanager's API cannot say about firing alerts, such as their values. */
 
-import { z } from 'zod';
 import type { Matcher } from '../../../commands/matchers.ts';
-import { alertDetailsSchema, type AlertDetails } from '../../service/api/alert-details.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
-import { askNode, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
+import { ALERT_DETAILS_OPERATIONS, type AlertDetails } from '../../service/api/alert-details.ts';
+import type { QueryOf } from '../../service/api/operation-types.ts';
+import { ask, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { filterQuery } from '../shared/label-arguments.ts';
 import type { TeamFlags } from './team-option.ts';
 
@@ -24,10 +23,7 @@ export function askDetailsOf(
   fingerprints: readonly string[],
   flags: NodeFlags,
 ): Promise<ReadonlyMap<string, AlertDetails>> {
-  return askWith(
-    new URLSearchParams(fingerprints.map((each): [string, string] => ['fingerprint', each])),
-    flags,
-  );
+  return askWith({ fingerprint: fingerprints }, flags);
 }
 
 /** Returns the alerts that belong to the team of `--team`, or all alerts without that flag. */
@@ -36,20 +32,16 @@ export async function keepAlertsOfTeam<Alert extends { readonly fingerprint: str
   flags: TeamFlags,
 ): Promise<NodeResponse<readonly Alert[]>> {
   if (flags.team === undefined) return { ok: true, value: alerts };
-  const query = new URLSearchParams({ team: flags.team });
-  const request = { method: 'GET', path: `${TOCSIN_API}/alerts/details`, query } as const;
-  const asked = await askNode(request, z.array(alertDetailsSchema), flags);
+  const asked = await ask(ALERT_DETAILS_OPERATIONS.list, { query: { team: flags.team } }, flags);
   if (!asked.ok) return asked;
   const ofTeam = new Set(asked.value.map(({ fingerprint }) => fingerprint));
   return { ok: true, value: alerts.filter(({ fingerprint }) => ofTeam.has(fingerprint)) };
 }
 
 async function askWith(
-  query: URLSearchParams,
+  query: QueryOf<typeof ALERT_DETAILS_OPERATIONS.list>,
   flags: NodeFlags,
 ): Promise<ReadonlyMap<string, AlertDetails>> {
-  const path = `${TOCSIN_API}/alerts/details`;
-  const request = { method: 'GET', path, query } as const;
-  const asked = await askNode(request, z.array(alertDetailsSchema), flags);
+  const asked = await ask(ALERT_DETAILS_OPERATIONS.list, { query }, flags);
   return new Map(asked.ok ? asked.value.map((each) => [each.fingerprint, each]) : []);
 }

@@ -5,7 +5,6 @@
  */
 
 import { Command, Option } from 'commander';
-import { z } from 'zod';
 import { labelsFrom } from '../../../commands/labels.ts';
 import type { Matcher } from '../../../commands/matchers.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
@@ -14,8 +13,9 @@ import { numberText } from '../../base/lib/text/evaluation-text.ts';
 import { intakeHeadline } from '../../base/lib/text/intake-text.ts';
 import type { AckAnswer } from '../../service/api/acks.ts';
 import type { AlertDetails } from '../../service/api/alert-details.ts';
-import { alertSchema, type AlertAnswer, type PostedAlert } from '../../service/api/alertmanager.ts';
-import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
+import type { AlertAnswer, PostedAlert } from '../../service/api/alertmanager.ts';
+import { API_V2 } from '../shared/api-v2.ts';
+import { ask, askAndPrint, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import {
@@ -202,20 +202,18 @@ async function listAlerts(
   io: Terminals,
 ): Promise<ExitCode> {
   const { acked = false, active, inhibited, output, receiver, silenced, unprocessed } = flags;
-  const states = { active, silenced, inhibited, unprocessed };
-  const isAnyGiven = Object.values(states).some((state) => state === true);
-  const query = filterQuery(matchers);
-  for (const [state, isGiven] of Object.entries(states)) {
-    query.set(state, String(isAnyGiven ? isGiven === true : acked || state === 'active'));
-  }
-  if (receiver !== undefined) query.set('receiver', receiver);
+  const isAnyGiven = [active, silenced, inhibited, unprocessed].includes(true);
+  const query = {
+    ...filterQuery(matchers),
+    active: active ?? !isAnyGiven,
+    silenced: silenced ?? (acked && !isAnyGiven),
+    inhibited: inhibited ?? (acked && !isAnyGiven),
+    unprocessed: unprocessed ?? (acked && !isAnyGiven),
+    receiver,
+  };
   const checked = await checkTeam(flags);
   if (!checked.ok) return printFailure(checked, io);
-  const all = await askNode(
-    { method: 'GET', path: '/api/v2/alerts', query },
-    z.array(alertSchema),
-    flags,
-  );
+  const all = await ask(API_V2.listAlerts, { query }, flags);
   const asked = all.ok ? await keepAlertsOfTeam(all.value, flags) : all;
   if (!asked.ok) return printFailure(asked, io);
   if (acked) return listAcked(asked.value, flags, io);
@@ -275,7 +273,5 @@ async function addAlert(labels: LabelPairs, flags: AddFlags, io: Terminals): Pro
     ...period,
     ...(generatorUrl === undefined ? {} : { generatorURL: generatorUrl }),
   };
-  const request = { method: 'POST', path: '/api/v2/alerts', body: [alert] } as const;
-  const asked = await askNode(request, z.unknown(), flags);
-  return asked.ok ? EXIT.ok : printFailure(asked, io);
+  return askAndPrint(API_V2.pushAlerts, { body: [alert] }, { flags, io });
 }

@@ -2,8 +2,8 @@
 
 import { groupBy } from '../../../projections/fold/state/store/collections.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { importedSchema, type ImportAnswer, type ImportRequest } from '../../service/api/import.ts';
-import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
+import { IMPORT_OPERATIONS, type ImportRequest } from '../../service/api/import.ts';
+import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
 
 /** The maximum number of items and of bytes in one request. Both are below the limits of a node. */
@@ -30,8 +30,7 @@ export async function importParts(
   let exit: ExitCode = EXIT.ok;
   const total = { silences: 0, known: 0, ended: 0, groups: 0 };
   for (const body of parts) {
-    const request = { method: 'POST', path: '/tocsin/v1/import', body } as const;
-    const asked = await askNode<ImportAnswer>(request, importedSchema, flags);
+    const asked = await ask(IMPORT_OPERATIONS.create, { body }, flags);
     if (!asked.ok) return printFailure(asked, io);
     for (const kind of ['silences', 'known', 'ended', 'groups'] as const) {
       total[kind] += asked.value[kind];

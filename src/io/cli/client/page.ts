@@ -7,15 +7,13 @@
 import { Command } from 'commander';
 import { z } from 'zod';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
-import { openedPageSchema, type PageRequest } from '../../service/api/pages.ts';
-import { askNode, printFailure, type NodeFlags } from '../shared/ask-node.ts';
+import { PAGE_OPERATIONS, type PageRequest } from '../../service/api/pages.ts';
+import { ask, askAndPrint, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { withAnswer } from '../shared/node-operations.ts';
 import { Output } from '../shared/render-output.ts';
 import { userName } from './change-flags.ts';
-
-const PATH = `${TOCSIN_API}/pages`;
 
 interface PageFlags extends NodeFlags {
   readonly author: string;
@@ -53,7 +51,7 @@ Examples:
   tocsin page --close 5f2b1c0de4a79386`;
 
 async function openPage(body: PageRequest, flags: NodeFlags, io: Terminals): Promise<ExitCode> {
-  const asked = await askNode({ method: 'POST', path: PATH, body }, openedPageSchema, flags);
+  const asked = await ask(PAGE_OPERATIONS.create, { body }, flags);
   if (!asked.ok) return printFailure(asked, io);
   const { course, fingerprint, warnings = [] } = asked.value;
   const notes = course === undefined ? warnings.map((each) => `warning: ${each}`) : [course.text];
@@ -62,8 +60,7 @@ async function openPage(body: PageRequest, flags: NodeFlags, io: Terminals): Pro
   return EXIT.ok;
 }
 
-async function closePage(fingerprint: string, flags: NodeFlags, io: Terminals): Promise<ExitCode> {
-  const path = `${PATH}/${encodeURIComponent(fingerprint)}`;
-  const asked = await askNode({ method: 'DELETE', path }, z.unknown(), flags);
-  return asked.ok ? EXIT.ok : printFailure(asked, io);
+function closePage(fingerprint: string, flags: NodeFlags, io: Terminals): Promise<ExitCode> {
+  const operation = withAnswer(PAGE_OPERATIONS.delete, z.unknown());
+  return askAndPrint(operation, { fingerprint }, { flags, io });
 }

@@ -11,13 +11,12 @@ import { labelsFrom } from '../../../commands/labels.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { counted } from '../../base/lib/text/counted.ts';
 import {
-  forgottenSchema,
+  FORGETTING_OPERATIONS,
   NEEDS_CONFIRMATION,
   type ForgottenAnswer,
 } from '../../service/api/forgetting.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
 import { alertName } from '../../service/queries/wording/names.ts';
-import { askNode, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
+import { ask, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
@@ -72,8 +71,7 @@ async function forgetSeries(
 ): Promise<ExitCode> {
   const send = (all: boolean): Promise<NodeResponse<ForgottenAnswer>> => {
     const body = { match, all, author: flags.author, recursive: flags.recursive };
-    const request = { method: 'POST', path: `${TOCSIN_API}/series/forget`, body } as const;
-    return askNode(request, forgottenSchema, flags);
+    return ask(FORGETTING_OPERATIONS.forgetSeries, { body }, flags);
   };
   let asked = await send(flags.yes === true);
   if (!asked.ok && asked.status === NEEDS_CONFIRMATION) {

@@ -12,13 +12,10 @@ import { matcherText, type Matcher } from '../../../commands/matchers.ts';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { authorText } from '../../base/lib/text/author-text.ts';
 import { HOUR_MS } from '../../base/lib/time/durations.ts';
-import {
-  silenceIdSchema,
-  silenceSchema,
-  type SilenceAnswer,
-} from '../../service/api/alertmanager.ts';
+import type { PostedSilence, SilenceAnswer } from '../../service/api/alertmanager.ts';
 import { importSchema } from '../../service/api/import.ts';
-import { askNode, printFailure, type NodeResponse, type NodeFlags } from '../shared/ask-node.ts';
+import { API_V2 } from '../shared/api-v2.ts';
+import { ask, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { readJsonList } from '../shared/json-file.ts';
@@ -40,8 +37,6 @@ import {
 } from '../shared/time-flags.ts';
 import { durationOf, userName } from './change-flags.ts';
 import { importParts, partsOf } from './import-parts.ts';
-
-const PATH = '/api/v2/silences';
 
 interface ListFlags extends NodeFlags {
   readonly output: Format;
@@ -184,8 +179,7 @@ function askSilences(
   matchers: readonly Matcher[],
   flags: NodeFlags,
 ): Promise<NodeResponse<readonly SilenceAnswer[]>> {
-  const query = filterQuery(matchers);
-  return askNode({ method: 'GET', path: PATH, query }, z.array(silenceSchema), flags);
+  return ask(API_V2.listSilences, { query: filterQuery(matchers) }, flags);
 }
 
 async function addSilence(
@@ -217,8 +211,7 @@ async function updateSilence(
   flags: TimeFlags,
   io: Terminals,
 ): Promise<NodeResponse<string>> {
-  const path = `/api/v2/silence/${encodeURIComponent(id)}`;
-  const asked = await askNode({ method: 'GET', path }, silenceSchema, flags);
+  const asked = await ask(API_V2.getSilence, { id }, flags);
   if (!asked.ok) return asked;
   const { status: _status, updatedAt: _updatedAt, ...silence } = asked.value;
   const { comment = silence.comment, duration } = flags;
@@ -231,8 +224,12 @@ async function updateSilence(
   return post({ ...silence, comment, startsAt: start, endsAt: end ?? lasting }, flags, io);
 }
 
-async function post(body: object, flags: NodeFlags, io: Terminals): Promise<NodeResponse<string>> {
-  const asked = await askNode({ method: 'POST', path: PATH, body }, silenceIdSchema, flags);
+async function post(
+  body: PostedSilence,
+  flags: NodeFlags,
+  io: Terminals,
+): Promise<NodeResponse<string>> {
+  const asked = await ask(API_V2.postSilence, { body }, flags);
   if (!asked.ok) return asked;
   const { silenceID, warnings = [] } = asked.value;
   await new Output(io.stderr).lines(warnings.map((warning) => `warning: ${warning}`));
@@ -240,8 +237,7 @@ async function post(body: object, flags: NodeFlags, io: Terminals): Promise<Node
 }
 
 async function expireSilence(id: string, flags: NodeFlags): Promise<NodeResponse<string>> {
-  const path = `/api/v2/silence/${encodeURIComponent(id)}`;
-  const asked = await askNode({ method: 'DELETE', path }, z.unknown(), flags);
+  const asked = await ask(API_V2.expireSilence, { id }, flags);
   return asked.ok ? { ok: true, value: id } : asked;
 }
 

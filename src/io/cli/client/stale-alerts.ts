@@ -4,8 +4,8 @@
  */
 
 import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
-import { rulesSchema, type RuleAnswer } from '../../service/api/rules.ts';
-import { askNode, type NodeFlags } from '../shared/ask-node.ts';
+import { RULE_OPERATIONS, type RuleAnswer } from '../../service/api/rules.ts';
+import { ask, type NodeFlags } from '../shared/ask-node.ts';
 
 type LabelMap = Readonly<Record<string, string>>;
 
@@ -26,12 +26,7 @@ export async function askStaleness(flags: NodeFlags): Promise<(labels: LabelMap)
 }
 
 async function askRules(flags: NodeFlags, withAlerts: boolean): Promise<readonly RuleAnswer[]> {
-  const query = new URLSearchParams({ exclude_alerts: String(!withAlerts) });
-  const asked = await askNode(
-    { method: 'GET', path: '/tocsin/v1/rules', query },
-    rulesSchema,
-    flags,
-  );
+  const asked = await ask(RULE_OPERATIONS.list, { query: { exclude_alerts: !withAlerts } }, flags);
   return asked.ok ? asked.value.data.groups.flatMap(({ rules }) => rules) : [];
 }
 

@@ -3,9 +3,9 @@
 import { z } from 'zod';
 import { labelsFrom } from '../../../commands/labels.ts';
 import { intakeProblem, isNamedBySummary } from '../../base/lib/text/intake-text.ts';
-import { alertSchema } from '../../service/api/alertmanager.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
-import { askNode, type NodeFlags } from '../shared/ask-node.ts';
+import { ALERT_OPERATIONS, alertSchema } from '../../service/api/alertmanager.ts';
+import { ask, type NodeFlags } from '../shared/ask-node.ts';
+import { withAnswer } from '../shared/node-operations.ts';
 import { cellText } from '../shared/render-table.ts';
 import { withLocalTimes } from '../shared/time-flags.ts';
 import { askDetailsOf } from './alert-values.ts';
@@ -18,13 +18,9 @@ const ALERTS_MAX = 5;
  * such alerts, or if the node does not list them; the table of members still has the number of all firing alerts.
  */
 export async function urgentAlertLines(flags: NodeFlags): Promise<readonly string[]> {
-  const query = new URLSearchParams({ first: String(ALERTS_MAX + 1) });
-  const request = { method: 'GET', path: `${TOCSIN_API}/alerts`, query } as const;
-  const asked = await askNode(
-    request,
-    z.array(alertSchema.pick({ annotations: true, labels: true, fingerprint: true })),
-    flags,
-  );
+  const schema = z.array(alertSchema.pick({ annotations: true, labels: true, fingerprint: true }));
+  const query = { first: ALERTS_MAX + 1 };
+  const asked = await ask(withAnswer(ALERT_OPERATIONS.list, schema), { query }, flags);
   if (!asked.ok || asked.value.length === 0) return [];
   const alerts = asked.value.slice(0, ALERTS_MAX);
   const details = await askDetailsOf(

@@ -159,19 +159,3 @@ export function flagsForMember(
   url.host = member.httpAddress;
   return { ...flags, url: url.href.replace(/\/+$/, '') };
 }
-
-/** Like {@link ask}, for the commands that still spell their paths. */
-export function askNode<Answer>(
-  request: Traits &
-    Pick<NodeOperation, 'method' | 'path' | 'textType'> & {
-      body?: unknown;
-      query?: URLSearchParams;
-    },
-  schema: z.ZodType<Answer>,
-  flags: NodeFlags,
-): Promise<NodeResponse<Answer>> {
-  const { query, ...rest } = request;
-  const path = query?.size ? `${rest.path}?${query.toString()}` : rest.path;
-  const operation = { ...rest, root: '', path, answer: { 'application/json': schema } };
-  return ask(operation, rest as never, flags) as Promise<NodeResponse<Answer>>;
-}

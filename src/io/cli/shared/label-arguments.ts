@@ -39,10 +39,8 @@ export function collectPairs(text: string, before: LabelPairs): LabelPairs {
 }
 
 /** Returns the query string with which Alertmanager's API lists only the items that match all `matchers`. */
-export function filterQuery(matchers: readonly Matcher[]): URLSearchParams {
-  return new URLSearchParams(
-    matchers.map((matcher) => ['filter', matcherText(matcher)] as [string, string]),
-  );
+export function filterQuery(matchers: readonly Matcher[]): { readonly filter: readonly string[] } {
+  return { filter: matchers.map(matcherText) };
 }
 
 function isShort(text: string, before: readonly unknown[]): boolean {
