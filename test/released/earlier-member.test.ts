@@ -1,7 +1,7 @@
 /** What today's commands say to a member that still runs the previous release. */
 
 import { expect, it } from 'vitest';
-import { errorText } from '../../src/io/cli/shared/client.ts';
+import { errorIn, errorText } from '../../src/io/cli/shared/node-errors.ts';
 import { inProcess } from '../system/blackbox/in-process.ts';
 import { configFile, scratch, start, until } from '../system/blackbox/program.ts';
 import { releasedBuild } from './builds.ts';
@@ -32,6 +32,19 @@ it(
 );
 
 it('a method that the member lacks gets the same hint', () => {
-  const answerOf050 = { status: 405, json: 'method GET is not allowed; use POST' };
+  const answerOf050 = errorIn('"method GET is not allowed; use POST"', 405);
   expect(errorText('/people/ana/away', answerOf050)).toContain('an earlier release');
+});
+
+it.each([
+  ['"not accepted, retry later: the leader is busy"', 'not-applied'],
+  ['"not accepted: the log cannot be written"', 'not-applied'],
+  ['"not applied, retry later: no leader just now"', 'not-applied'],
+  ['"outcome unknown: the leader has changed"', undefined],
+  ['"route not found: POST /tocsin/v1/series/forget"', 'unknown-route'],
+  ['refused: a.yml (--config)\nbad\napplied: web.yml (--web-config)\n', 'partly-reloaded'],
+  ['not confirmed: a.yml (--config)\nrefused: web.yml (--web-config)\n', 'partly-reloaded'],
+  ['refused: a.yml (--config)\nbad\nrefused: web.yml (--web-config)\n', undefined],
+])('the error %j of release 0.6.0 counts as the code %s', (body, code) => {
+  expect(errorIn(body, 503).code).toBe(code);
 });

@@ -167,3 +167,9 @@ test('incidents marks an incident whose first pages lie before the range', async
   expect(out).toContain('…');
   expect((await printedOn80Columns(`incidents HighCpu ${hint}`)).out).not.toContain('…');
 });
+
+test('a node refuses an unknown flag with the words by which a later command knows an earlier member', async () => {
+  const answer = runTool(['replay', '--later-flag'], { directory: '', lastIndex: 0 });
+
+  expect(await answer.json()).toMatch(/^--later-flag cannot be used with --url/);
+});

@@ -179,9 +179,9 @@ async function printChange(
   print: (json: unknown) => Promise<ExitCode> = () => printDone(io),
 ): Promise<ExitCode> {
   if (!answer.ok) return new Output(io.stderr).fail(EXIT.unavailable, answer.message);
-  const { json, status } = answer;
+  const { json, reason, status } = answer;
   if (status === 200) return print(json);
-  const message = typeof json === 'string' ? json : `${urlOf(flags)} answered ${status}`;
+  const message = reason ?? `${urlOf(flags)} answered ${status}`;
   return new Output(io.stderr).fail(status < 500 ? EXIT.refused : EXIT.unavailable, message);
 }
 

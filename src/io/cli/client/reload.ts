@@ -55,7 +55,7 @@ async function reload(flags: NodeFlags, io: Terminals): Promise<ExitCode> {
   }
   if (asked.status !== 400) return printFailure({ ...asked, message: asked.message.trimEnd() }, io);
   const lines = linesOf(asked.reason ?? '');
-  const isPartial = lines.some((line) => /^(applied|not confirmed): /.test(line));
+  const isPartial = asked.code === 'partly-reloaded';
   await new Output(io.stderr).lines([
     `error: ${urlOf(flags)} refused ${isPartial ? 'one of its two files' : 'the reload'}:`,
     ...lines.map((line) => `  ${line}`),

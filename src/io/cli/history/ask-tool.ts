@@ -6,11 +6,12 @@
 import { Command, InvalidArgumentError } from 'commander';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import { HISTORY_OPERATIONS, toolLineSchema } from '../../service/api/history.ts';
-import { credentialsHint, errorText, jsonOf, readNodeFlags } from '../shared/client.ts';
+import { credentialsHint, readNodeFlags } from '../shared/client.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { askInTurn, type NodeFlags } from '../shared/failover.ts';
 import { send, textOf } from '../shared/http-request.ts';
 import { historyNodeOptions } from '../shared/node-address.ts';
+import { ACCEPT_CODES, errorIn, errorText, type NodeError } from '../shared/node-errors.ts';
 import { pathOf } from '../shared/node-operations.ts';
 import { barOn, type Bar } from '../shared/progress-bar.ts';
 import { Output, OutputFailed } from '../shared/render-output.ts';
@@ -146,8 +147,9 @@ async function printAnswer(
   const failure = (message: string, exit: ExitCode = EXIT.unavailable): Outcome => {
     return { ok: false, exit, message, canTryNext: exit === EXIT.unavailable && !hasPrinted };
   };
-  const refusal = (status: number, json: unknown, hint = ''): Outcome => {
-    const message = `${errorText(url, { status, json })}${hint}`;
+  const refusal = (error: NodeError, hint = ''): Outcome => {
+    const { status } = error;
+    const message = `${errorText(url, error)}${hint}`;
     if (status === 429 || status >= 500) return failure(message);
     // The exit code 1 of a what-if usually means a difference, so an invalid request must not look like that.
     const exit = isWhatIf && (status === 400 || status === 413) ? EXIT.usage : EXIT.refused;
@@ -158,15 +160,16 @@ async function printAnswer(
   const began = performance.now();
   try {
     const answer = await send(asked.url + path, {
+      headers: ACCEPT_CODES,
       web,
       silenceMsMax,
       ...(isWhatIf && { method: 'POST', body: asked.body }),
     });
     const { body, status } = answer;
     if (status !== 200) {
-      const json = jsonOf(await textOf(answer), status);
+      const error = errorIn(await textOf(answer), status);
       const hint = status === 401 ? ` (hint: ${credentialsHint(answer, web)})` : '';
-      return refusal(status, json, hint || upgradeHint(json, isWhatIf ? undefined : asked.line[0]));
+      return refusal(error, hint || upgradeHint(error, isWhatIf ? undefined : asked.line[0]));
     }
     let report = '';
     for await (const text of linesOf(body)) {
@@ -177,7 +180,8 @@ async function printAnswer(
         return { ok: true, exit: await writeReport(file, report, { exit, diagnostics }) };
       }
       if ('err' in line) {
-        if (line.refused !== undefined) return refusal(line.refused.status, line.refused.message);
+        const { refused } = line;
+        if (refused !== undefined) return refusal({ ...refused, reason: refused.message });
         if (line.waits === true && asked.hasChoice && performance.now() - began > BUSY_MS) {
           const message = `${url} is busy with other queries`;
           return { ok: false, exit: EXIT.unavailable, message, canTryNext: true, isBusy: true };
@@ -201,9 +205,12 @@ async function printAnswer(
   }
 }
 
-/** Returns a hint if a member has refused a flag of a tool that members of this release accept. Otherwise returns ''. */
-function upgradeHint(refusal: unknown, tool = ''): string {
-  const [, flag = ''] = /^(--[\w-]+)\S* cannot be used with --url/.exec(String(refusal)) ?? [];
+/**
+ * Returns a hint if a member has refused a flag that members of this release accept. Otherwise returns ''. Only a member
+ * of an earlier release refuses such a flag, and it names the flag only in its sentence.
+ */
+function upgradeHint({ reason = '' }: NodeError, tool = ''): string {
+  const [, flag = ''] = /^(--[\w-]+)\S* cannot be used with --url/.exec(reason) ?? [];
   return NODE_FLAGS[tool]?.includes(flag) === true
     ? `\nhint: the member runs an earlier release than this command; upgrade the member, or leave out ${flag}`
     : '';

@@ -3,9 +3,10 @@
 import type { z } from 'zod';
 import { EXIT, type ExitCode } from '../../base/exit.ts';
 import type { AnswerOf, AnyInput, InputOf } from '../../service/api/operation-types.ts';
-import { call, errorText, type Call, type CallAnswer } from './client.ts';
+import { call, type Call, type CallAnswer } from './client.ts';
 import type { Terminals } from './command-io.ts';
 import { askInTurn, urlOf, type NodeFlags } from './failover.ts';
+import { errorText, type NodeError } from './node-errors.ts';
 import { pathOf, type KnownQuery, type NodeOperation } from './node-operations.ts';
 import { Output } from './render-output.ts';
 
@@ -61,7 +62,7 @@ export function callNode<Op extends NodeOperation, Names extends string>(
     const message = answer.ok ? errorText(url, answer).trimEnd() : answer.message;
     if (!isChange || (!answer.ok && answer.isUnsent))
       return { ok: false, message, canTryNext: true };
-    const isRejected = answer.ok && /^not (accepted|applied)/.test(String(answer.json));
+    const isRejected = answer.ok && answer.code === 'not-applied';
     return { ok: false, message: isRejected ? message : `${message}\n  ${UNKNOWN_OUTCOME}` };
   });
 }
@@ -75,6 +76,7 @@ export type NodeResponse<Answer> =
       /** If the node answered with an error, `status` is the HTTP status and `reason` is the node's error message. */
       readonly status?: number;
       readonly reason?: string;
+      readonly code?: NodeError['code'];
       readonly isUnauthorized?: true | undefined;
     };
 
@@ -89,13 +91,13 @@ export async function ask<Op extends NodeOperation, Names extends string>(
     const { isUnauthorized, message } = answer;
     return { ok: false, exit: EXIT.unavailable, message, isUnauthorized };
   }
-  const { json, status, url } = answer;
+  const { code, json, reason, status, url } = answer;
   if (![200, 201, 202].includes(status)) {
     // A retry can succeed after a 429 or a 5xx, such as from a node without a leader. Other errors are final.
     const isRefusal = status < 500 && status !== 429;
     const exit = isRefusal ? EXIT.refused : EXIT.unavailable;
     const message = errorText(url, answer);
-    return { ok: false, exit, message, status, reason: typeof json === 'string' ? json : message };
+    return { ok: false, exit, message, status, code, reason: reason ?? message };
   }
   const parsed = schemaOf(operation).safeParse(json);
   if (parsed.success) return { ok: true, value: parsed.data, status };

@@ -9,7 +9,8 @@ import { parseDuration } from '../../base/lib/time/durations.ts';
 import { envOption } from './environment.ts';
 import type { NodeFlags } from './failover.ts';
 import { DELAY_MS_MAX, send, textOf, type HttpAnswer } from './http-request.ts';
-import { urlOption, webClientOption, type UrlList, TOKEN_EXAMPLE } from './node-address.ts';
+import { TOKEN_EXAMPLE, urlOption, webClientOption, type UrlList } from './node-address.ts';
+import { ACCEPT_CODES, errorIn, type NodeError } from './node-errors.ts';
 import { readWebClient, type WebClient } from './web-client.ts';
 
 /** For the help of a subcommand that has no exit codes of its own. */
@@ -39,7 +40,8 @@ export interface Call {
 }
 
 export type CallAnswer =
-  | { readonly ok: true; readonly status: number; readonly json: unknown }
+  /** An answer with an error status has `reason` and `code`, and any other answer has `json`. */
+  | (NodeError & { readonly ok: true; readonly json?: unknown })
   | {
       readonly ok: false;
       readonly message: string;
@@ -80,6 +82,7 @@ export async function call({
   try {
     const answer = await send(url, {
       body,
+      headers: ACCEPT_CODES,
       method,
       onConnect,
       signal,
@@ -95,8 +98,10 @@ export async function call({
     const text = await textOf(answer, answerBytesMax);
     // A body without a length ends without an error when the timeout closes its connection.
     signal.throwIfAborted();
+    if (answer.keyProblem !== undefined) return { ok: true, status, reason: answer.keyProblem };
+    if (status >= 400) return { ok: true, ...errorIn(text, status) };
     const isText = status < 300 && textType?.test(String(answer.headers['content-type'])) === true;
-    return { ok: true, status, json: answer.keyProblem ?? (isText ? text : jsonOf(text, status)) };
+    return { ok: true, status, json: isText ? text : JSON.parse(text || 'null') };
   } catch (error) {
     const cause = signal.aborted ? `timed out after ${timeoutMs} ms` : causeOf(error as Error);
     const message = `${url} did not respond: ${cause}`;
@@ -133,39 +138,12 @@ async function whileHealthy(
   }
 }
 
-/** Returns the error message for an answer with an error status. */
-export function errorText(
-  url: string,
-  { json, status }: { readonly json: unknown; readonly status: number },
-): string {
-  const reason = typeof json === 'string' && json !== '' ? `: ${json}` : '';
-  const isUnknownRoute =
-    (status === 404 && reason.startsWith(': route not found')) ||
-    (status === 405 && reason.startsWith(': method '));
-  const hint = isUnknownRoute
-    ? ' (hint: the member runs an earlier release than this command, so upgrade the member; or the path in --url is wrong)'
-    : '';
-  return `${url} answered ${status}${reason}${hint}`;
-}
-
 /** Says what to do about an answer with the status 401. */
 export function credentialsHint({ keyProblem }: HttpAnswer, web: WebClient | undefined): string {
   const hint = `put valid credentials in the file of --web-client-config, such as ${TOKEN_EXAMPLE}`;
   if (keyProblem !== undefined) return `${keyProblem}; or ${hint}`;
   if (web?.authorization) return `the password or token is wrong, revoked or expired; ${hint}`;
   return `${hint}. If the node has --accounts, you can instead run this on its machine, with --url http://127.0.0.1:PORT`;
-}
-
-/** Parses the body of an answer as JSON. Returns null if the body is empty. */
-export function jsonOf(text: string, status: number): unknown {
-  if (text === '') return null;
-  try {
-    return JSON.parse(text) as unknown;
-  } catch (error) {
-    // An error page from a proxy may not be JSON, so it is returned as a string.
-    if (status >= 400) return text;
-    throw error;
-  }
 }
 
 function causeOf(error: Error & { readonly code?: string }): string {

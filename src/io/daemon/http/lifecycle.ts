@@ -4,7 +4,7 @@
 
 import { Hono } from 'hono';
 import { sameSiteChanges } from './auth/origins.ts';
-import { noStore, onlyMethods } from './body/responses.ts';
+import { acceptsParts, noStore, onlyMethods, problem } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';
 import { removalText } from './require-ready.ts';
@@ -32,6 +32,13 @@ export function lifecycleRoutes(modules: HttpModules, scrapes: ReadLimit): Hono<
     if (!reloaded.ok && reloaded.isTemporary === true) {
       return c.text(`${reloaded.message}\n`, 503, { 'Retry-After': '1' });
     }
+    if (!reloaded.ok && acceptsParts(c))
+      return problem(
+        c,
+        400,
+        reloaded.message,
+        reloaded.isPartial ? { code: 'partly-reloaded' } : {},
+      );
     if (!reloaded.ok) return c.text(`${reloaded.message}\n`, 400);
     const warnings = (reloaded.warnings ?? []).map((text) => `warning: ${text}\n`);
     return c.text(`OK\n${warnings.join('')}`);

@@ -165,7 +165,13 @@ export type Lateness = 'on-time' | 'late' | 'no-time';
 export type Reloaded =
   | { readonly ok: true; readonly warnings?: readonly string[] }
   /** `isTemporary` means that the files are valid, but the cluster cannot apply the configuration at the moment. */
-  | { readonly ok: false; readonly message: string; readonly isTemporary?: boolean };
+  | {
+      readonly ok: false;
+      readonly message: string;
+      readonly isTemporary?: boolean;
+      /** True if one of two files was not refused. */
+      readonly isPartial?: boolean;
+    };
 
 export interface FailedReload {
   /** The flag that names the file. */

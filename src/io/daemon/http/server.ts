@@ -210,6 +210,8 @@ function answerErrors(app: Hono<HttpEnv>, prefix: string, { logger, node }: Http
     return problem(c, 500, 'internal error: see the server log');
   });
   app.notFound((c) =>
-    problem(c, 404, `route not found: ${c.req.method} ${pathWithoutKeys(node, c.req.path)}`),
+    problem(c, 404, `route not found: ${c.req.method} ${pathWithoutKeys(node, c.req.path)}`, {
+      code: 'unknown-route',
+    }),
   );
 }

@@ -12,7 +12,13 @@ export const problemSchema = z.string().describe('The problem, its location, and
 /** The errors on which a client acts. A released code never changes. */
 export type ProblemCode =
   /** None of the alerts that the request names is firing. */
-  'not-firing';
+  | 'not-firing'
+  /** The request has changed nothing, so it is safe to repeat. After another 5xx, a change may have been applied. */
+  | 'not-applied'
+  /** The server has no such path, or does not allow the method there. */
+  | 'unknown-route'
+  /** A reload has refused one of its two files, but the other file is applied or may still be applied. */
+  | 'partly-reloaded';
 
 export const problemPartsSchema = z.lazy(() =>
   z.object({

@@ -25,11 +25,14 @@ export async function reloadFiles(
     ...reportOf(`${config.path} (--config)`, ofConfig),
     ...reportOf(`${web.path} (--web-config)`, ofWeb),
   ].join('\n');
+  const isPartial = [ofConfig, ofWeb].some((each) => each.ok || each.isTemporary === true);
   // A retry cannot help while the web configuration is invalid.
-  return ofWeb.ok && !ofConfig.ok ? { ...ofConfig, message } : { ok: false, message };
+  return ofWeb.ok && !ofConfig.ok
+    ? { ...ofConfig, message, isPartial }
+    : { ok: false, message, isPartial };
 }
 
-/** `tocsin reload` recognizes a partial reload by the words that begin these lines. */
+/** `tocsin reload` of releases up to 0.6.0 recognizes a partial reload by the words that begin these lines. */
 function reportOf(file: string, reloaded: Reloaded): readonly string[] {
   if (reloaded.ok) {
     return [`applied: ${file}`, ...(reloaded.warnings ?? []).map((text) => `warning: ${text}`)];

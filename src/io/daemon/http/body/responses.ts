@@ -18,14 +18,19 @@ import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { pieceOfWork, type RequestWork } from '../server/request-work.ts';
 
-/** Responds with an error. Only a client that asks for `parts` by its `Accept` header gets them. */
+/** Returns whether the client has asked for the parts of an error, by its `Accept` header. */
+export function acceptsParts(c: Context<HttpEnv>): boolean {
+  return c.req.header('Accept')?.includes(PROBLEM_JSON) === true;
+}
+
+/** Responds with an error. Only a client that asks for `parts` gets them. A request that gets 429 has changed nothing. */
 export function problem(
   c: Context<HttpEnv>,
   status: ContentfulStatusCode,
   message: string,
-  parts: ProblemParts = {},
+  parts: ProblemParts = status === 429 ? { code: 'not-applied' } : {},
 ): Response {
-  if (c.req.header('Accept')?.includes(PROBLEM_JSON) !== true) return c.json(message, status);
+  if (!acceptsParts(c)) return c.json(message, status);
   return c.json({ detail: message, ...parts }, status, { 'Content-Type': PROBLEM_JSON });
 }
 
@@ -51,7 +56,9 @@ export function onlyMethods(app: Hono<HttpEnv>, methods: Readonly<Record<string,
   for (const [path, allowed] of Object.entries(methods)) {
     app.all(path, (c) => {
       c.header('Allow', allowed);
-      return problem(c, 405, `method ${c.req.method} is not allowed; use ${allowed}`);
+      return problem(c, 405, `method ${c.req.method} is not allowed; use ${allowed}`, {
+        code: 'unknown-route',
+      });
     });
   }
 }
@@ -103,7 +110,8 @@ export interface Failure {
 export function refusalResponse(c: Context<HttpEnv>, refusal: RefusedProposal): Response {
   const { message, status } = failureOfProposal(refusal);
   setRetryAfter(c, status);
-  return problem(c, status, message);
+  const isUnapplied = refusal.code !== 'indeterminate';
+  return problem(c, status, message, isUnapplied ? { code: 'not-applied' } : {});
 }
 
 const STATUS_OF_REFUSAL = {

@@ -80,7 +80,7 @@ function answerOf(c: Context<HttpEnv>, { code, message }: MembershipAnswer): Res
       return problem(c, 409, message);
     case 'retry':
       c.header('Retry-After', '1');
-      return problem(c, 503, `not applied, retry later: ${message}`);
+      return problem(c, 503, `not applied, retry later: ${message}`, { code: 'not-applied' });
     case 'unknown':
       c.header('Retry-After', '1');
       return problem(c, 503, `outcome unknown: ${message}`);

@@ -42,3 +42,35 @@ test('a shard names the notifying cluster to such a client too', async () => {
 
   expect(answer.json()).toEqual({ detail: expect.stringContaining('Send the request there') });
 });
+
+test.for([
+  ['busy', 'not-applied'],
+  ['stopping', 'not-applied'],
+  ['not-leader', 'not-applied'],
+  ['over-limit', 'not-applied'],
+  ['memory', 'not-applied'],
+  ['failed', 'not-applied'],
+  ['indeterminate', undefined],
+] as const)('a proposal that ends as %s gives the code %s', async ([ending, code]) => {
+  const { harness } = await openClient();
+  harness.node.refusal = { ok: false, code: ending, message: 'why' };
+
+  const answer = await harness.request('/api/v2/alerts', {
+    method: 'POST',
+    headers: { Accept: BOTH, 'Content-Type': 'application/json' },
+    body: JSON.stringify([{ labels: { alertname: 'Down' } }]),
+  });
+
+  expect(answer.json()).toEqual({ detail: expect.stringMatching(/: why$/), code });
+});
+
+test.for(['/tocsin/v1/nothing', '/tocsin/v1/finalize'])(
+  'GET %s gives the code unknown-route',
+  async (path) => {
+    const { harness } = await openClient();
+
+    const answer = await harness.request(path, { headers: { Accept: BOTH } });
+
+    expect(answer.json()).toMatchObject({ code: 'unknown-route' });
+  },
+);

@@ -1,0 +1,53 @@
+/** Reads the body of an error response. Commands act on the `code` of an error, and never on its sentence. */
+
+import { z } from 'zod';
+import { PROBLEM_JSON, type ProblemCode } from '../../service/api/problems.ts';
+
+export interface NodeError {
+  readonly status: number;
+  /** The error message of the server. Undefined if the body has no message. */
+  readonly reason?: string | undefined;
+  /** A code of a later release is no {@link ProblemCode}, and so matches nothing. */
+  readonly code?: ProblemCode | undefined;
+}
+
+/** The header with which a request asks for the code of an error. */
+export const ACCEPT_CODES = { accept: `*/*, ${PROBLEM_JSON}` } as const;
+
+/** Releases up to 0.6.0 send no codes, so their errors are recognized by these sentences. */
+const EARLIER_SENTENCES: readonly (readonly [ProblemCode, RegExp])[] = [
+  ['not-applied', /^not (accepted|applied)/],
+  ['unknown-route', /^route not found|^method \S+ is not allowed/],
+  ['partly-reloaded', /^(applied|not confirmed): /m],
+];
+
+const partsSchema = z.object({ detail: z.string(), code: z.custom<ProblemCode>().optional() });
+
+/** Reads an error from the text of its body. */
+export function errorIn(text: string, status: number): NodeError {
+  const json = jsonOrText(text);
+  if (typeof json === 'string') {
+    const [code] = EARLIER_SENTENCES.find(([, sentence]) => sentence.test(json)) ?? [];
+    return { status, reason: json, code };
+  }
+  const { data } = partsSchema.safeParse(json);
+  return { status, reason: data?.detail, code: data?.code };
+}
+
+function jsonOrText(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    // The body is empty or plain text, such as the error page of a proxy.
+    return text || null;
+  }
+}
+
+/** Returns the message for the user about an error of the server at `url`. */
+export function errorText(url: string, { code, reason, status }: NodeError): string {
+  const hint =
+    code === 'unknown-route'
+      ? ' (hint: the member runs an earlier release than this command, so upgrade the member; or the path in --url is wrong)'
+      : '';
+  return `${url} answered ${status}${reason ? `: ${reason}` : ''}${hint}`;
+}
