@@ -34,5 +34,5 @@ it('has the same incidents, pages and answers on every date', { timeout: 600_000
   // docs/guides/history.md follows this incident.
   expect(incidents).toContainEqual(expect.stringMatching(/^2016,.*RaidDegraded.*"quin, raj"/));
   for (const date of sampled(OTHER_DATES, 3))
-    expect(await incidentsOfSample(date), date).toEqual(incidents);
+    expect({ date, incidents: await incidentsOfSample(date) }).toEqual({ date, incidents });
 });
