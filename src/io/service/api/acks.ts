@@ -75,8 +75,6 @@ export const escalateRequestSchema = z.object({
   comment: ackRequestSchema.shape.comment,
 });
 
-export type EscalateRequest = z.infer<typeof escalateRequestSchema>;
-
 export const noteSchema = z.object({ at: time, author: z.string(), text: z.string() });
 
 const SELECTION = {

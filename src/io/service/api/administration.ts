@@ -155,8 +155,6 @@ export const transferSchema = z.object({
     .describe('The name or node id of the new leader. With null, the current leader chooses.'),
 });
 
-export type TransferRequest = z.infer<typeof transferSchema>;
-
 export const doneSchema = z.object({ ok: z.literal(true) });
 
 export type DoneAnswer = z.infer<typeof doneSchema>;
