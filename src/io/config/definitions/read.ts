@@ -440,6 +440,7 @@ function checkMatchingCost(
  * files, which may name a program to run.
  */
 export const NAMES_FILE = /_file$|(^|_)files$|^profile$/;
+export const FILE_REFUSED = 'a definition of the API cannot name a file';
 
 /**
  * Reports a problem for each setting that names a file. Only keys that the schema knows count as settings, because a
@@ -459,8 +460,7 @@ function refuseFiles(reader: Reader, value: Value, path: Path, forms: readonly J
       forms.some(({ properties = {} }) => Object.hasOwn(properties, key))
     ) {
       const hint = key.endsWith('_file') ? `write the value as ${key.slice(0, -5)}, or ` : '';
-      const message = 'a definition of the API cannot name a file';
-      reader.problem(at, message, `${hint}put this item into the configuration file`);
+      reader.problem(at, FILE_REFUSED, `${hint}put this item into the configuration file`);
     } else {
       refuseFiles(reader, each, at, formsBelow(forms, key));
     }

@@ -8,7 +8,11 @@
 import type { JsonObject } from '../../../base/lib/text/json-values.ts';
 import { maybe } from '../../../base/schema/fields.ts';
 import { isFields, Scalar, type Fields, type Path, type Value } from '../../../base/schema/tree.ts';
-import { NAMES_FILE, type DefinitionProblem } from '../../../config/definitions/read.ts';
+import {
+  FILE_REFUSED,
+  NAMES_FILE,
+  type DefinitionProblem,
+} from '../../../config/definitions/read.ts';
 import { formsBelow, formsOf, typedValue } from '../../../config/definitions/tree.ts';
 import { didYouMean } from '../../../config/nearest.ts';
 import { pathText, type Problem } from '../../../config/problems.ts';
@@ -166,7 +170,7 @@ function report(reader: Reader, problem: DefinitionProblem, written: WrittenChan
       ([path]) => pathText([written.list, 0, ...path]) === problem.path,
     ) ?? [];
   const [at, key] = [[...written.path, ...below], String(below.at(-1))];
-  if (!NAMES_FILE.test(key) || !problem.message.includes('cannot name a file')) {
+  if (!NAMES_FILE.test(key) || problem.message !== FILE_REFUSED) {
     reader.problem(at, problem.message, problem.hint);
     return;
   }
