@@ -8,6 +8,7 @@ import {
   type PostedAlert,
   type PostedSilence,
 } from '../../service/api/alertmanager.ts';
+import { stringList } from '../../service/api/common-schemas.ts';
 import { inQuery, json } from '../../service/api/operation.ts';
 import type { NodeOperation } from './node-operations.ts';
 
@@ -16,6 +17,12 @@ const SILENCES = { root: '/api/v2', path: '/silences' } as const;
 const SILENCE = { root: '/api/v2', path: '/silence/{id}' } as const;
 const NO_ANSWER = json(z.unknown());
 
+/** Alertmanager leaves out an empty `generatorURL`, and its older releases have no `mutedBy`. */
+const listedAlertSchema = alertSchema.extend({
+  generatorURL: z.string().default(''),
+  status: alertSchema.shape.status.extend({ mutedBy: stringList.default([]) }),
+});
+
 export const API_V2 = {
   listAlerts: {
     ...ALERTS,
@@ -23,7 +30,7 @@ export const API_V2 = {
     parameters: (
       ['filter', 'active', 'silenced', 'inhibited', 'unprocessed', 'receiver'] as const
     ).map((name) => inQuery(name, '')),
-    answer: json(z.array(alertSchema)),
+    answer: json(z.array(listedAlertSchema)),
   },
   pushAlerts: {
     ...ALERTS,
