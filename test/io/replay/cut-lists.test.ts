@@ -66,6 +66,7 @@ it('a line of a history counts no further event once it has been folded', () => 
     { at: 0, index: 0 },
     { ...content, text: '503 (2 tries of 1 notification)' },
   );
+  first.textWithoutTries = '503';
   for (let at = 1; at <= LINES_MAX; at++) lines.add({ at, index: at }, { ...content, text: '503' });
   expect(lines.has(first)).toBe(false);
   expect(lines.all).toMatchObject([{ text: '503', times: LINES_MAX }, { times: 1 }]);

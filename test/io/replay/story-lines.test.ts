@@ -2,12 +2,16 @@
 
 import { expect, it } from 'vitest';
 import { mergeLines } from '../../../src/io/replay/story/merged-lines.ts';
+import { foldLines } from '../../../src/io/replay/story/shorten.ts';
+import { stepName } from '../../../src/io/service/queries/wording/names.ts';
 
 const line = (text: string) =>
   ({ what: 'config', receiver: '', text, times: 1, at: 0, until: 0, untilIndex: 0 }) as const;
 
 it.each([
   ['fires at 97.5 for 1h30m', 'fires at 120 for 2h5m', 1],
+  [stepName({ step: 1, round: 1 }), stepName({ step: 2, round: 1 }), 2],
+  [stepName({ step: 1, round: 2 }), stepName({ step: 1, round: 3 }), 2],
   ['ended after step 1', 'ended after step 2', 2],
   ['ended after step 11', 'ended after step 12', 2],
   ['acknowledged by user1', 'acknowledged by user2', 2],
@@ -29,4 +33,36 @@ it.each([
 ])('merges the readings %j into "%s"', (readings, text) => {
   const lines = readings.map((reading) => line(`${reading} is above 90`));
   expect(mergeLines(lines)).toMatchObject([{ text, times: readings.length }]);
+});
+
+it('merges flaps by their fields, however their texts are worded', () => {
+  const flap = (times: number, hasFired: boolean, longestMs: number) =>
+    ({ ...line('reworded'), what: 'flapped', times, flap: { hasFired, longestMs } }) as const;
+  const lines = [flap(2, true, 60_000), flap(4, false, 5_000), flap(3, true, 120_000)];
+  expect(mergeLines(lines).map(({ text }) => text)).toEqual([
+    'it fired 5 times, for 2m at most',
+    'reworded',
+  ]);
+});
+
+it('leaves the number of tries out of a merged line', () => {
+  const failed = {
+    ...line('not reached, in 3 attempts'),
+    times: 3,
+    textWithoutTries: 'not reached',
+  };
+  expect(mergeLines([failed, failed])).toEqual([{ ...line('not reached'), times: 6 }]);
+});
+
+it('folds only regular episodes into a flap, however their texts are worded', () => {
+  const episode = (more = {}) => [
+    { ...line('began'), what: 'firing' as const },
+    { ...line('ended'), what: 'resolved' as const, ...more },
+  ];
+  const lines = [episode(), episode(), episode(), episode({ isIrregular: true }), episode()].flat();
+  expect(
+    foldLines(lines)
+      .map(({ what }) => what)
+      .join(' '),
+  ).toBe('firing resolved flapped firing resolved firing resolved');
 });

@@ -17,7 +17,8 @@ function memberChangeText(event: EventOf<'admin'>): string | null {
   const { action, actor, detail, subject } = event;
   switch (action) {
     case 'addMember':
-      // During an upgrade, a merge is recorded under this action too.
+      // During an upgrade, a merge is recorded under this action too. Releases have stored that record in their logs,
+      // and only its first words tell it from a join. So these words can never change.
       return detail.startsWith('merged at ') ? detail : `${detail || subject} joined`;
     case 'removeMember':
       return `${detail || subject} was removed by ${actorName(actor)}`;

@@ -173,7 +173,7 @@ export class Notifications {
     }
     // The new notification continues the same message, with new content.
     const { decidedAt, detail, firing, index, moreAlerts, resolved, unrecovered } = newer;
-    const { reason } = message.reason.startsWith('first') || isRepeat(newer) ? message : newer;
+    const { reason } = message.reason === 'first notification' || isRepeat(newer) ? message : newer;
     Object.assign(message, { firing, resolved, moreAlerts, reason, unrecovered });
     message.isUncertain ||= newer.isUncertain;
     if (message.decidedAt === 0) Object.assign(message, { decidedAt, detail, index });

@@ -21,6 +21,8 @@ export type Cells = readonly (readonly string[])[];
 
 interface Figure<Figures> {
   readonly title: string;
+  /** The title in a terminal, if it is shorter than the title in CSV. */
+  readonly shortTitle?: string;
   /** `seconds` and `hours` are given in milliseconds, and `percent` as a share of 1. */
   readonly unit: 'count' | 'seconds' | 'hours' | 'percent';
   /** Returns undefined if there is nothing to measure, such as a median without incidents. */
@@ -38,10 +40,14 @@ const count = <Key extends string>(key: Key): Figure<Record<Key, number>> => ({
 const percentiles = (
   title: string,
   key: 'toAcknowledge' | 'toResolve' | 'toResolveUnacknowledged',
-): readonly Figure<Totals>[] => [
-  { title: `${title} median`, unit: 'seconds', of: (totals) => totals[key]?.medianMs },
-  { title: `${title} p90`, unit: 'seconds', of: (totals) => totals[key]?.p90Ms },
-];
+  shortTitle = title,
+): readonly Figure<Totals>[] =>
+  (['median', 'p90'] as const).map((name) => ({
+    title: `${title} ${name}`,
+    shortTitle: `${shortTitle} ${name}`,
+    unit: 'seconds',
+    of: (totals) => totals[key]?.[`${name}Ms`],
+  }));
 
 const ON_CALL: Figure<{ onCallMs: number }> = {
   title: 'on call',
@@ -56,7 +62,8 @@ const LOAD: readonly Figure<LoadFigures>[] = [
 
 const TOTALS: readonly Figure<Totals>[] = [
   ...(['incidents', 'acknowledged', 'held', 'unanswered', 'unresolved'] as const).map(count),
-  ...percentiles('to acknowledge', 'toAcknowledge'),
+  // `noise` and `incidents` call this time TO-ACK.
+  ...percentiles('to acknowledge', 'toAcknowledge', 'to-ack'),
   ...percentiles('to resolve', 'toResolve'),
   ...percentiles('to resolve unacknowledged', 'toResolveUnacknowledged'),
   ...LOAD,
@@ -99,8 +106,7 @@ export function csvLines(review: Review, table: ReviewTable): readonly string[] 
 export function terminalCells(review: Review, table: ReviewTable): Cells {
   const { current, previous } = review.periods;
   return cellsOf(review, table, {
-    // `noise` and `incidents` call this time TO-ACK. CSV keeps the longer title.
-    titles: ({ title }) => [title.replace('to acknowledge', 'to-ack')],
+    titles: ({ shortTitle, title }) => [shortTitle ?? title],
     cells(figure, row) {
       const cell = terminalCell(figure, row.current, current.unknown.length === 0);
       // If nothing is known about the period before, one line above all tables says so.

@@ -41,7 +41,7 @@ export function firingLine(
   if (replaces !== undefined) {
     const sentence = `it fired after ${hasRisen ? 'a rise of the severity' : 'an edit'}`;
     const details = `in place of ${alertsText(replaces, state)}`;
-    return { ...line, ...worded(sentence, { details }), key: EDIT_KEY };
+    return { ...line, ...worded(sentence, { details }), key: EDIT_KEY, isIrregular: true };
   }
   if (intake !== undefined) {
     const details = `opened through the intake ${intake.name} with the id ${JSON.stringify(intake.id)}`;
@@ -65,19 +65,23 @@ function sustainedText({ labels, value }: EventOf<'firing'>, state: AlertingStat
 export function resolvedLine(event: EventOf<'resolved'>, state: AlertingState | null): LineContent {
   const { cause, closedBy, forgottenBy, hasRisen, replacedBy } = event;
   if (closedBy !== undefined)
-    return { what: 'resolved', text: actionSentence(closedBy, 'closed it') };
+    return { what: 'resolved', text: actionSentence(closedBy, 'closed it'), isIrregular: true };
   if (replacedBy === undefined) {
     const isUnrecovered =
       forgottenBy !== undefined ||
       unrecoveredIn(state, event.fingerprint) !== undefined ||
       (event.intake !== undefined && cause !== 'pushed');
     if (isUnrecovered)
-      return { what: 'resolved', text: `it ended without a recovery: ${causeText(event)}` };
+      return {
+        what: 'resolved',
+        text: `it ended without a recovery: ${causeText(event)}`,
+        isIrregular: true,
+      };
     return { what: 'resolved', ...worded('it resolved', { details: causeText(event) }) };
   }
   const details = `its problem goes on as ${alertsText(replacedBy, state)}`;
   const sentence = `it was ${replacedText(hasRisen)}`;
-  return { what: 'resolved', ...worded(sentence, { details }), key: EDIT_KEY };
+  return { what: 'resolved', ...worded(sentence, { details }), key: EDIT_KEY, isIrregular: true };
 }
 
 export function replacedText(hasRisen: boolean | undefined): string {

@@ -199,10 +199,7 @@ export class AlertStory {
     this.#breach = { ...(this.#breach ?? ENDED), endedAt: isByReload ? null : timeText(at) };
     const text = `${isByReload ? 'its check changed' : 'it recovered'} before it fired`;
     this.#lines.add(event, { what: 'recovered', text });
-    this.#end(
-      event,
-      (times, longestMs) => `it breached ${times} times, for ${roundedSpan(longestMs)} at most`,
-    );
+    this.#end(event);
   }
 
   onFiring(
@@ -242,10 +239,7 @@ export class AlertStory {
     this.#receiversAtEnd = this.#receivers;
     this.#state = 'resolved';
     this.#lines.add(event, resolvedLine(event, state));
-    this.#end(
-      event,
-      (times, longestMs) => `it fired ${times} times, for ${roundedSpan(longestMs)} at most`,
-    );
+    this.#end(event);
   }
 
   /** Adds the line that says why a heartbeat fires. */
@@ -508,8 +502,8 @@ export class AlertStory {
     }
   }
 
-  #end({ at }: TimelineEvent, text: (times: number, longestMs: number) => string): void {
-    this.#lines.endEpisode(Math.min(this.#episode, this.#lines.length), text);
+  #end({ at }: TimelineEvent): void {
+    this.#lines.endEpisode(Math.min(this.#episode, this.#lines.length));
     this.#clock?.move('group', at);
     this.#clock = null;
   }

@@ -39,6 +39,7 @@ export function reloadLine(
   check: string | null,
 ): LineContent | null {
   if (check === null) return null;
+  // Releases have stored `changes` in their journals only as sentences, so the start of these sentences can never change.
   // If several checks have one name, their labels follow the name.
   const prefix = `check ${check}`;
   const own =

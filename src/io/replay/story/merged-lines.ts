@@ -1,16 +1,23 @@
 /** Merges the lines of a history that say the same into one line, with a count and the first and last time. */
 
-import { parseDuration } from '../../base/lib/time/durations.ts';
+import { counted } from '../../base/lib/text/counted.ts';
 import type { StoryLine } from '../../service/api/stories.ts';
+import { roundedSpan } from '../../service/queries/wording/names.ts';
 
-export type Mergeable = Pick<StoryLine, 'what' | 'receiver' | 'text' | 'times'> & {
+export type Mergeable = Pick<
+  StoryLine,
+  'what' | 'receiver' | 'text' | 'times' | 'isIrregular' | 'flap' | 'textWithoutTries'
+> & {
   readonly at: number | string;
   readonly until: number | string;
   readonly untilIndex: number;
   readonly key?: string;
 };
 
-/** Matches a number in which two lines that say the same may differ. The number of a step, or in a name, is not one. */
+/**
+ * Matches a number in which two lines that say the same may differ. It leaves out a number in a name, and the numbers
+ * that `stepName` writes. A line of the API has no `key`, so its text is compared without these amounts.
+ */
 const AMOUNT = /(?<!step |round |\d|\b[a-z][\w.-]*)\d+(?:\.\d+)?/gi;
 
 /** Merges all lines that say the same into one line, at the position of the first. Lines in `apart` stay as they are. */
@@ -20,23 +27,18 @@ export function mergeLines<L extends Mergeable>(
 ): readonly L[] {
   const byKey = new Map<string | L, L>();
   for (const line of lines) {
-    // A `flapped` line begins with "it fired" or "it breached".
-    const said = line.what === 'flapped' ? line.text.split(' ')[1] : line.key;
+    const said = line.flap?.hasFired ?? line.key;
     // The length of an outage is the point of its line, so it is not ignored like other numbers.
     const pattern = line.what === 'no leader' ? line.text : line.text.replace(AMOUNT, '0');
     const key = apart?.has(line) ? line : `${line.what} ${line.receiver} ${said ?? pattern}`;
     const same = byKey.get(key);
     const { until, untilIndex } = line;
-    const about =
-      same?.what === 'flapped'
-        ? mergeFlapped(same, line)
-        : { text: mergedText(same ?? line, line) };
-    byKey.set(
-      key,
-      same === undefined
-        ? line
-        : { ...same, ...about, until, untilIndex, times: same.times + line.times },
-    );
+    if (same === undefined) {
+      byKey.set(key, line);
+      continue;
+    }
+    const times = same.times + line.times;
+    byKey.set(key, { ...same, ...mergedWords(same, line, times), until, untilIndex, times });
   }
   return [...byKey.values()];
 }
@@ -44,25 +46,30 @@ export function mergeLines<L extends Mergeable>(
 const DETAILS_DIFFER = ' (the first time; later details differ)';
 
 /** Returns the text of the first line, with a remark if that text is not true of the later line. */
-function mergedText(first: Mergeable, later: Mergeable): string {
-  const text = withoutTries(first.text);
-  const needsRemark = text !== withoutTries(later.text) && !text.endsWith(DETAILS_DIFFER);
-  return needsRemark ? text + DETAILS_DIFFER : text;
+function mergedWords(
+  first: Mergeable,
+  later: Mergeable,
+  times: number,
+): Pick<Mergeable, 'text' | 'flap' | 'textWithoutTries'> {
+  if (first.flap !== undefined) {
+    const longestMs = Math.max(first.flap.longestMs, later.flap?.longestMs ?? 0);
+    return flapWords(times, { ...first.flap, longestMs });
+  }
+  // The number of tries would be wrong for the merged line.
+  const text = first.textWithoutTries ?? first.text;
+  const needsRemark =
+    text !== (later.textWithoutTries ?? later.text) && !text.endsWith(DETAILS_DIFFER);
+  return { text: needsRemark ? text + DETAILS_DIFFER : text, textWithoutTries: undefined };
 }
 
-/** Removes the number of tries from a line's text, because that number is wrong for a merged line. */
-function withoutTries(text: string): string {
-  return text.replace(/ \(\d+ tries of \d+ notifications?\)$/, '');
-}
-
-/** Returns the text of two merged `flapped` lines: the sum of their counts, and the longer of their durations. */
-function mergeFlapped(a: Mergeable, b: Mergeable): Pick<Mergeable, 'text' | 'key'> {
-  const { key, text } = longestIn(b) > longestIn(a) ? b : a;
-  const both = { text: text.replace(/\d+ times?/, `${a.times + b.times} times`) };
-  return key === undefined ? both : { ...both, key };
-}
-
-function longestIn({ text }: Mergeable): number {
-  const longest = parseDuration(/, for (\S+) at most/.exec(text)?.[1] ?? '');
-  return longest.ok ? longest.value : 0;
+/** Returns the fields of a `flapped` line that stands for `times` episodes. */
+export function flapWords(
+  times: number,
+  flap: NonNullable<StoryLine['flap']>,
+): Pick<Mergeable, 'text' | 'flap'> {
+  const verb = flap.hasFired ? 'fired' : 'breached';
+  return {
+    text: `it ${verb} ${counted(times, 'time')}, for ${roundedSpan(flap.longestMs)} at most`,
+    flap,
+  };
 }

@@ -61,6 +61,8 @@ export interface Progress {
     readonly at: number;
     readonly index: number;
     readonly reason: string;
+    /** Present once `reason` also says how long the notification has waited. */
+    readonly reasonWithoutWait?: string;
     readonly waitsUntil?: number | undefined;
   } | null;
   /** The ids of the notifications that have failed since the last delivery. */
@@ -215,11 +217,10 @@ export function noteBundle(
   const naming = row?.unnamed?.includes(fingerprint) ? ', which only counted this alert' : '';
   const how =
     bundle === undefined ? 'for a bundle, and was sent alone' : `and left ${carrier}${naming}`;
-  const [reason] = owed.reason.split(WAITED);
-  progress.owed = { ...owed, reason: `${reason}${WAITED}${roundedSpan(at - owed.at)} ${how}` };
+  const { reasonWithoutWait = owed.reason } = owed;
+  const reason = `${reasonWithoutWait}; it waited ${roundedSpan(at - owed.at)} ${how}`;
+  progress.owed = { ...owed, reason, reasonWithoutWait };
 }
-
-const WAITED = '; it waited ';
 
 /** Records the outcome of an attempt, and adds the line that says so. */
 export function noteOutcome(
@@ -265,7 +266,7 @@ export function noteOutcome(
       progress.failed.add(notification);
       const line = addReceiverLine(lines, progress, event, { what, text, key: what });
       const tries = `${line.times} tries of ${counted(progress.failed.size, 'notification')}`;
-      line.text = line.times === 1 ? text : `${text} (${tries})`;
+      if (line.times > 1) [line.text, line.textWithoutTries] = [`${text} (${tries})`, text];
       line.blocker = { kind: 'failed', tries: line.times, lastResult };
     }
   }

@@ -5,8 +5,7 @@
  * flapping: routine episodes between the first and the last episode become one line, followed by their notifications.
  */
 
-import { roundedSpan } from '../../service/queries/wording/names.ts';
-import { mergeLines, type Mergeable } from './merged-lines.ts';
+import { flapWords, mergeLines, type Mergeable } from './merged-lines.ts';
 
 /** The kinds of lines that change what the lines below them mean. */
 export const TURNS: ReadonlySet<Mergeable['what']> = new Set([
@@ -57,10 +56,11 @@ function episodesOf<L extends Mergeable>(lines: readonly L[]): readonly (readonl
 }
 
 /** Whether a line is usual while an alert flaps. What people did is not, and neither is an end without a recovery. */
-function isRoutine({ text, what }: Mergeable): boolean {
-  if (what === 'resolved') return text.startsWith('it resolved');
-  if (what === 'firing') return !text.startsWith('it fired after');
-  return !['acknowledged', 'note', 'silence', 'config', 'not known'].includes(what);
+function isRoutine({ isIrregular, what }: Mergeable): boolean {
+  return (
+    isIrregular !== true &&
+    !['acknowledged', 'note', 'silence', 'config', 'not known'].includes(what)
+  );
 }
 
 /** Returns the lines of an episode with one `flapped` line in place of its firing and its resolution. */
@@ -69,10 +69,10 @@ function asFlap<L extends Mergeable>(episode: readonly L[]): readonly L[] {
   const resolved = episode.find(({ what }) => what === 'resolved');
   if (firing === undefined || resolved === undefined) return episode;
   const { until, untilIndex } = resolved;
-  const ms = new Date(until).getTime() - new Date(firing.at).getTime();
-  const text = `it fired 1 time, for ${roundedSpan(ms)} at most`;
+  const longestMs = new Date(until).getTime() - new Date(firing.at).getTime();
+  const words = flapWords(firing.times, { hasFired: true, longestMs });
   return [
-    { ...firing, what: 'flapped', text, shortText: undefined, key: String(ms), until, untilIndex },
+    { ...firing, what: 'flapped', ...words, shortText: undefined, until, untilIndex },
     ...episode.filter((line) => line !== firing && line !== resolved),
   ];
 }

@@ -7,7 +7,7 @@
 import { timeText } from '../../base/lib/time/time-text.ts';
 import type { StoryLine } from '../../service/api/stories.ts';
 import type { Blocker } from '../../service/queries/why-not/blocker.ts';
-import { mergeLines } from './merged-lines.ts';
+import { flapWords, mergeLines } from './merged-lines.ts';
 import { foldLines, TURNS } from './shorten.ts';
 import type { Delay } from './stage-clock.ts';
 
@@ -23,7 +23,7 @@ const DETAILS: ReadonlySet<Line['what']> = new Set(['held back', 'config', 'inta
 /** The key of a line that answers `--why-not`, but that the history does not show. */
 export const UNSHOWN_KEY = 'unshown';
 
-export interface Line {
+export interface Line extends Pick<StoryLine, 'isIrregular' | 'flap' | 'textWithoutTries'> {
   readonly what: StoryLine['what'];
   readonly at: number;
   readonly index: number;
@@ -50,7 +50,10 @@ interface Position {
 
 export type LineContent = Pick<Line, 'what' | 'text'> &
   Partial<
-    Pick<Line, 'receiver' | 'key' | 'latency' | 'blocker' | 'shortText' | 'note' | 'isDetail'>
+    Pick<
+      Line,
+      'receiver' | 'key' | 'latency' | 'blocker' | 'shortText' | 'note' | 'isDetail' | 'isIrregular'
+    >
   >;
 
 export class StoryLines {
@@ -84,7 +87,8 @@ export class StoryLines {
     const { blocker, receiver = '', key = content.text, latency = null } = content;
     const { note, shortText, text, what, isDetail = DETAILS.has(what) } = content;
     const about = { what, text, shortText, note, isDetail, receiver, key, latency, blocker };
-    const line = { ...about, at, index, until: at, untilIndex: index, times: 1 };
+    const irregular = content.isIrregular && { isIrregular: content.isIrregular };
+    const line = { ...about, ...irregular, at, index, until: at, untilIndex: index, times: 1 };
     this.#lines.push(line);
     if (TURNS.has(line.what)) this.#turnIndex = index;
     return line;
@@ -120,7 +124,7 @@ export class StoryLines {
    * Ends the episode whose first line is at position `start`. If nobody was notified or held back in this episode or in
    * the previous episode, both are merged into one `flapped` line, unless only one of them fired.
    */
-  endEpisode(start: number, text: (times: number, longestMs: number) => string): void {
+  endEpisode(start: number): void {
     const own = this.#lines.slice(start);
     const [first] = own;
     const last = own.at(-1);
@@ -137,19 +141,18 @@ export class StoryLines {
     if (before === undefined) return;
     const times = (before.what === 'flapped' ? before.times : 1) + 1;
     const lastBefore = this.#lines[start - 1] ?? before;
-    const longestBefore =
-      before.what === 'flapped' ? Number(before.key) : lastBefore.until - before.at;
+    const longestBefore = before.flap?.longestMs ?? lastBefore.until - before.at;
     const longestMs = Math.max(longestBefore, last.until - first.at);
     const said = {
       what: 'flapped',
-      text: text(times, longestMs),
+      ...flapWords(times, { hasFired, longestMs }),
       receiver: '',
       latency: null,
       blocker: undefined,
     } as const;
     const { at, index } = before;
     const { until, untilIndex } = last;
-    const line = { ...said, key: String(longestMs), at, index, until, untilIndex, times };
+    const line = { ...said, key: 'flapped', at, index, until, untilIndex, times };
     this.#lines.splice(quiet.start, Infinity, line);
     this.#quiet = { start: quiet.start, end: quiet.start + 1, hasFired };
   }

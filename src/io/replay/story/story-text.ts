@@ -158,8 +158,8 @@ function nameOf({ labels }: Story): string {
 }
 
 /** Returns whether a line stands for several events, and its text does not already say how many. */
-export function needsCount({ text, times }: StoryLine): boolean {
-  return times > 1 && !new RegExp(`\\b${times} (?:times|tries)\\b`).test(text);
+export function needsCount({ textWithoutTries, times, what }: StoryLine): boolean {
+  return times > 1 && what !== 'flapped' && textWithoutTries === undefined;
 }
 
 function lineText(line: StoryLine, isOneDay: boolean, options: TextOptions): string {

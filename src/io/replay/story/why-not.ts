@@ -54,6 +54,7 @@ export function whyNot(
   return {
     stage: stageOf(blocker),
     kind: blocker.kind,
+    ...(blocker.kind === 'not reached' && blocker.awaitsStep && { awaitsStep: true }),
     text: blockerText(blocker),
     shortText: shortBlockerText(blocker),
   };

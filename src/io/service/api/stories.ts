@@ -101,6 +101,22 @@ const storyLineSchema = z.lazy(() =>
     isDetail: trueOrAbsent.describe(
       'Present if the web interface shows the line only under Details, as it does for a decision to send nothing.',
     ),
+    isIrregular: trueOrAbsent.describe(
+      'In a `firing` line: the alert fired in place of another alert. In a `resolved` line: the alert ended without a recovery.',
+    ),
+    flap: z
+      .object({
+        hasFired: z.boolean().describe('False if each breach ended before the alert fired.'),
+        longestMs: z.number().describe('The duration of the longest episode.'),
+      })
+      .optional()
+      .describe('Present in a `flapped` line, whose `text` says how often the alert flapped.'),
+    textWithoutTries: z
+      .string()
+      .optional()
+      .describe(
+        'Present if `text` ends with the number of tries. It is the text before that number.',
+      ),
     latency: latencySchema
       .nullable()
       .describe('Set for the first notification of a firing alert, and null otherwise.'),
@@ -216,6 +232,9 @@ const storySchema = z.lazy(() =>
           ])
           .describe('The first stage that stopped the alert, or `notified` if none did.'),
         kind: z.string().optional().describe('The `kind` of the blocker, as in `GET explain`.'),
+        awaitsStep: trueOrAbsent.describe(
+          'Present if the escalation has not come to the step or round that may notify the receiver.',
+        ),
         text: z.string(),
         shortText: z
           .string()

@@ -75,3 +75,20 @@ it('shows the whole sentence of a member that sends no short one', () => {
   };
   expect(whyNotSentences(answer, [], [], true)).toEqual(['ana was notified.']);
 });
+
+it('says that a person is off call by the field of the answer, and not by its sentence', () => {
+  const answer = {
+    receiver: 'ana',
+    kind: 'not reached',
+    stage: 'escalation',
+    text: 'ana was not reached: step 2 has not come',
+    shortText: 'step 2 has not come',
+  } as const;
+  expect(
+    whyNotSentences({ ...answer, shortText: 'reworded', awaitsStep: true }, [], [], true),
+  ).toEqual(['ana was not paged: ana is not on call for this alert now.']);
+  // A member of an earlier release does not send the field.
+  expect(whyNotSentences(answer, [], [], true)).toEqual([
+    'ana was not paged: step 2 has not come.',
+  ]);
+});

@@ -110,7 +110,10 @@ export function changesText(changes: readonly string[], none = 'no setting has c
   return more > 0 ? `${shown}; and ${more} more` : shown;
 }
 
-/** Lists the changes of one definition, without the kind and the name with which each sentence begins. */
+/**
+ * Lists the changes of one definition, without the kind and the name with which each sentence begins. Releases have
+ * stored these changes in their journals only as sentences.
+ */
 function ownChangesText(changes: readonly string[], kind: DefinitionKind, name: string): string {
   const title = `${singular(kind)} ${name}: `;
   return changesText(

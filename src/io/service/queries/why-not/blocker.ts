@@ -61,6 +61,8 @@ export type Blocker =
       readonly kind: 'not reached';
       readonly receiver: string;
       readonly why: string;
+      /** Present if the step or round that may notify the receiver has not come. */
+      readonly awaitsStep?: true;
       readonly decidesAt?: number;
     }
   | {

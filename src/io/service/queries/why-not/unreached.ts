@@ -171,7 +171,11 @@ export function unreachedBlocker(
   if (hasAfter && waiting !== undefined)
     return { ...because('its `after` has not passed; it is due'), decidesAt: waiting.dueAt };
   const turn = next === undefined ? 'the next round' : `step ${next.step}`;
-  return { ...because(`${turn} has not come; the next step is`), decidesAt: last.nextAt };
+  return {
+    ...because(`${turn} has not come; the next step is`),
+    decidesAt: last.nextAt,
+    awaitsStep: true,
+  };
 }
 
 /**

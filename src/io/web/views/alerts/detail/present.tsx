@@ -129,6 +129,7 @@ function Muting(alert: ExplainedAlert) {
           <Labels labels={inhibitor.labels} without={['alertname']} />
         </Step>
       ))}
+      {/* `outside NAME` is a released value of `mutedBy`, which the log stores too. It has no other form. */}
       {[...new Set(alert.groups.flatMap(({ mutedBy }) => mutedBy))].map((name) => (
         <Step key={name} icon="pending" kind="next">
           A route is muted {name.startsWith('outside ') ? 'outside of' : 'during'} the time interval{' '}

@@ -176,6 +176,7 @@ function PastStep({
   const { at, isDetail, note, outage, text, shortText = text, times, until, what } = line;
   const [icon, tone] = LOOKS[what] ?? ['dot', 'calm'];
   const isOutage = outage !== undefined && what === 'no leader' && times === 1;
+  const textHasCount = what === 'flapped' || line.textWithoutTries !== undefined;
   // The whole text is the sentence, then a colon and the note, and then the details.
   const details = text.slice(shortText.length + (note === undefined ? 0 : `: ${note}`.length));
   return (
@@ -208,7 +209,7 @@ function PastStep({
         {times > 1 && (
           <>
             {' · '}
-            {!new RegExp(`\\b${times} (times|tries)`).test(text) && `${times} times, `}
+            {!textHasCount && `${times} times, `}
             last at <ClockTime at={until} />
           </>
         )}

@@ -12,7 +12,7 @@ type Answer = NonNullable<Story['whyNot']>;
  * `isPerson` says whether `receiver` is a person.
  */
 export function whyNotSentences(
-  { kind, receiver, text, shortText: why }: Answer,
+  { awaitsStep, kind, receiver, text, shortText: why }: Answer,
   receivers: readonly string[],
   policies: readonly ListedPolicy[],
   isPerson: boolean,
@@ -31,7 +31,7 @@ export function whyNotSentences(
   const isOnCall = policies.some(({ steps }) =>
     steps.some((step) => step.recipients.includes(receiver)),
   );
-  const isOffCall = isPerson && !isOnCall && /^(step \d+|the next round) has not come/.test(why);
+  const isOffCall = isPerson && !isOnCall && awaitsStep === true;
   return [
     `${subject}: ${isOffCall ? `${receiver} is not on call for this alert now` : why}.`,
     ...policies.map(policyText),
