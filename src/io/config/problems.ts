@@ -5,6 +5,7 @@
  */
 
 import { printable } from '../base/lib/text/characters.ts';
+import type { InForm } from '../base/lib/text/form-messages.ts';
 import type { Path } from '../base/schema/tree.ts';
 
 export interface Problem {
@@ -22,6 +23,8 @@ export interface Problem {
   readonly message: string;
   /** How to fix the problem; empty if the message is enough. */
   readonly hint: string;
+  /** What a form shows differently. The problems of a file have no such part, because `check config` prints them as JSON. */
+  readonly inForm?: InForm;
 }
 
 /**

@@ -6,6 +6,7 @@
  */
 
 import type { z } from 'zod';
+import { adviceOf, type Advice } from '../base/lib/text/form-messages.ts';
 import { isFields, type Fields, type Path, type Value } from '../base/schema/tree.ts';
 import { hintOfDialect } from './dialects.ts';
 import { parseYaml, type Fault, type ParsedYaml, type TextPosition } from './files/yaml.ts';
@@ -124,20 +125,17 @@ export class Reader {
     return this.#yaml.locate(path);
   }
 
-  problem(path: Path, message: string, hint = ''): void {
-    const place = this.#yaml.locate(path);
-    this.#problems.push({ file: this.file, ...place, path: pathText(path), message, hint });
+  problem(path: Path, message: string, advice: Advice = ''): void {
+    this.#problems.push(this.#at(this.#yaml.locate(path), path, message, advice));
   }
 
   /** Records a problem at a position inside a string. `before` is the part of the string that precedes the problem. */
   problemWithin(path: Path, before: string, message: string, hint = ''): void {
-    const place = this.#yaml.locateWithin(path, before);
-    this.#problems.push({ file: this.file, ...place, path: pathText(path), message, hint });
+    this.#problems.push(this.#at(this.#yaml.locateWithin(path, before), path, message, hint));
   }
 
-  warning(path: Path, message: string, hint = ''): void {
-    const place = this.#yaml.locateKey(path);
-    this.#warnings.push({ file: this.file, ...place, path: pathText(path), message, hint });
+  warning(path: Path, message: string, advice: Advice = ''): void {
+    this.#warnings.push(this.#at(this.#yaml.locateKey(path), path, message, advice));
   }
 
   /**
@@ -156,9 +154,13 @@ export class Reader {
       hintOfDialect(key, known) ||
       didYouMean(key, known) ||
       `known keys: ${known.join(', ')}`;
-    const place = this.#yaml.locateKey(at);
-    const message = 'unknown key';
-    this.#problems.push({ file: this.file, ...place, path: pathText(at), message, hint });
+    this.#problems.push(this.#at(this.#yaml.locateKey(at), at, 'unknown key', hint));
+  }
+
+  #at(place: TextPosition, path: Path, message: string, advice: Advice): Problem {
+    const { hint, inForm } = adviceOf(advice);
+    const problem = { file: this.file, ...place, path: pathText(path), message, hint };
+    return this.isDefinition && inForm !== undefined ? { ...problem, inForm } : problem;
   }
 
   #issue(issue: z.core.$ZodIssue, path: Path, otherKeys: readonly string[]): void {
@@ -168,8 +170,7 @@ export class Reader {
       for (const key of issue.keys) this.unknownKey(at, key, known);
       return;
     }
-    const params: { readonly hint?: string } = issue.code === 'custom' ? (issue.params ?? {}) : {};
-    this.problem(at, issue.message, params.hint);
+    this.problem(at, issue.message, { hint: '', ...(issue.code === 'custom' && issue.params) });
   }
 
   #strays(): Problem[] {

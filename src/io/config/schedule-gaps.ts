@@ -23,6 +23,7 @@ import {
   peopleOfShift,
   shiftNumber,
 } from '../../projections/fold/alerting/on-call/schedules/schedules.ts';
+import { adviceOf, type Advice } from '../base/lib/text/form-messages.ts';
 import { DAY_MS, MINUTE_MS, SECOND_MS } from '../base/lib/time/durations.ts';
 import { localTimeIn } from '../base/lib/time/zone.ts';
 import type { Problem } from './problems.ts';
@@ -46,7 +47,7 @@ const LAST_MINUTE = 1_439;
 const LOCAL_TIMES_MAX = 100_000;
 
 /** The position of a schedule in its file. */
-export type SchedulePosition = Omit<Problem, 'message' | 'hint'>;
+export type SchedulePosition = Omit<Problem, 'message' | 'hint' | 'inForm'>;
 
 /**
  * Returns a warning for each schedule that has a gap. `places` has the positions of the schedules, in the same order.
@@ -63,9 +64,13 @@ export async function warnOfGaps(
     const gap = await search.first(schedule, now - (now % SECOND_MS));
     const place = places[i];
     if (gap === null || place === undefined) continue;
-    const when = timeText(gap, offsetAt(gap, schedule.zone, timeIn));
-    const message = `nobody is on call in the schedule "${schedule.name}" at ${when}`;
-    warnings.push({ ...place, message, hint: hintFor(config, schedule, [now, gap], timeIn) });
+    const at = (offset: number): string =>
+      `nobody is on call in the schedule "${schedule.name}" at ${timeText(gap, offset)}`;
+    const { hint, inForm } = adviceOf(hintFor(config, schedule, [now, gap], timeIn));
+    const message = at(offsetAt(gap, schedule.zone, timeIn));
+    // A form shows the time in the zone of the page, so it needs no local time.
+    const parts = { ...inForm, field: 'rotations', message: at(0) };
+    warnings.push({ ...place, message, hint, inForm: parts });
   }
   return warnings;
 }
@@ -75,7 +80,7 @@ function hintFor(
   schedule: OnCallSchedule,
   [now, gap]: readonly [number, number],
   timeIn: LocalTimeIn,
-): string {
+): Advice {
   const endsAMinuteEarly = intervalsIn(config, schedule).find(({ parts }) =>
     parts.some(
       ({ times, zone }) =>
@@ -83,13 +88,17 @@ function hintFor(
     ),
   );
   if (endsAMinuteEarly !== undefined) {
-    return `end_time is not included: write '24:00' in place of '23:59' in the time interval "${endsAMinuteEarly.name}"`;
+    const rest = `is not included: write '24:00' in place of '23:59' in the time interval "${endsAMinuteEarly.name}"`;
+    return { hint: `end_time ${rest}`, inForm: { hint: `the time under “Until” ${rest}` } };
   }
   const shown = latestLocalTime(gap, schedule.zone, timeIn);
   // A rotation that applies during a gap must be on an empty turn.
   const [empty] = examineRotations(config, schedule, { at: gap, shown }, timeIn).active;
   if (empty !== undefined) {
-    return `rotations[${schedule.rotations.indexOf(empty)}] has an empty turn at that time; if that is not intended, put a person into the turn`;
+    const rest =
+      'has an empty turn at that time; if that is not intended, put a person into the turn';
+    const key = `rotations[${schedule.rotations.indexOf(empty)}]`;
+    return { hint: `${key} ${rest}`, inForm: { hint: `a rotation ${rest}` } };
   }
   const hint = 'add a rotation that covers this time';
   const moved = movedZones(config, schedule, [now, gap], timeIn);

@@ -17,7 +17,6 @@ import {
   withNotified,
   withSummary,
 } from '../../../src/io/web/views/definitions/editor/draft.ts';
-import { problemsOf } from '../../../src/io/web/views/definitions/editor/problems.ts';
 import { readYaml } from '../../../src/io/web/views/definitions/editor/read-yaml.ts';
 import { keysText, sectionText } from '../../../src/io/web/views/definitions/words.ts';
 
@@ -148,21 +147,4 @@ describe('the text of a definition', () => {
   ])('is refused as %j', (text, words) =>
     expect(readYaml(text, 'checks')).toEqual({ problem: expect.stringMatching(words) }),
   );
-});
-
-it('a refusal is split by the keys that it names', () => {
-  const problems = problemsOf('For: is wrong; or so; routes[0].receiver: unknown (hint: "a").');
-  expect(problems).toEqual([
-    { key: 'for', text: 'for: is wrong; or so' },
-    { key: 'routes', text: 'routes[0].receiver: unknown (hint: "a").' },
-  ]);
-  expect(problemsOf('Check: above.b: is wrong.')[0]?.key).toBe('above');
-  expect(problemsOf('The check: has no condition (hint: add one).')).toEqual([
-    { key: '', text: 'The check has no condition. Add one.' },
-  ]);
-  const clashes = [
-    'The check and the heartbeat "a" would raise the same alert: rename one.',
-    'The heartbeats "a" and "b" have the same key: give each its own.',
-  ];
-  expect(clashes.map((each) => problemsOf(each)[0]?.key)).toEqual(['name', 'key']);
 });

@@ -4,7 +4,8 @@
  */
 
 import { expect, it } from 'vitest';
-import type { FormKind } from '../../../src/io/base/ports/forms.ts';
+import { detailOf, partsOf } from '../../../src/io/base/lib/text/form-messages.ts';
+import type { FormKind, FormMessage } from '../../../src/io/base/ports/forms.ts';
 import { formOf } from '../../../src/io/config/forms/form.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { INTEGRATIONS } from '../../../src/io/connectors/notify/registry.ts';
@@ -15,10 +16,11 @@ import {
 import type { WebSettings } from '../../../src/io/daemon/http/auth/web-settings.ts';
 import { waysInWarnings } from '../../../src/io/daemon/http/sign-in/ways-in.ts';
 import type { ChangeWarnings } from '../../../src/io/service/api/definitions.ts';
+import { PROBLEM_JSON, type ProblemParts } from '../../../src/io/service/api/problems.ts';
 import { CHECK_FORM } from '../../../src/io/web/views/definitions/editor/check-form.ts';
 import { problemsOf } from '../../../src/io/web/views/definitions/editor/problems.ts';
 import { faultOf } from '../../../src/io/web/views/definitions/forms/faults.ts';
-import { warningOf } from '../../../src/io/web/views/definitions/warnings/words.ts';
+import { warningOf, warningsIn } from '../../../src/io/web/views/definitions/warnings/words.ts';
 import { FOLD_RULES } from '../../../src/projections/fold/state/fold-rules.ts';
 import { Company, person, weekly } from '../daemon/http/people/company.ts';
 
@@ -166,45 +168,98 @@ const formFor = (path: string) => {
   return kind === 'checks' ? CHECK_FORM : formOf(kind);
 };
 
-async function errorLines(company: Company, [path, draft]: Change): Promise<string[]> {
-  const [status, json] = await company.send('PUT', `definitions/${path}`, draft);
-  expect([path, status]).toEqual([path, 400]);
-  return problemsOf(`${String(json).replace(/^./, (first) => first.toUpperCase())}.`).map(
-    (problem) => {
-      if (problem.key === '') return `above the form | ${problem.text}`;
-      if (path.startsWith('checks/')) return `${problem.key} | ${problem.text}`;
-      const fault = faultOf(formFor(path), draft, problem);
-      return `${fault.path.join('.')} | ${fault.text}`;
-    },
-  );
+/** Sends a request as the browser does. */
+async function ask<T>(company: Company, method: string, path: string, body: unknown): Promise<T> {
+  const headers = { Accept: PROBLEM_JSON };
+  const request = { method, headers, body: JSON.stringify(body) };
+  return (await company.harness.request(`/tocsin/v1/definitions/${path}`, request)).json() as T;
 }
 
-function warningLine(path: string, warning: string): string {
-  const { path: field, remedy, text, title } = warningOf(warning, formFor(path));
-  const button = remedy === undefined ? '' : ` | ${JSON.stringify(remedy)}`;
-  return `${field.join('.') || 'above the form'} (${title}) | ${text.replace(/\S+ local time \((\S+Z)\)/, '$1')}${button}`;
+/** The place, the text and the button of one message. */
+type Shown = readonly [place: string, text: string, ...button: string[]];
+
+function shownErrors([path, draft]: Change, problems: readonly FormMessage[]): readonly Shown[] {
+  return problemsOf({ message: '', parts: { problems } }).map((problem) => {
+    if (problem.key === '') return ['above the form', problem.text];
+    if (path.startsWith('checks/')) return [problem.key, problem.text];
+    const fault = faultOf(formFor(path), draft, problem);
+    return [fault.path.join('.'), fault.text];
+  });
 }
 
-async function warningLines(company: Company, [path, definition, name]: Change): Promise<string[]> {
-  const body = { definition, name };
-  const answer = await company.ok<ChangeWarnings>('POST', `definitions/${path}/dry-run`, body);
-  expect(answer.refusal).toBeUndefined();
-  return answer.warnings.map((each) => warningLine(path, each));
+function shownWarning(path: string, parts: FormMessage): Shown {
+  const { path: field, remedy, text, title } = warningOf(parts, formFor(path));
+  const place = `${field.join('.') || 'above the form'} (${title})`;
+  return remedy === undefined ? [place, text] : [place, text, JSON.stringify(remedy)];
+}
+
+interface Case {
+  readonly heading: unknown;
+  readonly messages: readonly FormMessage[];
+  readonly show: (messages: readonly FormMessage[]) => readonly Shown[];
+}
+
+function caseOfWarnings(heading: unknown, path: string, messages: readonly FormMessage[]): Case {
+  return { heading, messages, show: (all) => all.map((each) => shownWarning(path, each)) };
+}
+
+async function allCases(): Promise<readonly Case[]> {
+  const [company, earlier] = [await openCompany(), await openEarlierCompany()];
+  const cases: Case[] = [];
+  for (const change of REFUSED) {
+    const { problems = [] } = await ask<ProblemParts>(company, 'PUT', change[0], change[1]);
+    cases.push({ heading: change, messages: problems, show: (all) => shownErrors(change, all) });
+  }
+  for (const change of [...WARNED, ...WARNED_BEFORE_FINALIZING]) {
+    const [path, definition, name] = change;
+    const asked = WARNED.includes(change) ? company : earlier;
+    const answer = await ask<ChangeWarnings>(asked, 'POST', `${path}/dry-run`, {
+      definition,
+      name,
+    });
+    expect(warningsIn(answer).map(detailOf)).toEqual(answer.warnings);
+    cases.push(caseOfWarnings(change, path, warningsIn(answer)));
+  }
+  for (const [kind, warnings] of warningsOfWebSettings())
+    cases.push(caseOfWarnings(kind, kind, warnings.map(partsOf)));
+  return cases;
 }
 
 it('shows each error and warning as recorded', async () => {
-  const company = await openCompany();
-  const lines: string[] = [];
-  const add = (heading: unknown, shown: readonly string[]): void =>
-    void lines.push(JSON.stringify(heading), ...shown.map((each) => `  ${each}`));
-  for (const change of REFUSED) add(change, await errorLines(company, change));
-  for (const change of WARNED) add(change, await warningLines(company, change));
-  const earlier = await openEarlierCompany();
-  for (const change of WARNED_BEFORE_FINALIZING) add(change, await warningLines(earlier, change));
-  for (const [kind, warnings] of warningsOfWebSettings())
-    add(
-      kind,
-      warnings.map((each) => warningLine(kind, each)),
-    );
+  const lines = (await allCases()).flatMap(({ heading, messages, show }) => [
+    JSON.stringify(heading),
+    ...show(messages).map((each) => `  ${each.join(' | ')}`),
+  ]);
   await expect(`${lines.join('\n')}\n`).toMatchFileSnapshot('form-messages.txt');
+});
+
+it('keeps the field and the button of every message that is reworded', async () => {
+  // These words look like a key and like a remedy, and must count as neither.
+  const words = { detail: 'name: other words', message: 'name: other words', hint: "write 'x'" };
+  const withoutText = ([place, , ...button]: Shown): readonly string[] => [place, ...button];
+  for (const { messages, show } of await allCases()) {
+    const reworded = messages.map((each) => ({ ...each, ...words }));
+    expect(show(reworded).map(withoutText)).toEqual(show(messages).map(withoutText));
+  }
+});
+
+it('shows the whole sentence of an earlier member above the form', () => {
+  const message = 'Cron: is wrong; grace: is missing.';
+  expect(problemsOf({ message, parts: {} })).toEqual([{ key: '', text: message }]);
+  const warnings = warningsIn({ warnings: ["cron: is odd (hint: write '0 3 * * *')"] });
+  expect(warnings.map((each) => shownWarning('heartbeats', each))).toEqual([
+    ['above the form ()', "Cron: is odd (hint: write '0 3 * * *')."],
+  ]);
+});
+
+it('sends a refusal as the same sentence with and without its parts, and sends no secret', async () => {
+  const company = await Company.open();
+  const definition = { webhook_configs: [{ url: 'hunter2' }, {}] };
+  const [, sentence] = await company.send('PUT', 'definitions/people/x', definition);
+  const refused = await ask<ProblemParts>(company, 'PUT', 'people/x', definition);
+  const dryRun = await ask<ChangeWarnings>(company, 'POST', 'people/x/dry-run', { definition });
+
+  expect(refused.problems?.map(detailOf).join('; ')).toBe(sentence);
+  expect([dryRun.refusal, dryRun.refusalParts]).toEqual([sentence, refused.problems]);
+  expect(JSON.stringify(refused)).not.toContain('hunter2');
 });

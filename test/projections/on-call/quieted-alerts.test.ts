@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
+import { detailOf } from '../../../src/io/base/lib/text/form-messages.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { quietedAlertWarnings } from '../../../src/io/service/queries/on-call/quieted-alerts.ts';
 import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
@@ -35,7 +36,7 @@ const firing = (config = file()) => new Scenario({ config }).push(A).at('1:00');
 
 function warningsOf(scenario: Scenario, edited: Config): readonly string[] {
   const before = scenario.state;
-  return runToCompletion(quietedAlertWarnings(before, scenario.config(edited).state));
+  return runToCompletion(quietedAlertWarnings(before, scenario.config(edited).state)).map(detailOf);
 }
 
 it.each([{ policy: 'daytime' }, { urgency: 'low' }])(

@@ -7,7 +7,7 @@ import type { Config } from '../../../commands/config/config.ts';
 import type { Definition, DefinitionKind } from '../../../commands/config/definitions.ts';
 import type { DefinitionRefusal } from '../../../projections/fold/admin/definitions/refusals.ts';
 import type { State } from '../../../projections/fold/state/state.ts';
-import type { Providers } from './forms.ts';
+import type { FormMessage, Providers, Warning } from './forms.ts';
 import type { Proposed } from './ingest.ts';
 import type { Principal } from './principal.ts';
 
@@ -56,9 +56,9 @@ export type DefinitionsChanged =
       readonly state: State;
       /** The configuration with the changes. After a dry run, `state` is `before`, and only this has the changes. */
       readonly config: Config;
-      readonly warnings: readonly string[];
+      readonly warnings: readonly Warning[];
       /** The `warnings` about what the change does to alerts, pages and tokens, without the warnings about a definition's content. */
-      readonly consequences: readonly string[];
+      readonly consequences: readonly Warning[];
     }
   | {
       readonly ok: false;
@@ -72,12 +72,14 @@ export type DefinitionsChanged =
         | 'too-early'
         | Extract<Proposed, { readonly ok: false }>['code'];
       readonly message: string;
+      /** The parts of `message`, if a form can show them at its fields. */
+      readonly problems?: readonly FormMessage[];
     };
 
 export type ValidatedDraft =
   | (Pick<Definition, 'model' | 'routes'> & {
       readonly ok: true;
-      readonly warnings: readonly string[];
+      readonly warnings: readonly Warning[];
     })
   | Extract<DefinitionsChanged, { readonly ok: false }>;
 

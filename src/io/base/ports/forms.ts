@@ -92,3 +92,37 @@ export interface Hint extends Pick<FormField, Wording | Behaviour> {
   /** The hints for the keys of a group, in the order of their fields. A key with null has no field. */
   readonly keys?: Readonly<Record<string, Hint | null>>;
 }
+
+/** The errors and warnings that a form treats specially. A released code never changes. */
+export const MESSAGE_CODES = [
+  'required',
+  'needs-channel',
+  'ping-url-changes',
+  'shift-moves',
+  'own-backup',
+  'backup-offer',
+  'shift-while-away',
+  'no-cover',
+  'unopened-invitation',
+  'policy-lost',
+  'alerts-end',
+  'acknowledger-removed',
+  'account-ends',
+  'no-admin',
+] as const;
+
+export type MessageCode = (typeof MESSAGE_CODES)[number];
+
+/** An error or a warning in parts. `formMessageSchema` of the API describes each part. */
+export interface FormMessage {
+  readonly detail: string;
+  readonly path: string;
+  readonly field?: string | undefined;
+  readonly message: string;
+  readonly hint: string;
+  readonly code?: MessageCode | undefined;
+  readonly remedy?: { readonly value?: string | undefined } | undefined;
+}
+
+/** A warning may be a plain sentence if it has no field, and if its words suit a form. */
+export type Warning = string | FormMessage;

@@ -9,6 +9,7 @@ import type {
 import { compileFormula } from '../../../projections/fold/sources/conditions/formula.ts';
 import { globOfCheck } from '../../../projections/fold/state/match/exclusions.ts';
 import type { Glob } from '../../../projections/fold/state/match/glob.ts';
+import type { FormMessage } from './forms.ts';
 
 export const PREVIEW_LIMITS = {
   /** The most series that the check may select. */
@@ -50,12 +51,12 @@ export interface PreviewedCheck {
   /** The other definitions from the request that the check needs and that the cluster does not have. */
   readonly others: readonly DefinitionChange[];
   /** The warnings from reading the definitions. */
-  readonly warnings: readonly string[];
+  readonly warnings: readonly FormMessage[];
 }
 
 export type ReadPreviewed =
   | ({ readonly ok: true } & PreviewedCheck)
-  | { readonly ok: false; readonly message: string };
+  | { readonly ok: false; readonly message: string; readonly problems?: readonly FormMessage[] };
 
 export interface PreviewQuery extends Omit<PreviewedCheck, 'others'> {
   /** The ends of the range, as the user wrote them. */

@@ -9,8 +9,10 @@
 import { z } from 'zod';
 import { LIMITS } from '../../../commands/limits.ts';
 import { bad, good, type Parsed } from '../lib/parsed.ts';
+import { adviceOf, type Advice } from '../lib/text/form-messages.ts';
 import { DURATION, GO_DURATION, parseDuration, parseGoDuration } from '../lib/time/durations.ts';
 import { jsonSchemaOf, matching, orNull, TEXT, writtenAs, type JsonSchema } from './json-schema.ts';
+import { required } from './missing-keys.ts';
 import { numberHint } from './number-hint.ts';
 import { isFields, Scalar, type Fields, type Value } from './tree.ts';
 import { parseHttpUrl, parseProxyUrl } from './urls.ts';
@@ -69,7 +71,7 @@ export function list<T>(item: z.ZodType<T>, zero?: T) {
   const read = schemaFromCheck<unknown[]>((value) =>
     Array.isArray(value)
       ? good(value)
-      : bad(`${must(value)} be a list`, 'write [a, b] or one "- item" a line'),
+      : mustBe(value, 'a list', 'write [a, b] or one "- item" a line'),
   ).pipe(z.array(orZero(item, zero)));
   writtenAs(read, () => ({ type: ['array'], items: jsonSchemaOf(orZero(item, zero)) }));
   return withStoredForm(read, () => z.array(storedForm(item)));
@@ -194,7 +196,7 @@ export function leaf<T>(
 ): z.ZodType<T> {
   const leafOf = schemaFromCheck((value) => {
     if (value instanceof Scalar) return read(value.text, value);
-    return bad(`${must(value)} be a single value`);
+    return mustBe(value, 'a single value');
   });
   return withStoredForm(
     writtenAs(leafOf, () => written),
@@ -213,7 +215,7 @@ export function text(lengthMax: number): z.ZodType<string> {
 /** A string that is not empty. */
 export function name(lengthMax: number): z.ZodType<string> {
   return leaf((value) => {
-    if (value === '') return bad('is empty');
+    if (value === '') return bad('is empty', required());
     if (value.length <= lengthMax) return good(value);
     return bad(`has ${value.length} characters; the limit is ${lengthMax}`);
   });
@@ -396,9 +398,9 @@ export function refuse(
   context: z.core.$RefinementCtx,
   path: readonly (string | number)[],
   message: string,
-  hint = '',
+  advice: Advice = '',
 ): void {
-  context.addIssue({ code: 'custom', message, params: { hint }, path: [...path] });
+  context.addIssue({ code: 'custom', message, params: adviceOf(advice), path: [...path] });
 }
 
 /** Whether a key is set. As in Go, an empty string counts as absent. */
@@ -413,8 +415,8 @@ function schemaFromCheck<T>(check: (value: unknown) => Parsed<T>) {
 
 function valueOrIssue<T>(parsed: Parsed<T>, input: unknown, context: z.core.$RefinementCtx): T {
   if (parsed.ok) return parsed.value;
-  const { message, hint } = parsed;
-  context.issues.push({ code: 'custom', message, params: { hint }, input });
+  const { message, hint, inForm } = parsed;
+  context.issues.push({ code: 'custom', message, params: { hint, inForm }, input });
   return z.NEVER;
 }
 
@@ -434,9 +436,10 @@ function inner<T>(
 }
 
 function checkMap(value: unknown): Parsed<Fields> {
-  return isFields(value) ? good(value) : bad(`${must(value)} be a map (key: value)`);
+  return isFields(value) ? good(value) : mustBe(value, 'a map (key: value)');
 }
 
-function must(value: unknown): string {
-  return value === undefined || value === null ? 'is missing; it must' : 'must';
+function mustBe(value: unknown, shape: string, hint = ''): Parsed<never> {
+  if (value !== undefined && value !== null) return bad(`must be ${shape}`, hint);
+  return bad(`is missing; it must be ${shape}`, required(hint));
 }

@@ -9,8 +9,10 @@
 import type { z } from 'zod';
 import { LIMITS } from '../../../commands/limits.ts';
 import { bad, good } from '../lib/parsed.ts';
+import type { Advice } from '../lib/text/form-messages.ts';
 import { pastedNumber, storedNumber } from '../lib/text/pasted-number.ts';
 import { asObject, exclusive, leaf, maybe, refuse, secret, text, url } from './fields.ts';
+import { requireHereOrGlobal } from './missing-keys.ts';
 import { isFields, Scalar, scalarText, type Fields, type Value } from './tree.ts';
 
 const someText = maybe(text(LIMITS.labelValue));
@@ -138,6 +140,8 @@ function suits(channel: Fields, key: string, value: string): boolean {
 }
 
 /** Returns the fix for a channel that lacks `key`, which a provider could supply. */
-export function providerHint(type: string, key: string): string {
-  return `add ${key} here, or ${type}_${key} to global; a channel inherits from global only if it has no api_url, credentials or http_config of its own`;
+export function providerHint(type: string, key: string): Advice {
+  const rule =
+    '; a channel inherits from global only if it has no api_url, credentials or http_config of its own';
+  return requireHereOrGlobal(key, `${type}_${key}`, rule);
 }

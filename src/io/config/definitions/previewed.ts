@@ -21,7 +21,7 @@ import {
   comingOf,
   readDefinition,
   refusedDefinition,
-  warningSentenceOf,
+  warningPartsOf,
   type DefinitionContext,
   type ReadDefinition,
 } from './read.ts';
@@ -44,10 +44,12 @@ export function readPreviewed(
     (written[kind] ?? []).map((item) => ({ kind, name: nameOf(item), item })),
   );
   const context = { applied, classicNames, coming: comingOf(assumed) };
-  if (check['name'] instanceof Object) return { ok: false, message: 'check: name: must be a text' };
   const name = nameOf(check) || UNNAMED;
-  const read = readItem('checks', name, { ...check, name }, context);
-  if (!read.ok) return { ok: false, message: `check: ${read.message}` };
+  const read =
+    check['name'] instanceof Object
+      ? refusedDefinition('checks', [{ path: 'name', message: 'must be a text', hint: '' }])
+      : readItem('checks', name, { ...check, name }, context);
+  if (!read.ok) return { ok: false, message: `check: ${read.message}`, problems: read.parts };
   const byKey = new Map(
     assumed.toReversed().map((each) => [definitionKey(each.kind, each.name), each]),
   );
@@ -71,7 +73,7 @@ export function readPreviewed(
     others.push({ kind, name: own, expected: null, definition: other.definition });
     for (const each of usesOf(other.definition)) uses.add(each);
   }
-  const warnings = read.warnings.map((each) => warningSentenceOf('checks', each));
+  const warnings = read.warnings.map((each) => warningPartsOf('checks', each));
   return { ok: true, name, definition: read.definition, others, warnings };
 }
 

@@ -37,9 +37,11 @@ import {
 } from '../../../projections/fold/state/match/regexps.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../projections/fold/state/state-limits.ts';
 import { keyHashOf } from '../../base/lib/key-hash.ts';
+import { detailOf, worded } from '../../base/lib/text/form-messages.ts';
 import { isObject, jsonObject } from '../../base/lib/text/json-values.ts';
 import { storedNumber } from '../../base/lib/text/pasted-number.ts';
 import { durationText } from '../../base/lib/time/durations.ts';
+import type { FormMessage } from '../../base/ports/forms.ts';
 import { GLOBAL_DEFAULTS, type GlobalSettings } from '../../base/schema/global.ts';
 import type { JsonSchema } from '../../base/schema/json-schema.ts';
 import { NUMBER_KEYS } from '../../base/schema/providers.ts';
@@ -94,7 +96,7 @@ export interface DefinitionContext {
  * A problem of one definition. `path` is relative to the definition, and is empty if the problem concerns the whole
  * definition.
  */
-export type DefinitionProblem = Pick<Problem, 'path' | 'message' | 'hint'>;
+export type DefinitionProblem = Pick<Problem, 'path' | 'message' | 'hint' | 'inForm'>;
 
 export type ReadDefinition =
   | {
@@ -111,6 +113,8 @@ interface RefusedDefinition {
   readonly problems: readonly DefinitionProblem[];
   /** The problems, joined into one message. */
   readonly message: string;
+  /** The parts of the problems that `message` names. */
+  readonly parts: readonly FormMessage[];
 }
 
 const PROBLEMS_NAMED = 20;
@@ -217,38 +221,49 @@ export function refusedDefinition(
   found: readonly DefinitionProblem[],
 ): RefusedDefinition {
   const problems = found.map(withinItem);
-  const named = problems.slice(0, PROBLEMS_NAMED).map((each) => sentenceOf(kind, each));
-  const more = problems.length - named.length;
-  return {
-    ok: false,
-    problems,
-    message: named.join('; ') + (more > 0 ? `; and ${more} more` : ''),
-  };
+  const parts = problems.slice(0, PROBLEMS_NAMED).map((each) => problemPartsOf(kind, each));
+  const more = problems.length - parts.length;
+  if (more > 0) parts.push(worded(`and ${more} more`));
+  return { ok: false, problems, parts, message: parts.map(detailOf).join('; ') };
 }
 
-/** Formats a problem, such as `routes[0].receiver: there is no receiver "x" (hint: did you mean "y"?)`. */
-function sentenceOf(kind: DefinitionKind, problem: DefinitionProblem): string {
-  const { hint, message, path } = withinItem(problem);
-  const place = path === '' ? `the ${singular(kind)}` : path;
-  return `${place}: ${message}${hint === '' ? '' : ` (hint: ${hint})`}`.toWellFormed();
+/** Matches a message that begins with a verb, such as `has no condition`. Its subject is the place before the colon. */
+const LACKS_SUBJECT = /^(?:has|is|must|needs) /;
+const WARNING_LACKS_SUBJECT = /^(?:is|has|expects|uses|can|may) /;
+
+/** Words a problem, such as `routes[0].receiver: there is no receiver "x" (hint: did you mean "y"?)`. */
+function problemPartsOf(kind: DefinitionKind, problem: DefinitionProblem): FormMessage {
+  const whole = `the ${singular(kind)}`;
+  const parts = partsAt(problem, `${whole}: `);
+  const lacksSubject = parts.path === '' && LACKS_SUBJECT.test(parts.message);
+  return lacksSubject ? { ...parts, message: `${whole} ${parts.message}` } : parts;
 }
 
 /**
- * Formats a warning like {@link sentenceOf}. But a warning about the whole definition gets no place if its message
- * already names the definition, as in `nobody is on call in the schedule "x"`.
+ * Words a warning like a problem. But a warning about the whole definition gets no place if its message already names
+ * the definition, as in `nobody is on call in the schedule "x"`.
  */
-export function warningSentenceOf(kind: DefinitionKind, warning: DefinitionProblem): string {
-  const sentence = sentenceOf(kind, warning);
+export function warningPartsOf(kind: DefinitionKind, warning: DefinitionProblem): FormMessage {
   const whole = `the ${singular(kind)}`;
-  const isNamedTwice = withinItem(warning).path === '' && warning.message.includes(`${whole} "`);
-  return isNamedTwice ? sentence.slice(`${whole}: `.length) : sentence;
+  const parts = partsAt(
+    withinItem(warning),
+    warning.message.includes(`${whole} "`) ? '' : `${whole}: `,
+  );
+  return { ...parts, message: parts.message.replace(WARNING_LACKS_SUBJECT, 'this $&') };
+}
+
+/** `whole` begins the sentence if the problem has no path. */
+function partsAt({ hint, inForm, message, path }: DefinitionProblem, whole: string): FormMessage {
+  const parts = worded(message, hint, { ...inForm, path });
+  return { ...parts, detail: ((path === '' ? whole : '') + parts.detail).toWellFormed() };
 }
 
 function withinItem(problem: DefinitionProblem): DefinitionProblem {
-  const { hint, message, path } = problem;
+  const { hint, inForm, message, path } = problem;
   // A problem that the `Reader` found has a line, and its path begins with a section such as `checks[0]`. Remove that
   // prefix.
-  return { path: 'line' in problem ? path.replace(/^\w+\[0\]\.?/, '') : path, message, hint };
+  const within = 'line' in problem ? path.replace(/^\w+\[0\]\.?/, '') : path;
+  return { path: within, message, hint, ...(inForm && { inForm }) };
 }
 
 interface Reading {

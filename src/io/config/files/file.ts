@@ -113,7 +113,7 @@ export async function readConfigFile(
     ...(now === undefined
       ? []
       : await warnOfRotations(command.config, read.schedulePositions, now)),
-  ];
+  ].map(({ inForm: _inForm, ...warning }: Problem) => warning);
   return { ...read, command, warnings, summary: summaryOf(command.config) };
 }
 

@@ -13,6 +13,7 @@ import {
 import { annotationsFrom } from '../../../commands/labels.ts';
 import { LIMITS } from '../../../commands/limits.ts';
 import { bad, good } from '../../base/lib/parsed.ts';
+import { writeValue } from '../../base/lib/text/form-messages.ts';
 import { DAY_MS, SECOND_MS } from '../../base/lib/time/durations.ts';
 import {
   fields,
@@ -24,6 +25,7 @@ import {
   text,
   whole,
 } from '../../base/schema/fields.ts';
+import { required } from '../../base/schema/missing-keys.ts';
 import type { Path } from '../../base/schema/tree.ts';
 import type { LabelFields } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
@@ -100,7 +102,7 @@ export function readIntakes(reader: Reader, routes: IntakeRoutes[]): Pick<Config
 function readIntake(reader: Reader, given: Given, path: Path, keys: Keys): Intake {
   if ((given.key ?? given.key_file) === undefined) {
     const message = 'is missing, and no tool can send to an intake without its key';
-    reader.problem([...path, 'key'], message, KEY_HINT);
+    reader.problem([...path, 'key'], message, required(KEY_HINT));
   }
   checkLabels(reader, given, [...path, 'labels']);
   return {
@@ -147,7 +149,7 @@ function readMapping(reader: Reader, given: NonNullable<Given['mapping']>, path:
     if (!/^\s*(?:(?:eq|ne|not) |\$?\.\w)/.test(mapping[key]) || mapping[key].includes('{{'))
       continue;
     const message = 'is the same text for every body, because it has no {{ }}';
-    reader.warning([...path, key], message, `write '{{ ${mapping[key].trim()} }}'`);
+    reader.warning([...path, key], message, writeValue(`{{ ${mapping[key].trim()} }}`));
   }
   return mapping;
 }

@@ -30,6 +30,7 @@ import {
   whole,
 } from '../../base/schema/fields.ts';
 import { matching, TEXT } from '../../base/schema/json-schema.ts';
+import { required } from '../../base/schema/missing-keys.ts';
 import type { LabelFields } from '../label-fields.ts';
 import { zoneField } from './location.ts';
 import { teamKey } from './teams.ts';
@@ -115,7 +116,7 @@ function atMost<T>(max: number, item: z.ZodType<T>) {
 
 function oneTo<T>(max: number, item: z.ZodType<T>) {
   return atMost(max, item).superRefine(({ length }, context) => {
-    if (length === 0) refuse(context, [], 'is an empty list', 'add at least one item');
+    if (length === 0) refuse(context, [], 'is an empty list', required('add at least one item'));
   });
 }
 
@@ -197,7 +198,8 @@ export const escalationFields = fields({
 /** Returns the schemas of the delivery keys that Tocsin adds to receivers and people. */
 export function deliveryFields({ matchers }: LabelFields) {
   const except = matchers.superRefine(({ length }, context) => {
-    if (length === 0) refuse(context, [], 'is an empty list', 'add a matcher, or remove the key');
+    if (length === 0)
+      refuse(context, [], 'is an empty list', required('add a matcher, or remove the key'));
   });
   return {
     deliver_within: maybe(period),

@@ -164,7 +164,8 @@ function readShiftNotice(
   if (integrations.length > 0 && quietIntegrations(integrations).length === 0) {
     const message =
       'this person gets no shift notices, because a notice is never a call or an incident';
-    reader.warning(at, message, 'add a channel that sends messages, and that has no after');
+    const fix = 'add a channel that sends messages, and that has no';
+    reader.warning(at, message, { hint: `${fix} after`, inForm: { hint: `${fix} delay` } });
   }
   return { shiftNoticeMs };
 }
@@ -185,15 +186,19 @@ function readReceiver(value: Fields, path: Path, context: Context): Receiver {
       .map(([item, at], position): Item => ({ schema, position, value: item, path: at }));
   });
   const immediate = items.filter((item) => keyOf(item, 'after') === null);
-  const needs = `the person "${receiverName}" needs a channel`;
+  const needsChannel = (which: string, hint: string): void =>
+    reader.problem(path, `the person "${receiverName}" needs a channel ${which}`, {
+      hint,
+      inForm: { code: 'needs-channel', message: `a person needs a channel ${which}` },
+    });
   if (isPerson && items.length === 0) {
     context.names.withoutChannels.add(receiverName);
   } else if (isPerson && immediate.length === 0) {
     const hint = 'remove "after" from one channel, or add a channel without it';
-    reader.problem(path, `${needs} that notifies at once`, hint);
+    needsChannel('that notifies at once', hint);
   } else if (isPerson && immediate.every((item) => scalarText(keyOf(item, 'urgency')) === 'low')) {
     const hint = 'remove "urgency: low" from a channel that has no "after", or add a channel';
-    reader.problem(path, `${needs} that takes urgent pages at once`, hint);
+    needsChannel('that takes urgent pages at once', hint);
   }
   const integrations = items.flatMap((item) => readItem(item, context) ?? []);
   const bundle = isPerson
@@ -279,9 +284,12 @@ function readItem(item: Item, context: Context): Integration | undefined {
     ...(urgency !== undefined && { urgency }),
   };
   if (urgency === 'low' && !serves(stored, { urgency })) {
-    const message =
-      'no policy uses this channel, because low urgency places no call and uses no channel with after';
-    reader.warning([...path, 'urgency'], message, 'remove urgency: low');
+    const why =
+      'no policy uses this channel, because low urgency places no call and uses no channel with';
+    reader.warning([...path, 'urgency'], `${why} after`, {
+      hint: 'remove urgency: low',
+      inForm: { message: `${why} a delay`, hint: 'remove it', remedy: {} },
+    });
   }
   return wantsAcknowledgements(reader, item, stored)
     ? { ...stored, sendAcknowledged: true }
@@ -338,12 +346,12 @@ function readIntegration(
   const chosen = (answering && schema.item.safeParse(answering).data) ?? read;
   const settings = chosen.settings(global.settings);
   if (!settings.ok) {
-    reader.problem(path, settings.message, settings.hint);
+    reader.problem(path, settings.message, settings);
     return undefined;
   }
   const ofServer = otherServerWarning(schema.type, written, global.settings);
   for (const warning of [schema.warning?.(settings.value), ofServer])
-    if (warning) reader.warning(path, warning.message, warning.hint);
+    if (warning) reader.warning(path, warning.message, warning);
   warnOfIntegration(reader, schema.type, value, path);
   const located = withFilesIn(posix.dirname(reader.file), settings.value);
   return { sendResolved: read.sendResolved, settings: jsonOf(located) };

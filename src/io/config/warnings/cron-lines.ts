@@ -1,19 +1,20 @@
 /** Warns of cron expressions that are valid but are commonly misunderstood. */
 
+import { writeValue, type Advice } from '../../base/lib/text/form-messages.ts';
 import type { CronExpression } from '../../base/lib/time/cron-expression.ts';
 import type { Path } from '../../base/schema/tree.ts';
 import type { Reader } from '../reader.ts';
 
 export function warnOfCron(reader: Reader, cron: CronExpression, path: Path): void {
   const [minute = '', hour = '', day = '', month = '', weekday = ''] = cron.written;
-  const warn = (message: string, hint: string): void => reader.warning(path, message, hint);
+  const warn = (message: string, hint: Advice): void => reader.warning(path, message, hint);
   const isOpen = (field: string): boolean => /^[*?]/.test(field);
   // Do not warn of a range of hours: `* 9-17 * * 1-5` is the usual way to say "every minute in office hours".
   if (minute === '*' && /^(?:\d+(?:,\d+)*|\*\/\d+)$/.test(hour)) {
     const once = ['0', hour, day, month, weekday].join(' ');
     warn(
       'expects a ping in every minute of these hours',
-      `for one ping in each of them, write '${once}'`,
+      writeValue(once, 'for one ping in each of them, '),
     );
   } else if (
     minute === '*' &&
@@ -21,7 +22,10 @@ export function warnOfCron(reader: Reader, cron: CronExpression, path: Path): vo
     [day, weekday].some((field) => /^\w+$/.test(field))
   ) {
     const once = ['0', '0', day, month, weekday].join(' ');
-    warn('expects a ping in every minute of that day', `for one ping at midnight, write '${once}'`);
+    warn(
+      'expects a ping in every minute of that day',
+      writeValue(once, 'for one ping at midnight, '),
+    );
   }
   for (const [field, unit, size, whole] of [
     [minute, 'm', 60, 'hour'],
@@ -31,13 +35,13 @@ export function warnOfCron(reader: Reader, cron: CronExpression, path: Path): vo
     if (step > size) {
       warn(
         `${field} starts again with each ${whole}, so it means 0 and expects a ping in every ${whole}`,
-        `cron does the same; for a job that really runs every ${step}${unit}, write interval: ${step}${unit} in place of cron`,
+        intervalHint(`${step}${unit}`, 'cron does the same; for a job that really runs'),
       );
     }
     if (!(step > size / 2 && step < size)) continue;
     warn(
       `${field} starts again with each ${whole}, so the pings are ${step}${unit} and ${size - step}${unit} apart in turn`,
-      `for a job that runs every ${step}${unit}, write interval: ${step}${unit} in place of cron`,
+      intervalHint(`${step}${unit}`, 'for a job that runs'),
     );
   }
   for (const range of cron.backwardRanges) {
@@ -65,4 +69,11 @@ export function warnOfCron(reader: Reader, cron: CronExpression, path: Path): vo
       'for the last day of each month, write L in place of 31',
     );
   }
+}
+
+function intervalHint(interval: string, job: string): Advice {
+  return {
+    hint: `${job} every ${interval}, write interval: ${interval} in place of cron`,
+    inForm: { hint: `${job} every ${interval}, choose “At an interval” with ${interval}` },
+  };
 }

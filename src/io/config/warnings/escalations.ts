@@ -13,12 +13,19 @@ import {
 import { serves } from '../../../projections/fold/alerting/on-call/urgency.ts';
 import { matches } from '../../../projections/fold/state/match/matching.ts';
 import { routingOf } from '../../../projections/fold/state/match/routing.ts';
+import type { Advice } from '../../base/lib/text/form-messages.ts';
 import type { Path } from '../../base/schema/tree.ts';
 import { pathText } from '../problems.ts';
 import type { Reader } from '../reader.ts';
 import type { AlertSource } from '../sections/own-routes.ts';
 import type { RouteTree } from '../sections/routes.ts';
 import { warnOfDoubleEscalations } from './double-escalations.ts';
+
+const NAME_SOMEBODY = 'name a person or a schedule; to delay the first step';
+const NOBODY_HINT: Advice = {
+  hint: `${NAME_SOMEBODY}, use group_wait on the route`,
+  inForm: { hint: `${NAME_SOMEBODY}, set “Wait before the first message” in the subscription` },
+};
 
 /** How many preceding siblings are examined to find out whether a route is unreachable. */
 const SIBLINGS_MAX = 100;
@@ -171,7 +178,7 @@ export function warnOfSteps(reader: Reader, config: Config): void {
         reader.warning(
           path,
           `this step notifies nobody, because the receiver "${notify[0]}" has no channels`,
-          'name a person or a schedule; to delay the first step, use group_wait on the route',
+          NOBODY_HINT,
         );
       }
       if (urgency === 'low') warnOfSkipped(reader, path, config, notify);
@@ -239,8 +246,10 @@ function lacksQuietChannel({ integrations }: Receiver): boolean {
   return integrations.length > 0 && !integrations.some((each) => serves(each, { urgency: 'low' }));
 }
 
-function quietChannelHint(name: string): string {
-  return `give "${name}" a channel that is no call, and has neither after nor urgency: high`;
+function quietChannelHint(name: string): Advice {
+  const fix = `give "${name}" a channel that is no call`;
+  const inForm = { hint: `${fix}, has no delay, and is not only for high urgency` };
+  return { hint: `${fix}, and has neither after nor urgency: high`, inForm };
 }
 
 /**

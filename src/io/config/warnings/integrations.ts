@@ -4,6 +4,7 @@
  */
 
 import { phoneNumber } from '../../../projections/fold/alerting/reload/phone-number.ts';
+import type { Advice } from '../../base/lib/text/form-messages.ts';
 import { lengthProblem } from '../../base/lib/text/pasted-number.ts';
 import { NUMBER_KEYS } from '../../base/schema/providers.ts';
 import { scalarText, isFields, type Path, type Value } from '../../base/schema/tree.ts';
@@ -12,7 +13,7 @@ import type { Reader } from '../reader.ts';
 /** Records the warnings for one integration. `item` must be a valid item of `<type>_configs`. */
 export function warnOfIntegration(reader: Reader, type: string, item: Value, path: Path): void {
   if (!isFields(item)) return;
-  const warn = (key: string, message: string, hint: string): void =>
+  const warn = (key: string, message: string, hint: Advice): void =>
     reader.warning([...path, key], message, hint);
   if (type === 'twilio') {
     const [from, to] = [scalarText(item['from']), phoneNumber(scalarText(item['to']))];
@@ -29,11 +30,10 @@ export function warnOfIntegration(reader: Reader, type: string, item: Value, pat
       if (problem) warn(key, problem, 'look for a missing or a doubled digit');
     }
     if (to !== null && to === phoneNumber(from)) {
-      warn(
-        'to',
-        'is the same number as from, which Twilio refuses',
-        'write your number at Twilio as from, and the phone to notify as to',
-      );
+      warn('to', 'is the same number as from, which Twilio refuses', {
+        hint: 'write your number at Twilio as from, and the phone to notify as to',
+        inForm: { message: 'is the same number as the sender, which Twilio refuses', hint: '' },
+      });
     }
     if (scalarText(item['api_url']).includes('/2010-04-01')) {
       warn(

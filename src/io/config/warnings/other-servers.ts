@@ -29,9 +29,14 @@ export function otherServerWarning(
   // `linkOf` leaves out a password or a token that a URL may contain.
   const [used, named] = [linkOf(new URL(PUBLIC_URLS[type as ProviderType])), linkOf(ofGlobal)];
   if (used === named) return null;
+  const effect = `so it sends its credentials and its messages to ${used}, and not to ${named}`;
   return {
-    message: `${CAUSE}, so it sends its credentials and its messages to ${used}, and not to ${named}, which is ${key} in global`,
+    message: `${CAUSE}, ${effect}, which is ${key} in global`,
     hint: `add api_url: ${named} to the channel, or api_url: ${used} if you mean that server`,
+    inForm: {
+      message: `has its own credentials or HTTP settings, but names no server, ${effect}`,
+      hint: 'enter the server that you mean',
+    },
   };
 }
 

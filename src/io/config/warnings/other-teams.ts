@@ -27,6 +27,8 @@ import {
 } from '../../../projections/fold/state/match/routing.ts';
 import type { State } from '../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import { worded } from '../../base/lib/text/form-messages.ts';
+import type { Warning } from '../../base/ports/forms.ts';
 import type { AlertSource } from '../sections/own-routes.ts';
 
 type Source = Pick<AlertSource, 'captures' | 'labels' | 'levels'>;
@@ -47,7 +49,7 @@ const ORIGIN_KINDS: Readonly<Record<string, 'heartbeat' | 'intake'>> = {
 export function* otherTeamWarnings(
   state: State,
   changes: readonly DefinitionChange[],
-): Interruptible<readonly string[]> {
+): Interruptible<readonly Warning[]> {
   const [change] = changes;
   const { model = {}, team: owner } = change?.definition ?? {};
   if (change === undefined || changes.length > 1 || owner === undefined) return [];
@@ -86,9 +88,9 @@ export function* otherTeamWarnings(
     const alerts = level === null ? 'its alerts' : `its alerts of the severity ${level}`;
     const team =
       ownerOf(paged) === undefined ? '' : ` of the team ${JSON.stringify(ownerOf(paged))}`;
-    return [
-      `team: ${alerts} would go to the policy ${JSON.stringify(paged)}${team}, and to no policy of its owner ${JSON.stringify(owner)} (hint: ${addLabel}name a policy of the owner in routes)`,
-    ];
+    const message = `${alerts} would go to the policy ${JSON.stringify(paged)}${team}, and to no policy of its owner ${JSON.stringify(owner)}`;
+    const fix = `${addLabel}name a policy of the owner`;
+    return [worded(message, `${fix} in routes`, { path: 'team', hint: `${fix} under Notify` })];
   }
   return [];
 }

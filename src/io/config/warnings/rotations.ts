@@ -36,7 +36,19 @@ const STRETCHES_MAX = 10_000;
 const NAMED_PEOPLE_MAX = 10;
 const START_YEARS_MAX = 10;
 
-type Warning = Pick<Problem, 'hint' | 'message'>;
+const MOVE_UP =
+  'the first rotation that has somebody decides: move this rotation up, limit the rotations above it';
+const SHADOWED_ROTATION = {
+  hint: `${MOVE_UP}, or add together: true to page both`,
+  inForm: {
+    hint: `${MOVE_UP}, or tick “On call together with the rotation before it” to page both`,
+  },
+};
+const SHADOWED_CHAIN = {
+  hint: 'the first chain that has somebody decides: move the chain of this rotation up, or limit the rotations above it',
+};
+
+type Warning = Pick<Problem, 'hint' | 'inForm' | 'message'>;
 
 /**
  * Returns the warnings for the rotations of all schedules. `places` has the positions of the schedules, in the same
@@ -101,6 +113,9 @@ class Review {
     return {
       message: `the time interval "${inUtc.name}" is in UTC, but the schedule is in ${zone}`,
       hint: `write location: ${zone} in the time interval, or location: Etc/UTC if UTC is meant`,
+      inForm: {
+        hint: `set the time zone of the time interval to ${zone}, or to Etc/UTC if UTC is meant`,
+      },
     };
   }
 
@@ -142,10 +157,7 @@ class Review {
           }
         : {
             message: `${message}, because the rotations above it always have somebody`,
-            hint:
-              rotation.together === true
-                ? 'the first chain that has somebody decides: move the chain of this rotation up, or limit the rotations above it'
-                : 'the first rotation that has somebody decides: move this rotation up, limit the rotations above it, or add together: true to page both',
+            ...(rotation.together === true ? SHADOWED_CHAIN : SHADOWED_ROTATION),
           };
     }
     // Do not warn of a rotation for holidays, or of a rotation whose cycle takes over a year. Its other people get
@@ -232,6 +244,7 @@ function distantStart(
   return {
     message: `this rotation has no shift before the year ${new Date(start).getUTCFullYear()}`,
     hint: 'check the year of start',
+    inForm: { hint: 'check the year under “First shift begins”' },
   };
 }
 

@@ -65,7 +65,10 @@ export function warnOfSubscriptions(
       reader.warning(
         [...path, key],
         `${alert} ${what}: by ${titleOf(node)}, and by this subscription`,
-        'narrow the matchers, or keep only one of the two',
+        {
+          hint: 'narrow the matchers, or keep only one of the two',
+          inForm: { hint: 'add a label, or keep only one of the two' },
+        },
       );
       warned.add(name);
       break;

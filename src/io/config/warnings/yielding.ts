@@ -19,13 +19,21 @@ import {
   type RouteNode,
 } from '../../../projections/fold/state/match/routing.ts';
 import type { State } from '../../../projections/fold/state/state.ts';
+import { worded } from '../../base/lib/text/form-messages.ts';
 import { listText } from '../../base/lib/text/message-words.ts';
+import type { Warning } from '../../base/ports/forms.ts';
 
 /** The most subscriptions that are compared with the saved subscription. */
 const EXAMINED_MAX = 50;
 /** The most subscriptions that the warnings name. */
 const NAMED_MAX = 3;
-const NOT_FINALIZED = `until the upgrade is finalized, a subscription with "otherwise" also leaves alerts to a policy in which nobody is on call, and these alerts then page nobody (hint: run \`${FINALIZE_COMMAND}\`)`;
+const ALSO_YIELDS =
+  'also leaves alerts to a policy in which nobody is on call, and these alerts then page nobody';
+const NOT_FINALIZED = worded(
+  `until the upgrade is finalized, a subscription with "otherwise" ${ALSO_YIELDS}`,
+  `run \`${FINALIZE_COMMAND}\``,
+  { message: `until the upgrade is finalized, a catch-all ${ALSO_YIELDS}` },
+);
 
 /**
  * `takenOver` is the number of firing alerts that the change takes from subscriptions with `otherwise`. A change of several
@@ -35,7 +43,7 @@ export function yieldWarnings(
   state: State,
   changes: readonly DefinitionChange[],
   takenOver: number,
-): readonly string[] {
+): readonly Warning[] {
   const { config } = configOf(state).command;
   const written = changes.length === 1 ? draftsIn(changes) : [];
   const [draft] = written;
@@ -62,14 +70,14 @@ export function yieldWarnings(
     takenOver === 0
       ? ''
       : `; this moves ${takenOver} firing ${takenOver === 1 ? 'alert' : 'alerts'} to the policy ${JSON.stringify(own.route.escalation)} at once`;
-  const subject =
+  const listed = listText(names, yielded.length);
+  const [cause, causeInForm] =
     yielded.length === 1
-      ? `the subscription ${listText(names, 1)} has`
-      : `the subscriptions ${listText(names, yielded.length)} have`;
-  return [
-    `matchers: ${subject} "otherwise", and will leave the matching alerts to this subscription, such as ${first.example}${moved}`,
-    ...ofVersion,
-  ];
+      ? [`the subscription ${listed} has`, `the subscription ${listed} is a catch-all`]
+      : [`the subscriptions ${listed} have`, `the subscriptions ${listed} are catch-alls`];
+  const effect = `and will leave the matching alerts to this subscription, such as ${first.example}${moved}`;
+  const inForm = { path: 'matchers', message: `${causeInForm}, ${effect}` };
+  return [worded(`${cause} "otherwise", ${effect}`, '', inForm), ...ofVersion];
 }
 
 interface Overlap {

@@ -27,6 +27,7 @@ import {
 } from '../../base/schema/fields.ts';
 import type { GlobalSettings } from '../../base/schema/global.ts';
 import { httpConfig, type HttpConfig } from '../../base/schema/http-config.ts';
+import { addKey, requireKey } from '../../base/schema/missing-keys.ts';
 import type { SettingsWarning, IntegrationSchema } from './integration.ts';
 
 /**
@@ -190,7 +191,7 @@ export function checkWebhookUrl(
   exclusive(context, given, ['webhook_url', 'webhook_url_file']);
   if (isGiven(given.webhook_url, given.webhook_url_file)) return;
   const message = 'one of webhook_url or webhook_url_file must be configured';
-  refuse(context, [], message, "add webhook_url: 'https://…'");
+  refuse(context, [], message, requireKey('webhook_url', "'https://…'"));
 }
 
 /** The keys of every integration type through which a person can answer. */
@@ -225,6 +226,6 @@ export const attachmentField = fields({
   short: maybe(flag),
 }).superRefine((given, context) => {
   for (const key of ['title', 'value'] as const) {
-    if (!isGiven(given[key])) refuse(context, [], `has no ${key}`, `add ${key}: TEXT`);
+    if (!isGiven(given[key])) refuse(context, [], `has no ${key}`, addKey(key, 'TEXT'));
   }
 });

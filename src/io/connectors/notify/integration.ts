@@ -8,6 +8,7 @@ import type { ChannelType } from '../../../commands/config/channel-traits.ts';
 import type { KeptConnections } from '../../base/http-client/kept-connections.ts';
 import type { ReusableConnection } from '../../base/http-client/reusable-connection.ts';
 import type { Parsed } from '../../base/lib/parsed.ts';
+import type { InForm } from '../../base/lib/text/form-messages.ts';
 import type { Interactive } from '../../base/ports/answers.ts';
 import type { Cancellation } from '../../base/ports/cancellation.ts';
 import type { Hint } from '../../base/ports/forms.ts';
@@ -42,6 +43,7 @@ export interface ReadIntegration<Settings> {
 export interface SettingsWarning {
   readonly message: string;
   readonly hint: string;
+  readonly inForm?: InForm;
 }
 
 /** The settings of one type, in the file and as they are stored. */

@@ -9,6 +9,7 @@
 
 import { labelPairs } from '../../../commands/labels.ts';
 import { globMatches } from '../../../projections/fold/state/match/glob.ts';
+import { warningFields } from '../../base/lib/text/form-messages.ts';
 import { MINUTE_MS } from '../../base/lib/time/durations.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
 import { patternsOf, PREVIEW_LIMITS, type PreviewQuery } from '../../base/ports/preview.ts';
@@ -190,7 +191,11 @@ function shortened(preview: Preview): PreviewResult {
   const warning = `the whole range would take too long, so the answer begins at ${preview.from}`;
   return {
     ok: true,
-    preview: { ...preview, truncated: true, warnings: [...preview.warnings, warning] },
+    preview: {
+      ...preview,
+      truncated: true,
+      ...warningFields([...(preview.warningParts ?? []), warning]),
+    },
   };
 }
 
@@ -287,7 +292,7 @@ async function runPreview(
     from: timeText(Math.min(from, to)),
     to: timeText(truncation?.at ?? to),
     truncated: truncation !== null,
-    warnings: warnings.filter((each) => each !== false),
+    ...warningFields(warnings.filter((each) => each !== false)),
   };
   if (query.plot !== true || isEmpty) return { ok: true, preview, lateIn };
   const plot = await plotOf(run, inputs, {

@@ -13,6 +13,7 @@ import { optionalTime, owningTeam, stringList, trueOrAbsent } from './common-sch
 import { unknownSchema } from './evaluations.ts';
 import { intakeAction, intakeFormat } from './intakes.ts';
 import { AT_ANY_TIME, inHeader, inPath, inQuery, json, type Operations } from './operation.ts';
+import { partsSchema } from './problems.ts';
 import { unreachableSchema } from './unreachable.ts';
 
 export { DEFINITION_KINDS, type DefinitionKind };
@@ -194,6 +195,7 @@ const itemOf = <Status extends z.ZodType>(status: Status) =>
       .array(z.string())
       .optional()
       .describe('Present only in the response to `PUT`, and only if there are warnings.'),
+    warningParts: partsSchema,
   });
 
 export const ITEM_SCHEMAS = {
@@ -226,6 +228,7 @@ export type DefinitionItem<Kind extends DefinitionKind = DefinitionKind> = z.inf
 export const doneSchema = z.object({
   ok: z.literal(true),
   warnings: z.array(z.string()).optional().describe('Present only if there are warnings.'),
+  warningParts: partsSchema,
 });
 
 const dependentsSchema = z.lazy(() =>
@@ -250,6 +253,7 @@ const dependentsSchema = z.lazy(() =>
     consequences: stringList.describe(
       'What a deletion would do to firing alerts, acknowledgements and overrides.',
     ),
+    consequenceParts: partsSchema,
   }),
 );
 
@@ -339,7 +343,9 @@ export type PlannedChange = z.infer<typeof plannedChangeSchema>;
 
 const changeWarningsSchema = z.object({
   warnings: stringList.describe('The warnings that the change would cause.'),
+  warningParts: partsSchema,
   existing: stringList.describe('The warnings that apply both with and without the change.'),
+  existingParts: partsSchema,
   isIncomplete: z
     .literal(true)
     .optional()
@@ -350,6 +356,9 @@ const changeWarningsSchema = z.object({
     .string()
     .optional()
     .describe('Why the change would be refused. Absent if it is valid.'),
+  refusalParts: partsSchema.describe(
+    'The parts of `refusal`, if the client accepts `application/problem+json`.',
+  ),
 });
 
 export type ChangeWarnings = z.infer<typeof changeWarningsSchema>;

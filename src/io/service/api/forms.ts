@@ -7,6 +7,7 @@ import { z } from 'zod';
 import { FIELD_TYPES, FORM_KINDS, type FormField, type FormKind } from '../../base/ports/forms.ts';
 import { stringList, time } from './common-schemas.ts';
 import { AT_ANY_TIME, inPath, json, type Operations } from './operation.ts';
+import { partsSchema } from './problems.ts';
 import { backupOfferSchema, shiftSchema } from './schedules.ts';
 
 export { FORM_KINDS, type FormField, type FormKind };
@@ -84,12 +85,14 @@ const onCallPreviewSchema = z.lazy(() =>
   z.object({
     movedShifts: z.array(movedShiftSchema),
     absenceWarnings: absenceWarningsSchema,
+    absenceParts: partsSchema,
     invitationWarnings: z
       .array(z.string())
       .optional()
       .describe(
         'Sentences that say who has never opened their invitation. Absent if there are none.',
       ),
+    invitationParts: partsSchema,
     ownBackups: ownBackupsSchema,
     endedRotations: z
       .array(z.number())
@@ -100,6 +103,7 @@ const onCallPreviewSchema = z.lazy(() =>
         from: time.describe('When the first new list of people applies.'),
         movedShifts: z.array(movedShiftSchema).describe('The shifts that would still move.'),
         absenceWarnings: absenceWarningsSchema,
+        absenceParts: partsSchema,
         ownBackups: ownBackupsSchema,
       })
       .nullable()

@@ -7,6 +7,7 @@ import { REFERRED_KINDS, type ReferredKind } from '../../../commands/config/defi
 import { labels, optionalTime, stringList, time } from './common-schemas.ts';
 import { readingsSchema } from './history.ts';
 import { json, type Operations } from './operation.ts';
+import { partsSchema } from './problems.ts';
 
 /** The path of the preview, relative to the root of the API. */
 export const PREVIEW_PATH = '/preview';
@@ -60,6 +61,7 @@ export const previewSchema = z.object({
     .describe(
       'Likely mistakes in the check, and explanations of what the preview could not cover.',
     ),
+  warningParts: partsSchema,
 });
 
 const plotSchema = z

@@ -4,6 +4,14 @@
  */
 
 import { z } from 'zod';
+import {
+  MESSAGE_CODES,
+  type FormMessage,
+  type MessageCode,
+  type Warning,
+} from '../../base/ports/forms.ts';
+
+export type { FormMessage, MessageCode, Warning };
 
 export const PROBLEM_JSON = 'application/problem+json';
 
@@ -20,6 +28,35 @@ export type ProblemCode =
   /** A reload has refused one of its two files, but the other file is applied or may still be applied. */
   | 'partly-reloaded';
 
+const formMessageSchema = z.lazy(() =>
+  z.object({
+    detail: z.string().describe('The whole sentence.'),
+    path: z
+      .string()
+      .describe('The key at fault, such as `steps[0].notify`. Empty for the whole definition.'),
+    field: z.string().optional().describe('A key below `path`, at which a form shows the message.'),
+    message: z.string().describe('What is wrong, in the words of a form.'),
+    hint: z.string().describe('How to fix it in a form. May be empty.'),
+    code: z
+      .string()
+      .optional()
+      .describe(`Names the message: ${MESSAGE_CODES.join(', ')}. Expect new codes.`),
+    remedy: z
+      .object({ value: z.string().optional() })
+      .optional()
+      .describe(
+        'The fix is to give the field this `value`. Without a `value`, the fix is to clear the field.',
+      ),
+  }),
+) as z.ZodType<FormMessage>;
+
+/** Stands beside a list of sentences. A member of an earlier release sends only the sentences. */
+export const partsSchema = z
+  .array(formMessageSchema)
+  .readonly()
+  .optional()
+  .describe('The same errors or warnings in parts, for a form. Absent if there are none.');
+
 export const problemPartsSchema = z.lazy(() =>
   z.object({
     detail: z.string().describe('The sentence that other clients get as a JSON string.'),
@@ -27,6 +64,7 @@ export const problemPartsSchema = z.lazy(() =>
       .string()
       .optional()
       .describe('Names the error, if a client may want to act on it. Expect new codes.'),
+    problems: partsSchema,
   }),
 );
 

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { optionalTime, owningTeam, stringList, time } from './common-schemas.ts';
 import { inPath, inQuery, json, required, type Operations } from './operation.ts';
+import { partsSchema } from './problems.ts';
 import { unreachableOnCallSchema } from './unreachable.ts';
 
 const person = z.string().nullable().describe('The first person on call, or null if nobody is.');
@@ -139,6 +140,7 @@ export const addedOverrideSchema = overrideIdSchema.extend({
     .describe(
       'Present if the override leaves fewer people on call, names a person who is away, puts a person on call in two steps of one policy, or changes a schedule that no policy in use names.',
     ),
+  warningParts: partsSchema,
   backups: z
     .array(calendarSchema)
     .readonly()

@@ -16,9 +16,11 @@ import {
   type Token,
 } from '../../../projections/fold/state/tables/accounts.ts';
 import type { Session } from '../../../projections/fold/state/tables/sessions.ts';
+import { worded } from '../../base/lib/text/form-messages.ts';
 import { listText } from '../../base/lib/text/message-words.ts';
 import { nameKey } from '../../base/lib/text/name-key.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
+import type { Warning } from '../../base/ports/forms.ts';
 import type { AccountRow, TokenRow } from '../api/people/accounts.ts';
 
 type Accounts = Pick<State, 'accounts'>;
@@ -27,7 +29,7 @@ type Tokens = Pick<State, 'tokens'>;
 /** The most tokens or people that a warning names. */
 const NAMED_MAX = 10;
 const NEW_ADMIN_HINT =
-  '(hint: to get a new admin, run `tocsin invite NAME --role admin` on the machine of a member)';
+  'to get a new admin, run `tocsin invite NAME --role admin` on the machine of a member';
 
 /** Returns a function that computes its result once for each table, so that anonymous requests do not walk the table. */
 function cached<Rows extends object, Result>(
@@ -218,25 +220,23 @@ function openPortClause({ facts }: Pick<State, 'facts'>): string {
     : '';
 }
 
-export function lastAdminWarnings(before: State, after: State): readonly string[] {
+export function lastAdminWarnings(before: State, after: State): readonly Warning[] {
   if (!hasAdminAccount(before) || hasAdminAccount(after)) return [];
-  return [`no admin can sign in with an account now${openPortClause(after)} ${NEW_ADMIN_HINT}`];
+  const message = `no admin can sign in with an account now${openPortClause(after)}`;
+  return [worded(message, NEW_ADMIN_HINT, { code: 'no-admin' })];
 }
 
 /** Returns a warning if removing the person leaves no admin. It needs no later state, so it also serves a dry run. */
 export function* onlyAdminWarnings(
   state: Pick<State, 'accounts' | 'facts'>,
   person: string,
-): Interruptible<readonly string[]> {
+): Interruptible<readonly Warning[]> {
   for (const [name, { password, role }] of entries(state.accounts)) {
     yield;
     if (name !== person && role === 'admin' && password !== undefined) return [];
   }
-  return hasAdminAccount(state)
-    ? [
-        `${JSON.stringify(person)} is the last admin who can sign in with an account${openPortClause(state)} ${NEW_ADMIN_HINT}`,
-      ]
-    : [];
+  const message = `${JSON.stringify(person)} is the last admin who can sign in with an account${openPortClause(state)}`;
+  return hasAdminAccount(state) ? [worded(message, NEW_ADMIN_HINT)] : [];
 }
 
 /** Returns the warnings about the accounts and tokens of the people whom a reload or a deletion has removed. */
@@ -244,11 +244,11 @@ export function* removedPeopleWarnings(
   before: State,
   after: State,
   now: number,
-): Interruptible<readonly string[]> {
+): Interruptible<readonly Warning[]> {
   const ended = (yield* accountRows(before, now))
     .filter(({ person }) => !hasPerson(after, person))
     .map(({ person }) => JSON.stringify(person));
-  const warnings: string[] = [];
+  const warnings: Warning[] = [];
   if (ended.length > 0) {
     const named = listText(ended.slice(0, NAMED_MAX), ended.length);
     const what =
@@ -257,7 +257,10 @@ export function* removedPeopleWarnings(
         : `the accounts of ${named} have ended, because these people were removed`;
     const hint =
       'only a rename through the API keeps an account; whoever returns, under any name, needs a new invitation';
-    warnings.push(`${what} (hint: ${hint})`, ...lastAdminWarnings(before, after));
+    warnings.push(
+      worded(what, hint, { code: 'account-ends' }),
+      ...lastAdminWarnings(before, after),
+    );
   }
   warnings.push(...(yield* voidedLinkWarnings(before, (person) => !hasPerson(after, person), now)));
   const makers = new Set<string>();

@@ -37,8 +37,10 @@ import {
 import { entries, get } from '../../../projections/fold/state/store/table.ts';
 import { isFiring } from '../../../projections/views/views.ts';
 import { counted } from '../../base/lib/text/counted.ts';
+import { warningFields } from '../../base/lib/text/form-messages.ts';
 import { listText } from '../../base/lib/text/message-words.ts';
 import { timeText } from '../../base/lib/time/time-text.ts';
+import type { Warning } from '../../base/ports/forms.ts';
 import type { Dependents } from '../api/definitions.ts';
 import { onlyAdminWarnings } from './accounts.ts';
 import { ReachFinder } from './alerts/reach.ts';
@@ -61,10 +63,12 @@ export function* dependentsOf(
     ...(yield* referrersOf(at.state, definitionKey(kind, name))),
     ...(kind === 'people' ? yield* overridesNaming(at.state, name, wallNow) : []),
   ];
+  const { warningParts, warnings } = warningFields(yield* consequencesOf(at, kind, name, wallNow));
   return {
     count: users.length,
     usedBy: users.slice(0, LISTED_MAX),
-    consequences: yield* consequencesOf(at, kind, name, wallNow),
+    consequences: warnings,
+    consequenceParts: warningParts,
   };
 }
 
@@ -123,7 +127,7 @@ function* consequencesOf(
   kind: DefinitionKind,
   name: string,
   wallNow: number,
-): Interruptible<readonly string[]> {
+): Interruptible<readonly Warning[]> {
   const { now, state } = at;
   if (kind === 'subscriptions') return yield* lossesWithoutSubscription(at, name);
   let count = 0;

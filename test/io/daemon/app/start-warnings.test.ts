@@ -2,6 +2,7 @@
 
 import { writeFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
+import { detailOf } from '../../../../src/io/base/lib/text/form-messages.ts';
 import { warnOfLinkPrefix } from '../../../../src/io/daemon/app/config/link-prefix.ts';
 import { teamGroupWarnings } from '../../../../src/io/daemon/app/config/login-warnings.ts';
 import { reloadFiles } from '../../../../src/io/daemon/app/config/reload-files.ts';
@@ -75,7 +76,7 @@ it.each([
     const expected = words === null ? undefined : [expect.stringContaining(words)];
     expect(reloaded).toEqual({ ok: true, warnings: expected });
     const teams = [{ name: 'db', people: [], groups: [group] }];
-    expect(teamGroupWarnings(teams, access.settings)).toEqual(expected ?? []);
+    expect(teamGroupWarnings(teams, access.settings).map(detailOf)).toEqual(expected ?? []);
     const warnings = lines.filter((line) => line.includes('never matches'));
     expect(warnings).toEqual(
       words === null ? [] : [0, 1].map(() => expect.stringContaining(words)),

@@ -1,7 +1,11 @@
 /** The warning of a dry run that could not find out what a change does. The server and the forms use the same words. */
 
-export function unknownConsequencesWarning(reason: string): string {
-  return `Tocsin has not worked out what this change does to alerts, pages, accounts and tokens, because ${reason} (hint: read the warnings that come after you save)`;
+import type { FormMessage } from '../../ports/forms.ts';
+
+export function unknownConsequencesWarning(reason: string): FormMessage {
+  const message = `Tocsin has not worked out what this change does to alerts, pages, accounts and tokens, because ${reason}`;
+  const hint = 'read the warnings that come after you save';
+  return { detail: `${message} (hint: ${hint})`, path: '', message, hint };
 }
 
 /** The warning of a dry run that is beyond the server's limits. */

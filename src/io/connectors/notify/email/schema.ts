@@ -12,6 +12,7 @@ import {
   templated,
 } from '../../../base/schema/fields.ts';
 import { tlsConfig } from '../../../base/schema/http-config.ts';
+import { addKey, requireHereOrGlobal } from '../../../base/schema/missing-keys.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const threading = fields({ enabled: maybe(flag), thread_by_date: plainText });
@@ -45,7 +46,7 @@ export const emailSchema = integrationSchema({
   defaults: { html: DEFAULT_HTML, text: '' },
   check: (given, context) => {
     if (!isGiven(given.to)) {
-      refuse(context, [], 'missing to address', 'add to: team@example.com');
+      refuse(context, [], 'missing to address', addKey('to', 'team@example.com'));
     }
     const names = new Set<string>();
     for (const name of Object.keys(given.headers ?? {})) {
@@ -58,7 +59,7 @@ export const emailSchema = integrationSchema({
     if (given.threading?.enabled !== true) return;
     if (!['none', 'daily'].includes(given.threading.thread_by_date ?? '')) {
       const message = 'threading.thread_by_date must be either none or daily';
-      refuse(context, ['threading'], message, 'add thread_by_date: daily');
+      refuse(context, ['threading'], message, addKey('thread_by_date', 'daily'));
     }
     for (const name of ['references', 'in-reply-to']) {
       if (!names.has(name)) continue;
@@ -69,12 +70,12 @@ export const emailSchema = integrationSchema({
   fromGlobal: (given, global) => {
     const smarthost = given.smarthost ?? global.smtp_smarthost ?? '';
     if (smarthost === '') {
-      const hint = 'add smarthost here, or smtp_smarthost to global';
+      const hint = requireHereOrGlobal('smarthost', 'smtp_smarthost');
       return bad('no SMTP smarthost set', hint);
     }
     const from = given.from ?? global.smtp_from ?? '';
     if (from === '') {
-      return bad('no SMTP from address set', 'add from here, or smtp_from to global');
+      return bad('no SMTP from address set', requireHereOrGlobal('from', 'smtp_from'));
     }
     const hasPassword = isGiven(given.auth_password, given.auth_password_file);
     const hasSecret = isGiven(given.auth_secret, given.auth_secret_file);

@@ -2,6 +2,7 @@
 
 import { FORWARD } from '../../../../projections/fold/alerting/notifications/forwards.ts';
 import { list, maybe, refuse, url } from '../../../base/schema/fields.ts';
+import { addKey } from '../../../base/schema/missing-keys.ts';
 import { integrationSchema } from '../integration-schema.ts';
 
 /** The maximum number of URLs. All of them can then be tried within the shortest lease of a forwarded alert. */
@@ -16,7 +17,12 @@ export const forwardSchema = integrationSchema({
   defaults: { urls: [] },
   check: ({ urls = [] }, context) => {
     if (urls.length === 0) {
-      refuse(context, [], 'has no urls', "add urls: ['http://host:9093'], one for each member");
+      refuse(
+        context,
+        [],
+        'has no urls',
+        addKey('urls', "['http://host:9093'], one for each member"),
+      );
     }
     if (urls.length > URLS_MAX) {
       refuse(context, ['urls'], `has over ${URLS_MAX} URLs`, 'list the members of one cluster');

@@ -10,6 +10,7 @@ import {
   url,
   whole,
 } from '../../../base/schema/fields.ts';
+import { requireKey } from '../../../base/schema/missing-keys.ts';
 import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
 
 export const incidentioSchema = integrationSchema({
@@ -30,7 +31,12 @@ export const incidentioSchema = integrationSchema({
     exclusive(context, given, ['alert_source_token', 'alert_source_token_file']);
     if (!isGiven(given.url, given.url_file)) {
       const message = 'one of url or url_file must be configured';
-      refuse(context, [], message, "add url: 'https://api.incident.io/v2/alert_events/…'");
+      refuse(
+        context,
+        [],
+        message,
+        requireKey('url', "'https://api.incident.io/v2/alert_events/…'"),
+      );
     }
     const hasToken = isGiven(given.alert_source_token, given.alert_source_token_file);
     const hasAuthorization = given.http_config?.authorization !== undefined;
@@ -42,7 +48,7 @@ export const incidentioSchema = integrationSchema({
       // credentials.
       const message =
         'at least one of alert_source_token, alert_source_token_file or http_config.authorization must be configured';
-      refuse(context, [], message, 'add alert_source_token: TOKEN');
+      refuse(context, [], message, requireKey('alert_source_token', 'TOKEN'));
     }
   },
   hints: {

@@ -14,6 +14,7 @@ import {
   url,
   valueOr,
 } from '../../../base/schema/fields.ts';
+import { addKey, requireHereOrGlobal } from '../../../base/schema/missing-keys.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const apiType = leaf((value) =>
@@ -54,16 +55,16 @@ export const jiraSchema = integrationSchema({
   },
   check: (given, context) => {
     if (!isGiven(given.project)) {
-      refuse(context, [], 'missing project in jira_config', 'add project: KEY');
+      refuse(context, [], 'missing project in jira_config', addKey('project', 'KEY'));
     }
     if (!isGiven(given.issue_type)) {
-      refuse(context, [], 'missing issue_type in jira_config', 'add issue_type: Bug');
+      refuse(context, [], 'missing issue_type in jira_config', addKey('issue_type', 'Bug'));
     }
   },
   fromGlobal: (given, global) => {
     const api_url = given.api_url ?? global.jira_api_url;
     if (api_url !== undefined) return good({ api_url });
-    const hint = 'add api_url here, or jira_api_url to global';
+    const hint = requireHereOrGlobal('api_url', 'jira_api_url');
     return bad('no global Jira Cloud URL set', hint);
   },
   hints: {

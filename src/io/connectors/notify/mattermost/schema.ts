@@ -2,6 +2,7 @@
 
 import { bad, good } from '../../../base/lib/parsed.ts';
 import { exclusive, fields, flag, maps, maybe } from '../../../base/schema/fields.ts';
+import { requireHereOrGlobal } from '../../../base/schema/missing-keys.ts';
 import {
   attachmentField,
   integrationSchema,
@@ -66,7 +67,7 @@ export const mattermostSchema = integrationSchema({
     }
     return bad(
       'no global Mattermost Webhook URL set either inline or in a file',
-      'add webhook_url here, or mattermost_webhook_url to global',
+      requireHereOrGlobal('webhook_url', 'mattermost_webhook_url'),
     );
   },
   hints: { webhook_url: { title: 'Webhook URL', help: 'The URL of an incoming webhook.' } },

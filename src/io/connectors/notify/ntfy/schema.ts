@@ -1,6 +1,7 @@
 /** The settings of `ntfy_configs`, which Alertmanager does not have. */
 
 import { exclusive, maybe, refuse, secret, url } from '../../../base/schema/fields.ts';
+import { requireKey } from '../../../base/schema/missing-keys.ts';
 import { PUBLIC_URLS } from '../../../base/schema/providers.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
@@ -54,7 +55,12 @@ export const ntfySchema = integrationSchema({
     exclusive(context, given, ['topic', 'topic_file']);
     exclusive(context, given, ['token', 'token_file']);
     if (!isGiven(topic, given.topic_file)) {
-      refuse(context, [], 'one of topic or topic_file must be configured', 'add topic: NAME');
+      refuse(
+        context,
+        [],
+        'one of topic or topic_file must be configured',
+        requireKey('topic', 'NAME'),
+      );
     }
     if (isFixed(topic) && !TOPIC.test(topic)) {
       refuse(context, ['topic'], TOPIC_RULE, 'the server belongs in api_url');

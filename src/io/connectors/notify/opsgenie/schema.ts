@@ -13,6 +13,7 @@ import {
   templated,
   url,
 } from '../../../base/schema/fields.ts';
+import { addKey, requireHereOrGlobal } from '../../../base/schema/missing-keys.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const TYPES = ['team', 'teams', 'user', 'escalation', 'schedule'];
@@ -24,7 +25,7 @@ const responder = fields({
   type: template,
 }).superRefine(({ id, name, username, type = '' }, context) => {
   if (!isGiven(id, name, username)) {
-    refuse(context, [], 'has neither id, name nor username', 'add name: NAME');
+    refuse(context, [], 'has neither id, name nor username', addKey('name', 'NAME'));
   }
   if (type.includes('{{') || TYPES.includes(type.toLowerCase())) return;
   refuse(context, type === '' ? [] : ['type'], 'has no valid type', `one of ${TYPES.join(', ')}`);
@@ -71,7 +72,7 @@ export const opsgenieSchema = integrationSchema({
     if (isGiven(api_key, api_key_file)) return good({ api_url, api_key, api_key_file });
     return bad(
       'no OpsGenie API key set either inline or in a file',
-      'add api_key here, or opsgenie_api_key to global',
+      requireHereOrGlobal('api_key', 'opsgenie_api_key'),
     );
   },
   hints: { api_key: { title: 'API key' } },

@@ -11,6 +11,7 @@ import {
   textTrees,
   url,
 } from '../../../base/schema/fields.ts';
+import { addKey } from '../../../base/schema/missing-keys.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const image = fields({ src: template, alt: template, href: template });
@@ -48,7 +49,7 @@ export const pagerdutySchema = integrationSchema({
     exclusive(context, given, ['service_key', 'service_key_file']);
     if (isGiven(given.routing_key, given.routing_key_file)) return;
     if (isGiven(given.service_key, given.service_key_file)) return;
-    refuse(context, [], 'missing service or routing key', 'add routing_key: KEY');
+    refuse(context, [], 'missing service or routing key', addKey('routing_key', 'KEY'));
   },
   fromGlobal: (_, global) => good({ url: global.pagerduty_url }),
   hints: {

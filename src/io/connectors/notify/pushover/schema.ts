@@ -9,6 +9,7 @@ import {
   secret,
   url,
 } from '../../../base/schema/fields.ts';
+import { requireKey } from '../../../base/schema/missing-keys.ts';
 import { providerHint } from '../../../base/schema/providers.ts';
 import {
   answerKeys,
@@ -57,7 +58,7 @@ export const pushoverSchema = integrationSchema({
     for (const key of ['user_key', 'token'] as const) {
       exclusive(context, given, [key, `${key}_file`]);
       if (isGiven(given[key], given[`${key}_file`])) continue;
-      const hint = key === 'token' ? providerHint('pushover', key) : `add ${key}: KEY`;
+      const hint = key === 'token' ? providerHint('pushover', key) : requireKey(key, 'KEY');
       refuse(context, [], `one of ${key} or ${key}_file must be configured`, hint);
     }
     checkAnswerKeys(given, context);

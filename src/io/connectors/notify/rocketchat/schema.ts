@@ -11,6 +11,7 @@ import {
   secret,
   url,
 } from '../../../base/schema/fields.ts';
+import { requireHereOrGlobal } from '../../../base/schema/missing-keys.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const field = fields({ title: template, value: template, short: maybe(flag) });
@@ -63,13 +64,13 @@ export const rocketchatSchema = integrationSchema({
     if (!token && !isGiven(global.rocketchat_token, global.rocketchat_token_file)) {
       return bad(
         'no global Rocket.Chat Token set either inline or in a file',
-        'add token here, or rocketchat_token to global',
+        requireHereOrGlobal('token', 'rocketchat_token'),
       );
     }
     if (!id && !isGiven(global.rocketchat_token_id, global.rocketchat_token_id_file)) {
       return bad(
         'no global Rocket.Chat TokenID set either inline or in a file',
-        'add token_id here, or rocketchat_token_id to global',
+        requireHereOrGlobal('token_id', 'rocketchat_token_id'),
       );
     }
     return good({

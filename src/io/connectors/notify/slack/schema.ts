@@ -16,6 +16,7 @@ import {
 } from '../../../base/schema/fields.ts';
 import type { GlobalSettings } from '../../../base/schema/global.ts';
 import type { HttpConfig } from '../../../base/schema/http-config.ts';
+import { addKey, requireHereOrGlobal } from '../../../base/schema/missing-keys.ts';
 import {
   answerKeys,
   attachmentField,
@@ -38,7 +39,7 @@ const confirmation = fields({
   ok_text: template,
   dismiss_text: template,
 }).superRefine((given, context) => {
-  if (!isGiven(given.text)) refuse(context, [], 'has no text', 'add text: TEXT');
+  if (!isGiven(given.text)) refuse(context, [], 'has no text', addKey('text', 'TEXT'));
 });
 
 const action = fields({
@@ -51,10 +52,10 @@ const action = fields({
   confirm: maybe(confirmation),
 }).superRefine((given, context) => {
   for (const key of ['type', 'text'] as const) {
-    if (!isGiven(given[key])) refuse(context, [], `has no ${key}`, `add ${key}: TEXT`);
+    if (!isGiven(given[key])) refuse(context, [], `has no ${key}`, addKey(key, 'TEXT'));
   }
   if (isGiven(given.url, given.name)) return;
-  refuse(context, [], 'has neither url nor name', "add url: 'https://…'");
+  refuse(context, [], 'has neither url nor name', addKey('url', "'https://…'"));
 });
 
 export const slackSchema = integrationSchema({
@@ -140,12 +141,12 @@ export const slackSchema = integrationSchema({
       );
     }
     if (given.interactive === true && !isGiven(given.channel)) {
-      return bad('interactive needs a channel', "add channel: '#NAME'");
+      return bad('interactive needs a channel', addKey('channel', "'#NAME'"));
     }
     if (!hasToken && !isGiven(target.api_url, target.api_url_file)) {
       return bad(
         'no Slack API URL nor App token set either inline or in a file',
-        'add api_url here, or slack_api_url to global',
+        requireHereOrGlobal('api_url', 'slack_api_url'),
       );
     }
     if (hasToken && http.authorization !== undefined) {

@@ -9,6 +9,7 @@ import {
   secret,
   templated,
 } from '../../../base/schema/fields.ts';
+import { addKey } from '../../../base/schema/missing-keys.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const sigv4 = fields({
@@ -57,7 +58,7 @@ export const snsSchema = integrationSchema({
     // All three are allowed because Alertmanager loads such a file, although AWS then rejects the request.
     if (used === 1 || used === 3) return;
     const message = 'must provide either a Target ARN, Topic ARN, or Phone Number for SNS config';
-    refuse(context, [], message, "add topic_arn: 'arn:aws:sns:…'");
+    refuse(context, [], message, addKey('topic_arn', "'arn:aws:sns:…'"));
   },
   hints: {
     topic_arn: { title: 'Topic ARN', placeholder: 'arn:aws:sns:…' },

@@ -11,6 +11,7 @@ import {
   secret,
   url,
 } from '../../../base/schema/fields.ts';
+import { requireHereOrGlobal, requireKey } from '../../../base/schema/missing-keys.ts';
 import {
   answerKeys,
   buttonHints,
@@ -60,7 +61,7 @@ export const telegramSchema = integrationSchema({
       const message = 'at most one of chat_id & chat_id_file must be configured';
       refuse(context, ['chat_id_file'], message, 'keep one of them');
     } else if (!hasId && !hasFile) {
-      refuse(context, [], 'missing chat_id or chat_id_file', 'add chat_id: NUMBER');
+      refuse(context, [], 'missing chat_id or chat_id_file', requireKey('chat_id', 'NUMBER'));
     }
   },
   fromGlobal: (given, global) => {
@@ -72,7 +73,7 @@ export const telegramSchema = integrationSchema({
     }
     return bad(
       'missing bot_token or bot_token_file',
-      'add bot_token here, or telegram_bot_token to global',
+      requireHereOrGlobal('bot_token', 'telegram_bot_token'),
     );
   },
   hints: {

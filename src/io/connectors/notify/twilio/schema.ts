@@ -3,6 +3,7 @@
 import { phoneNumber } from '../../../../projections/fold/alerting/reload/phone-number.ts';
 import { bad, good } from '../../../base/lib/parsed.ts';
 import { exclusive, leaf, maybe, refuse, secret, url } from '../../../base/schema/fields.ts';
+import { addKey, type Advice } from '../../../base/schema/missing-keys.ts';
 import {
   isSmsSender,
   providerHint,
@@ -87,7 +88,7 @@ export const twilioSchema = integrationSchema({
   defaults: { api_url: PUBLIC_URLS.twilio, type: 'sms' },
   check: (given, context) => {
     checkAnswerKeys(given, context);
-    const missing = (keys: string, hint: string): void =>
+    const missing = (keys: string, hint: Advice): void =>
       refuse(context, [], `missing ${keys}`, hint);
     const { from = '', to = '' } = given;
     const isCall = given.type === 'call';
@@ -104,7 +105,7 @@ export const twilioSchema = integrationSchema({
     } else if (!isGiven(given.api_key_sid, given.auth_token, given.auth_token_file)) {
       missing('auth_token or auth_token_file', providerHint('twilio', 'auth_token'));
     }
-    if (to === '') missing('to', "add to: '+4915112345678'");
+    if (to === '') missing('to', addKey('to', "'+4915112345678'"));
     else if (!to.includes('{{') && phoneNumber(to) === null) {
       refuse(context, ['to'], 'is not a phone number', phoneNumberHint(to));
     }

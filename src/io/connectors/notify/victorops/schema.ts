@@ -10,6 +10,7 @@ import {
   templated,
   url,
 } from '../../../base/schema/fields.ts';
+import { addKey, requireHereOrGlobal } from '../../../base/schema/missing-keys.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const RESERVED = [
@@ -45,7 +46,7 @@ export const victoropsSchema = integrationSchema({
   check: (given, context) => {
     exclusive(context, given, ['api_key', 'api_key_file']);
     if (!isGiven(given.routing_key)) {
-      refuse(context, [], 'missing routing key', 'add routing_key: KEY');
+      refuse(context, [], 'missing routing key', addKey('routing_key', 'KEY'));
     }
     for (const key of Object.keys(given.custom_fields ?? {})) {
       if (!RESERVED.includes(key)) continue;
@@ -59,7 +60,7 @@ export const victoropsSchema = integrationSchema({
     if (isGiven(api_key, api_key_file)) return good({ api_url, api_key, api_key_file });
     return bad(
       'no VictorOps API key set either inline or in a file',
-      'add api_key here, or victorops_api_key to global',
+      requireHereOrGlobal('api_key', 'victorops_api_key'),
     );
   },
   hints: { api_key: { title: 'API key' }, routing_key: { title: 'Routing key' } },

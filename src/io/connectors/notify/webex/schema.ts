@@ -2,6 +2,7 @@
 
 import { good } from '../../../base/lib/parsed.ts';
 import { maybe, refuse, url } from '../../../base/schema/fields.ts';
+import { addKey } from '../../../base/schema/missing-keys.ts';
 import { integrationSchema, isGiven, template } from '../integration-schema.ts';
 
 export const webexSchema = integrationSchema({
@@ -11,7 +12,7 @@ export const webexSchema = integrationSchema({
   defaults: { message: '{{ template "webex.default.message" . }}' },
   check: (given, context) => {
     if (!isGiven(given.room_id)) {
-      refuse(context, [], 'missing room_id on webex_config', 'add room_id: ROOM');
+      refuse(context, [], 'missing room_id on webex_config', addKey('room_id', 'ROOM'));
     }
     if (given.http_config?.authorization === undefined) {
       const message = 'missing webex_configs.http_config.authorization';

@@ -24,6 +24,7 @@ import {
   type TextTree,
 } from '../../../base/schema/fields.ts';
 import { httpConfig, type HttpConfig } from '../../../base/schema/http-config.ts';
+import { requireKey } from '../../../base/schema/missing-keys.ts';
 import type { IntegrationSchema } from '../integration.ts';
 
 /** The settings as the log stores them. */
@@ -58,7 +59,7 @@ const file = fields({
 }).superRefine((given, context) => {
   exclusive(context, given, ['url', 'url_file']);
   if (given.url !== undefined || (given.url_file ?? '') !== '') return;
-  refuse(context, [], 'has neither url nor url_file', "add url: 'http://host:8080/path'");
+  refuse(context, [], 'has neither url nor url_file', requireKey('url', "'http://host:8080/path'"));
 });
 
 export const webhookSchema: IntegrationSchema<WebhookSettings> = {

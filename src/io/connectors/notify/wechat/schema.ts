@@ -2,6 +2,7 @@
 
 import { bad, good } from '../../../base/lib/parsed.ts';
 import { exclusive, leaf, maybe, secret, url } from '../../../base/schema/fields.ts';
+import { requireHereOrGlobal } from '../../../base/schema/missing-keys.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const messageType = leaf((value) =>
@@ -40,14 +41,14 @@ export const wechatSchema = integrationSchema({
     if (!isOwn && !isGiven(api_secret, api_secret_file)) {
       return bad(
         'no global Wechat Api Secret set either inline or in a file',
-        'add api_secret here, or wechat_api_secret to global',
+        requireHereOrGlobal('api_secret', 'wechat_api_secret'),
       );
     }
     const corp_id = global.wechat_api_corp_id;
     if (!isGiven(given.corp_id) && !isGiven(corp_id)) {
       return bad(
         'no global Wechat CorpID set',
-        'add corp_id here, or wechat_api_corp_id to global',
+        requireHereOrGlobal('corp_id', 'wechat_api_corp_id'),
       );
     }
     const secret = isOwn ? {} : { api_secret, api_secret_file };

@@ -15,6 +15,7 @@ import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import { replacementWarnings } from '../../../../projections/views/replacement-warnings.ts';
+import { detailOf } from '../../../base/lib/text/form-messages.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
 import type { AppliedEntry, NodeHandle } from '../../../base/ports/node.ts';
 import type { Clock, Logger } from '../../../base/ports/system.ts';
@@ -323,7 +324,7 @@ export class ConfigFile implements NodeConfiguration {
       ...ownBackups,
       ...steps,
       ...topics,
-    ];
+    ].map(detailOf);
     this.#warn(warnings);
     return warnings;
   }

@@ -48,7 +48,7 @@ import type {
   ValidatedDraft,
   WantedChange,
 } from '../../../base/ports/definitions.ts';
-import { NO_PROVIDERS, type Providers } from '../../../base/ports/forms.ts';
+import { NO_PROVIDERS, type Providers, type Warning } from '../../../base/ports/forms.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
 import type { Principal } from '../../../base/ports/principal.ts';
 import type { Clock, Random } from '../../../base/ports/system.ts';
@@ -57,7 +57,7 @@ import {
   comingOf,
   readDefinition,
   refusedDefinition,
-  warningSentenceOf,
+  warningPartsOf,
   type DefinitionContext,
   type ReadDefinition,
 } from '../../../config/definitions/read.ts';
@@ -79,6 +79,7 @@ import { quietedAlertWarnings } from '../../../service/queries/on-call/quieted-a
 import { returnedAlertWarnings } from '../../../service/queries/on-call/returned-alerts.ts';
 import type { WebSettings } from '../../http/auth/web-settings.ts';
 import { stateAfter } from './dry-run.ts';
+import { refusedByFold } from './fold-refusals.ts';
 import { loginWarnings, teamGroupWarnings } from './login-warnings.ts';
 import {
   deletedCoverWarnings,
@@ -114,7 +115,7 @@ type Refused = Extract<DefinitionsChanged, { readonly ok: false }>;
 interface Prepared {
   readonly ok: true;
   readonly changes: readonly DefinitionChange[];
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
 }
 
 export class DefinitionChanges implements Definitions {
@@ -246,7 +247,7 @@ export class DefinitionChanges implements Definitions {
     const readWith = wanted.some(needsGlobal) ? (before.config?.index ?? null) : null;
     const command: Define = { kind: 'define', request: random.uuid(), readWith, changes, actor };
     const refusal = await runInTurns(clock, refusalOfDefine(definitionsIn(before, at), command));
-    if (refusal !== null) return { ok: false, ...refusal };
+    if (refusal !== null) return refusedByFold(refusal, wanted, before);
     const inUse = await runInTurns(clock, refusalOfOverrides(before, changes, now));
     if (inUse !== null) return { ok: false, code: 'in-use', message: inUse };
     const tooEarly = definitionRefusal(changes, before);
@@ -286,7 +287,7 @@ export class DefinitionChanges implements Definitions {
     state: State,
     changes: readonly DefinitionChange[],
     now: number,
-  ): Promise<readonly string[]> {
+  ): Promise<readonly Warning[]> {
     const { clock } = this.#modules;
     const lost = await runInTurns(clock, quietedAlertWarnings(before, state));
     const moved = await runInTurns(clock, movedStepWarnings(before, state, now));
@@ -314,7 +315,7 @@ export class DefinitionChanges implements Definitions {
       if (!isInFile(file, kind, name) && expected === versionOf(state, each)) continue;
       const removal = { changes: [{ kind, name, expected, definition: null }], readWith: null };
       const refusal = runToCompletion(refusalOfDefine(definitionsIn(state), removal));
-      if (refusal !== null) return { ok: false, ...refusal };
+      if (refusal !== null) return refusedByFold(refusal, wanted, state);
     }
     const tooEarly = wanted.some(({ kind }) => ON_CALL_KINDS.includes(kind))
       ? ruleRefusal(state, 'onCallDefinitions', 'a person, schedule or policy of the API')
@@ -348,11 +349,11 @@ export class DefinitionChanges implements Definitions {
     }
     const found = await checkTemplateFiles(applied.templates ?? [], read.texts, applied.origin);
     if (found.problems.length > 0) {
-      const { message } = refusedDefinition('receivers', found.problems);
-      return { ok: false, code: 'invalid', message };
+      const { message, parts } = refusedDefinition('receivers', found.problems);
+      return { ok: false, code: 'invalid', message, problems: parts };
     }
     const own = found.warnings.filter(({ path }) => path !== '');
-    const warnings = [...read.warnings, ...own.map((each) => warningSentenceOf('receivers', each))];
+    const warnings = [...read.warnings, ...own.map((each) => warningPartsOf('receivers', each))];
     return { ...read, warnings };
   }
 }
@@ -381,7 +382,7 @@ function* readChanges(
   context: DefinitionContext,
 ): Interruptible<(Prepared & { readonly texts: readonly ReceiverText[] }) | Refused> {
   const changes: DefinitionChange[] = [];
-  const [warnings, texts]: [string[], ReceiverText[]] = [[], []];
+  const [warnings, texts]: [Warning[], ReceiverText[]] = [[], []];
   for (const each of wanted) {
     yield;
     const { kind, name, renamedTo, successor, value } = each;
@@ -401,12 +402,14 @@ function* readChanges(
     const read = readValue(each, row?.text, linkKeyOf(state), context);
     if (!read.ok) {
       const which = wanted.length === 1 ? '' : `${singular(kind)} ${JSON.stringify(name)}: `;
-      return { ok: false, code: 'invalid', message: which + read.message };
+      // The form is about the first definition. The other changes only follow its rename.
+      const parts = each === wanted[0] && { problems: read.parts };
+      return { ok: false, code: 'invalid', message: which + read.message, ...parts };
     }
     // Only Tocsin's own API can change `team`. That edit must not take the definition away from Hosted Graphite's API.
     const kept = row?.team === read.definition.team ? '' : (row?.attachment ?? '');
     const definition = { ...read.definition, attachment: each.attachment ?? kept };
-    warnings.push(...read.warnings.map((warning) => warningSentenceOf(kind, warning)));
+    warnings.push(...read.warnings.map((warning) => warningPartsOf(kind, warning)));
     texts.push(...read.texts);
     const contentOf = (text: string): string => jsonOf(JSON.parse(withHashedKey(kind, text)));
     const isSame =

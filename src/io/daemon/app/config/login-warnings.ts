@@ -4,6 +4,8 @@
  */
 
 import type { Config, Receiver } from '../../../../commands/config/config.ts';
+import { detailOf, worded } from '../../../base/lib/text/form-messages.ts';
+import type { Warning } from '../../../base/ports/forms.ts';
 import type { NodeHandle } from '../../../base/ports/node.ts';
 import type { Clock, Logger } from '../../../base/ports/system.ts';
 import { whyGroupNeverArrives } from '../../../config/web-sign-in.ts';
@@ -18,16 +20,32 @@ const CHECK_EVERY_MS = 1_000;
 export function loginWarnings(
   people: readonly (Receiver | undefined)[],
   { users }: Pick<WebSettings, 'users'>,
-): readonly string[] {
+): readonly Warning[] {
   return people.flatMap((person) => {
     if (person?.login === undefined) return [];
     const [user, name] = [users.get(person.login), JSON.stringify(person.login)];
     const place = `login of the person ${JSON.stringify(person.name)}`;
     if (user === undefined)
-      return `${place}: basic_auth_users of this node has no user ${name} (hint: add the user to the file of --web-config, or correct the login)`;
+      return worded(
+        `${place}: basic_auth_users of this node has no user ${name}`,
+        'add the user to the file of --web-config, or correct the login',
+        {
+          field: 'login',
+          message: `the web configuration file has no user ${name}`,
+          hint: 'add the user to the web configuration file, or correct the login',
+        },
+      );
     if (user.hasDefaultScopes !== true) return [];
-    const alternative = responderHint(users.values());
-    return `${place}: the user ${name} is an admin, because basic_auth_scopes does not list that user (hint: add ${name}: [admin] to basic_auth_scopes${alternative})`;
+    const isAdmin = `the user ${name} is an admin, because`;
+    return worded(
+      `${place}: ${isAdmin} basic_auth_scopes does not list that user`,
+      `add ${name}: [admin] to basic_auth_scopes${responderHint(users.values())}`,
+      {
+        field: 'login',
+        message: `${isAdmin} the web configuration file does not limit what that user may do`,
+        hint: '',
+      },
+    );
   });
 }
 
@@ -35,13 +53,14 @@ export function loginWarnings(
 export function teamGroupWarnings(
   teams: Config['teams'] = [],
   { oidc, proxyAuth }: Pick<WebSettings, 'oidc' | 'proxyAuth'>,
-): readonly string[] {
+): readonly Warning[] {
   if (proxyAuth === null || oidc !== null) return [];
   return teams.flatMap(({ groups, name }) =>
     groups.flatMap((group) => {
       const reason = whyGroupNeverArrives(group, proxyAuth);
       const place = `the group ${JSON.stringify(group)} of the team ${JSON.stringify(name)}`;
-      return reason === undefined ? [] : `${place} never matches, because ${reason}`;
+      if (reason === undefined) return [];
+      return worded(`${place} never matches, because ${reason}`, '', { field: 'groups' });
     }),
   );
 }
@@ -65,10 +84,11 @@ export function watchLogins(
     const { receivers: people, teams } = node.view().state.config?.command.config ?? {};
     const settings = webSettings();
     if (people !== checked[0] || settings !== checked[1] || teams !== checked[2]) {
-      const warnings = new Set([
-        ...loginWarnings(people ?? [], settings),
-        ...teamGroupWarnings(teams, settings),
-      ]);
+      const warnings = new Set(
+        [...loginWarnings(people ?? [], settings), ...teamGroupWarnings(teams, settings)].map(
+          detailOf,
+        ),
+      );
       for (const warning of warnings)
         if (!logged.has(warning)) logger.warn('configuration', { warning });
       [checked, logged] = [[people, settings, teams], warnings];

@@ -15,9 +15,11 @@ import { changedLists, withLists } from '../../../../projections/fold/state/conf
 import { configOf } from '../../../../projections/fold/state/match/routing.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { partsOf, worded } from '../../../base/lib/text/form-messages.ts';
 import { runInTurns } from '../../../base/lib/turns.ts';
+import type { Warning } from '../../../base/ports/forms.ts';
 import type { Clock } from '../../../base/ports/system.ts';
-import { warningSentenceOf } from '../../../config/definitions/read.ts';
+import { warningPartsOf } from '../../../config/definitions/read.ts';
 import { warnOfGaps } from '../../../config/schedule-gaps.ts';
 import { warnOfRotations } from '../../../config/warnings/rotations.ts';
 import {
@@ -70,7 +72,7 @@ export async function scheduleWarnings(
   changes: readonly DefinitionChange[],
   now: number,
   clock: Clock,
-): Promise<readonly string[]> {
+): Promise<readonly Warning[]> {
   const [changed, intervals] = [namesOf(changes, 'schedules'), namesOf(changes, 'time_intervals')];
   if (changed.size + intervals.size === 0) return [];
   const before = configOf(state).command.config;
@@ -88,7 +90,7 @@ export async function scheduleWarnings(
     file: '',
     line: 1,
     column: 1,
-    // `warningSentenceOf` removes the prefix `schedules[0]`, which leaves a path within the changed definition.
+    // `warningPartsOf` removes the prefix `schedules[0]`, which leaves a path within the changed definition.
     path: changed.has(name) ? 'schedules[0]' : `schedules.${name}`,
   }));
   const warnings = [
@@ -105,7 +107,7 @@ export async function scheduleWarnings(
     ...absent,
     ...moved,
     ...ownBackups,
-    ...warnings.map((warning) => warningSentenceOf('schedules', warning)),
+    ...warnings.map((warning) => warningPartsOf('schedules', warning)),
   ];
 }
 
@@ -114,7 +116,7 @@ export function* deletedCoverWarnings(
   state: State,
   changes: readonly DefinitionChange[],
   now: number,
-): Interruptible<readonly string[]> {
+): Interruptible<readonly Warning[]> {
   const isDeletion = changes.some(
     ({ definition, kind }) => kind === 'people' && definition === null,
   );
@@ -134,11 +136,15 @@ export function* invitationWarnings(
   state: State,
   changes: readonly DefinitionChange[],
   now: number,
-): Interruptible<readonly string[]> {
+): Interruptible<readonly Warning[]> {
   const model = changes.length === 1 ? changes[0]?.definition?.model : undefined;
   if (model === undefined) return [];
   const warnings = yield* invitationWarningsOf(state, configOf(state).command.config, model, now);
-  return warnings.map((text) => `${model.schedules ? 'rotations' : 'steps'}: ${text}`);
+  const path = model.schedules ? 'rotations' : 'steps';
+  return warnings.map((text) => {
+    const { hint, message } = partsOf(text);
+    return worded(message, hint, { path, code: 'unopened-invitation' });
+  });
 }
 
 function namesOf(

@@ -10,9 +10,11 @@ import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import { keyHashOf } from '../../../base/lib/key-hash.ts';
+import { warningFields } from '../../../base/lib/text/form-messages.ts';
 import { nameKey } from '../../../base/lib/text/name-key.ts';
 import { DAY_MS } from '../../../base/lib/time/durations.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
+import type { Warning } from '../../../base/ports/forms.ts';
 import {
   postedInvitationSchema,
   putAccountSchema,
@@ -94,14 +96,14 @@ export async function postInvitation(
     expiresAt: timeText(invitation.expiresAt),
     role: account.role,
     isNewPerson,
-    warnings: [
+    ...warningFields([
       ...resetWarnings(before, person, account.role),
       ...flagWarnings(access.settings),
       // The role does not limit an old password of the file.
       ...otherWaysIn({ ...access.settings, oidc: null, proxyAuth: null }, state, person),
       ...lastAdminWarnings(before, state),
       ...(await c.get('work').steps(endedLinkWarnings(before, state, person, clientTime(node)))),
-    ],
+    ]),
   } satisfies InvitationAnswer);
 }
 
@@ -193,10 +195,10 @@ async function setRole(
       ...topicWarnings(access.settings, state, person),
     );
   }
-  return c.json({ person, role, warnings } satisfies ChangedAccount);
+  return c.json({ person, role, ...warningFields(warnings) } satisfies ChangedAccount);
 }
 
-function otherWaysIn(settings: WebSettings, { config }: State, name: string): readonly string[] {
+function otherWaysIn(settings: WebSettings, { config }: State, name: string): readonly Warning[] {
   const { email = null, login = name } =
     config?.command.config.receivers.find((each) => each.name === name) ?? {};
   return waysInWarnings(settings, { name, email, login, groups: [] });

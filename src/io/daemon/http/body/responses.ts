@@ -129,13 +129,13 @@ export function refusedAction(c: Context<HttpEnv>, { code, message }: Refusal): 
 
 export function refusedChange(
   c: Context<HttpEnv>,
-  { code, message }: Extract<DefinitionsChanged, { readonly ok: false }>,
+  { code, message, problems }: Extract<DefinitionsChanged, { readonly ok: false }>,
 ): Response {
   switch (code) {
     case 'invalid':
     case 'unknown':
     case 'taken':
-      return problem(c, 400, message);
+      return problem(c, 400, message, { problems });
     case 'forbidden':
       return problem(c, 403, message);
     case 'not-found':
@@ -144,7 +144,7 @@ export function refusedChange(
     case 'in-use':
     case 'too-early':
     case 'changed':
-      return problem(c, 409, message);
+      return problem(c, 409, message, { problems });
     case 'limit':
       return refusalResponse(c, { ok: false, code: 'over-limit', message });
     case 'not-ready':

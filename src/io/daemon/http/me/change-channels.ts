@@ -15,7 +15,9 @@ import { recentCodes } from '../../../../projections/fold/admin/definitions/chan
 import { ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
+import { warningFields } from '../../../base/lib/text/form-messages.ts';
 import { MINUTE_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
+import type { Warning } from '../../../base/ports/forms.ts';
 import {
   codeSchema,
   type ChangedChannels,
@@ -72,7 +74,7 @@ async function sendCode(
   change: {
     readonly channels: readonly OwnChannel[];
     readonly unverified: WantedChannel;
-    readonly warnings: readonly string[];
+    readonly warnings: readonly Warning[];
   },
 ): Promise<Response> {
   const { node, random } = modules;
@@ -109,7 +111,7 @@ async function sendCode(
   const isUnconfirmed = type === 'sms' && sent?.result === 'unconfirmed';
   const warnings = [...change.warnings, ...(isUnconfirmed ? [UNCONFIRMED] : [])];
   const answer: ChangedChannels = { channels: shownChannels(own), pending: pendingJson(issued) };
-  return c.json({ ...answer, ...(warnings.length > 0 && { warnings }) }, 202);
+  return c.json({ ...answer, ...(warnings.length > 0 && warningFields(warnings)) }, 202);
 }
 
 /** Returns the response with 429 if the person cannot get another code now, or else null. */
@@ -167,5 +169,8 @@ async function save(
   if (!changed.ok) return refusedChange(c, changed);
   const warnings = [...quietWarnings(person), ...changed.warnings];
   const channels = shownChannels({ ...own, person });
-  return c.json({ channels, ...(warnings.length > 0 && { warnings }) } satisfies ChangedChannels);
+  return c.json({
+    channels,
+    ...(warnings.length > 0 && warningFields(warnings)),
+  } satisfies ChangedChannels);
 }

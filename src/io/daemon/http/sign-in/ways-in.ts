@@ -2,6 +2,8 @@
 
 import type { State } from '../../../../projections/fold/state/state.ts';
 import { lowerAscii } from '../../../../projections/fold/state/store/lower-ascii.ts';
+import { worded } from '../../../base/lib/text/form-messages.ts';
+import type { Warning } from '../../../base/ports/forms.ts';
 import type { Grant } from '../../../base/ports/sign-in.ts';
 import type { WebSettings } from '../auth/web-settings.ts';
 import { grantedScopes, type User } from './users.ts';
@@ -19,21 +21,26 @@ interface Somebody {
   readonly login?: string | undefined;
 }
 
-export function waysInWarnings(settings: WebSettings, somebody: Somebody): readonly string[] {
+export function waysInWarnings(settings: WebSettings, somebody: Somebody): readonly Warning[] {
   const { email, login, name } = somebody;
   const password = [...settings.users.keys()]
     .filter((user) => user === login || lowerAscii(user) === email)
-    .map(
-      (user) =>
-        `the password of the user ${JSON.stringify(user)} still lets ${JSON.stringify(name)} in ` +
-        '(hint: remove that user from basic_auth_users and basic_auth_scopes, in the file of --web-config on every member)',
+    .map((user) =>
+      worded(
+        `the password of the user ${JSON.stringify(user)} still lets ${JSON.stringify(name)} in`,
+        'remove that user from basic_auth_users and basic_auth_scopes, in the file of --web-config on every member',
+        { hint: 'remove that user from the web configuration file on every member' },
+      ),
     );
   const hasSingleSignOn = (settings.oidc ?? settings.proxyAuth) !== null;
   if (hasSingleSignOn && email === null && somebody.groups === null) {
     return [
       ...password,
-      `${JSON.stringify(name)} has no email, so Tocsin cannot end their sessions, or tell which grants let them in ` +
-        '(hint: disable their account at the provider; then find their user with `tocsin session list`, and run `tocsin session end`)',
+      worded(
+        `${JSON.stringify(name)} has no email, so Tocsin cannot end their sessions, or tell which grants let them in`,
+        'disable their account at the provider; then find their user with `tocsin session list`, and run `tocsin session end`',
+        { hint: 'disable their account at the provider; then end their sessions under People' },
+      ),
     ];
   }
   return [
@@ -48,25 +55,26 @@ function grantWarnings(
   section: string,
   grants: readonly Grant[],
   { email, groups, name }: Somebody,
-): readonly string[] {
+): readonly Warning[] {
   const user: User = { name, email, groups: groups ?? [] };
   const quoted = JSON.stringify(name);
+  const warn = (grant: string, effect: string, alternative = ''): Warning =>
+    worded(
+      `${grant} in ${section}.grants ${effect}`,
+      `disable their account at the provider${alternative}`,
+      { message: `${grant} in the web configuration file ${effect}` },
+    );
   const warnings = grants
     .filter((grant) => grantedScopes(user, [grant]).length > 0)
     .slice(0, NAMED_MAX)
     .map(({ by, scopes, value }) => {
       const alternative = by === 'email' ? ', or remove that grant' : '';
-      return (
-        `the grant for the ${by} ${JSON.stringify(value)} in ${section}.grants still lets ${quoted} sign in, ` +
-        `with the ${scopes.length === 1 ? 'scope' : 'scopes'} ${scopes.join(', ')} (hint: disable their account at the provider${alternative})`
-      );
+      const effect = `still lets ${quoted} sign in, with the ${scopes.length === 1 ? 'scope' : 'scopes'} ${scopes.join(', ')}`;
+      return warn(`the grant for the ${by} ${JSON.stringify(value)}`, effect, alternative);
     });
   if (groups !== null || !grants.some(({ by }) => by === 'group')) return warnings;
-  return [
-    ...warnings,
-    `a grant for a group in ${section}.grants may still let ${quoted} sign in; Tocsin does not know their groups ` +
-      '(hint: disable their account at the provider)',
-  ];
+  const effect = `may still let ${quoted} sign in; Tocsin does not know their groups`;
+  return [...warnings, warn('a grant for a group', effect)];
 }
 
 /** With `--accounts`, a session shows the person's ntfy topic. So whoever had the session may still get the pages. */

@@ -21,6 +21,7 @@ import {
 import type { State } from '../../../../projections/fold/state/state.ts';
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import type { DefinitionRow } from '../../../../projections/fold/state/tables/definitions.ts';
+import { detailOf, warningFields, worded } from '../../../base/lib/text/form-messages.ts';
 import { isObject } from '../../../base/lib/text/json-values.ts';
 import { withNeededTags } from '../../../base/lib/text/needed-tags.ts';
 import { TOO_LARGE_FOR_DRY_RUN } from '../../../base/lib/text/unknown-consequences.ts';
@@ -29,6 +30,7 @@ import type {
   ValidatedDraft,
   WantedChange,
 } from '../../../base/ports/definitions.ts';
+import type { FormMessage, Warning } from '../../../base/ports/forms.ts';
 import {
   KIND_OPERATIONS,
   plannedChangeSchema,
@@ -38,6 +40,7 @@ import {
   type Dependents,
 } from '../../../service/api/definitions.ts';
 import { API } from '../../../service/api/operations.ts';
+import type { ProblemParts } from '../../../service/api/problems.ts';
 import {
   dependentsOf,
   inUseText,
@@ -125,16 +128,16 @@ async function put(
   const itemText = await c.get('work').steps(oneItemText(state, kind, item, modules));
   c.header('ETag', entityTag(version));
   c.status(get(before.definitions, key) === undefined ? 201 : 200);
-  const more = warnings.length === 0 ? '' : `,"warnings":${JSON.stringify(warnings)}`;
-  return jsonText(c, [`${itemText.slice(0, -1)}${more}}`]);
+  const end = warnings.length === 0 ? '}' : `,${JSON.stringify(warningFields(warnings)).slice(1)}`;
+  return jsonText(c, [itemText.slice(0, -1) + end]);
 }
 
 /** The warnings about a change, or the response that refuses the change. */
-type Outcome = readonly string[] | Response;
+type Outcome = readonly Warning[] | Response;
 
 function done(c: Context<HttpEnv>, warnings: Outcome): Response {
   if (warnings instanceof Response) return warnings;
-  return c.json({ ok: true, ...(warnings.length > 0 && { warnings }) });
+  return c.json({ ok: true, ...(warnings.length > 0 && warningFields(warnings)) });
 }
 
 /** An invalid draft gets status 200 and a `refusal`, because a form asks while the user is still typing. */
@@ -165,20 +168,32 @@ async function dryRun(
   const row = get(modules.node.view().state.definitions, definitionKey(kind, name));
   const ofStored =
     row && definition && all.length > 0 ? await trySaving(JSON.parse(row.text) as object) : [];
-  const refusal = refused && { refusal: String(await refused.json()) };
+  const refusal = refused && (await refusalIn(refused));
   return c.json({ ...byCause(all, ofStored instanceof Response ? [] : ofStored), ...refusal }, 200);
 }
 
+/** Reads the response that refuses a change. It has parts only if the client accepts them. */
+async function refusalIn(
+  response: Response,
+): Promise<Pick<ChangeWarnings, 'refusal' | 'refusalParts'>> {
+  const body = (await response.json()) as string | (ProblemParts & { readonly detail: string });
+  return typeof body === 'string'
+    ? { refusal: body }
+    : { refusal: body.detail, refusalParts: body.problems };
+}
+
 /** Separates the warnings that a change causes from the warnings that the stored definition has too. */
-function byCause(all: readonly string[], ofStored: readonly string[]): ChangeWarnings {
+function byCause(all: readonly Warning[], ofStored: readonly Warning[]): ChangeWarnings {
   // A gap that has begun is reported with the present time, so the seconds of two dry runs may differ.
-  const keyOf = (text: string): string => text.replaceAll(/(T\d\d:\d\d):\d\d/g, '$1');
+  const keyOf = (each: Warning): string => detailOf(each).replaceAll(/(T\d\d:\d\d):\d\d/g, '$1');
   const known = new Set(ofStored.map(keyOf));
   // This warning is about the dry run, and not about the stored definition.
-  known.delete(TOO_LARGE_FOR_DRY_RUN);
+  known.delete(TOO_LARGE_FOR_DRY_RUN.detail);
+  const existing = warningFields(all.filter((each) => known.has(keyOf(each))));
   return {
-    warnings: all.filter((text) => !known.has(keyOf(text))),
-    existing: all.filter((text) => known.has(keyOf(text))),
+    ...warningFields(all.filter((each) => !known.has(keyOf(each)))),
+    existing: existing.warnings,
+    existingParts: existing.warningParts,
     ...(all.includes(TOO_LARGE_FOR_DRY_RUN) && { isIncomplete: true }),
   };
 }
@@ -223,7 +238,12 @@ export async function validatedDraft(
 }
 
 function tooLong(c: Context<HttpEnv>, kind: DefinitionKind): Response {
-  return problem(c, 400, `the ${singular(kind)}: has over ${DEFINITION_TEXT_MAX} characters`);
+  const [whole, excess] = [`the ${singular(kind)}`, `has over ${DEFINITION_TEXT_MAX} characters`];
+  return invalid(c, worded(`${whole}: ${excess}`, '', { message: `${whole} ${excess}` }));
+}
+
+function invalid(c: Context<HttpEnv>, parts: FormMessage): Response {
+  return problem(c, 400, parts.detail, { problems: [parts] });
 }
 
 async function rename(
@@ -234,9 +254,12 @@ async function rename(
 ): Promise<Outcome> {
   // No URL can have such a name as a segment, so nobody could read or delete the definition afterwards.
   if (/^\.\.?$|\p{Cs}/u.test(to))
-    return problem(c, 400, `name: ${JSON.stringify(to)} cannot be the name of a definition`);
+    return invalid(
+      c,
+      worded(`${JSON.stringify(to)} cannot be the name of a definition`, '', { path: 'name' }),
+    );
   const from = c.req.param('name') ?? '';
-  let ofReferences: readonly string[] = [];
+  let ofReferences: readonly Warning[] = [];
   const changed = await definitions.change<string>(
     async (state) => {
       const situation = { state, now: logTimeNow(node), parseMatchers };

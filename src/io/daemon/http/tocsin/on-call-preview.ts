@@ -12,6 +12,7 @@ import {
   latestLocalTime,
 } from '../../../../projections/fold/alerting/on-call/schedules/schedules.ts';
 import { configOf } from '../../../../projections/fold/state/match/routing.ts';
+import { detailOf, partsOf } from '../../../base/lib/text/form-messages.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
 import { onCallDraftSchema, type OnCallPreview } from '../../../service/api/forms.ts';
 import { shiftWhileAwayWarnings } from '../../../service/queries/on-call/absences.ts';
@@ -45,7 +46,9 @@ export async function postOnCallPreview(
   const [now, work] = [clientTime(node), c.get('work')];
   const effectsOf = async (
     model: Model,
-  ): Promise<Pick<OnCallPreview, 'absenceWarnings' | 'movedShifts' | 'ownBackups'>> => {
+  ): Promise<
+    Pick<OnCallPreview, 'absenceParts' | 'absenceWarnings' | 'movedShifts' | 'ownBackups'>
+  > => {
     const edited = withDraft(config, name, model);
     const found = await work.steps(newOwnBackups(config, edited, now));
     const ownBackups = found.map(({ from, offer, other, person, policy }) => ({
@@ -59,16 +62,23 @@ export async function postOnCallPreview(
     const absent = await work.steps(
       shiftWhileAwayWarnings({ before: config, after: edited }, storedIn(state), drafts, now),
     );
+    const moved = await work.steps(movedShifts(config, edited, now));
     return {
-      ...(absent.length > 0 && { absenceWarnings: [...absent] }),
-      movedShifts: [...(await work.steps(movedShifts(config, edited, now)))],
+      ...(absent.length > 0 && {
+        absenceWarnings: absent.map(detailOf),
+        absenceParts: absent.map(partsOf),
+      }),
+      movedShifts: moved.map((each) => ({ ...each, warning: each.warning.detail })),
       ...(ownBackups.length > 0 && { ownBackups }),
     };
   };
   const invited = await work.steps(invitationWarningsOf(state, config, draft.model, now));
   const preview: OnCallPreview = {
     ...(await effectsOf(draft.model)),
-    ...(invited.length > 0 && { invitationWarnings: [...invited] }),
+    ...(invited.length > 0 && {
+      invitationWarnings: [...invited],
+      invitationParts: invited.map(partsOf),
+    }),
     endedRotations: [],
     deferred: null,
   };

@@ -5,6 +5,7 @@
 
 import type { Context } from 'hono';
 import { REFERRED_KINDS } from '../../../../commands/config/definitions.ts';
+import { worded } from '../../../base/lib/text/form-messages.ts';
 import { TOCSIN_API } from '../../../service/api/operation.ts';
 import { PREVIEW_PATH, previewRequestSchema } from '../../../service/api/preview.ts';
 import { previewQueryOf } from '../../../service/queries/checks/preview-query.ts';
@@ -41,11 +42,14 @@ export async function postPreview(c: Context<HttpEnv>, modules: HttpModules): Pr
   if (state.config === null) return problem(c, 503, 'the cluster has no configuration yet');
   // Pass the original body. Zod's parsed copy drops a key such as `__proto__`, which the configuration reader must see.
   const read = modules.readPreviewed(body.value as typeof parsed.data, state.config.command);
-  if (!read.ok) return problem(c, 400, read.message);
+  if (!read.ok) return problem(c, 400, read.message, { problems: read.problems });
   const { from, plot, to } = parsed.data;
   const range = { from: String(from), to: to?.toString() };
   const query = await c.get('work').steps(previewQueryOf(state, { ...read, ...range, plot }));
-  if (typeof query === 'string') return problem(c, 400, query);
+  if (typeof query === 'string') {
+    const tooMany = worded(query, '', { path: 'series' });
+    return problem(c, 400, `check: ${tooMany.detail}`, { problems: [tooMany] });
+  }
   if (gone.aborted) return problem(c, 503, 'the client has left');
   const preview = { ...query, index, now };
   return askHistory(c, modules.history, { url: TOCSIN_API + PREVIEW_PATH, preview });

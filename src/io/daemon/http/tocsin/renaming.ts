@@ -19,7 +19,9 @@ import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/fold/state/store/table.ts';
+import { worded } from '../../../base/lib/text/form-messages.ts';
 import type { Declined, WantedChange } from '../../../base/ports/definitions.ts';
+import type { Warning } from '../../../base/ports/forms.ts';
 import { REFERRERS_MAX, withTexts } from '../../../service/queries/renames/definition-texts.ts';
 import { Findings } from '../../../service/queries/renames/findings.ts';
 import {
@@ -45,7 +47,7 @@ interface Situation extends Pick<HttpModules, 'parseMatchers'> {
 
 interface PlannedRename {
   readonly changes: readonly WantedChange[];
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
 }
 
 /** Returns the changes of the rename, or declines with the reason for a conflict. */
@@ -71,7 +73,15 @@ export function* planRename(
   const findings = new Findings();
   if (kind === 'heartbeats' && heartbeatsOf(state).get(from)?.keyHash === '')
     findings.warnings.add(
-      `the heartbeat has no key, so its URL is now /ping/${to} (hint: change the job, or the heartbeat fires)`,
+      worded(
+        `the heartbeat has no key, so its URL is now /ping/${to}`,
+        'change the job, or the heartbeat fires',
+        {
+          code: 'ping-url-changes',
+          field: 'name',
+          message: `the heartbeat has no key, so its URL changes to /ping/${to}`,
+        },
+      ),
     );
   const patterns = yield* followPatterns(state, row, to, findings);
   const labels = [...labelsWithName(config, row, to), ...patterns.labels];

@@ -7,6 +7,7 @@ import { quotedMatcher } from '../../../../commands/matchers.ts';
 import { fileConfigOf, isInFile } from '../../../../projections/fold/state/config/lists.ts';
 import { routingWithDrafts } from '../../../../projections/fold/state/match/draft-subscriptions.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { warningFields } from '../../../base/lib/text/form-messages.ts';
 import { subscriptionDraftSchema, type SubscriptionPreview } from '../../../service/api/routing.ts';
 import { overlapsOf } from '../../../service/queries/notifications/subscription-overlaps.ts';
 import {
@@ -84,7 +85,7 @@ export async function postSubscriptionPreview(
   return c.json({
     ...(await work.steps(previewSubscription(present, subscription, past, offsetMs))),
     ...(await work.steps(overlapsOf(routingWithDrafts(config, [subscription]), route))),
-    warnings: hasRecipient && !isOfFile ? [...draft.warnings] : [],
+    ...warningFields(hasRecipient && !isOfFile ? draft.warnings : []),
     unknown: timeline === null ? [] : unknownIn(timeline),
   } satisfies SubscriptionPreview);
 }

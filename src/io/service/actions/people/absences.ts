@@ -33,6 +33,7 @@ import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import type { Override } from '../../../../projections/fold/state/tables/on-call/overrides.ts';
 import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
+import { warningFields } from '../../../base/lib/text/form-messages.ts';
 import { listText } from '../../../base/lib/text/message-words.ts';
 import { DAY_MS } from '../../../base/lib/time/durations.ts';
 import { timeText } from '../../../base/lib/time/time-text.ts';
@@ -300,7 +301,7 @@ function* answerOf(
     })),
     partlyCovered,
     schedules: yield* resultingCalendars(rosterOf, shown, startsAt, endsAt),
-    warnings: [
+    ...warningFields([
       ...absencesDuring(earlier, [person], absence)
         .filter(({ isStored, row }) => isStored && row.person !== cover)
         .map(
@@ -312,7 +313,7 @@ function* answerOf(
       ...standInWarnings(config, earlier, cover, absence),
       ...ownBackupTexts(ownBackups, 'choose another cover, or add an override for the backup'),
       ...directStepWarnings(config, person, hasRule(before, 'storedAbsences')),
-    ],
+    ]),
     ...backupOffersField(ownBackups),
   };
 }

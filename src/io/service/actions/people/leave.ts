@@ -21,9 +21,11 @@ import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/fold/state/store/table.ts';
 import { isOfAccount } from '../../../../projections/fold/state/tables/accounts.ts';
+import { warningFields } from '../../../base/lib/text/form-messages.ts';
 import { listText } from '../../../base/lib/text/message-words.ts';
 import { DAY_MS } from '../../../base/lib/time/durations.ts';
 import type { WantedChange } from '../../../base/ports/definitions.ts';
+import type { Warning } from '../../../base/ports/forms.ts';
 import type { API } from '../../api/operations.ts';
 import type { LeaveAnswer } from '../../api/people/absences.ts';
 import {
@@ -82,7 +84,7 @@ type WaysIn = (leaver: {
   readonly email: string | null;
   readonly login: string;
   readonly groups: readonly string[] | null;
-}) => readonly string[];
+}) => readonly Warning[];
 
 export function leave({ body, name }: ActionInput<Leave>, waysIn: WaysIn): PlannedChange<Leave> {
   if (!body.success) return refusal('invalid', `${bodyProblem(body.error)}; ${FORM}`);
@@ -95,7 +97,7 @@ export function leave({ body, name }: ActionInput<Leave>, waysIn: WaysIn): Plann
       return {
         commands: leaving.successor === undefined ? yield* endingCommands(name, situation) : [],
         answer,
-        partialAnswer: { ...answer, warnings: [NOT_ENDED, ...answer.warnings] },
+        partialAnswer: { ...answer, ...warningFields([NOT_ENDED, ...(answer.warningParts ?? [])]) },
       };
     },
   };
@@ -238,7 +240,7 @@ function* answerOf(
     handedOver,
     ended,
     ...calendars,
-    warnings,
+    ...warningFields(warnings),
     ...(tokens.names.length > 0 && { tokens: tokens.names }),
   };
 }
@@ -248,7 +250,7 @@ function* calendarsOf(
   { before, config, leaver, successor, wanted }: Change,
   schedules: readonly string[],
   from: number,
-): Interruptible<Pick<LeaveAnswer, 'backupOffers' | 'schedules' | 'warnings'>> {
+): Interruptible<Pick<LeaveAnswer, 'backupOffers' | 'schedules'> & { warnings: Warning[] }> {
   if (successor === undefined) return { schedules: [], warnings: [] };
   const stored = withReplacedPeople(storedIn(before), (name) =>
     name === leaver ? successor : name,

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { stringList, time } from '../common-schemas.ts';
 import { inPath, json, type Operations } from '../operation.ts';
+import { partsSchema } from '../problems.ts';
 import {
   absenceSchema,
   overrideIdSchema,
@@ -53,6 +54,7 @@ export const awaySchema = z.lazy(() =>
     warnings: stringList.describe(
       'When the cover is away too, who is their own backup, and which policies name the person directly.',
     ),
+    warningParts: partsSchema,
     backupOffers: backupOffersSchema,
   }),
 );
@@ -93,6 +95,7 @@ export const leaveSchema = z.lazy(() =>
     warnings: stringList.describe(
       'When the successor is away or their own backup, and each grant or password that still lets the leaver in.',
     ),
+    warningParts: partsSchema,
     tokens: stringList
       .optional()
       .describe(

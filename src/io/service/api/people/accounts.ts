@@ -6,6 +6,7 @@ import { ROLES, SCOPES } from '../../../../commands/cluster/roles.ts';
 import { PASSWORD_CHARACTERS_MIN } from '../../../base/lib/text/password-length.ts';
 import { actorSchema, optionalTime, stringList, time } from '../common-schemas.ts';
 import { inPath, json, type Operations } from '../operation.ts';
+import { partsSchema } from '../problems.ts';
 
 const role = z.enum(ROLES);
 const scopes = z.array(z.enum(SCOPES));
@@ -45,6 +46,7 @@ export const invitationSchema = z.object({
   role,
   isNewPerson: z.boolean(),
   warnings: stringList,
+  warningParts: partsSchema,
 });
 
 export type InvitationAnswer = z.infer<typeof invitationSchema>;
@@ -55,6 +57,7 @@ export const changedAccountSchema = z.object({
   person: z.string(),
   role: role.nullable().describe('Null if the account has ended.'),
   warnings: stringList,
+  warningParts: partsSchema,
 });
 
 export type ChangedAccount = z.infer<typeof changedAccountSchema>;

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { stringList, time } from '../common-schemas.ts';
 import { inPath, json, type Operations } from '../operation.ts';
+import { partsSchema } from '../problems.ts';
 
 export const signedInUserSchema = z.object({
   user: z.string().describe('The name under which the audit records the user.'),
@@ -16,6 +17,7 @@ export type SignedInUser = z.infer<typeof signedInUserSchema>;
 export const endedSessionsSchema = z.object({
   ended: z.number().describe('The number of sessions that have ended.'),
   warnings: stringList.describe('The grants with which the user can sign in again.'),
+  warningParts: partsSchema,
 });
 
 export type EndedSessions = z.infer<typeof endedSessionsSchema>;

@@ -25,8 +25,8 @@ import {
 import { firstSeries } from './series-search.ts';
 
 /**
- * Returns the query for a preview, or an error message if the check selects too many series. The state must have a
- * configuration.
+ * Returns the query for a preview, or a problem of the key `series` if the check selects too many series. The state must
+ * have a configuration.
  */
 export function* previewQueryOf(
   state: State,
@@ -40,7 +40,7 @@ export function* previewQueryOf(
       series.set(id, { id, name, generation: rowAt(state.generations, id) ?? 0 });
     }
     if (Math.max(count, series.size) > max) {
-      return `check: series: selects over ${max} series, the limit of a preview: use a narrower pattern`;
+      return `selects over ${max} series, the limit of a preview: use a narrower pattern`;
     }
   }
   const { config: applied, limits } = configOf(state).command;

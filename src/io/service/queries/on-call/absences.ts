@@ -23,8 +23,10 @@ import {
 } from '../../../../projections/fold/alerting/on-call/schedules/stand-ins.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import type { Override } from '../../../../projections/fold/state/tables/on-call/overrides.ts';
+import { worded } from '../../../base/lib/text/form-messages.ts';
 import { timeText, timeTextIn } from '../../../base/lib/time/time-text.ts';
 import { localTimeIn } from '../../../base/lib/time/zone.ts';
+import type { Warning } from '../../../base/ports/forms.ts';
 import type { ListedAbsence } from '../../api/schedules.ts';
 
 /** The most warnings about absences that one change gets. */
@@ -133,15 +135,13 @@ export function* lostCoverWarnings(
   config: Config,
   stored: StoredOverrides,
   now: number,
-): Interruptible<readonly string[]> {
-  const warnings: string[] = [];
+): Interruptible<readonly Warning[]> {
+  const warnings: Warning[] = [];
   for (const absence of yield* comingAbsences(config, stored, now)) {
     if (!absence.isStored || !(yield* lacksCover(config, stored, absence, now))) continue;
-    const count = warnings.push(
-      `${awayText(config, absence)}, but no cover is left, so they stay on call in their shifts ` +
-        '(hint: enter the absence again with another cover)',
-    );
-    if (count === WARNINGS_MAX) break;
+    const message = `${awayText(config, absence)}, but no cover is left, so they stay on call in their shifts`;
+    const hint = 'enter the absence again with another cover';
+    if (warnings.push(worded(message, hint, { code: 'no-cover' })) === WARNINGS_MAX) break;
   }
   return warnings;
 }
@@ -152,9 +152,9 @@ export function* shiftWhileAwayWarnings(
   stored: StoredOverrides,
   schedules: readonly OnCallSchedule[],
   now: number,
-): Interruptible<readonly string[]> {
+): Interruptible<readonly Warning[]> {
   const absences = yield* comingAbsences(after, stored, now);
-  const warnings: string[] = [];
+  const warnings: Warning[] = [];
   for (const schedule of absences.length === 0 ? [] : schedules) {
     yield;
     const { name, rotations, zone } = schedule;
@@ -177,8 +177,12 @@ export function* shiftWhileAwayWarnings(
       const where = `in ${JSON.stringify(name)} ${spanText(shift, zone)}`;
       const effect = isStored
         ? `so ${JSON.stringify(coverIn(shift))} takes their shift ${where}`
-        : `but is on call ${where} (hint: once the change is saved, keep the absence, and enter it again; for an early return, end both entries)`;
-      if (warnings.push(`${awayText(after, absence, zone)}, ${effect}`) === WARNINGS_MAX)
+        : `but is on call ${where}`;
+      const hint = isStored
+        ? ''
+        : 'once the change is saved, keep the absence, and enter it again; for an early return, end both entries';
+      const message = `${awayText(after, absence, zone)}, ${effect}`;
+      if (warnings.push(worded(message, hint, { code: 'shift-while-away' })) === WARNINGS_MAX)
         return warnings;
     }
   }

@@ -15,37 +15,44 @@ import {
 } from '../../../../projections/fold/state/match/routing.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { worded } from '../../../base/lib/text/form-messages.ts';
 import { listText } from '../../../base/lib/text/message-words.ts';
+import type { Warning } from '../../../base/ports/forms.ts';
 import { NAMED_MAX } from './moved-shifts.ts';
 
 /**
  * Warns if the edit keeps a policy but removes its last route, and if a critical alert no longer gets a policy of high
  * urgency. A policy that no route used before, such as a policy for pages by hand, causes no warning.
  */
-export function* lostPolicyWarnings(before: State, after: State): Interruptible<readonly string[]> {
+export function* lostPolicyWarnings(
+  before: State,
+  after: State,
+): Interruptible<readonly Warning[]> {
   const [former, edited] = [configOf(before).command.config, configOf(after).command.config];
   if (former.escalations === undefined) return [];
   const [usedBefore, usedNow] = [yield* usedPolicies(former), yield* usedPolicies(edited)];
   const { policies } = directoryOf(edited);
   const unused = [...usedBefore].filter((name) => policies.has(name) && !usedNow.has(name));
-  const warnings: string[] = [];
+  const warnings: Warning[] = [];
   if (unused.length > 0) {
     const names = unused.slice(0, NAMED_MAX).map((name) => JSON.stringify(name));
+    const which = `the ${unused.length === 1 ? 'policy' : 'policies'} ${listText(names, unused.length)}`;
     warnings.push(
-      `after this change, no route uses the ${unused.length === 1 ? 'policy' : 'policies'} ${listText(names, unused.length)} ` +
-        `(hint: if you did not intend this, write "escalation: ${unused[0]}" on the route whose alerts should page)`,
+      worded(
+        `after this change, no route uses ${which}`,
+        `if you did not intend this, write "escalation: ${unused[0]}" on the route whose alerts should page`,
+        { code: 'policy-lost', message: `after this change, no alert leads to ${which}`, hint: '' },
+      ),
     );
   }
   const lost = pagingPolicyOf(former);
   if (lost !== undefined && !unused.includes(lost) && pagingPolicyOf(edited) === undefined) {
-    const hint =
-      routingOf(edited).subscriptions.nodes.length > 0
-        ? 'no subscription with an urgent policy matches it; if you did not intend this, check the matchers of the subscriptions'
-        : 'if you did not intend this, see its route with `tocsin check routes FILE severity=critical`';
-    warnings.push(
-      `after this change, an alert with only the label severity="critical" wakes nobody; it had the policy ${JSON.stringify(lost)} ` +
-        `(hint: ${hint})`,
-    );
+    const hasSubscriptions = routingOf(edited).subscriptions.nodes.length > 0;
+    const hint = hasSubscriptions
+      ? 'no subscription with an urgent policy matches it; if you did not intend this, check the matchers of the subscriptions'
+      : 'if you did not intend this, see its route with `tocsin check routes FILE severity=critical`';
+    const message = `after this change, an alert with only the label severity="critical" wakes nobody; it had the policy ${JSON.stringify(lost)}`;
+    warnings.push(worded(message, hint, hasSubscriptions ? {} : { hint: '' }));
   }
   return warnings;
 }

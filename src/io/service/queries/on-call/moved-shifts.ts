@@ -24,11 +24,15 @@ import {
 } from '../../../../projections/fold/alerting/reload/pairing.ts';
 import { isSameList } from '../../../../projections/fold/state/store/collections.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { worded } from '../../../base/lib/text/form-messages.ts';
 import { localTimeIn } from '../../../base/lib/time/zone.ts';
-import type { MovedShift } from '../../api/forms.ts';
+import type { FormMessage, Warning } from '../../../base/ports/forms.ts';
+import type { MovedShift as ListedShift } from '../../api/forms.ts';
 
 /** The most moved shifts, or moved steps, that get a separate warning. One further warning counts the rest. */
 export const NAMED_MAX = 100;
+
+type MovedShift = Omit<ListedShift, 'warning'> & { readonly warning: FormMessage };
 
 /**
  * Returns the schedules whose rotations have somebody on call at the wall-clock time `now` under `before`, and other
@@ -52,11 +56,12 @@ export function* movedShiftWarnings(
   before: Config,
   after: Config,
   now: number,
-): Interruptible<readonly string[]> {
+): Interruptible<readonly Warning[]> {
   const moved = yield* movedShifts(before, after, now);
   const warnings = moved.slice(0, NAMED_MAX).map(({ warning }) => warning);
   if (moved.length <= NAMED_MAX) return warnings;
-  return [...warnings, `in all, this change moves the running shifts of ${moved.length} schedules`];
+  const total = `in all, this change moves the running shifts of ${moved.length} schedules`;
+  return [...warnings, worded(total, '', { code: 'shift-moves' })];
 }
 
 function* compareSchedules(
@@ -83,36 +88,44 @@ function* compareSchedules(
     const to = schedule ? [...peopleOfRotations(after, schedule, now, localTimeIn)] : [];
     if (from.length === 0 || isSameList(from.toSorted(), to.toSorted())) continue;
     // The shift cannot stay with a person whom the change removes.
-    const hint = from.every((person) => receivers.has(person))
-      ? ` (hint: to leave the shift with ${peopleText(from)}, ${remedyFor(before, former, schedule, now)})`
-      : '';
-    const warning =
+    const canStay = from.every((person) => receivers.has(person));
+    const remedies = canStay ? remedyFor(before, former, schedule, now) : [];
+    const [hint = '', inForm = hint] = remedies.map(
+      (each) => `to leave the shift with ${peopleText(from)}, ${each}`,
+    );
+    const message =
       `this change moves the running shift of the schedule ${JSON.stringify(name)} ` +
-      `from ${peopleText(from)} to ${peopleText(to)}${hint}`;
+      `from ${peopleText(from)} to ${peopleText(to)}`;
+    const warning = worded(message, hint, { code: 'shift-moves', hint: inForm });
     moved.push({ schedule: name, from, to, warning });
   }
   return moved;
 }
 
-/** Says how to make the change without moving the running shift. `schedule` is undefined if the change deletes it. */
+/**
+ * Says how to make the change without moving the running shift, and then the same for a form, if that differs. `schedule`
+ * is undefined if the change deletes it.
+ */
 function remedyFor(
   before: Config,
   former: OnCallSchedule,
   schedule: OnCallSchedule | undefined,
   now: number,
-): string {
-  if (schedule === undefined) return 'restore the schedule, and delete it when the shift has ended';
+): readonly string[] {
+  if (schedule === undefined)
+    return ['restore the schedule, and delete it when the shift has ended'];
   const shown = latestLocalTime(now, former.zone, localTimeIn);
   const { active } = examineRotations(before, former, { at: now, shown }, localTimeIn);
   const kept = new Set(schedule.rotations.map((each) => JSON.stringify(each)));
   const [rotation, ...alsoEdited] = active.filter((each) => !kept.has(JSON.stringify(each)));
   if (rotation === undefined || alsoEdited.length > 0 || schedule.zone !== former.zone)
-    return 'add an override, or undo the change and make it when the shift has ended';
+    return ['add an override, or undo the change and make it when the shift has ended'];
   const end = localTimeText(endOfShift(rotation, shown));
   const remedy = `keep the old rotation with end: ${end}, and put the change into a new rotation with start: ${end}`;
-  return isInChain(rotation, former.rotations)
-    ? `${remedy} and together: true, directly below the old rotation`
-    : remedy;
+  const chained = isInChain(rotation, former.rotations)
+    ? ' and together: true, directly below the old rotation'
+    : '';
+  return [remedy + chained, 'add an override, or wait until the shift has ended'];
 }
 
 /** Whether `together` joins a rotation with another of the rotations. */

@@ -9,7 +9,9 @@ import { configOf } from '../../../../projections/fold/state/match/routing.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import { isSameList } from '../../../../projections/fold/state/store/collections.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { worded } from '../../../base/lib/text/form-messages.ts';
 import { localTimeIn } from '../../../base/lib/time/zone.ts';
+import type { Warning } from '../../../base/ports/forms.ts';
 import { NAMED_MAX, peopleText } from './moved-shifts.ts';
 
 const firstNames = (policy: EscalationPolicy | undefined): readonly string[] =>
@@ -23,7 +25,7 @@ export function* movedStepWarnings(
   before: State,
   after: State,
   now: number,
-): Interruptible<readonly string[]> {
+): Interruptible<readonly Warning[]> {
   const [former, edited] = [configOf(before).command.config, configOf(after).command.config];
   const { policies } = directoryOf(edited);
   const isKept = (policy: EscalationPolicy): boolean =>
@@ -33,7 +35,7 @@ export function* movedStepWarnings(
   if (changed.length === 0) return [];
   const renames = yield* pairingOf(former, edited);
   const [pagedBefore, pagedAfter] = [firstTargets(before, now), firstTargets(after, now)];
-  const warnings: string[] = [];
+  const warnings: Warning[] = [];
   for (const old of changed) {
     yield;
     const policy = policies.get(newName(renames.policies, old.name));
@@ -46,10 +48,9 @@ export function* movedStepWarnings(
       .map((name) => newName(renames.receivers, name));
     const to = pagedAfter(policy);
     if (from.every((name) => to.includes(name))) continue;
-    warnings.push(
-      `after this change, step 1 of the policy ${JSON.stringify(policy.name)} pages ${peopleText(to)} ` +
-        `instead of ${peopleText(from)} (hint: tell these people, because an edit of steps sends no shift notice)`,
-    );
+    const message = `after this change, step 1 of the policy ${JSON.stringify(policy.name)} pages ${peopleText(to)} instead of ${peopleText(from)}`;
+    const hint = 'tell these people, because an edit of steps sends no shift notice';
+    warnings.push(worded(message, hint, { field: 'steps[0]' }));
   }
   if (warnings.length <= NAMED_MAX) return warnings;
   const total = `in all, this change makes step 1 of ${warnings.length} policies page other people`;

@@ -11,6 +11,7 @@ import {
 } from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { warningFields } from '../../../base/lib/text/form-messages.ts';
 import { DAY_MS } from '../../../base/lib/time/durations.ts';
 import type { AddedOverride } from '../../api/schedules.ts';
 import { absencesDuring, awayText, comingAbsences } from './absences.ts';
@@ -38,7 +39,7 @@ export function* overrideEffects(
   state: Pick<State, 'accounts'>,
   { before, planned, stored, wanted }: NewOverride,
   now: number,
-): Interruptible<Pick<AddedOverride, 'backupOffers' | 'backups' | 'warnings'>> {
+): Interruptible<Pick<AddedOverride, 'backupOffers' | 'backups' | 'warningParts' | 'warnings'>> {
   const { config, schedule } = before;
   const rosterOf = rostersIn(config, stored);
   const [roster = before, from] = [rosterOf(schedule.name), Math.max(wanted.startsAt, now)];
@@ -79,7 +80,7 @@ export function* overrideEffects(
     to,
   );
   return {
-    ...(all.length > 0 && { warnings: all }),
+    ...(all.length > 0 && warningFields(all)),
     ...(backups.length > 0 && { backups }),
     ...backupOffersField(ownBackups),
   };

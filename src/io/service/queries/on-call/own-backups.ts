@@ -13,8 +13,10 @@ import {
 import { newName, pairingOf } from '../../../../projections/fold/alerting/reload/pairing.ts';
 import { isSameData } from '../../../../projections/fold/state/store/collections.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { worded } from '../../../base/lib/text/form-messages.ts';
 import { DAY_MS } from '../../../base/lib/time/durations.ts';
 import { timeTextIn } from '../../../base/lib/time/time-text.ts';
+import type { Warning } from '../../../base/ports/forms.ts';
 import type { BackupOffer } from '../../api/schedules.ts';
 import type { Period } from './replacement.ts';
 import { rostersIn, type RosterOf } from './resulting-shifts.ts';
@@ -118,11 +120,28 @@ export function backupOffersField(found: readonly OwnBackup[]): { backupOffers?:
   return offers.size === 0 ? {} : { backupOffers: [...offers.values()] };
 }
 
-/** Words what to do about an own backup. `otherwise` is the remedy that does not need the key `backs_up`. */
-function hintText({ hasNobodyLeft, offer }: OwnBackup, otherwise: string): string {
-  if (hasNobodyLeft === true) return `nobody else in the rotation is available; ${otherwise}`;
-  if (offer === undefined) return otherwise;
-  return `add \`backs_up: ${offer.backsUp}\` to the schedule ${quoted(offer.schedule)}, so that it takes the next person; or ${otherwise}`;
+/** Words a warning about an own backup. `otherwise` is the remedy that does not need the key `backs_up`. */
+function withRemedy(
+  message: string,
+  { hasNobodyLeft, offer }: OwnBackup,
+  otherwise: string,
+): Warning {
+  if (offer === undefined) {
+    const cause = hasNobodyLeft === true ? 'nobody else in the rotation is available; ' : '';
+    return worded(message, cause + otherwise, { code: 'own-backup' });
+  }
+  const [schedule, rest] = [
+    quoted(offer.schedule),
+    `so that it takes the next person; or ${otherwise}`,
+  ];
+  return worded(
+    message,
+    `add \`backs_up: ${offer.backsUp}\` to the schedule ${schedule}, ${rest}`,
+    {
+      code: 'backup-offer',
+      hint: `make the schedule ${schedule} the backup of "${offer.backsUp}", ${rest}`,
+    },
+  );
 }
 
 /**
@@ -163,8 +182,8 @@ function* firstOverlaps(
 }
 
 /** Words the warnings. Two schedules that overlap get one warning for each person, and not one for each direction. */
-export function ownBackupTexts(found: readonly OwnBackup[], hint: string): readonly string[] {
-  const texts = new Map<string, string>();
+export function ownBackupTexts(found: readonly OwnBackup[], hint: string): readonly Warning[] {
+  const texts = new Map<string, Warning>();
   for (const each of found) {
     const { from, other, person, policy, schedule, zone } = each;
     const key = JSON.stringify([person, ...[schedule, other ?? ''].sort()]);
@@ -174,24 +193,22 @@ export function ownBackupTexts(found: readonly OwnBackup[], hint: string): reado
         ? `${quoted(schedule)}, and another step of the policy ${quoted(policy)} names only them`
         : `both ${quoted(schedule)} and ${quoted(other)}, which are two steps of the policy ${quoted(policy)}`;
     const day = timeTextIn(from, zone).slice(0, 10);
-    texts.set(
-      key,
-      `${quoted(person)} is their own backup, first on ${day}: they are on call in ${where} (hint: ${hintText(each, hint)})`,
-    );
+    const message = `${quoted(person)} is their own backup, first on ${day}: they are on call in ${where}`;
+    texts.set(key, withRemedy(message, each, hint));
   }
   return [...texts.values()];
 }
 
 /** Returns a warning for each other schedule in which the people of new overrides are their own backup. */
-export function ownBackupWarnings(found: readonly OwnBackup[]): readonly string[] {
+export function ownBackupWarnings(found: readonly OwnBackup[]): readonly Warning[] {
   const byOther = new Map(found.map((each) => [each.other, each]));
   const warnings = [...byOther].flatMap(([other, one]) => {
     if (other === null) return [];
     const people = found.filter((each) => each.other === other).map(({ person }) => quoted(person));
-    return (
+    const message =
       `${namesText(people)} ${people.length === 1 ? 'is' : 'are'} also on call in ${quoted(other)} during this override, ` +
-      `so two steps of the policy ${quoted(one.policy)} page the same person (hint: ${hintText(one, `to keep a backup, add an override in ${quoted(other)} too`)})`
-    );
+      `so two steps of the policy ${quoted(one.policy)} page the same person`;
+    return withRemedy(message, one, `to keep a backup, add an override in ${quoted(other)} too`);
   });
   return warnings.slice(0, WARNINGS_MAX);
 }
@@ -229,7 +246,7 @@ export function* newOwnBackupWarnings(
   before: Config,
   after: Config,
   now: number,
-): Interruptible<readonly string[]> {
+): Interruptible<readonly Warning[]> {
   const hint =
     'change the order of the people, so that different people are on call in the two steps';
   return ownBackupTexts(yield* newOwnBackups(before, after, now), hint);

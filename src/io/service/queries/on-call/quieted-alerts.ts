@@ -12,6 +12,8 @@ import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import { entries, get } from '../../../../projections/fold/state/store/table.ts';
 import { counted } from '../../../base/lib/text/counted.ts';
+import { worded, type InForm } from '../../../base/lib/text/form-messages.ts';
+import type { Warning } from '../../../base/ports/forms.ts';
 import { alertsText } from '../wording/names.ts';
 
 /** The fingerprints of alerts, by the name of a policy or a person. */
@@ -21,19 +23,24 @@ type AlertsByName = Map<string, Set<string>>;
 export function* quietedAlertWarnings(
   before: State,
   after: State,
-): Interruptible<readonly string[]> {
+): Interruptible<readonly Warning[]> {
   if (before.config === after.config || !canEscalate(before)) return [];
   const { ended, lowered, withoutPolicy } = yield* alertsThatLostPolicy(before, after);
-  const warnings: string[] = [];
+  const warnings: Warning[] = [];
   function* warn(
     byName: AlertsByName,
     problem: (name: string, alerts: string) => string,
     hint: string,
+    inForm: InForm,
   ): Interruptible<void> {
     for (const [name, alerts] of byName) {
       yield;
       const text = problem(JSON.stringify(name), counted(alerts.size, 'firing alert'));
-      warnings.push(`${text}: ${alertsText([...alerts], after)} (hint: ${hint})`);
+      const [named, inWords] = [true, false].map((withIds) =>
+        alertsText([...alerts], after, withIds),
+      );
+      const message = `${text}: ${inWords}`;
+      warnings.push(worded(`${text}: ${named}`, hint, { message, hint: '', ...inForm }));
     }
   }
   yield* warn(
@@ -41,23 +48,27 @@ export function* quietedAlertWarnings(
     (policy, alerts) =>
       `this change ends ${alerts} that had the policy ${policy}, without a recovery`,
     'if you did not intend this, compare the changed check, heartbeat or intake with its former version',
+    { code: 'alerts-end' },
   );
   yield* warn(
     withoutPolicy,
     (policy, alerts) =>
       `after this change, no policy escalates ${alerts} that had the policy ${policy}`,
     'if you did not intend this, check the keys "matchers" and "escalation" of the routes and subscriptions',
+    { code: 'policy-lost' },
   );
   yield* warn(
     lowered,
     (policy, alerts) =>
       `after this change, only quiet messages are sent for ${alerts} that had the policy ${policy}`,
     'if you did not intend this, check the routes, and the key "urgency" of their policies',
+    { field: 'urgency' },
   );
   yield* warn(
     yield* alertsOfRemovedAuthors(before, after),
     (person, alerts) => `this change removes the person ${person}, who has acknowledged ${alerts}`,
     'an acknowledged alert pages nobody; take it over with `tocsin alert ack --take`, or page again with `tocsin alert unack`',
+    { code: 'acknowledger-removed', hint: 'an acknowledged alert pages nobody' },
   );
   return warnings;
 }

@@ -6,13 +6,15 @@
  */
 
 import { counted } from '../../../base/lib/text/counted.ts';
+import { detailOf } from '../../../base/lib/text/form-messages.ts';
+import type { Warning } from '../../../base/ports/forms.ts';
 
 /** The most warnings about references in one answer. Further warnings are only counted. */
 const WARNINGS_MAX = 8;
 
 export class Findings {
   readonly refusals = new Set<string>();
-  readonly warnings = new Set<string>();
+  readonly warnings = new Set<Warning>();
 
   /** Returns the reason to refuse the rename, or null if there is none. */
   refusal(): string | null {
@@ -22,9 +24,10 @@ export class Findings {
     return `${first}; ${counted(more, 'other reference')} cannot follow either`;
   }
 
-  shownWarnings(): readonly string[] {
-    const shown = [...this.warnings].slice(0, WARNINGS_MAX);
-    const more = this.warnings.size - shown.length;
+  shownWarnings(): readonly Warning[] {
+    const all = [...new Map([...this.warnings].map((each) => [detailOf(each), each])).values()];
+    const shown = all.slice(0, WARNINGS_MAX);
+    const more = all.length - shown.length;
     return more === 0 ? shown : [...shown, `and ${counted(more, 'more warning')} about references`];
   }
 }

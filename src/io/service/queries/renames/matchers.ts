@@ -23,6 +23,7 @@ import {
   levelsOf,
   type AnyCheck,
 } from '../../../../projections/views/conditions/check-of-alert.ts';
+import { worded } from '../../../base/lib/text/form-messages.ts';
 import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
 import type { Findings } from './findings.ts';
 
@@ -226,9 +227,8 @@ export function* followMatchers(
       );
       if (doesMatch === didMatch) continue;
       const [yes, no] = doesMatch ? [after, before] : [before, after];
-      warnings.add(
-        `${title} matches ${yes}, but not ${no} (hint: if you did not intend this, change its matchers)`,
-      );
+      const hint = 'if you did not intend this, change its matchers';
+      warnings.add(worded(`${title} matches ${yes}, but not ${no}`, hint, { hint: '' }));
     }
   }
   return followed;

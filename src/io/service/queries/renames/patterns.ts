@@ -15,6 +15,7 @@ import { rowsOf } from '../../../../projections/fold/state/store/paged-table.ts'
 import { get } from '../../../../projections/fold/state/store/table.ts';
 import type { DefinitionRow } from '../../../../projections/fold/state/tables/definitions.ts';
 import { allChecks, isPlain } from '../../../../projections/views/conditions/check-of-alert.ts';
+import { worded } from '../../../base/lib/text/form-messages.ts';
 import type { Findings } from './findings.ts';
 import type { LabelChange } from './matchers.ts';
 
@@ -91,7 +92,7 @@ export function* followPatterns(
           ? [changed.to, changed.from]
           : [changed.from, changed.to];
         const hint = 'if you did not intend this, change the pattern';
-        warnings.add(`${subject} matches ${yes}, but not ${no} (hint: ${hint})`);
+        warnings.add(worded(`${subject} matches ${yes}, but not ${no}`, hint, { hint: '' }));
         continue;
       }
       const other = yield* firstMatch(glob, others);

@@ -24,12 +24,17 @@ export function alertName(labels: Labels): string {
 const NAMES_MAX = 3;
 
 /** Lists the first few alerts by name and fingerprint, and counts the rest. */
-export function alertsText(fingerprints: readonly string[], state: AlertingState | null): string {
+export function alertsText(
+  fingerprints: readonly string[],
+  state: AlertingState | null,
+  withIds = true,
+): string {
   // The list is empty only for the successors of a replaced alert, when they are not known yet.
   if (fingerprints.length === 0) return 'the alerts of a new query, which was not polled yet';
   const names = fingerprints.slice(0, NAMES_MAX).map((key) => {
     const labels = state === null ? undefined : get(state.alerts, key)?.labels;
-    return labels === undefined ? `[${key}]` : `${alertName(labels)} [${key}]`;
+    if (labels === undefined) return `[${key}]`;
+    return withIds ? `${alertName(labels)} [${key}]` : alertName(labels);
   });
   return listText(names, fingerprints.length);
 }

@@ -2,7 +2,6 @@
 
 import { useState } from 'preact/hooks';
 import type { BodyAt } from '../../core/api.ts';
-import { messageOf } from '../../core/data.ts';
 import { channelName } from '../../core/integrations.ts';
 import {
   lastTestOf,
@@ -33,7 +32,7 @@ interface TestPanelProps {
   /** An unsaved draft to test in place of the stored definition. */
   readonly draft?: Readonly<Record<string, unknown>> | null;
   /** Called with the server's message if the draft is invalid. */
-  readonly onInvalid?: (message: string) => void;
+  readonly onInvalid?: (error: unknown) => void;
 }
 
 export function TestPanel({ draft = null, kind, name, onInvalid, version }: TestPanelProps) {
@@ -49,7 +48,7 @@ export function TestPanel({ draft = null, kind, name, onInvalid, version }: Test
       setOfDraft({ ...test, text });
     } catch (error) {
       if (!hasStatus(error, 400) || onInvalid === undefined) throw error;
-      onInvalid(messageOf(error));
+      onInvalid(error);
     }
   };
   const last = draft === null ? lastTestOf(name, version) : ofDraft?.text === text ? ofDraft : null;

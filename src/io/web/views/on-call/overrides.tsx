@@ -14,6 +14,7 @@ import { momentText } from '../../core/days.ts';
 import { call } from '../../core/request.ts';
 import { namesText } from '../definitions/sentences.ts';
 import { showLateWarnings } from '../definitions/warnings/warnings.tsx';
+import { warningsIn } from '../definitions/warnings/words.ts';
 import { PeopleLinks } from './names.tsx';
 import { useShowMore } from './show-more.tsx';
 
@@ -68,7 +69,7 @@ export async function postOverride(
   showMessage(`${outcome} from ${momentText(from)} until ${momentText(until)}.${backup}`, {
     undo: () => cancel(schedule, added),
   });
-  const warnings = answer.warnings?.filter((each) => !GAP.test(each)) ?? [];
+  const warnings = warningsIn(answer).filter(({ detail }) => !GAP.test(detail));
   void showLateWarnings('Saved, with a warning', { warnings }, seen);
   return true;
 }

@@ -1,6 +1,8 @@
 /** The setup's choices of which alerts page, and the subscriptions that stand for them. */
 
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
+import type { Warning } from '../../../service/api/problems.ts';
+import { warningsIn } from '../definitions/warnings/words.ts';
 import type { Cluster } from './cluster.ts';
 import { EARLIER, GAPS, URGENT, WARNINGS } from './matchers.ts';
 import { nameInRun, ownerKeys, setupMark, unusedName } from './names.ts';
@@ -115,7 +117,7 @@ export async function saveChoice(
   [matchers, warnings]: Lists,
   policy: DefinitionItem,
   cluster: Cluster,
-): Promise<readonly string[]> {
+): Promise<readonly Warning[]> {
   const { gapSubscription: gaps, quietSubscription: quiet, subscription, subscriptions } = cluster;
   const write = (over: DefinitionItem | undefined, wanted: string, keys: object) => {
     const definition = {
@@ -130,7 +132,7 @@ export async function saveChoice(
   if (warnings === undefined) {
     for (const each of [quiet, gaps])
       if (each !== undefined) await cluster.write('subscriptions', each.name, null, each);
-    return saved.warnings ?? [];
+    return warningsIn(saved);
   }
   const escalation = (cluster.quietPolicy ?? (await addQuietPolicy(policy, cluster))).name;
   // If the paging subscription is a catch-all, a new subscription for warnings must leave other teams' alerts too.
@@ -142,7 +144,7 @@ export async function saveChoice(
     const ofGaps = { matchers: gapMatchers(policy, cluster), escalation, ...otherwise };
     await write(undefined, nameInRun(cluster, GAPS_NAME), ofGaps);
   }
-  return saved.warnings ?? [];
+  return warningsIn(saved);
 }
 
 /** The alert about a gap has no label of a team, so a further team selects it by the names of its schedules. */

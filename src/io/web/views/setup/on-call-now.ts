@@ -1,5 +1,6 @@
 /** Asks the server who would be on call with some turns, so that overrides and absences count. */
 
+import type { Warning } from '../../../service/api/problems.ts';
 import type { ListedShift } from '../../../service/api/schedules.ts';
 import { call } from '../../core/request.ts';
 import { useAnswer, type Answer } from '../definitions/editor/use-answer.ts';
@@ -39,7 +40,10 @@ export function useComingShifts(
  * Asks who in these turns has never opened their invitation, and who would get a shift while they are away, also after the
  * end of the coming shifts.
  */
-export function useTurnWarnings(turns: Turns, names: readonly string[]): Answer<readonly string[]> {
+export function useTurnWarnings(
+  turns: Turns,
+  names: readonly string[],
+): Answer<readonly Warning[]> {
   const drafts = draftsOf(turns, names);
   return useAnswer(JSON.stringify(drafts), 0, async (signal) => {
     const previews = await Promise.all(
@@ -48,9 +52,9 @@ export function useTurnWarnings(turns: Turns, names: readonly string[]): Answer<
         return call('POST /on-call-preview', { body, signal });
       }),
     );
-    return previews.flatMap(({ absenceWarnings = [], invitationWarnings = [] }) => [
-      ...invitationWarnings,
-      ...absenceWarnings,
+    return previews.flatMap((each) => [
+      ...(each.invitationParts ?? each.invitationWarnings ?? []),
+      ...(each.absenceParts ?? each.absenceWarnings ?? []),
     ]);
   });
 }

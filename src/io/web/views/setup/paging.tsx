@@ -2,6 +2,7 @@
 
 import { useState } from 'preact/hooks';
 import type { DefinitionItem } from '../../../service/api/definitions.ts';
+import type { Warning } from '../../../service/api/problems.ts';
 import { Button } from '../../components/button.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { Note, Sign } from '../../components/signs.tsx';
@@ -35,7 +36,7 @@ export function Paging({
   const stored = storedChoice(cluster);
   const [picked, pick] = useState<Choice | null>(null);
   // The server warns, for example, if a route of the file already pages the same policy.
-  const [warnings, setWarnings] = useState<readonly string[]>([]);
+  const [warnings, setWarnings] = useState<readonly Warning[]>([]);
   const choice = picked ?? stored ?? CHOICES[0];
   const isEditable = subscription === undefined || (subscription.owner === 'api' && !!stored);
   const { isBusy, problem, run } = useAction();

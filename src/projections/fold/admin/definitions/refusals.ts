@@ -69,6 +69,8 @@ export interface DefinitionRefusal {
     | 'taken'
     | 'limit';
   readonly message: string;
+  /** The key of the definition that causes the refusal, if one key does. */
+  readonly key?: string;
 }
 
 /** Read access to the definitions, either in a state or in a transaction. */
@@ -119,7 +121,7 @@ export function* refusalOfDefine(
   const puts = changes.filter(({ definition }) => definition !== null);
   // Look at both configurations: in `after`, a new person has replaced the receiver of the same name.
   const namesake = clashOfNames(config, puts) ?? clashOfNames(after, puts);
-  if (namesake !== null) return { code: 'taken', message: namesake };
+  if (namesake !== null) return { code: 'taken', message: namesake, key: 'name' };
   const isKnown = referenceTestOf(after);
   for (const { definition, kind, name } of changes) {
     const unknown = definition === null ? undefined : usesOf(definition).find((u) => !isKnown(u));
@@ -141,16 +143,16 @@ export function* refusalOfDefine(
     : null;
   if (needed !== null) return { code: 'invalid', message: needed };
   const cycle = fallbackCycle(after, changes);
-  if (cycle !== null) return { code: 'unknown', message: cycle };
+  if (cycle !== null) return { code: 'unknown', message: cycle, key: 'fallback' };
   const chain = changes.some(({ kind }) => kind === 'schedules') ? backupChain(after) : null;
-  if (chain !== null) return { code: 'unknown', message: chain };
+  if (chain !== null) return { code: 'unknown', message: chain, key: 'backs_up' };
   const people = changes.some(({ kind }) => kind === 'people') ? after.receivers : [];
   const intakes = changes.some(({ kind }) => kind === 'intakes') ? after.intakes : [];
   const clash =
     clashIn(mayClash(after, changes)) ??
     clashOfKeys('intakes', intakes) ??
     clashOfIdentities(people);
-  if (clash !== null) return { code: 'taken', message: clash };
+  if (clash !== null) return { code: 'taken', ...clash };
   return (
     refusalIfTooMany(fileConfigOf(config), after, changes) ??
     (yield* refusalIfInUse(view, config, changes))
@@ -314,11 +316,12 @@ export function* refusalOfFile(view: DefinitionsView, file: Config): Interruptib
   );
   if (use === null)
     return (
-      clashIn(merged) ??
+      clashIn(merged)?.message ??
       backupChain(merged) ??
-      clashOfKeys('intakes', merged.intakes) ??
+      clashOfKeys('intakes', merged.intakes)?.message ??
       clashOfNames(file, remaining) ??
-      clashOfIdentities(merged.receivers)
+      clashOfIdentities(merged.receivers)?.message ??
+      null
     );
   return `this configuration removes ${use.used}, which ${use.user} of the API uses: keep it, or first change or delete that definition`;
 }
@@ -338,6 +341,7 @@ export function withRemaining(file: Config, applied: MergedConfig): Config {
   return withLists(file, Object.fromEntries(pairs));
 }
 
+type Clash = Required<Pick<DefinitionRefusal, 'key' | 'message'>>;
 type Clashing = Pick<Config, 'expressionChecks' | 'heartbeats'>;
 
 /**
@@ -356,7 +360,7 @@ function mayClash(config: Clashing, changes: readonly DefinitionChange[]): Clash
  * Returns an error message if two heartbeats have the same key, or a check and a heartbeat would raise the same alert;
  * otherwise null. The configuration reader makes the same checks within one file.
  */
-function clashIn({ expressionChecks = [], heartbeats }: Clashing): string | null {
+function clashIn({ expressionChecks = [], heartbeats }: Clashing): Clash | null {
   if (heartbeats === undefined) return null;
   const clash = clashOfKeys('heartbeats', heartbeats);
   if (clash !== null) return clash;
@@ -366,19 +370,21 @@ function clashIn({ expressionChecks = [], heartbeats }: Clashing): string | null
       isNamed && names.has(name) && !inputs.some(({ pattern }) => pattern.includes('<')),
   );
   if (namesake === undefined) return null;
-  return `the check and the heartbeat ${JSON.stringify(namesake.name)} would raise the same alert: rename one`;
+  const message = `the check and the heartbeat ${JSON.stringify(namesake.name)} would raise the same alert: rename one`;
+  return { key: 'name', message };
 }
 
 /** Returns an error message if two of the heartbeats or intakes have the same key, or null. */
 function clashOfKeys(
   kind: 'heartbeats' | 'intakes',
   all: readonly { readonly name: string; readonly keyHash: string }[] = [],
-): string | null {
+): Clash | null {
   const byKey = new Map<string, string>();
   for (const { keyHash, name } of all) {
     const other = byKey.get(keyHash);
     if (other !== undefined) {
-      return `the ${kind} ${JSON.stringify(other)} and ${JSON.stringify(name)} have the same key: give each its own`;
+      const message = `the ${kind} ${JSON.stringify(other)} and ${JSON.stringify(name)} have the same key: give each its own`;
+      return { key: 'key', message };
     }
     if (keyHash !== '') byKey.set(keyHash, name);
   }
@@ -411,14 +417,15 @@ const IDENTITY_KEYS = [
  * Returns an error message if two people have the same identity, or null. The configuration reader makes the same check
  * within one file.
  */
-function clashOfIdentities(people: Config['receivers']): string | null {
+function clashOfIdentities(people: Config['receivers']): Clash | null {
   for (const [field, key] of IDENTITY_KEYS) {
     const owners = new Map<string, string>();
     for (const { [field]: id, name } of people) {
       if (id === undefined) continue;
       const owner = owners.get(id);
       if (owner !== undefined) {
-        return `${key}: ${titleOf('people', owner)} and ${titleOf('people', name)} have the same ${key}: correct one of them`;
+        const message = `${key}: ${titleOf('people', owner)} and ${titleOf('people', name)} have the same ${key}: correct one of them`;
+        return { key, message };
       }
       owners.set(id, name);
     }

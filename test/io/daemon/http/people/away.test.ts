@@ -180,6 +180,7 @@ describe('an absence', () => {
     expect(await company.override('primary', ['ana'], 5, 6, { dryRun: true })).toEqual({
       id: '',
       warnings,
+      warningParts: warnings.map((detail: unknown) => expect.objectContaining({ detail })),
     });
     expect(company.index).toBe(index);
     expect(await company.override('primary', ['ana'], 5, 6)).toMatchObject({ warnings });

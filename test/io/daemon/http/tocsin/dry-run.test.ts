@@ -28,12 +28,15 @@ it('gives the warnings of the write, also about firing alerts, and changes nothi
   await company.harness.request('/api/v2/alerts', { method: 'POST', body });
   const before = JSON.stringify(company.harness.node.view());
   const definition = { urgency: 'low', steps: [{ notify: ['ben'] }] };
-  const { warnings } = await dryRun(company, 'escalations/db', { definition, name: 'data' });
+  const { warningParts = [], warnings } = await dryRun(company, 'escalations/db', {
+    definition,
+    name: 'data',
+  });
   expect((await dryRun(company, 'subscriptions/db', { definition: null })).warnings).not.toEqual(
     [],
   );
   expect(JSON.stringify(company.harness.node.view())).toBe(before);
-  expect(warnings.map((each) => warningOf(each, formOf('escalations')).title)).toEqual([
+  expect(warningParts.map((each) => warningOf(each, formOf('escalations')).title)).toEqual([
     'Urgency',
     'Step 1',
   ]);
@@ -50,6 +53,7 @@ it('does not blame a change for a warning that the stored definition has too', a
   ).toEqual({
     warnings: [],
     existing: [expect.stringContaining('every minute')],
+    existingParts: [expect.objectContaining({ path: 'cron' })],
   });
 });
 
@@ -74,7 +78,11 @@ it('works out what the edit of a check does, however many series the check does 
   const answer = await dryRun(company, 'checks/Load', { definition });
 
   expect(answer.warnings.join()).toContain('"ops"');
-  expect(answer).toEqual({ warnings: await company.put('checks/Load', definition), existing: [] });
+  expect(answer).toEqual({
+    warnings: await company.put('checks/Load', definition),
+    warningParts: expect.any(Array),
+    existing: [],
+  });
 });
 
 it('says so if the old or the new pattern of a check matches too many series for a dry run', async () => {
@@ -91,6 +99,7 @@ it('says so if the old or the new pattern of a check matches too many series for
   ] as const) {
     expect(await dryRun(company, `checks/${name}`, { definition })).toEqual({
       warnings: [expect.stringContaining('has not worked out')],
+      warningParts: [expect.objectContaining({ path: '' })],
       existing: [],
       isIncomplete: true,
     });
@@ -138,8 +147,8 @@ it.each([
       escalation: 'db',
       otherwise: true,
     });
-    const { warnings } = await dryRun(company, `${kind}/new`, { definition });
-    const shown = warningOf(warnings[0] ?? '', formOf(kind));
+    const { warningParts = [] } = await dryRun(company, `${kind}/new`, { definition });
+    const shown = warningOf(warningParts[0]!, formOf(kind));
     expect([shown.title, shown.remedy?.label]).toEqual([title, button]);
     expect(shown.text).not.toMatch(/_|otherwise|hint|: (?:true|low)/);
   },

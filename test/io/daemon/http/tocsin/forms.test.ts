@@ -7,6 +7,7 @@ import { formOf } from '../../../../../src/io/config/forms/form.ts';
 import { HINTS } from '../../../../../src/io/config/forms/hints.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import { INTEGRATIONS } from '../../../../../src/io/connectors/notify/registry.ts';
+import { PROBLEM_JSON, type ProblemParts } from '../../../../../src/io/service/api/problems.ts';
 import { problemsOf } from '../../../../../src/io/web/views/definitions/editor/problems.ts';
 import { faultOf } from '../../../../../src/io/web/views/definitions/forms/faults.ts';
 import { proposalOf, withValue } from '../../../../../src/io/web/views/definitions/forms/values.ts';
@@ -22,9 +23,10 @@ async function open(source = EMPTY) {
   const read = readConfig(source, { file: 'tocsin.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
   harness.node.fold([{ kind: 'config', ...read.command }]);
-  const put = (path: string, body: unknown): Promise<ApiResponse> =>
+  const put = (path: string, body: unknown, headers = {}): Promise<ApiResponse> =>
     harness.request(`/tocsin/v1/definitions/${path}`, {
       method: 'PUT',
+      headers,
       body: JSON.stringify(body),
     });
   const define = async (path: string, body: unknown): Promise<void> => {
@@ -144,8 +146,11 @@ describe('a form', () => {
     ['heartbeats', { interval: '1d', grace: '1h', labels: { a: [] } }, ['labels', 'a']],
     ['escalations', { steps: [{ notify: ['team', 'nobody'] }] }, ['steps', 0, 'notify', 1]],
   ] as const)('for %s shows the error of %j at its field', async (kind, draft, path) => {
-    const message = (await (await open()).put(`${kind}/x`, draft)).json() as string;
-    const faults = problemsOf(message).map((each) => faultOf(formOf(kind), draft, each));
+    const answer = await (await open()).put(`${kind}/x`, draft, { Accept: PROBLEM_JSON });
+    const parts = answer.json() as ProblemParts;
+    const faults = problemsOf({ message: '', parts }).map((each) =>
+      faultOf(formOf(kind), draft, each),
+    );
     expect(faults.map((fault) => fault.path)).toEqual([path]);
   });
 });

@@ -1,6 +1,7 @@
 /** An edit that moves a running shift says so, and its dry run offers a version that leaves the shift alone. */
 
 import { describe, expect, test } from 'vitest';
+import { detailOf } from '../../../../../src/io/base/lib/text/form-messages.ts';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import type { OnCallPreview } from '../../../../../src/io/service/api/forms.ts';
 import { movedShiftWarnings } from '../../../../../src/io/service/queries/on-call/moved-shifts.ts';
@@ -96,7 +97,9 @@ describe('a file', () => {
   const source = JSON.stringify({ ...FILE, schedules, escalations });
   const renamed = source.replaceAll('"ben"', '"bob"').replaceAll('primary', 'first');
   const warningsOf = (before: string, after: string) =>
-    runToCompletion(movedShiftWarnings(commandOf(before).config, commandOf(after).config, NOON));
+    runToCompletion(
+      movedShiftWarnings(commandOf(before).config, commandOf(after).config, NOON),
+    ).map(detailOf);
 
   test('that only renames the person and the schedule gets no warning', () => {
     expect(warningsOf(source, renamed)).toEqual([]);

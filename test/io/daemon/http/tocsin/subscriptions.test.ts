@@ -103,12 +103,19 @@ describe('a subscription of the API', () => {
       '1 firing alert will reach nobody: Down',
       'no alert will lead to the policy "urgent" any more',
     ];
+    const warningParts = warnings.map((detail) => ({
+      detail,
+      path: '',
+      message: detail,
+      hint: '',
+    }));
     expect((await get(`${PATH}/dependents`)).json()).toEqual({
       count: 0,
       usedBy: [],
       consequences: warnings,
+      consequenceParts: warningParts,
     });
-    expect((await remove(PATH)).json()).toEqual({ ok: true, warnings });
+    expect((await remove(PATH)).json()).toEqual({ ok: true, warnings, warningParts });
     expect((await get(`${PATH}/dependents`)).status).toBe(404);
     expect(outcome(await remove('definitions/people/ann'))).toEqual(
       refusal(409, 'the policy "spare", the policy "urgent"'),

@@ -13,6 +13,7 @@ import { lowerAscii } from '../../../../../projections/fold/state/store/lower-as
 import { entries } from '../../../../../projections/fold/state/store/table.ts';
 import { isOfAccount } from '../../../../../projections/fold/state/tables/accounts.ts';
 import type { Session } from '../../../../../projections/fold/state/tables/sessions.ts';
+import { warningFields } from '../../../../base/lib/text/form-messages.ts';
 import { timeText } from '../../../../base/lib/time/time-text.ts';
 import type { EndedSessions, SignedInUser } from '../../../../service/api/people/sessions.ts';
 import { personOf, sessionsWhere } from '../../../../service/queries/accounts.ts';
@@ -80,5 +81,5 @@ export async function deleteSessions(
     warnings.push(
       `the password of ${JSON.stringify(person ?? name)} still works (hint: if somebody else knows it, end the account, and invite the person again)`,
     );
-  return c.json({ ended: sessions.size, warnings } satisfies EndedSessions);
+  return c.json({ ended: sessions.size, ...warningFields(warnings) } satisfies EndedSessions);
 }

@@ -2,6 +2,7 @@
 
 import { useEffect, useState } from 'preact/hooks';
 import type { AccountRow, InvitationAnswer } from '../../../../service/api/people/accounts.ts';
+import type { Warning } from '../../../../service/api/problems.ts';
 import { Button } from '../../../components/button.tsx';
 import { Command } from '../../../components/command.tsx';
 import { Confirm } from '../../../components/confirm.tsx';
@@ -17,6 +18,7 @@ import { momentText } from '../../../core/days.ts';
 import { call } from '../../../core/request.ts';
 import { isLocalUrl } from '../node-url.ts';
 import { ServerWarnings, showLateWarnings } from '../warnings/warnings.tsx';
+import { warningsIn } from '../warnings/words.ts';
 import { addedPerson, useAccounts } from './logins.ts';
 
 type Role = AccountRow['role'];
@@ -46,7 +48,7 @@ export function AccountPanel({ isNew = false, person }: AccountPanelProps) {
   const account = accounts.value?.find((each) => each.person === person);
   const [chosen, choose] = useState<Role>();
   const [invitation, setInvitation] = useState<InvitationAnswer | null>(null);
-  const [warnings, setWarnings] = useState<readonly string[]>([]);
+  const [warnings, setWarnings] = useState<readonly Warning[]>([]);
   const [isEnding, setEnding] = useState(false);
   const { isBusy, problem, run } = useAction();
   const role = chosen ?? account?.role ?? 'responder';
@@ -56,8 +58,8 @@ export function AccountPanel({ isNew = false, person }: AccountPanelProps) {
   ): Promise<T> => {
     const answer = await request;
     // An admin who gives up their own role no longer sees this panel.
-    if (isOwn) void showLateWarnings('Your account has changed', answer);
-    else setWarnings(answer.warnings);
+    if (isOwn) void showLateWarnings('Your account has changed', { warnings: warningsIn(answer) });
+    else setWarnings(warningsIn(answer));
     accounts.refresh();
     return answer;
   };

@@ -2,8 +2,6 @@
 
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
 import { Button } from '../../../components/button.tsx';
-import { messageOf } from '../../../core/data.ts';
-import { hasStatus } from '../../../core/request.ts';
 import { isOtherTeam } from '../ownership.ts';
 import { FieldWarnings } from '../warnings/field-warnings.tsx';
 import { isMap, type Definition } from '../words.ts';
@@ -27,9 +25,9 @@ import { FieldErrors, KeyField, NumberField, PairsField, type Form } from './fie
 import { Frame, TextPanel } from './frame.tsx';
 import { NotifyField } from './notify-field.tsx';
 import { hasUnitOfReadings, Preview } from './preview.tsx';
-import { problemsOf } from './problems.ts';
 import { extentOf, useRecorded } from './recorded.ts';
 import { RenameNotice } from './renaming.tsx';
+import { problemsOfRefusal } from './requests.ts';
 import { SeriesField } from './series-field.tsx';
 import { SummaryField } from './summary-field.tsx';
 import { TeamField, TeamWay } from './team-field.tsx';
@@ -37,8 +35,9 @@ import { TeamField, TeamWay } from './team-field.tsx';
 const MORE_KEYS = ['labels', 'annotations', ...MORE.map(([key]) => key)];
 
 export function CheckEditor(subject: Subject) {
-  // The preview shows the warnings that begin with a key. It knows no teams.
-  const editing = useEditing({ ...subject, form: CHECK_FORM, ownNotices: /^(?!team: )\S+: / });
+  // The preview shows the warnings about a key. It knows no teams.
+  const hasOwnNotice: Subject['hasOwnNotice'] = ({ path }) => path !== '' && path !== 'team';
+  const editing = useEditing({ ...subject, form: CHECK_FORM, hasOwnNotice });
   const check = editing.definition;
   const isNew = editing.base === null;
   const [hours, setHours] = useState(24);
@@ -53,9 +52,9 @@ export function CheckEditor(subject: Subject) {
   const isSuggesting = isNew && !subject.isCopy && hasUnitOfReadings(check);
   useSuggestedThreshold(isSuggesting ? extent : null, subject.first, editing.change);
 
-  const previewed = hasStatus(preview.error, 400) ? problemsOf(messageOf(preview.error)) : [];
+  const previewed = problemsOfRefusal(preview.error);
   const named = (editing.problems.length > 0 ? editing.problems : previewed).filter(
-    ({ key }) => key !== '' && key !== 'from' && key !== 'to',
+    ({ key }) => key !== '',
   );
   const fielded = ['series', 'for', 'routes', conditionOf(check), 'name', 'team', ...MORE_KEYS];
   const form: Form = {
@@ -78,11 +77,14 @@ export function CheckEditor(subject: Subject) {
             title={input === null ? 'Series' : `Series of ${input}`}
             pattern={pattern}
             matched={matched.isBusy ? undefined : matched.value?.[i]}
-            faults={form
-              .faultsOf('series')
-              .filter((text) =>
-                text.startsWith('series.') ? text.startsWith(`series.${input}:`) : i === 0,
-              )}
+            faults={named
+              .filter(({ key, parts }) => {
+                const path = parts?.path ?? '';
+                return path.startsWith('series.')
+                  ? path === `series.${input}`
+                  : key === 'series' && i === 0;
+              })
+              .map(({ text }) => text)}
             onChange={(text) => form.change((before) => withPattern(before, input, text))}
           />
         ))}

@@ -1,6 +1,7 @@
 /** The dialog before a deletion. It says what still uses the definition, or else what ends with it. */
 
 import type { DefinitionKind } from '../../../../service/api/definitions.ts';
+import type { MessageCode } from '../../../../service/api/problems.ts';
 import { Button, ButtonLink } from '../../../components/button.tsx';
 import { Dialog } from '../../../components/dialog.tsx';
 import { Loading, Problem } from '../../../components/notices.tsx';
@@ -8,6 +9,7 @@ import { watchedLink } from '../../../core/attention.ts';
 import { useDependents, UserList } from '../dependents.tsx';
 import { KINDS } from '../kinds.ts';
 import { ServerWarnings } from '../warnings/warnings.tsx';
+import { warningsIn, withoutCodes } from '../warnings/words.ts';
 import type { Editing } from './editing.ts';
 import { dryRun } from './requests.ts';
 import { useAnswer } from './use-answer.ts';
@@ -22,9 +24,14 @@ const ENDINGS: Readonly<Partial<Record<DefinitionKind, string>>> = {
   schedules: 'Its calendar links stop working.',
 };
 
-/** Matches the warnings of the dry run that only repeat the `consequences` of the dependents in other words. */
-const REPEATED =
-  /^(?:this change (?:ends|removes the person)|the account of|no admin can) |no cover is left/;
+/** The warnings of the dry run that only repeat the `consequences` of the dependents in other words. */
+const REPEATED: readonly MessageCode[] = [
+  'alerts-end',
+  'acknowledger-removed',
+  'account-ends',
+  'no-admin',
+  'no-cover',
+];
 
 interface DeleteDialogProps {
   readonly editing: Editing;
@@ -39,7 +46,7 @@ export function DeleteDialog({
   const found = useAnswer(value && `${value.count}`, 0, () =>
     dryRun(kind, name, { definition: null }, base),
   );
-  const warnings = found.value?.warnings ?? [];
+  const warnings = warningsIn(found.value);
   const { noun } = KINDS[kind];
   const subject = (
     <strong>
@@ -69,8 +76,8 @@ export function DeleteDialog({
     );
   }
   const isLoading = (value === null && problem === null) || found.isBusy;
-  const consequences = value?.consequences ?? [];
-  const further = warnings.filter((text) => consequences.length === 0 || !REPEATED.test(text));
+  const consequences = value?.consequenceParts ?? value?.consequences ?? [];
+  const further = consequences.length === 0 ? warnings : withoutCodes(warnings, REPEATED);
   return (
     <Dialog title={`Delete this ${noun}?`} onClose={onClose}>
       <div class="deleting">

@@ -8,25 +8,33 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { DefinitionItem, DefinitionKind } from '../../../../service/api/definitions.ts';
 import type { FormField } from '../../../../service/api/forms.ts';
+import type { FormMessage, Warning } from '../../../../service/api/problems.ts';
 import { showMessage } from '../../../components/messages.tsx';
 import { missingScopeMessage } from '../../../core/access.ts';
 import { messageOf } from '../../../core/data.ts';
 import { keepDraftTest, keepTestOfSameChannels } from '../../../core/last-tests.ts';
 import { onChange } from '../../../core/live.ts';
 import { pastPoint } from '../../../core/past.ts';
-import { hasStatus } from '../../../core/request.ts';
+import { hasStatus, RequestError } from '../../../core/request.ts';
 import { go, leaving } from '../../../core/router.ts';
 import { author } from '../../../core/settings.ts';
 import { KINDS, linkAfterEditing } from '../kinds.ts';
 import { isOtherTeam } from '../ownership.ts';
 import { confirmWarnings, showLateWarnings } from '../warnings/warnings.tsx';
-import { warningOf } from '../warnings/words.ts';
+import { distinct, existingIn, warningOf, warningsIn } from '../warnings/words.ts';
 import { keysText, type Definition } from '../words.ts';
 import { withChosenTeam, withOwnTeam } from './chosen-team.ts';
 import { fieldText } from './draft.ts';
 import { problemsOf, type KeyProblem } from './problems.ts';
 import type { readYaml } from './read-yaml.ts';
-import { dryRun, readItem, renameItem, requireFreeName, writeItem } from './requests.ts';
+import {
+  dryRun,
+  problemsOfRefusal,
+  readItem,
+  renameItem,
+  requireFreeName,
+  writeItem,
+} from './requests.ts';
 import { useAnswer } from './use-answer.ts';
 
 export interface Subject {
@@ -39,10 +47,13 @@ export interface Subject {
   readonly isCopy?: boolean;
   /** The fields beside which warnings are shown. */
   readonly form?: FormField;
-  /** Matches the warnings of the dry run for which the form has its own notices. */
-  readonly ownNotices?: RegExp | undefined;
+  /** Whether the form has its own notice in place of a warning of the dry run. */
+  readonly hasOwnNotice?: (warning: FormMessage) => boolean;
   /** Returns the warnings to confirm before saving. By default, these are the `warnings` of the dry run. */
-  readonly review?: (draft: Definition, warnings: readonly string[]) => Promise<readonly string[]>;
+  readonly review?: (
+    draft: Definition,
+    warnings: readonly FormMessage[],
+  ) => Promise<readonly Warning[]>;
   /** Turns the draft into the definition to store. If it rejects, nothing is saved, and the editor shows the error. */
   readonly prepare?: (draft: Definition) => Promise<Definition>;
   /** Is called as soon as the server has stored a draft. `name` is the name under which the editor will leave it. */
@@ -89,6 +100,14 @@ function whyNoSaving(
   return missingScopeMessage(scope)?.replace(/^This/, 'Saving') ?? null;
 }
 
+/** Returns the problems of a failed write. For a new definition, status 409 means that its name is taken. */
+function problemsOfFailure(error: unknown, isNew: boolean): readonly KeyProblem[] {
+  if (!(error instanceof RequestError)) return [{ key: '', text: messageOf(error) }];
+  if (error.status === 400) return problemsOf(error);
+  if (error.status !== 409 || !isNew) return [{ key: '', text: error.message }];
+  return problemsOf(error).map(({ text }) => ({ key: 'name', text }));
+}
+
 /** How long the editor waits after the last input before it asks for the warnings. */
 const PAUSE_MS = 500;
 const NO_FIELDS: FormField = { type: 'yaml' };
@@ -128,9 +147,12 @@ export function useEditing(subject: Subject) {
   const planned = { definition: edits, ...(newName && { name: newName }) };
   const dryRunKey = why === null ? JSON.stringify([planned, base?.version, refusals]) : null;
   const found = useAnswer(dryRunKey, PAUSE_MS, () => dryRun(kind, name, planned, base)).value;
-  const warnings = [...new Set([...(found?.warnings ?? []), ...(found?.existing ?? [])])]
-    .filter((text) => !subject.ownNotices?.test(text))
-    .map((text) => ({ ...warningOf(text, form), isExisting: found?.existing.includes(text) }));
+  const warnings = distinct([...warningsIn(found), ...existingIn(found)])
+    .filter((each) => !subject.hasOwnNotice?.(each))
+    .map((each) => ({
+      ...warningOf(each, form),
+      isExisting: found?.existing.includes(each.detail),
+    }));
 
   useEffect(() => {
     if (base?.owner !== 'api') return undefined;
@@ -160,7 +182,7 @@ export function useEditing(subject: Subject) {
     if (saved.version !== undefined && next !== null && over !== null)
       keepTestOfSameChannels(over, next, saved.version);
     if (saved.version !== undefined) keepDraftTest(next, as, saved.version);
-    return saved.warnings ?? [];
+    return warningsIn(saved);
   };
 
   /**
@@ -172,7 +194,7 @@ export function useEditing(subject: Subject) {
     next: Definition,
     over: DefinitionItem,
     to: string,
-    answered: string[],
+    answered: FormMessage[],
   ) => {
     const hasEdits = keysText(edits) !== keysText(over.definition);
     if (hasEdits) answered.push(...(await store(next, over)));
@@ -196,7 +218,7 @@ export function useEditing(subject: Subject) {
   const write = async (
     next: Definition | null,
     over: DefinitionItem | null,
-    seen: string[] = [],
+    seen: Warning[] = [],
   ): Promise<void> => {
     if (isWriting.current) return;
     isWriting.current = true;
@@ -204,7 +226,7 @@ export function useEditing(subject: Subject) {
     setProblems([]);
     const from = location.hash;
     const to = (next === null ? null : newName) ?? name;
-    const answered: string[] = [];
+    const answered: FormMessage[] = [];
     const showLate = () =>
       showLateWarnings(
         `${next === null ? 'Deleted' : 'Saved'}, with a warning`,
@@ -224,7 +246,8 @@ export function useEditing(subject: Subject) {
       if (prepared !== null) {
         // The warnings in the form may be outdated or out of view, so each save has its own dry run.
         const body = { definition: prepared, ...(isRename && { name: to }) };
-        const { existing, warnings: caused } = await dryRun(kind, isRename ? name : to, body, over);
+        const outcome = await dryRun(kind, isRename ? name : to, body, over);
+        const caused = warningsIn(outcome);
         const asked = (await review?.(prepared, caused)) ?? caused;
         if (asked.length > 0 && location.hash !== from)
           return showMessage(`${to} is not saved, because the change causes a warning.`, {
@@ -233,7 +256,7 @@ export function useEditing(subject: Subject) {
         setBusy(asked.length === 0);
         if (!(await confirmWarnings({ form, warnings: asked }))) return resumeEditing();
         setBusy(true);
-        seen.push(...caused, ...existing);
+        seen.push(...caused, ...outcome.existing);
       }
       if (isRename && prepared !== null) await storeAndRename(prepared, over, to, answered);
       else answered.push(...(await store(prepared, over, to)));
@@ -246,17 +269,8 @@ export function useEditing(subject: Subject) {
     } catch (error) {
       const isConflict = hasStatus(error, 412) || (over !== null && hasStatus(error, 404));
       const theirs = isConflict ? await readItem(kind, name).catch(() => undefined) : undefined;
-      const text = messageOf(error);
-      if (theirs !== undefined) setConflict({ theirs });
-      else if (hasStatus(error, 400)) setProblems(problemsOf(text));
-      else if (over === null && hasStatus(error, 409))
-        setProblems([
-          {
-            key: 'name',
-            text: text.replace(/: change it there and reload/, '. Choose another name'),
-          },
-        ]);
-      else setProblems([{ key: '', text }]);
+      if (theirs === undefined) setProblems(problemsOfFailure(error, over === null));
+      else setConflict({ theirs });
       await showLate();
       resumeEditing();
     }
@@ -329,11 +343,11 @@ export function useEditing(subject: Subject) {
       else setRefusals((count) => count + 1);
     },
     /** Shows the server's reasons for rejecting the draft in a request other than saving. */
-    refuse: (message: string): void => {
-      setProblems(problemsOf(message));
+    refuse: (error: unknown): void => {
+      setProblems(problemsOfRefusal(error));
       setRefusals((count) => count + 1);
     },
-    remove: (seen: readonly string[]): void => void write(null, base, [...seen]),
+    remove: (seen: readonly Warning[]): void => void write(null, base, [...seen]),
     takeTheirs(theirs: DefinitionItem): void {
       setBase(theirs);
       setDraft(draftOf(theirs.definition));

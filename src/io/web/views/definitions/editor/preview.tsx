@@ -15,12 +15,13 @@ import { messageOf } from '../../../core/data.ts';
 import { keepsUnit } from '../../../core/thresholds.ts';
 import { inPageZone, spanText } from '../../../core/time.ts';
 import { ServerWarnings } from '../warnings/warnings.tsx';
+import { warningsIn } from '../warnings/words.ts';
 import { isMap, type Definition } from '../words.ts';
 import { CHECK_FORM } from './check-form.ts';
 import { boundsOf, fieldText, inputsOf, withBound, type Extent } from './draft.ts';
 import type { Form } from './fields.tsx';
-import { problemsOf } from './problems.ts';
 import { extentOf, type Recorded } from './recorded.ts';
+import { problemsOfRefusal } from './requests.ts';
 import { ThresholdPlot } from './threshold-plot.tsx';
 
 interface PreviewProps {
@@ -58,6 +59,7 @@ export function Preview({ form, hours, isRefused, onHours, onRefresh, recorded }
     Date.parse(endsAt ?? preview.value?.to ?? startsAt),
   ]);
   const error = matched.error ?? readings.error ?? (isRefused ? null : preview.error);
+  const warnings = warningsIn(preview.value);
   const hasPlot = extentOf(plotted) !== null;
   return (
     <section class="trial" aria-label="Preview">
@@ -114,15 +116,15 @@ export function Preview({ form, hours, isRefused, onHours, onRefresh, recorded }
         </p>
       )}
       <Problem
-        message={error ? messageOf(error).replace(/^Check: the/, 'The') : null}
+        message={error ? (problemsOfRefusal(error)[0]?.text ?? messageOf(error)) : null}
         onRetry={onRefresh}
       />
-      <ServerWarnings form={CHECK_FORM} warnings={preview.value?.warnings.filter(namesKey) ?? []} />
-      {preview.value?.warnings
-        .filter((each) => !namesKey(each))
-        .map((warning) => (
-          <p key={warning} class={preview.value?.truncated ? 'notice tone-warn' : 'soft small'}>
-            {warningText(warning)}
+      <ServerWarnings form={CHECK_FORM} warnings={warnings.filter(({ path }) => path !== '')} />
+      {warnings
+        .filter(({ path }) => path === '')
+        .map(({ detail }) => (
+          <p key={detail} class={preview.value?.truncated ? 'notice tone-warn' : 'soft small'}>
+            {warningText(detail)}
           </p>
         ))}
       {hasPlot && isComputed && (
@@ -147,11 +149,6 @@ export function Preview({ form, hours, isRefused, onHours, onRefresh, recorded }
       {preview.value !== null && fired.length > 0 && <Alerts {...preview.value} />}
     </section>
   );
-}
-
-/** Whether a warning is about a key of the check, and not about the limits of the preview. */
-function namesKey(warning: string): boolean {
-  return problemsOf(warning)[0]?.key !== '';
 }
 
 function warningText(warning: string): string {

@@ -1,60 +1,45 @@
-/**
- * Splits the server's error message about a definition into one problem for each key, so that each field can show its
- * problems.
- */
+/** Turns the parts of the server's error about a definition into one problem for each key, so that each field can show its problems. */
 
 import { capitalized } from '../../../../base/lib/text/capitalized.ts';
+import type { FormMessage, ProblemParts } from '../../../../service/api/problems.ts';
 
 export interface KeyProblem {
-  /** The top-level key of the definition that the problem concerns, or '' if the message names none. */
+  /** The top-level key of the definition that the problem concerns, or '' if it concerns the whole definition. */
   readonly key: string;
   readonly text: string;
+  /** With the parts, a form can show the problem at a field below `key`. */
+  readonly parts?: FormMessage;
 }
-
-const PATH = String.raw`([A-Za-z_]\w*)(?:\.[\w-]+|\[[^\]]*\])*: `;
-
-/** Matches the start of an error about the definition as a whole, such as `the person: `. */
-const WHOLE = '[Tt]he [a-z ]+: ';
 
 /** Stands in place of a key for an error about the channels of a person, which are spread over several keys. */
 export const CHANNELS_KEY = '(channels)';
 
-export function problemsOf(message: string): readonly KeyProblem[] {
-  // Errors of a preview start with `check: `, the key of the draft in the request.
-  const named = message.replace(/^check: /i, '');
-  const next = new RegExp(`(?:\\n|; )(?=${PATH.replace('(', '(?:')}|${WHOLE})`);
-  return named.split(next).map((line) => {
-    const key = new RegExp(`^${PATH}`).exec(line)?.[1];
-    if (key === undefined) return keylessProblem(line);
-    // Undo the capital letter that request.ts gave the message, because keys are in lower case.
-    const small = (text: string): string => text.charAt(0).toLowerCase() + text.slice(1);
-    return { key: small(key), text: small(line) };
+/** A member of an earlier release sends no parts. Its whole message becomes one problem without a key. */
+export function problemsOf(error: {
+  readonly message: string;
+  readonly parts: ProblemParts;
+}): readonly KeyProblem[] {
+  const { problems } = error.parts;
+  if (problems === undefined) return [{ key: '', text: error.message }];
+  return problems.map((parts, i) => {
+    const { code, hint, message, path } = parts;
+    if (path === '')
+      return { key: code === 'needs-channel' ? CHANNELS_KEY : '', text: sentencesOf(parts) };
+    // Beside the YAML, the problems read as one sentence, which the last problem ends.
+    const detail = `${path}: ${message}${hint && ` (hint: ${hint})`}`;
+    const isOpen = i === problems.length - 1 && !/[.!?]$/.test(detail);
+    return { key: /^[\w-]*/.exec(path)?.[0] ?? '', text: isOpen ? `${detail}.` : detail, parts };
   });
 }
 
-/** Finds the field for an error that does not begin with a key. */
-function keylessProblem(message: string): KeyProblem {
-  // `the check: has no condition` becomes one sentence. Any other message has a subject of its own.
-  const whole = message.replace(new RegExp(`^${WHOLE}(?:(has|is|must|needs) )?`), (start, verb) =>
-    verb === undefined ? '' : start.replace(': ', ' '),
-  );
-  const text = sentence(withoutBrackets(whole));
-  const need = /^the person ".*" (needs a channel.*)/is.exec(text)?.[1];
-  if (need !== undefined) {
-    return { key: CHANNELS_KEY, text: `A person ${need}` };
-  }
-  const keyed = /^the (heartbeat|intake)s .* have the same key/is.exec(text)?.[1];
-  if (keyed !== undefined)
-    return { key: 'key', text: `key: another ${keyed} has this key. Choose another key.` };
-  // The server asks to rename one of two definitions if their names clash.
-  if (text.endsWith(': rename one.')) return { key: 'name', text: `name: ${text}` };
-  return { key: '', text };
+/** Returns the parts of a message that the browser words itself, or that came without parts. */
+export function ownMessage(message: string, path = ''): FormMessage {
+  return { detail: path === '' ? message : `${path}: ${message}`, path, message, hint: '' };
 }
 
-/** Turns the hint of an error, which is in brackets at its end, into a second sentence. */
-export function withoutBrackets(message: string): string {
-  const [, problem = message, hint] = /^([^]*) \(hint: ([^]*)\)\.?$/.exec(message) ?? [];
-  return hint === undefined ? problem : `${problem}. ${sentence(hint)}`;
+/** Returns the message as one sentence, and the hint as a second sentence. */
+export function sentencesOf({ hint, message }: FormMessage): string {
+  return hint === '' ? sentence(message) : `${sentence(message)} ${sentence(hint)}`;
 }
 
 export function sentence(text: string): string {

@@ -7,18 +7,31 @@ import type {
   DefinitionKind,
   PlannedChange,
 } from '../../../../service/api/definitions.ts';
+import type { FormMessage, MessageCode } from '../../../../service/api/problems.ts';
 import type { SubscriptionPreview } from '../../../../service/api/routing.ts';
-import { messageOf } from '../../../core/data.ts';
 import { nounOf } from '../../../core/nouns.ts';
 import { call, hasStatus, RequestError } from '../../../core/request.ts';
+import { warningsIn } from '../warnings/words.ts';
 import type { Definition } from '../words.ts';
+import { ownMessage, problemsOf, type KeyProblem } from './problems.ts';
 
 const TIMEOUT_MS = 30_000;
+
+/** Returns an error that the form shows at the name of the definition. */
+function nameError(message: string, code?: MessageCode): RequestError {
+  const problem = { ...ownMessage(message, 'name'), code };
+  return new RequestError(400, problem.detail, { problems: [problem] });
+}
+
+/** Returns the problems for which the server has refused a draft. Returns none for any other error. */
+export function problemsOfRefusal(error: unknown): readonly KeyProblem[] {
+  return error instanceof RequestError && error.status === 400 ? problemsOf(error) : [];
+}
 
 /** Returns the input that names a definition. */
 function named(name: string): { readonly name: string; readonly signal: AbortSignal } {
   // A browser would resolve an empty name, `.` or `..` as part of the path, and request a different resource.
-  if (/^\.{0,2}$/.test(name)) throw new RequestError(400, 'name: type a name.');
+  if (/^\.{0,2}$/.test(name)) throw nameError('type a name.', 'required');
   return { name, signal: AbortSignal.timeout(TIMEOUT_MS) };
 }
 
@@ -48,10 +61,7 @@ export async function readItem(
 /** Rejects if `name` cannot be the new name of a definition of this kind. */
 export async function requireFreeName(kind: DefinitionKind, name: string): Promise<void> {
   if ((await readItem(kind, name)) === null) return;
-  throw new RequestError(
-    400,
-    `name: a ${nounOf(kind)} with this name exists. Choose another name.`,
-  );
+  throw nameError(`a ${nounOf(kind)} with this name exists. Choose another name.`);
 }
 
 /**
@@ -62,14 +72,14 @@ export async function renameItem(
   kind: DefinitionKind,
   from: string,
   to: string,
-): Promise<readonly string[]> {
+): Promise<readonly FormMessage[]> {
   try {
     const body = { name: to };
     const answer = await call(`POST /definitions/${kind}/{name}/rename`, { ...named(from), body });
-    return answer.warnings ?? [];
+    return warningsIn(answer);
   } catch (error) {
-    if (!hasStatus(error, 400) && !hasStatus(error, 409)) throw error;
-    throw new RequestError(400, `name: ${messageOf(error).replace(/^(?:.*?": )?name: /i, '')}`);
+    if (!(error instanceof RequestError) || ![400, 409].includes(error.status)) throw error;
+    throw error.parts.problems?.[0]?.path === 'name' ? error : nameError(error.message);
   }
 }
 
@@ -111,8 +121,9 @@ export async function dryRun(
     });
   } catch (error) {
     const isRefused = [400, 401, 403].some((status) => hasStatus(error, status));
-    const warnings = isRefused ? [] : [unknownConsequencesWarning('the dry run has failed')];
-    return { warnings, existing: [] };
+    if (isRefused) return { warnings: [], existing: [] };
+    const unknown = unknownConsequencesWarning('the dry run has failed');
+    return { warnings: [unknown.detail], warningParts: [unknown], existing: [] };
   }
 }
 

@@ -1,7 +1,7 @@
 /** Assigns each of the server's errors about a definition to the field of the form that is at fault. */
 
 import type { FormField } from '../../../../service/api/forms.ts';
-import { CHANNELS_KEY, sentence, withoutBrackets, type KeyProblem } from '../editor/problems.ts';
+import { CHANNELS_KEY, sentence, sentencesOf, type KeyProblem } from '../editor/problems.ts';
 import { fits, isEmpty, valueAt, type Path } from './values.ts';
 
 export interface Fault {
@@ -10,16 +10,14 @@ export interface Fault {
   readonly text: string;
 }
 
+/** Matches the first step of a path, such as `steps`, `.notify`, `[0]` or `["a b"]`. */
 const STEP = /^(?:\.?([\w-]+)|\[(\d+)\]|\[("(?:[^"\\]|\\.)*")\])/;
 
-/** Matches the errors that say only that a value is missing, in words that suit the file and not a form. */
-const MISSING = /^is missing|^is empty|^is an empty list|^type a name|_file|in a file|global/;
-
 export function faultOf(form: FormField, definition: unknown, problem: KeyProblem): Fault {
-  const { text } = problem;
-  if (problem.key === CHANNELS_KEY) return { path: [CHANNELS_KEY], text };
+  const { key, parts, text } = problem;
+  if (parts === undefined) return { path: key === CHANNELS_KEY ? [key] : [], text };
   const path: (string | number)[] = [];
-  let [field, rest] = [form, text];
+  let [field, rest] = [form, parts.path];
   for (let found = STEP.exec(rest); found !== null; found = STEP.exec(rest)) {
     const [whole, word, index, quoted = '""'] = found;
     const step = index === undefined ? (word ?? (JSON.parse(quoted) as string)) : Number(index);
@@ -29,14 +27,15 @@ export function faultOf(form: FormField, definition: unknown, problem: KeyProble
     [field, rest] = [inner, rest.slice(whole.length)];
   }
   // The error is about a key that has no field of its own, so keep the part of the path that names this key.
-  if (!rest.startsWith(': ')) return { path, text: withoutBrackets(rest.replace(/^\./, '')) };
-  const message = rest.slice(2);
-  // The server reports a missing key at its group, and names the key in the hint.
-  const wanted = /\(hint: add (\w+)(?::| here)/.exec(message)?.[1];
-  const missing = field.fields?.find(({ key }) => key === wanted && field.type === 'group');
+  if (rest !== '') {
+    const hint = parts.hint && `. ${sentence(parts.hint)}`;
+    return { path, text: `${rest.replace(/^\./, '')}: ${parts.message}${hint || '.'}` };
+  }
+  // The server reports a missing key at its group.
+  const missing = field.fields?.find((each) => each.key === parts.field && field.type === 'group');
   if (missing?.key !== undefined && missing.type !== 'group') path.push(missing.key);
-  const isMissing = isEmpty(valueAt(definition, path)) && MISSING.test(message);
-  return { path, text: isMissing ? 'This is required.' : sentence(withoutBrackets(message)) };
+  const isMissing = parts.code === 'required' && isEmpty(valueAt(definition, path));
+  return { path, text: isMissing ? 'This is required.' : sentencesOf(parts) };
 }
 
 function fieldBelow({ fields, item }: FormField, step: string | number): FormField | undefined {

@@ -8,6 +8,7 @@ import { useMemo } from 'preact/hooks';
 import type { DefinitionKind, ReferredKind } from '../../../../../commands/config/kinds.ts';
 import type { DefinitionItem, IntakeStatus } from '../../../../service/api/definitions.ts';
 import type { FormField, FormKind } from '../../../../service/api/forms.ts';
+import type { MessageCode } from '../../../../service/api/problems.ts';
 import { Loading, Problem } from '../../../components/notices.tsx';
 import { TestPanel } from '../../../components/notifications/test-panel.tsx';
 import { Note } from '../../../components/signs.tsx';
@@ -33,9 +34,9 @@ import { isOtherTeam } from '../ownership.ts';
 import { PingCommand } from '../ping-command.tsx';
 import { channelsOf, textsOf } from '../sentences.ts';
 import type { Definition } from '../words.ts';
+import './forms.css';
 import { DraftContext, type Draft } from './draft-context.ts';
 import { faultOf } from './faults.ts';
-import './forms.css';
 import { GroupFields } from './fields.tsx';
 import { ownLogin } from './own-login.ts';
 import { RemovedMembers } from './removed-members.tsx';
@@ -49,7 +50,6 @@ import { withSafeDefaults, withUpdatedDefaults } from './safe-defaults.ts';
 import { ShiftsPreview } from './shifts-preview.tsx';
 import { newSubscription } from './subscription-draft.ts';
 import {
-  LOSS,
   PreviewContext,
   PreviewPanel,
   reviewSubscription,
@@ -58,12 +58,12 @@ import {
 } from './subscription-preview.tsx';
 import { proposalOf, randomKey } from './values.ts';
 
-/** Matches the warnings of the dry run that `RenameNotice`, `RunningShiftNotice` or `SubscriptionNotices` shows. */
-const OWN_NOTICES: Partial<Record<FormKind, RegExp>> = {
-  heartbeats: /^the heartbeat has no key/,
-  schedules: /moves the running shift|" is their own backup|" is away /,
-  time_intervals: /moves the running shift/,
-  subscriptions: LOSS,
+/** The warnings of the dry run that `RenameNotice`, `RunningShiftNotice` or `SubscriptionNotices` shows. */
+const OWN_NOTICES: Partial<Record<FormKind, readonly MessageCode[]>> = {
+  heartbeats: ['ping-url-changes'],
+  schedules: ['shift-moves', 'own-backup', 'backup-offer', 'shift-while-away'],
+  time_intervals: ['shift-moves'],
+  subscriptions: ['policy-lost'],
 };
 
 interface FormEditorProps {
@@ -115,7 +115,7 @@ function Loaded({ copy, form: given, item, kind, tool, trimmed }: LoadedProps) {
     first: needsKey ? { ...first, key: randomKey() } : first,
     isCopy: copy !== undefined && tool === undefined,
     form,
-    ownNotices: OWN_NOTICES[kind],
+    hasOwnNotice: ({ code }) => OWN_NOTICES[kind]?.some((each) => each === code) === true,
     ...(kind === 'subscriptions' && { review: reviewSubscription(item) }),
     prepare: (edited) => shift.prepare(edited),
     onStored: (name, { key }) => {

@@ -12,10 +12,12 @@ import { messageOf } from '../../../core/data.ts';
 import { filterText } from '../../../core/filters.ts';
 import { hasStatus } from '../../../core/request.ts';
 import type { Editing, Subject } from '../editor/editing.ts';
+import { ownMessage } from '../editor/problems.ts';
 import { previewSubscription } from '../editor/requests.ts';
 import { useAnswer, type Answer } from '../editor/use-answer.ts';
 import { editLink } from '../kinds.ts';
 import { ServerWarnings } from '../warnings/warnings.tsx';
+import { warningsIn, withoutCodes } from '../warnings/words.ts';
 import { filtersIn, withFilters } from './subscription-draft.ts';
 import { listOf } from './values.ts';
 import './subscription.css';
@@ -150,9 +152,6 @@ function Found(preview: SubscriptionPreview) {
   );
 }
 
-/** Matches the warnings of the dry run that the `losses` of the preview say more exactly. */
-export const LOSS = /^after this change, no (?:policy escalates|route uses) /;
-
 /** Returns a function that adds the findings of the preview to the warnings that the user confirms before saving. */
 export function reviewSubscription(stored: DefinitionItem | null): NonNullable<Subject['review']> {
   const ask = (definition: object) =>
@@ -161,16 +160,19 @@ export function reviewSubscription(stored: DefinitionItem | null): NonNullable<S
       AbortSignal.timeout(TIMEOUT_MS),
     ).catch(() => null);
   const unwanted = (preview: SubscriptionPreview | null): readonly string[] => [
-    ...(preview?.alwaysFiring ?? []).map((name) => `matchers: the alert ${name} fires ${ENDLESS}`),
-    ...(preview?.dropped ?? []).map(({ route }) => `matchers: alerts with ${route} ${DROPPED}`),
+    ...(preview?.alwaysFiring ?? []).map((name) => `the alert ${name} fires ${ENDLESS}`),
+    ...(preview?.dropped ?? []).map(({ route }) => `alerts with ${route} ${DROPPED}`),
   ];
   return async (draft, warnings) => {
     const [before, after] = await Promise.all([stored && ask(stored.definition), ask(draft)]);
     const losses = after?.losses ?? [];
     return [
       ...losses,
-      ...unwanted(after).filter((text) => !unwanted(before).includes(text)),
-      ...warnings.filter((text) => losses.length === 0 || !LOSS.test(text)),
+      ...unwanted(after)
+        .filter((text) => !unwanted(before).includes(text))
+        .map((text) => ownMessage(text, 'matchers')),
+      // The losses say more exactly which alerts lose their policy.
+      ...(losses.length === 0 ? warnings : withoutCodes(warnings, ['policy-lost'])),
     ];
   };
 }
@@ -178,7 +180,7 @@ export function reviewSubscription(stored: DefinitionItem | null): NonNullable<S
 /** What the user must know before pressing Save. */
 export function SubscriptionNotices({ editing, preview: { value } }: PanelProps) {
   if (value === null || editing.base?.owner === 'file') return null;
-  const { alsoPaged, alwaysFiring, dropped, losses, warnings } = value;
+  const { alsoPaged, alwaysFiring, dropped, losses } = value;
   const exclude = (texts: readonly string[]): void =>
     editing.change((draft) => ({ ...draft, matchers: [...listOf(draft['matchers']), ...texts] }));
   const exclusions = dropped.flatMap(({ exclusion }) => exclusion ?? []);
@@ -250,7 +252,7 @@ export function SubscriptionNotices({ editing, preview: { value } }: PanelProps)
         </p>
       )}
       {/* A user who cannot save gets no dry run, which would have these warnings. */}
-      {editing.whyNoSaving !== null && <ServerWarnings warnings={warnings} />}
+      {editing.whyNoSaving !== null && <ServerWarnings warnings={warningsIn(value)} />}
     </>
   );
 }

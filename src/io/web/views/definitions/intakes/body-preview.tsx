@@ -13,13 +13,14 @@ import { resource } from '../../../core/api.ts';
 import { counted } from '../../../core/counted.ts';
 import { messageOf, useData, usePolling } from '../../../core/data.ts';
 import { pastPoint } from '../../../core/past.ts';
-import { call, hasStatus } from '../../../core/request.ts';
+import { call } from '../../../core/request.ts';
 import type { Editing } from '../editor/editing.ts';
-import { problemsOf, type KeyProblem } from '../editor/problems.ts';
+import { ownMessage, type KeyProblem } from '../editor/problems.ts';
+import { problemsOfRefusal } from '../editor/requests.ts';
+import './intakes.css';
 import { useAnswer } from '../editor/use-answer.ts';
 import { randomKey } from '../forms/values.ts';
 import { indentedJson } from './indented-json.ts';
-import './intakes.css';
 import type { Tool } from './tools.ts';
 import { FORMAT_NAMES } from './words.ts';
 
@@ -64,11 +65,11 @@ export function useBodyPreview({ base, definition, kind, name }: Editing, tool: 
       return call('POST /intakes/{name}/preview', { ...intake, body, signal });
     },
   );
-  const invalid = hasStatus(answer.error, 400) ? problemsOf(messageOf(answer.error)) : [];
-  const failed = (answer.value?.failures ?? []).map(({ message, template }) => ({
-    key: template,
-    text: `${template}: fails with this body, and counts as empty (${message})`,
-  }));
+  const invalid = problemsOfRefusal(answer.error);
+  const failed = (answer.value?.failures ?? []).map(({ message, template }) => {
+    const problem = ownMessage(`fails with this body, and counts as empty (${message})`, template);
+    return { key: template, text: problem.detail, parts: problem };
+  });
   /** The templates that cannot be read, or that fail with this body. The form shows each problem at its field. */
   const problems: readonly KeyProblem[] = [...invalid, ...failed].filter(({ key }) => key !== '');
   return { answer, isAdmin, isCut, last, own, problems, received, route, setOwn, text };

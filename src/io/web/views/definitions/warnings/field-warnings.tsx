@@ -2,10 +2,10 @@
 
 import { Button } from '../../../components/button.tsx';
 import { Note } from '../../../components/signs.tsx';
+import { inPageZone } from '../../../core/time.ts';
 import type { Editing } from '../editor/editing.ts';
 import { withValue, type Path } from '../forms/values.ts';
 import type { Definition } from '../words.ts';
-import { withPageTimes } from './warnings.tsx';
 
 interface FieldWarningsProps {
   readonly editing: Editing;
@@ -24,7 +24,7 @@ export function FieldWarnings({ editing: { change, warnings }, path }: FieldWarn
           <p role="status">
             {isExisting && 'Already in the saved version: '}
             {path.length === 0 && title !== '' && <strong>{title}: </strong>}
-            <bdi>{withPageTimes(text)}</bdi>
+            <bdi>{inPageZone(text)}</bdi>
           </p>
           {remedy && <Button onClick={() => set(remedy.value)}>{remedy.label}</Button>}
         </Note>

@@ -2,32 +2,28 @@
 
 import { render } from 'preact';
 import type { FormField } from '../../../../service/api/forms.ts';
+import type { FormMessage, Warning } from '../../../../service/api/problems.ts';
 import { Button } from '../../../components/button.tsx';
 import { Dialog } from '../../../components/dialog.tsx';
 import { Note } from '../../../components/signs.tsx';
 import { inPageZone } from '../../../core/time.ts';
-import { warningOf } from './words.ts';
+import { distinct, warningOf } from './words.ts';
 
 interface WarningsProps {
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
   /** The form that has the titles of the fields. */
   readonly form?: FormField | undefined;
-}
-
-/** Shows the times of a warning in the page's zone. A gap comes with two times for the same instant, and keeps one. */
-export function withPageTimes(text: string): string {
-  return inPageZone(text.replace(/\S+ local time \((\S+Z)\)/, '$1'));
 }
 
 export function ServerWarnings({ form, warnings }: WarningsProps) {
   return (
     <>
-      {[...new Set(warnings)].map((written) => {
-        const { text, title } = warningOf(written, form);
+      {distinct(warnings).map((parts) => {
+        const { text, title } = warningOf(parts, form);
         return (
-          <Note key={written} tone="warn">
+          <Note key={parts.detail} tone="warn">
             {title !== '' && <strong>{title}: </strong>}
-            <bdi>{withPageTimes(text)}</bdi>
+            <bdi>{inPageZone(text)}</bdi>
           </Note>
         );
       })}
@@ -78,10 +74,11 @@ export async function confirmWarnings(props: WarningsProps): Promise<boolean> {
 export async function showLateWarnings(
   title: string,
   { form, warnings }: WarningsProps,
-  seen: readonly string[] = [],
+  seen: readonly Warning[] = [],
 ): Promise<void> {
-  const withoutTimes = (text: string): string => text.replaceAll(/\d\d:\d\d(?::\d\d)?/g, '');
-  const known = new Set(seen.map(withoutTimes));
-  const late = warnings.filter((text) => !known.has(withoutTimes(text)));
+  const withoutTimes = ({ detail }: FormMessage): string =>
+    detail.replaceAll(/\d\d:\d\d(?::\d\d)?/g, '');
+  const known = new Set(distinct(seen).map(withoutTimes));
+  const late = distinct(warnings).filter((each) => !known.has(withoutTimes(each)));
   if (late.length > 0) await openDialog(title, { form, warnings: late }, false);
 }

@@ -6,6 +6,7 @@ import type {
   OwnOverview,
   PendingCode,
 } from '../../../../service/api/people/me.ts';
+import type { Warning } from '../../../../service/api/problems.ts';
 import type { ReceiverTestAnswer } from '../../../../service/api/receivers.ts';
 import { Button, ButtonLink } from '../../../components/button.tsx';
 import { Help } from '../../../components/help.tsx';
@@ -23,6 +24,7 @@ import { linkTo } from '../../../core/router.ts';
 import { now } from '../../../core/time.ts';
 import { editLink } from '../../definitions/kinds.ts';
 import { ServerWarnings } from '../../definitions/warnings/warnings.tsx';
+import { warningsIn } from '../../definitions/warnings/words.ts';
 import { ChannelDialog } from './channel-dialog.tsx';
 import { isMask, TYPES, URGENCY_TEXTS } from './own-channels.ts';
 
@@ -32,10 +34,10 @@ export function MyChannels() {
   const { problem, refresh, value } = useData('/me/overview', ['config']);
   /** The row whose dialog is open, or `new` for the dialog that adds a channel. */
   const [edited, setEdited] = useState<Row | 'new' | null>(null);
-  const [warnings, setWarnings] = useState<readonly string[]>([]);
+  const [warnings, setWarnings] = useState<readonly Warning[]>([]);
   const onSaved = (answer: ChangedChannels): void => {
     if (answer.pending === undefined) showMessage('Your channels are saved.');
-    setWarnings(answer.warnings ?? []);
+    setWarnings(warningsIn(answer));
     setEdited(null);
     refresh();
   };

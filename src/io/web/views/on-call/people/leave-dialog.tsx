@@ -17,6 +17,7 @@ import { useDependents } from '../../definitions/dependents.tsx';
 import { useAnswer } from '../../definitions/editor/use-answer.ts';
 import { namesText } from '../../definitions/sentences.ts';
 import { showLateWarnings } from '../../definitions/warnings/warnings.tsx';
+import { warningsIn } from '../../definitions/warnings/words.ts';
 import { useOnCall } from '../data.ts';
 import { ColleagueField, PAUSE_MS, ResultingCalendars, Warnings } from './preview.tsx';
 
@@ -43,7 +44,7 @@ export function LeaveDialog({ onClose, person }: LeaveDialogProps) {
   const save = async (): Promise<void> => {
     const answer = await call('POST /people/{name}/leave', { name: person, body });
     showMessage(`${person} has left${successor && `, and ${successor} has taken over`}.`);
-    void showLateWarnings(`${person} has left`, answer, value?.warnings);
+    void showLateWarnings(`${person} has left`, { warnings: warningsIn(answer) }, value?.warnings);
     onClose();
     go(watchedLink('people'));
   };

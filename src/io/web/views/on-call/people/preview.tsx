@@ -9,6 +9,7 @@ import { dayOf, daysAfter, mondayOf, startOf } from '../../../core/days.ts';
 import { zoneName } from '../../../core/time.ts';
 import { BackupButton } from '../../definitions/backup-button.tsx';
 import { ServerWarnings } from '../../definitions/warnings/warnings.tsx';
+import { warningsIn } from '../../definitions/warnings/words.ts';
 import './people.css';
 
 /** How long the dialogs wait after the last input before they ask for a preview. */
@@ -58,17 +59,19 @@ export function ColleagueField({ onCall, onChange, person, title, value }: Colle
   );
 }
 
-interface WarningsProps extends Pick<AddedOverride, 'backupOffers' | 'warnings'> {
+interface WarningsProps extends Pick<AddedOverride, 'backupOffers' | 'warningParts' | 'warnings'> {
   /** Called when the user has added the key `backs_up`, so that the preview is out of date. */
   readonly onKeyAdded: () => void;
 }
 
 /** Shows the server's warnings. A button replaces the hint to add `backs_up`. */
-export function Warnings({ backupOffers = [], onKeyAdded, warnings = [] }: WarningsProps) {
+export function Warnings({ backupOffers = [], onKeyAdded, ...answer }: WarningsProps) {
   return (
     <>
       <ServerWarnings
-        warnings={warnings.map((text) => text.replace(/ \(hint: add `backs_up.*/s, ''))}
+        warnings={warningsIn(answer).map((each) =>
+          each.code === 'backup-offer' ? { ...each, hint: '' } : each,
+        )}
       />
       {backupOffers.map((offer) => (
         <BackupButton key={offer.schedule} offer={offer} onAdded={onKeyAdded} />

@@ -9,6 +9,7 @@ import { Time } from '../../../components/time/time.tsx';
 import { useData, usePolling } from '../../../core/data.ts';
 import { call } from '../../../core/request.ts';
 import { showLateWarnings } from '../../definitions/warnings/warnings.tsx';
+import { warningsIn } from '../../definitions/warnings/words.ts';
 import { PeopleLinks } from '../names.tsx';
 import { useShowMore } from '../show-more.tsx';
 
@@ -22,7 +23,7 @@ export function Sessions() {
   const end = (user: string): void => {
     call('DELETE /sessions/{user}', { user }).then((answer) => {
       showMessage(`${user} is signed out.`);
-      void showLateWarnings('Signed out, with a warning', { warnings: answer.warnings ?? [] });
+      void showLateWarnings('Signed out, with a warning', { warnings: warningsIn(answer) });
       refresh();
     }, showError);
   };

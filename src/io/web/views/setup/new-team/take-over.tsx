@@ -8,6 +8,7 @@ import { previewSubscription } from '../../definitions/editor/requests.ts';
 import { useAnswer } from '../../definitions/editor/use-answer.ts';
 import { namesText } from '../../definitions/sentences.ts';
 import { ServerWarnings } from '../../definitions/warnings/warnings.tsx';
+import { warningsIn } from '../../definitions/warnings/words.ts';
 import type { Definition } from '../../definitions/words.ts';
 import type { Cluster } from '../cluster.ts';
 
@@ -48,13 +49,13 @@ export function useTakeOver(
   const count = previews.reduce((sum, { takenOver = 0 }) => sum + takenOver, 0);
   // The warnings about the second subscription repeat the first, except for the alerts that move.
   const warnings = previews.flatMap((each, i) =>
-    i === 0 || each.takenOver !== undefined ? each.warnings : [],
+    i === 0 || each.takenOver !== undefined ? warningsIn(each) : [],
   );
   const isAsking = count > 0 || otherTeams.length > 0;
   const notice = (
     <>
       <Problem message={error ? messageOf(error) : null} />
-      <ServerWarnings warnings={[...new Set(warnings)]} />
+      <ServerWarnings warnings={warnings} />
       {isAsking && (
         <div class="options">
           <label>
