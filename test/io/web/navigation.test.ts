@@ -218,6 +218,31 @@ describe.skipIf(CHROMIUM === '')('the navigation, in a browser', () => {
     expect((await fetch(`${node.url}/ping/export`)).status).toBe(200);
   });
 
+  it.each([
+    [
+      'teams',
+      'on-call',
+      { people: [] },
+      'Its tokens follow too, except the tokens in the web configuration file',
+    ],
+    [
+      'intakes',
+      'checks',
+      { key: 'the-key-of-the-tool-0123456789' },
+      'give that heartbeat the new name too',
+    ],
+  ])(
+    'says what does not follow the rename of one of the %s',
+    async (kind, view, definition, text) => {
+      await send('PUT', `tocsin/v1/definitions/${kind}/old`, definition);
+      await open(`${view}?edit=${kind}&name=old`);
+      await controlsOf(page).field('Name').fill('new');
+      await textOf(page.locator('.notice', { hasText: 'Saving renames' })).toContain(text);
+      await controlsOf(page).field('Name').fill('old');
+      await send('DELETE', `tocsin/v1/definitions/${kind}/old`);
+    },
+  );
+
   it('says where a definition of the file is edited, and makes an editable copy', async () => {
     const { button, link } = controlsOf(page);
     await open('on-call?edit=escalations&name=ops');

@@ -10,7 +10,7 @@ const OF_ALERTS =
 const CONSEQUENCES: Readonly<Record<DefinitionKind, string>> = {
   checks: OF_ALERTS,
   heartbeats: OF_ALERTS,
-  intakes: `Its key and its URLs stay the same. ${OF_ALERTS}`,
+  intakes: `Its key and its URLs for alerts stay the same. If the tool pings a heartbeat by Grafana OnCall's URL, give that heartbeat the new name too. ${OF_ALERTS}`,
   monitors:
     'Series that begin with its name get the new name too, and the checks that watch only these series follow. A firing alert of such a check ends, and fires again for the new series.',
   people:
@@ -22,7 +22,7 @@ const CONSEQUENCES: Readonly<Record<DefinitionKind, string>> = {
   subscriptions:
     'Running escalations go on, but holds end: an alert that an acknowledgement only holds pages at once.',
   teams:
-    'Everything that it owns follows the new name. A token that is a member does not: change its teams in the web configuration file.',
+    'Everything that it owns follows the new name. Its tokens follow too, except the tokens in the web configuration file: change their teams in that file.',
   time_intervals: 'Everything that uses it follows the new name.',
 };
 
@@ -38,7 +38,8 @@ export function RenameNotice({ editing }: { readonly editing: Editing }) {
         {movesPingUrl ? (
           <strong>Its ping URL changes, and the old URL stops working: update the job. </strong>
         ) : (
-          kind === 'heartbeats' && 'The ping URL with its key stays the same. '
+          kind === 'heartbeats' &&
+          'The ping URL with its key stays the same, but a URL with its name changes. '
         )}
         {CONSEQUENCES[kind]}
       </span>
