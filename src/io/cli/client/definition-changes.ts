@@ -26,6 +26,7 @@ import {
 } from '../../service/api/definitions.ts';
 import { ask, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
+import type { NodeError } from '../shared/node-errors.ts';
 import { withAnswer } from '../shared/node-operations.ts';
 import { Output } from '../shared/render-output.ts';
 import type { ApplyFlags, Outcome } from '../vendors/apply-imported.ts';
@@ -217,7 +218,7 @@ async function applyEach(
     }
     exit = applied.exit;
     const isRefused = exit === EXIT.refused;
-    const problems = isRefused ? (applied.reason ?? '').split(NEXT_PROBLEM) : [applied.message];
+    const problems = isRefused ? problemLines(applied) : [applied.message];
     await stderr.lines(problems.map(item.located));
     if (!isRefused) unconfirmed.push(item);
     left.push(`${keyOf(item)} ${isRefused ? 'refused' : 'not confirmed'}`);
@@ -258,11 +259,20 @@ async function apply(
   };
 }
 
-/**
- * Splits the node's error message into its problems. The node joins them with semicolons, and each begins with the key
- * that it is about.
- */
-const NEXT_PROBLEM = /; (?=[\w-]+(?:\.[\w-]+|\[[^\]]*\])*: )/;
+/** Returns a line for each problem of a refused definition. A problem without a key continues the line before it. */
+function problemLines({
+  problems,
+  reason = '',
+}: Pick<NodeError, 'problems' | 'reason'>): readonly string[] {
+  // A member up to release 0.6.0 sends only one sentence, in which each problem begins with its key.
+  if (problems === undefined) return reason.split(/; (?=[\w-]+(?:\.[\w-]+|\[[^\]]*\])*: )/);
+  // The sentence may say more than its parts, and nothing may be lost.
+  if (problems.map(({ detail }) => detail).join('; ') !== reason) return [reason];
+  const lines: string[] = [];
+  for (const { detail, path } of problems)
+    lines.push(path === '' && lines.length > 0 ? `${lines.pop()}; ${detail}` : detail);
+  return lines;
+}
 
 /**
  * Returns whether a name can be a path segment of a URL. It cannot be empty, `.` or `..`, which URLs resolve however

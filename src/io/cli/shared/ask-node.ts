@@ -77,6 +77,7 @@ export type NodeResponse<Answer> =
       readonly status?: number;
       readonly reason?: string;
       readonly code?: NodeError['code'];
+      readonly problems?: NodeError['problems'];
       readonly isUnauthorized?: true | undefined;
     };
 
@@ -91,13 +92,13 @@ export async function ask<Op extends NodeOperation, Names extends string>(
     const { isUnauthorized, message } = answer;
     return { ok: false, exit: EXIT.unavailable, message, isUnauthorized };
   }
-  const { code, json, reason, status, url } = answer;
+  const { code, json, problems, reason, status, url } = answer;
   if (![200, 201, 202].includes(status)) {
     // A retry can succeed after a 429 or a 5xx, such as from a node without a leader. Other errors are final.
     const isRefusal = status < 500 && status !== 429;
     const exit = isRefusal ? EXIT.refused : EXIT.unavailable;
     const message = errorText(url, answer);
-    return { ok: false, exit, message, status, code, reason: reason ?? message };
+    return { ok: false, exit, message, status, code, problems, reason: reason ?? message };
   }
   const parsed = schemaOf(operation).safeParse(json);
   if (parsed.success) return { ok: true, value: parsed.data, status };

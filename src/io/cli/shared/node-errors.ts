@@ -9,6 +9,8 @@ export interface NodeError {
   readonly reason?: string | undefined;
   /** A code of a later release is no {@link ProblemCode}, and so matches nothing. */
   readonly code?: ProblemCode | undefined;
+  /** The single problems of a refused definition. */
+  readonly problems?: z.infer<typeof partsSchema>['problems'];
 }
 
 /** The header with which a request asks for the code of an error. */
@@ -21,7 +23,11 @@ const EARLIER_SENTENCES: readonly (readonly [ProblemCode, RegExp])[] = [
   ['partly-reloaded', /^(applied|not confirmed): /m],
 ];
 
-const partsSchema = z.object({ detail: z.string(), code: z.custom<ProblemCode>().optional() });
+const partsSchema = z.object({
+  detail: z.string(),
+  code: z.custom<ProblemCode>().optional(),
+  problems: z.array(z.object({ detail: z.string(), path: z.string() })).optional(),
+});
 
 /** Reads an error from the text of its body. */
 export function errorIn(text: string, status: number): NodeError {
@@ -31,7 +37,7 @@ export function errorIn(text: string, status: number): NodeError {
     return { status, reason: json, code };
   }
   const { data } = partsSchema.safeParse(json);
-  return { status, reason: data?.detail, code: data?.code };
+  return { status, reason: data?.detail, code: data?.code, problems: data?.problems };
 }
 
 function jsonOrText(text: string): unknown {
