@@ -11,6 +11,7 @@ import { ADMIN_KEY_PREFIX, keyProof } from '../../base/lib/net/key-proof.ts';
 import { BACKUP_KEY_FILE } from '../../service/api/backup-key.ts';
 
 /** Where releases up to 0.5.0 serve a backup. This path does not follow the operation, because those releases never change. */
+// oxlint-disable-next-line api/no-spelled-path -- A released path must not follow the operation.
 const BACKUP_PATH_OF_0_5 = '/tocsin/v1/backup';
 
 const KEY_FILE_BYTES = 65;
