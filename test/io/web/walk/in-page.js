@@ -23,7 +23,7 @@
   };
   const pauses = new Set();
   const requests = new Set();
-  const events = { refusals: [], saves: [], heldBack: [] };
+  const events = { refusals: [], previews: [], saves: [], heldBack: [] };
   let maySave = false;
   /** The forms and dialogs that were open before the last press. */
   let earlierForms = new Set();
@@ -73,6 +73,7 @@
       // The whole body is read here, so that the page has it when the request counts as finished.
       const body = await response.arrayBuffer();
       if (response.type === 'opaqueredirect') return response;
+      if (method === 'POST' && effect === 'reads') events.previews.push(request.line);
       if (!response.ok)
         events.refusals.push(
           `${response.status} for ${request.line}: ${new TextDecoder().decode(body)}`,
@@ -162,6 +163,7 @@
           Object.keys(globalThis.localStorage).toSorted(),
         ),
         refusals: events.refusals.splice(0),
+        previews: events.previews.splice(0),
         saves: events.saves.splice(0),
         heldBack: events.heldBack.splice(0),
       };

@@ -1,9 +1,12 @@
 /** Runs the company of `tocsin demo --sample` with a login, which the demo itself does not offer. */
 
 import { readFile } from 'node:fs/promises';
+import type { Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { request, type BrowserContextOptions } from 'playwright-core';
-import { onTestFinished } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
+import { parse } from 'yaml';
 import { KINDS, type DefinitionKind } from '../../../../src/commands/config/kinds.ts';
 import { BACKUP_KEY_FILE, BACKUP_KEY_HEADER } from '../../../../src/io/service/api/backup-key.ts';
 import type { DefinitionItem } from '../../../../src/io/service/api/definitions.ts';
@@ -34,15 +37,16 @@ export interface Sample {
 
 type Send = <Answer>(method: string, to: string, data?: object) => Promise<Answer>;
 
+type Sections = Partial<Record<DefinitionKind, readonly { readonly name: string }[]>>;
+
 const DAY_MS = 86_400_000;
 
-/** Starts the sample, which runs until the end of the test. All its channels lead to a mock on loopback. */
+/** Starts the sample, which runs until the end of the test. Its channels lead to the demo's inbox on loopback. */
 export async function startSample(): Promise<Sample> {
-  const sink = await startSink();
-  onTestFinished(sink.close);
+  const inboxPort = await startInbox();
   const folder = path.join(await scratch(), 'sample');
   foldWithoutFreezing();
-  await writeSample(folder, Number(new URL(sink.url).port));
+  await writeSample(folder, inboxPort);
   const { configFile: config, dataDir } = filesOf(folder);
   const node = await start({ config, dataDir, name: 'sample', flags: ['--accounts'] });
   const url = node.url('');
@@ -54,7 +58,9 @@ export async function startSample(): Promise<Sample> {
   const onCall = await admin.send<{ name: string; person: string }[]>('GET', 'tocsin/v1/schedules');
   const paged = onCall.find(({ name }) => name === 'payments-primary')?.person ?? '';
   const responder = await signIn(url, backupKey, paged, 'responder');
-  await addMissingKinds(admin.send, sink.url);
+  await addMissingKinds(admin.send, inboxPort);
+  // A new node makes its key for the tags of secrets a little later.
+  await expect.poll(async () => JSON.stringify(await readStored(admin.send))).toContain('<secret ');
 
   return {
     url,
@@ -64,6 +70,17 @@ export async function startSample(): Promise<Sample> {
   };
 }
 
+/** Returns the port of the inbox, which answers as a webhook and as ntfy. */
+async function startInbox(): Promise<number> {
+  const file = new URL('../../../../examples/inbox.mjs', import.meta.url).href;
+  const inbox = (await import(file)) as {
+    readonly startInbox: (port: number, print: () => void) => Promise<Server>;
+  };
+  const server = await inbox.startInbox(0, () => undefined);
+  onTestFinished(() => server.close().closeAllConnections());
+  return (server.address() as AddressInfo).port;
+}
+
 /** Invites the person, and chooses a password. `send` then makes requests as that person. */
 async function signIn(url: string, backupKey: string, person: string, role: Role) {
   const extraHTTPHeaders = { 'X-Requested-With': 'tocsin' };
@@ -71,10 +88,12 @@ async function signIn(url: string, backupKey: string, person: string, role: Role
   onTestFinished(() => client.dispose());
   const sendWith =
     (headers: Readonly<Record<string, string>>): Send =>
-    async (method, to, data) =>
-      (
-        await client.fetch(to, { method, data, headers, failOnStatusCode: true, maxRetries: 2 })
-      ).json();
+    async (method, to, data) => {
+      const options = { method, data, headers, failOnStatusCode: true, maxRetries: 2 };
+      const response = await client.fetch(to, options);
+      const isYaml = response.headers()['content-type']?.includes('yaml') === true;
+      return isYaml ? parse(await response.text()) : response.json();
+    };
   const send = sendWith({});
   const invitation = await sendWith({ [BACKUP_KEY_HEADER]: backupKey })<{ url: string }>(
     'POST',
@@ -87,10 +106,14 @@ async function signIn(url: string, backupKey: string, person: string, role: Role
 }
 
 /** Adds what the sample has only in its file or not at all, so that each editor has something to save. */
-async function addMissingKinds(send: Send, mockUrl: string): Promise<void> {
+async function addMissingKinds(send: Send, inboxPort: number): Promise<void> {
+  const shop = await startSink();
+  onTestFinished(shop.close);
   const definitions = {
-    'monitors/shop-front': { http: { url: `${mockUrl}/shop` } },
-    'receivers/ticket-desk': { webhook_configs: [{ url: `${mockUrl}/tickets` }] },
+    'monitors/shop-front': { http: { url: shop.url } },
+    'receivers/ticket-desk': {
+      webhook_configs: [{ url: `http://127.0.0.1:${inboxPort}/tickets` }],
+    },
     'time_intervals/office-hours': { time_intervals: [{ weekdays: ['monday:friday'] }] },
   };
   for (const [key, definition] of Object.entries(definitions))
@@ -106,10 +129,14 @@ async function addMissingKinds(send: Send, mockUrl: string): Promise<void> {
 
 async function readStored(send: Send): Promise<Stored> {
   const stored: Record<string, unknown> = {};
+  // The lists mask all secrets alike. The export gives each mask a tag, which changes with the secret.
+  const exported = await send<Sections>('GET', 'tocsin/v1/definitions?tagged=true');
   for (const kind of ALL_KINDS) {
     const items = await send<DefinitionItem[]>('GET', `tocsin/v1/definitions/${kind}`);
-    for (const { definition, name, owner } of items)
-      stored[`${kind}/${name}`] = { owner, definition };
+    for (const { definition, name, owner } of items) {
+      const tagged = exported[kind]?.find((each) => each.name === name);
+      stored[`${kind}/${name}`] = { owner, definition: tagged ?? definition };
+    }
   }
   for (const { comment, endsAt, id, matchers } of await send<Record<string, string>[]>(
     'GET',

@@ -36,6 +36,8 @@ export interface Sight {
   readonly settings: string;
   /** The error responses of the API, each beginning with its status. */
   readonly refusals: readonly string[];
+  /** The requests for a preview that have been answered. */
+  readonly previews: readonly string[];
   /** The requests that have saved something. */
   readonly saves: readonly string[];
   /** The requests that would have changed something, and were not sent. */

@@ -23,7 +23,7 @@ export class Shapes {
    */
   ofAddress(address: string): readonly string[] {
     const { path, query } = partsOf(address);
-    if (isPast(address)) return [`${path[0]} in the past`];
+    if (isPast(address)) return [`${path[0]} ${query.get('show')} in the past`];
     // All pages of the manual are drawn by the same code.
     if (path[0] === 'manual') return [path.length === 1 ? 'manual' : 'manual/*'];
     const page = [

@@ -22,8 +22,8 @@ export interface Findings {
   readonly opened: Set<string>;
   /** The shapes of the titles of the dialogs that were open. */
   readonly dialogs: Set<string>;
-  /** The requests that have saved a form. */
-  readonly saves: Set<string>;
+  /** The previews and the saves that the server has answered, such as `POST /tocsin/v1/preview`. */
+  readonly requests: Set<string>;
 }
 
 /** A list may have a button for each of its items, under names that the shapes do not recognize as data. */
@@ -44,7 +44,7 @@ export class Walker {
     failures: [],
     opened: new Set(),
     dialogs: new Set(),
-    saves: new Set(),
+    requests: new Set(),
   };
 
   /** The definitions and silences after the last save, and the newest entry of the audit trail at that time. */
@@ -208,7 +208,7 @@ export class Walker {
   #note(sight: Sight): Sight {
     for (const error of errorsOf(sight, this.#hasDraft)) this.#fail(error);
     for (const title of sight.dialogs) this.#found.dialogs.add(this.#shapes.ofName(title));
-    for (const request of sight.saves) this.#found.saves.add(request);
+    for (const request of [...sight.previews, ...sight.saves]) this.#found.requests.add(request);
     if (!isPast(sight.address)) for (const link of sight.links) this.#enqueue(link);
     // A button has led to another page.
     if (this.#sight !== null && this.#pressed.length > 0 && pageOf(sight) !== pageOf(this.#sight))
