@@ -8,6 +8,7 @@ import {
 } from '../../../../commands/config/definitions.ts';
 import { OVERRIDE_KEEP_MS } from '../../../../commands/on-call/overrides.ts';
 import { wasDefined } from '../../../../projections/fold/admin/definitions/define.ts';
+import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
 import { readDefinition } from '../../../config/definitions/read.ts';
 import { readConfig } from '../../../config/read.ts';
@@ -109,7 +110,8 @@ function definitionOf(stage: Stage, team: Team, { kind, name, value }: Draft): D
   const context = { applied: state.config.command, classicNames: false, localZone: 'UTC' };
   const isOwned = hasTeams && kind !== 'people' && kind !== 'teams';
   const text = JSON.stringify(isOwned ? { ...value, team: team.name } : value);
-  const read = readDefinition(kind, name, text, context);
+  const shouldHashKey = hasRule(state, 'hashedKeys');
+  const read = readDefinition(kind, name, text, { ...context, shouldHashKey });
   if (!read.ok) throw new Error(`${kind}/${name} is invalid: ${read.message}`);
   return read.definition;
 }
