@@ -22,6 +22,15 @@ import { failureText } from './failure-text.ts';
 /** The server gives each channel 30 seconds for the test alert, and 30 more for its resolution. */
 export const TEST_TIMEOUT_MS = 70_000;
 
+/** With these parts, the editor shows the error at the field Name. */
+const NO_NAME = {
+  detail: 'name: type a name.',
+  path: 'name',
+  message: 'type a name.',
+  hint: '',
+  code: 'required',
+} as const;
+
 type Sent = LastTest['sent'];
 
 interface TestPanelProps {
@@ -75,7 +84,7 @@ export async function sendTest(
   body: BodyAt<'POST /receivers/{name}/test'>,
 ): Promise<Sent> {
   // A browser would resolve an empty name, `.` or `..` as part of the path, and request a different resource.
-  if (/^\.{0,2}$/.test(name)) throw new RequestError(400, 'name: type a name.');
+  if (/^\.{0,2}$/.test(name)) throw new RequestError(400, NO_NAME.detail, { problems: [NO_NAME] });
   const signal = AbortSignal.timeout(TEST_TIMEOUT_MS);
   return (await call('POST /receivers/{name}/test', { name, body, signal })).sent;
 }
