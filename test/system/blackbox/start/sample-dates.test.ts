@@ -4,8 +4,8 @@ import path from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { writeSample } from '../../../../src/io/tools/sample/sample.ts';
 import { sampled } from '../../../support/thorough.ts';
-import { foldWithoutFreezing, inProcess } from '../../../system/blackbox/in-process.ts';
-import { scratch } from '../../../system/blackbox/program.ts';
+import { foldWithoutFreezing, inProcess } from '../in-process.ts';
+import { scratch } from '../program.ts';
 
 /** Writes the sample at `now`, and lists its incidents. Each incident begins with its age in minutes. */
 async function incidentsOfSample(now: string): Promise<readonly string[]> {
