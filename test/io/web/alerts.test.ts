@@ -202,7 +202,11 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     const { page: own } = await openPage(browser, `${night.url}/`);
     await own.route('**/v1/acks', (route) =>
       route.request().method() === 'POST'
-        ? route.fulfill({ status: 404, body: JSON.stringify(body) })
+        ? route.fulfill({
+            status: 404,
+            json: body,
+            contentType: body.code && 'application/problem+json',
+          })
         : route.continue(),
     );
     await own.evaluate(`localStorage.setItem('tocsin.author', 'ann')`);
@@ -211,6 +215,22 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     await own.getByRole('button', { name: 'Ack: acknowledge this alert' }).first().click();
 
     await expectMessage(own, message);
+    await own.context().close();
+  });
+
+  it.for([
+    ['application/json', { detail: 'Not authenticated' }],
+    ['application/problem+json', { title: 'Unauthorized', detail: 'Not authenticated' }],
+  ])('takes a 401 in %s for the error of a proxy', async ([contentType, json]) => {
+    const { page: own } = await openPage(browser, `${night.url}/#/alerts`);
+    await own.getByRole('button', { name: 'DatabaseDown' }).waitFor();
+    await own.route('**/tocsin/v1/**', (route) =>
+      route.fulfill({ status: 401, contentType, json }),
+    );
+
+    await own.getByRole('link', { name: 'Silences' }).first().click();
+
+    await own.getByRole('button', { name: 'Reload and sign in' }).waitFor();
     await own.context().close();
   });
 

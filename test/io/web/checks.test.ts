@@ -98,6 +98,22 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
     await textOf(row('servers.web2.disk')).toMatch(/^ok .* 42 /);
   });
 
+  it('says why an alert is deferred, but does not repeat another state', async () => {
+    const because = page.locator('.because').first();
+    await open('#/checks/DiskFilling?open=servers.web1.disk');
+    await textOf(because).toMatch(/^97 is above 80/);
+
+    await page.route('**/instances?*', async (route) => {
+      const answer = await (await route.fetch()).json();
+      for (const level of answer.instances.flatMap(({ levels }) => levels))
+        Object.assign(level, { state: 'deferred', text: `deferred: no capacity: ${level.reason}` });
+      await route.fulfill({ json: answer });
+    });
+
+    await textOf(because).toMatch(/^deferred: no capacity: 97 is above 80/);
+    await page.unrouteAll({ behavior: 'wait' });
+  });
+
   it('lists pending alerts without counting them as firing', async () => {
     await open('#/alerts');
     await textOf(page.locator('.headline')).toMatch(/^5 active alerts .*2 pending/);

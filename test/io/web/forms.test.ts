@@ -53,9 +53,14 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
   longIt('test the draft of a receiver, and show why a channel fails', async () => {
     const { button, channel, field, open, page, save } = await start();
     await open('edit=receivers');
-    await field('Name').fill('chat');
+    await field('Name').waitFor();
     await expectUsableOnScreens(page);
     await button('Webhook').click();
+    await button('Send a test').click();
+    await textOf(page.locator('.field', { has: field('Name') }).first()).toMatch(
+      /is required|type a name/i,
+    );
+    await field('Name').fill('chat');
     await button('Send a test').click();
     await textOf(page.locator('.field', { has: field('URL') }).last()).toContain('is required');
     await field('URL').fill(`${channel.url}/broken`);

@@ -103,6 +103,7 @@ export const MESSAGE_CODES = [
   'backup-offer',
   'shift-while-away',
   'no-cover',
+  'nobody-on-call',
   'unopened-invitation',
   'policy-lost',
   'alerts-end',

@@ -70,6 +70,7 @@ export async function previewDefinitions(
       () => ({ text: `previewing ${name}` }),
     );
     if (!asked.ok) {
+      // An error begins with the key of the request that is at fault. For `check`, the file's place replaces that key.
       if (asked.reason?.startsWith('check: ') !== true) return printFailure(asked, io);
       await stderr.lines([located(asked.reason.slice('check: '.length))]);
       return EXIT.refused;
@@ -111,7 +112,11 @@ function linesOf(checks: readonly Named[], format: Format): readonly string[] {
         series: checks.reduce((sum, { series }) => sum + series, 0),
         alerts,
         notifications: Object.fromEntries(notifications),
-        checks: checks.map((each) => ({ ...each, alerts: each.alerts.length })),
+        checks: checks.map((each) => ({
+          ...each,
+          alerts: each.alerts.length,
+          warningParts: undefined,
+        })),
       };
       return [JSON.stringify(document, null, 2)];
     }

@@ -39,7 +39,7 @@ export function serveChange<Op extends ChangeOperation>(
   serve(operation, async (c, modules) => {
     // Reject unknown keys. With a misspelt `dryRun`, the change would be committed.
     const body = operation.body?.['application/json'].strict().safeParse(c.get('body'));
-    const input: unknown = { ...c.req.param(), query: c.req.query(), body };
+    const input: unknown = { ...c.req.param(), body };
     const started = action(input as ActionInput<Op>, situationOf(c, modules));
     const planned = 'ok' in started ? started : await c.get('work').steps(started);
     if (!planned.ok) return refusedAction(c, planned);

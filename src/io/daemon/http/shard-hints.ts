@@ -4,14 +4,13 @@ import type { Context, MiddlewareHandler } from 'hono';
 import type { Command } from '../../../commands/command.ts';
 import type { DefinitionKind } from '../../../commands/config/definitions.ts';
 import type { State } from '../../../projections/fold/state/state.ts';
-import { PROBLEM_JSON, problemPartsSchema } from '../../service/api/problems.ts';
 import {
   definitionWarnings,
   forwardingShardOf,
   shardSentence,
   silenceRefusal,
 } from '../../service/queries/shards/shard-writes.ts';
-import { problem } from './body/responses.ts';
+import { problem, problemIn } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';
 
@@ -71,12 +70,4 @@ export async function refusedSilences(
     if (refusal !== null) return problem(c, 400, refusal);
   }
   return null;
-}
-
-/** Returns the sentence of an error response. Returns null for any other body, such as an error in the form of a vendor. */
-async function problemIn(response: Response): Promise<string | null> {
-  const type = response.headers.get('Content-Type') ?? '';
-  if (type === PROBLEM_JSON) return problemPartsSchema.parse(await response.clone().json()).detail;
-  const body: unknown = type.startsWith('application/json') ? await response.clone().json() : null;
-  return typeof body === 'string' ? body : null;
 }

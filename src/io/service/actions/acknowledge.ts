@@ -1,9 +1,8 @@
 /** Acknowledges alerts. With `take`, the author also takes over the alerts that somebody else has acknowledged. */
 
 import type { Acknowledge } from '../../../commands/on-call/acks.ts';
-import { ruleRefusal } from '../../../projections/fold/state/fold-rules.ts';
 import type { Principal } from '../../base/ports/principal.ts';
-import { commandsFor, refusal, type Planned, type SelectedAlerts } from './action.ts';
+import { commandsFor, refusalIfTooEarly, type Planned, type SelectedAlerts } from './action.ts';
 import { mayAct } from './may-act.ts';
 
 export type AckTerms = Pick<Acknowledge, 'comment' | 'durationMs' | 'take'>;
@@ -17,9 +16,9 @@ export function acknowledge(
   if (denied !== null) return denied;
   const [{ actor, author }, { before, state }] = [principal, target];
   const tooEarly =
-    ruleRefusal(state, 'acks', 'an acknowledgement') ??
-    (terms.take === true ? ruleRefusal(state, 'ackTakeOvers', 'take') : null);
-  if (tooEarly !== null) return refusal('conflict', tooEarly);
+    refusalIfTooEarly(state, 'acks', 'an acknowledgement') ??
+    (terms.take === true ? refusalIfTooEarly(state, 'ackTakeOvers', 'take') : null);
+  if (tooEarly !== null) return tooEarly;
   const fields = { author, ...terms, before, actor };
   const commands = commandsFor(target.alerts, (alerts) => ({ kind: 'ack', alerts, ...fields }));
   return { ok: true, commands };

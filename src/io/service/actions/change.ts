@@ -10,7 +10,7 @@ import type { State } from '../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
 import type { DefinitionsChanged, WantedChange } from '../../base/ports/definitions.ts';
 import type { Principal } from '../../base/ports/principal.ts';
-import type { AddressOf, AnswerOf, QueryOf } from '../api/operation-types.ts';
+import type { AddressOf, AnswerOf } from '../api/operation-types.ts';
 import type { Refusal } from './action.ts';
 
 /**
@@ -18,7 +18,6 @@ import type { Refusal } from './action.ts';
  * action words that refusal, and decides which other refusals come first.
  */
 export type ActionInput<Op> = Omit<AddressOf<Op>, 'query'> & {
-  readonly query: { readonly [Name in keyof QueryOf<Op>]?: string };
   readonly body: Op extends { body: { 'application/json': infer Schema } }
     ? z.ZodSafeParseResult<z.output<Schema>>
     : undefined;

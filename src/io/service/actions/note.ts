@@ -3,12 +3,18 @@
 import type { Command } from '../../../commands/command.ts';
 import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
 import { canGetNote } from '../../../projections/fold/alerting/on-call/work/note-commands.ts';
-import { hasRule, ruleRefusal } from '../../../projections/fold/state/fold-rules.ts';
+import { hasRule } from '../../../projections/fold/state/fold-rules.ts';
 import { get } from '../../../projections/fold/state/store/table.ts';
 import { withRepetitions, type NotedIncident } from '../../base/ports/noted-incidents.ts';
 import type { Principal } from '../../base/ports/principal.ts';
 import { NOTED_PER_REQUEST } from '../api/acks.ts';
-import { commandsFor, refusal, type Planned, type SelectedAlerts } from './action.ts';
+import {
+  commandsFor,
+  refusal,
+  refusalIfTooEarly,
+  type Planned,
+  type SelectedAlerts,
+} from './action.ts';
 import { isAuthorOf, mayAct } from './may-act.ts';
 
 const HINT = '`tocsin incidents` lists the incidents, with their fingerprints, times and notes';
@@ -24,9 +30,9 @@ export function note(
   if (denied !== null) return denied;
   const tooEarly =
     past.length === 0
-      ? ruleRefusal(target.state, 'notes', 'a note')
-      : ruleRefusal(target.state, 'lateNotes', 'a note on a past incident');
-  if (tooEarly !== null) return refusal('conflict', tooEarly);
+      ? refusalIfTooEarly(target.state, 'notes', 'a note')
+      : refusalIfTooEarly(target.state, 'lateNotes', 'a note on a past incident');
+  if (tooEarly !== null) return tooEarly;
   if (target.alerts.length > NOTED_PER_REQUEST) {
     const message = `filter: ${target.alerts.length} alerts match, and the limit for a note is ${NOTED_PER_REQUEST}: add a matcher`;
     return refusal('too-many', message);

@@ -10,14 +10,19 @@ import {
   stepAfter,
 } from '../../../projections/fold/alerting/on-call/step-targets.ts';
 import { wouldLowerUrgency } from '../../../projections/fold/alerting/on-call/work/reassignments.ts';
-import { ruleRefusal } from '../../../projections/fold/state/fold-rules.ts';
 import { PAGE_ROUTE } from '../../../projections/fold/state/match/page-routes.ts';
 import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
 import { existing } from '../../../projections/fold/state/store/table.ts';
 import type { Principal } from '../../base/ports/principal.ts';
 import type { ReassignAnswer } from '../api/acks.ts';
 import { firingAmong } from '../queries/on-call/acks.ts';
-import { commandsFor, refusal, type Planned, type SelectedAlerts } from './action.ts';
+import {
+  commandsFor,
+  refusal,
+  refusalIfTooEarly,
+  type Planned,
+  type SelectedAlerts,
+} from './action.ts';
 import { mayAct } from './may-act.ts';
 import { commentCommands } from './note.ts';
 
@@ -30,8 +35,8 @@ export function* reassign(
   const denied = mayAct(principal, 'reassign', target);
   if (denied !== null) return denied;
   const { before, localTimeIn, now, state } = target;
-  const tooEarly = ruleRefusal(state, 'reassignments', 'reassigning');
-  if (tooEarly !== null) return refusal('conflict', tooEarly);
+  const tooEarly = refusalIfTooEarly(state, 'reassignments', 'reassigning');
+  if (tooEarly !== null) return tooEarly;
   const policy = state.config && directoryOf(state.config.command.config).policies.get(to);
   if (!policy) return refusal('conflict', `not reassigned: there is no policy ${to}`);
   const alerts = yield* firingAmong(state, now, [...new Set(target.alerts)], before);

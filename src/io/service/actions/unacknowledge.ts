@@ -1,12 +1,17 @@
 /** Withdraws the acknowledgements of alerts, including the suspended acknowledgement of an alert in a dip. */
 
 import { suspendedAck } from '../../../projections/fold/alerting/on-call/dips.ts';
-import { ruleRefusal } from '../../../projections/fold/state/fold-rules.ts';
 import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
 import { get } from '../../../projections/fold/state/store/table.ts';
 import type { Principal } from '../../base/ports/principal.ts';
 import { ackInForce } from '../queries/on-call/acks.ts';
-import { commandsFor, refusal, type Planned, type SelectedAlerts } from './action.ts';
+import {
+  commandsFor,
+  refusal,
+  refusalIfTooEarly,
+  type Planned,
+  type SelectedAlerts,
+} from './action.ts';
 import { mayAct } from './may-act.ts';
 
 export function* unacknowledge(
@@ -16,8 +21,8 @@ export function* unacknowledge(
   const denied = mayAct(principal, 'unacknowledge', target);
   if (denied !== null) return denied;
   const [{ actor }, { now, state }] = [principal, target];
-  const tooEarly = ruleRefusal(state, 'acks', 'an acknowledgement');
-  if (tooEarly !== null) return refusal('conflict', tooEarly);
+  const tooEarly = refusalIfTooEarly(state, 'acks', 'an acknowledgement');
+  if (tooEarly !== null) return tooEarly;
   const acknowledged: string[] = [];
   for (const each of target.alerts) {
     const ack = ackInForce(state, now, each) ?? suspendedAck(get(state.alerts, each)?.dip, now);

@@ -356,9 +356,6 @@ const changeWarningsSchema = z.object({
     .string()
     .optional()
     .describe('Why the change would be refused. Absent if it is valid.'),
-  refusalParts: partsSchema.describe(
-    'The parts of `refusal`, if the client accepts `application/problem+json`.',
-  ),
 });
 
 export type ChangeWarnings = z.infer<typeof changeWarningsSchema>;

@@ -22,8 +22,9 @@ const PAST_TIMEOUT_MS = 120_000;
 /** Whether the page has data to show: the server has answered it, and the user's access has not ended since. */
 export const hasAnswered = signal(false);
 
-/** With the second type, the server sends the parts of an error. */
-const ACCEPT = 'application/json, application/problem+json';
+/** A client that accepts this type gets the parts of an error. */
+const PROBLEM_JSON = 'application/problem+json';
+const ACCEPT = `application/json, ${PROBLEM_JSON}`;
 
 const NO_CREDENTIALS = 'The server asks who you are.';
 
@@ -149,7 +150,7 @@ export async function fetchResponse(
   }
   const since = Date.parse(response.headers.get('Tocsin-Earliest') ?? '');
   if (Number.isFinite(since)) earliest.value = since;
-  const own = ownErrorIn(response.status, await response.text());
+  const own = await ownErrorIn(response);
   if (own === null && asksToSignIn(response, init.method)) {
     noteEndedSession();
     throw new RequestError(401, 'Your sign-in has ended. Reload the page.');
@@ -171,11 +172,20 @@ export async function fetchResponse(
  * Reads an error response of Tocsin: a sentence with its parts, or only the sentence from a member of an earlier release.
  * Returns null for any other body, such as the HTML page of a proxy.
  */
-export function ownErrorIn(status: number, text: string): RequestError | null {
+export async function ownErrorIn(response: Response): Promise<RequestError | null> {
+  const body = jsonOrNull(await response.text());
+  if (typeof body === 'string') return new RequestError(response.status, sentence(body));
+  const { detail, title, ...parts } = Object(body) as ProblemParts & Record<string, unknown>;
+  // A gateway may send the same media type, but it gives its errors a title.
+  const isOwn = response.headers.get('Content-Type') === PROBLEM_JSON && title === undefined;
+  return isOwn && typeof detail === 'string'
+    ? new RequestError(response.status, sentence(detail), parts)
+    : null;
+}
+
+function jsonOrNull(text: string): unknown {
   try {
-    const body = JSON.parse(text) as string | (ProblemParts & { readonly detail?: unknown });
-    const { detail, ...parts } = typeof body === 'string' ? { detail: body } : body;
-    return typeof detail === 'string' ? new RequestError(status, sentence(detail), parts) : null;
+    return JSON.parse(text);
   } catch {
     return null;
   }

@@ -4,7 +4,9 @@ import type { DefinitionChange } from '../../../../commands/config/definitions.t
 import { titleOf } from '../../../../projections/fold/admin/definitions/references.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { worded } from '../../../base/lib/text/form-messages.ts';
 import { listText } from '../../../base/lib/text/message-words.ts';
+import type { FormMessage } from '../../../base/ports/forms.ts';
 import { tokenRows } from '../../../service/queries/accounts.ts';
 import type { WebSettings } from '../../http/auth/web-settings.ts';
 
@@ -15,14 +17,14 @@ const NAMED_MAX = 5;
 export function tokenTeamWarnings(
   changes: readonly DefinitionChange[],
   { tokens }: WebSettings,
-): readonly string[] {
+): readonly FormMessage[] {
+  const hintFor = (file: string): string => `change their teams in ${file}, on every member`;
   const gone = changes.filter(({ definition, kind }) => kind === 'teams' && definition === null);
   return gone.flatMap(({ name }) => {
     const members = [...tokens.values()].filter(({ teams }) => teams?.includes(name));
-    return warningsOf(
-      name,
-      members,
-      'change their teams in the file of --web-config, on every member',
+    const inForm = { hint: hintFor('the web configuration file') };
+    return messagesOf(name, members).map((text) =>
+      worded(text, hintFor('the file of --web-config'), inForm),
     );
   });
 }
@@ -46,19 +48,15 @@ export function* storedTokenTeamWarnings(
   for (const { name } of gone) {
     yield;
     const members = tokens.filter(({ teams }) => teams.includes(name));
-    warnings.push(...warningsOf(name, members, hint));
+    warnings.push(...messagesOf(name, members).map((text) => worded(text, hint).detail));
   }
   return warnings;
 }
 
-function warningsOf(
-  team: string,
-  tokens: readonly { readonly name: string }[],
-  hint: string,
-): readonly string[] {
+function messagesOf(team: string, tokens: readonly { readonly name: string }[]): readonly string[] {
   if (tokens.length === 0) return [];
   const named = tokens.slice(0, NAMED_MAX).map(({ name }) => JSON.stringify(name));
   return [
-    `${titleOf('teams', team)} no longer exists, but these tokens still list it: ${listText(named, tokens.length)} (hint: ${hint})`,
+    `${titleOf('teams', team)} no longer exists, but these tokens still list it: ${listText(named, tokens.length)}`,
   ];
 }

@@ -10,10 +10,15 @@ import { ReadableStream } from 'node:stream/web';
 import type { Context, Hono, MiddlewareHandler } from 'hono';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
 import type { Parsed } from '../../../base/lib/parsed.ts';
+import { worded } from '../../../base/lib/text/form-messages.ts';
 import type { DefinitionsChanged } from '../../../base/ports/definitions.ts';
 import type { Proposed } from '../../../base/ports/ingest.ts';
 import type { Refusal } from '../../../service/actions/action.ts';
-import { PROBLEM_JSON, type ProblemParts } from '../../../service/api/problems.ts';
+import {
+  PROBLEM_JSON,
+  problemPartsSchema,
+  type ProblemParts,
+} from '../../../service/api/problems.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { pieceOfWork, type RequestWork } from '../server/request-work.ts';
@@ -34,12 +39,26 @@ export function problem(
   return c.json({ detail: message, ...parts }, status, { 'Content-Type': PROBLEM_JSON });
 }
 
+/** Returns the sentence of an error response. Returns null for any other body, such as an error in the form of a vendor. */
+export async function problemIn(response: Response): Promise<string | null> {
+  const type = response.headers.get('Content-Type') ?? '';
+  if (type === PROBLEM_JSON) return problemPartsSchema.parse(await response.clone().json()).detail;
+  const body: unknown = type.startsWith('application/json') ? await response.clone().json() : null;
+  return typeof body === 'string' ? body : null;
+}
+
 /** Responds with 400 to input that could not be parsed, and says how to fix it. */
 export function badRequest(
   c: Context<HttpEnv>,
-  { hint, message }: Extract<Parsed<never>, { ok: false }>,
+  { hint, inForm, message }: Extract<Parsed<never>, { ok: false }>,
 ): Response {
-  return problem(c, 400, `${message}; ${hint}`);
+  const detail = `${message}; ${hint}`;
+  return problem(
+    c,
+    400,
+    detail,
+    inForm && { problems: [{ ...worded(message, hint, inForm), detail }] },
+  );
 }
 
 /** The middleware that forbids caches to store a response. */

@@ -64,7 +64,7 @@ export function planChannels(
   const wanted: WantedChannel[] = [];
   for (const [i, channel] of given.entries()) {
     const read = readChannel(channel, stored, situation);
-    if (!read.ok) return bad(`channels[${i}].${read.message}`, read.hint);
+    if (!read.ok) return { ...read, message: `channels[${i}].${read.message}` };
     wanted.push(read.value);
   }
   const known = new Set(stored.map(destinationKey));
@@ -101,9 +101,13 @@ function readChannel(
   );
   const to = kept?.to ?? TYPES[type].parse(text);
   if (to !== null) return good({ ...channel, to });
-  return text.startsWith('<secret')
-    ? bad(`to: this mask stands for none of your ${type} channels`, 'read your channels again')
-    : bad('to: is not a destination', `write ${TYPES[type].expected}`);
+  if (text.startsWith('<secret'))
+    return bad(
+      `to: this mask stands for none of your ${type} channels`,
+      'read your channels again',
+    );
+  const inForm = { message: 'This is not a destination' };
+  return bad('to: is not a destination', { hint: `write ${TYPES[type].expected}`, inForm });
 }
 
 /** An SMS and a call to the same number have the same key. */

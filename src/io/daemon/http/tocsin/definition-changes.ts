@@ -40,7 +40,6 @@ import {
   type Dependents,
 } from '../../../service/api/definitions.ts';
 import { API } from '../../../service/api/operations.ts';
-import type { ProblemParts } from '../../../service/api/problems.ts';
 import {
   dependentsOf,
   inUseText,
@@ -48,7 +47,7 @@ import {
 } from '../../../service/queries/dependents.ts';
 import { definitionWarnings } from '../../../service/queries/shards/shard-writes.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
-import { jsonText, problem, refusedChange, textStream } from '../body/responses.ts';
+import { jsonText, problem, problemIn, refusedChange, textStream } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
@@ -168,18 +167,8 @@ async function dryRun(
   const row = get(modules.node.view().state.definitions, definitionKey(kind, name));
   const ofStored =
     row && definition && all.length > 0 ? await trySaving(JSON.parse(row.text) as object) : [];
-  const refusal = refused && (await refusalIn(refused));
+  const refusal = refused && { refusal: (await problemIn(refused)) ?? '' };
   return c.json({ ...byCause(all, ofStored instanceof Response ? [] : ofStored), ...refusal }, 200);
-}
-
-/** Reads the response that refuses a change. It has parts only if the client accepts them. */
-async function refusalIn(
-  response: Response,
-): Promise<Pick<ChangeWarnings, 'refusal' | 'refusalParts'>> {
-  const body = (await response.json()) as string | (ProblemParts & { readonly detail: string });
-  return typeof body === 'string'
-    ? { refusal: body }
-    : { refusal: body.detail, refusalParts: body.problems };
 }
 
 /** Separates the warnings that a change causes from the warnings that the stored definition has too. */

@@ -196,6 +196,7 @@ export function plainInstance(
         since: timeOrNull(breach?.since ?? 0),
         firesAt: timeOrNull(due),
         text,
+        reason: reasons,
       },
     ],
   };

@@ -11,8 +11,9 @@ import {
 } from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
 import type { State } from '../../../../projections/fold/state/state.ts';
 import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { warningFields } from '../../../base/lib/text/form-messages.ts';
+import { detailOf, warningFields, worded } from '../../../base/lib/text/form-messages.ts';
 import { DAY_MS } from '../../../base/lib/time/durations.ts';
+import type { Warning } from '../../../base/ports/forms.ts';
 import type { AddedOverride } from '../../api/schedules.ts';
 import { absencesDuring, awayText, comingAbsences } from './absences.ts';
 import { unusedScheduleWarnings } from './lost-policies.ts';
@@ -45,14 +46,16 @@ export function* overrideEffects(
   const [roster = before, from] = [rosterOf(schedule.name), Math.max(wanted.startsAt, now)];
   const to = Math.min(wanted.endsAt, from + RANGE_DAYS_MAX * DAY_MS);
   const absences = yield* comingAbsences(config, stored, now);
-  const warnings = new Set(wanted.endsAt <= now ? [PAST_OVERRIDE_WARNING] : []);
+  const warnings = new Map<string, Warning>();
+  const warn = (warning: Warning): void => void warnings.set(detailOf(warning), warning);
+  if (wanted.endsAt <= now) warn(PAST_OVERRIDE_WARNING);
   const taken: Period[] = [];
   for (const period of planned) {
     for (const absence of absencesDuring(absences, wanted.people, period))
-      warnings.add(
+      warn(
         `${awayText(config, absence, schedule.zone)}, but this override puts them on call all the same`,
       );
-    for (const warning of yield* relievedPeopleWarnings(before, period, now)) warnings.add(warning);
+    for (const warning of yield* relievedPeopleWarnings(before, period, now)) warn(warning);
     const shifts = yield* listShifts(
       roster,
       Math.max(period.startsAt, from),
@@ -61,14 +64,14 @@ export function* overrideEffects(
     for (const { passedOver = [], ...shift } of shifts ?? []) {
       taken.push({ ...shift, people: shift.people.filter((each) => wanted.people.includes(each)) });
       for (const person of passedOver.filter((each) => wanted.people.includes(each)))
-        warnings.add(
+        warn(
           `${quotedNames([person])} is on call in ${JSON.stringify(schedule.backsUp)} during this override, so this schedule takes the next person in that time`,
         );
     }
   }
   const ownBackups = yield* ownBackupsIn(rosterOf, schedule.name, taken);
   const all = [
-    ...warnings,
+    ...warnings.values(),
     ...unopenedInvitationWarnings(state, wanted.people),
     ...(yield* unusedScheduleWarnings(config, schedule.name)),
     ...ownBackupWarnings(ownBackups),
@@ -94,7 +97,7 @@ function* relievedPeopleWarnings(
   before: Roster,
   override: Period,
   now: number,
-): Interruptible<readonly string[]> {
+): Interruptible<readonly Warning[]> {
   const takers = override.people;
   const relieved = new Set<string>();
   let parts = 0;
@@ -106,7 +109,8 @@ function* relievedPeopleWarnings(
   }
   if (relieved.size === 0) return [];
   const replaces = `this override replaces ${quotedNames([...relieved])}`;
-  if (takers.length === 0) return [`${replaces}, so nobody is on call`];
+  if (takers.length === 0)
+    return [worded(`${replaces}, so nobody is on call`, '', { code: 'nobody-on-call' })];
   return [
     `${replaces}, so only ${quotedNames(takers)} ${takers.length === 1 ? 'is' : 'are'} on call ` +
       '(hint: to keep a person on call, add an override that also names that person)',

@@ -4,7 +4,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { access } from '../../core/access.ts';
 import { serverUrl } from '../../core/address.ts';
 import { credentials, refusal } from '../../core/credentials.ts';
-import { RequestError } from '../../core/request.ts';
+import { hasStatus, RequestError } from '../../core/request.ts';
 import { hash } from '../../core/router.ts';
 import { accountRequest, PasswordField, PasswordForm } from './password-form.tsx';
 
@@ -29,7 +29,7 @@ export function AccountSignIn({ needsAdmin }: { readonly needsAdmin: boolean }) 
   }, []);
   const signIn = async (name: string, password: string): Promise<void> => {
     await accountRequest('POST /sign-in', { body: { name, password } }).catch((error: unknown) => {
-      setUnavailable(error instanceof RequestError && error.status === 503);
+      setUnavailable(hasStatus(error, 503));
       throw error;
     });
     await resume().catch((error: unknown) => {

@@ -29,7 +29,7 @@ export const accountRequest: typeof call = async (route, input) => {
     throw new RequestError(0, 'The server does not answer.');
   });
   if (response.ok) return response.json();
-  throw ownErrorIn(response.status, await response.text()) ?? foreignError(response.status);
+  throw (await ownErrorIn(response)) ?? foreignError(response.status);
 };
 
 type Fields = Readonly<Record<'username' | 'oldPassword' | 'password', string>>;

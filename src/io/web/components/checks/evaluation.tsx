@@ -84,6 +84,8 @@ type LevelProps = EvaluationAnswer['levels'][number] &
 
 function Level(level: LevelProps) {
   const { fingerprint, firesAt, isLinked, reason, severity, state, text, threshold } = level;
+  // The mark and the countdown name the state. Only `text` says why an alert is deferred.
+  const because = state === 'deferred' ? text : (reason ?? text);
   const hasAlert = state !== 'ok' && state !== 'no-data';
   return (
     <li>
@@ -102,7 +104,7 @@ function Level(level: LevelProps) {
             <a href={linkTo(['alerts', fingerprint])}>Show the alert</a>
           </>
         )}
-        <span class="soft small because">{inPageZone(reason ?? text)}</span>
+        <span class="soft small because">{inPageZone(because)}</span>
       </span>
       <InstanceMark state={state} unknown={level.unknown} severity={level.labels['severity']} />
     </li>

@@ -9,7 +9,8 @@ import {
   rememberTest,
   type LastTest,
 } from '../../core/last-tests.ts';
-import { call, hasStatus, RequestError } from '../../core/request.ts';
+import { requireName } from '../../core/name-error.ts';
+import { call, hasStatus } from '../../core/request.ts';
 import { now } from '../../core/time.ts';
 import { Button } from '../button.tsx';
 import { Mark } from '../mark.tsx';
@@ -22,15 +23,6 @@ import { failureText } from './failure-text.ts';
 /** The server gives each channel 30 seconds for the test alert, and 30 more for its resolution. */
 export const TEST_TIMEOUT_MS = 70_000;
 
-/** With these parts, the editor shows the error at the field Name. */
-const NO_NAME = {
-  detail: 'name: type a name.',
-  path: 'name',
-  message: 'type a name.',
-  hint: '',
-  code: 'required',
-} as const;
-
 type Sent = LastTest['sent'];
 
 interface TestPanelProps {
@@ -40,7 +32,7 @@ interface TestPanelProps {
   readonly version: number | undefined;
   /** An unsaved draft to test in place of the stored definition. */
   readonly draft?: Readonly<Record<string, unknown>> | null;
-  /** Called with the server's message if the draft is invalid. */
+  /** Called with the error if the draft is invalid. */
   readonly onInvalid?: (error: unknown) => void;
 }
 
@@ -83,8 +75,7 @@ export async function sendTest(
   name: string,
   body: BodyAt<'POST /receivers/{name}/test'>,
 ): Promise<Sent> {
-  // A browser would resolve an empty name, `.` or `..` as part of the path, and request a different resource.
-  if (/^\.{0,2}$/.test(name)) throw new RequestError(400, NO_NAME.detail, { problems: [NO_NAME] });
+  requireName(name);
   const signal = AbortSignal.timeout(TEST_TIMEOUT_MS);
   return (await call('POST /receivers/{name}/test', { name, body, signal })).sent;
 }

@@ -1,6 +1,7 @@
 /** Creates and cancels the overrides of a schedule, and lists the current and future overrides. */
 
 import { authorText } from '../../../base/lib/text/author-text.ts';
+import type { FormMessage } from '../../../service/api/problems.ts';
 import type {
   AddedOverride,
   ListedOverride,
@@ -14,7 +15,7 @@ import { momentText } from '../../core/days.ts';
 import { call } from '../../core/request.ts';
 import { namesText } from '../definitions/sentences.ts';
 import { showLateWarnings } from '../definitions/warnings/warnings.tsx';
-import { warningsIn } from '../definitions/warnings/words.ts';
+import { warningsIn, withoutCodes } from '../definitions/warnings/words.ts';
 import { PeopleLinks } from './names.tsx';
 import { useShowMore } from './show-more.tsx';
 
@@ -28,8 +29,10 @@ export function onCallText(people: readonly string[]): string {
   return `${namesText(people)} ${people.length > 1 ? 'are' : 'is'} on call`;
 }
 
-/** Matches the warning that nobody is on call, which the dialog of an override gives by itself. */
-const GAP = /, so nobody is on call$/;
+/** Returns the warnings about an override, apart from the warning that nobody is on call, which the dialog gives by itself. */
+function newWarningsIn(answer: AddedOverride): readonly FormMessage[] {
+  return withoutCodes(warningsIn(answer), ['nobody-on-call']);
+}
 
 /**
  * Creates an override, and confirms it in a message that begins with `outcome`. With `replaces`, the server creates as
@@ -56,7 +59,7 @@ export async function postOverride(
   let answer = await post(hold !== undefined);
   // Only a dry run has no id.
   if (answer.id === '') {
-    if (answer.warnings?.some((each) => !GAP.test(each))) {
+    if (newWarningsIn(answer).length > 0) {
       hold?.(answer);
       return false;
     }
@@ -69,8 +72,7 @@ export async function postOverride(
   showMessage(`${outcome} from ${momentText(from)} until ${momentText(until)}.${backup}`, {
     undo: () => cancel(schedule, added),
   });
-  const warnings = warningsIn(answer).filter(({ detail }) => !GAP.test(detail));
-  void showLateWarnings('Saved, with a warning', { warnings }, seen);
+  void showLateWarnings('Saved, with a warning', { warnings: newWarningsIn(answer) }, seen);
   return true;
 }
 

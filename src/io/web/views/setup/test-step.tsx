@@ -14,7 +14,7 @@ import { useAction } from '../../components/use-action.ts';
 import { signedInName } from '../../core/access.ts';
 import { resource } from '../../core/api.ts';
 import { useData } from '../../core/data.ts';
-import { call, RequestError } from '../../core/request.ts';
+import { call, hasStatus } from '../../core/request.ts';
 import { linkTo, route, setQuery } from '../../core/router.ts';
 import { hasChannels, isPhoneTested, type Cluster } from './cluster.ts';
 import { LinkProblem } from './link-problem.tsx';
@@ -31,7 +31,7 @@ function isOwnTest({ author, summary }: PageList['pages'][number]): boolean {
 async function closePage(fingerprint: string): Promise<void> {
   await call('DELETE /pages/{fingerprint}', { fingerprint }).catch((error: unknown) => {
     // Another browser that shows this step may have been first.
-    if (!(error instanceof RequestError && error.status === 404)) throw error;
+    if (!hasStatus(error, 404)) throw error;
   });
 }
 

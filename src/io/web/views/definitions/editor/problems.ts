@@ -23,18 +23,16 @@ export function problemsOf(error: {
   if (problems === undefined) return [{ key: '', text: error.message }];
   return problems.map((parts, i) => {
     const { code, hint, message, path } = parts;
+    const key = /^[\w-]*/.exec(path)?.[0] ?? '';
     if (path === '')
       return { key: code === 'needs-channel' ? CHANNELS_KEY : '', text: sentencesOf(parts) };
+    // A form has no field for a key that needs quotes.
+    if (key === '') return { key, text: `${path}: ${sentencesOf(parts)}` };
     // Beside the YAML, the problems read as one sentence, which the last problem ends.
     const detail = `${path}: ${message}${hint && ` (hint: ${hint})`}`;
     const isOpen = i === problems.length - 1 && !/[.!?]$/.test(detail);
-    return { key: /^[\w-]*/.exec(path)?.[0] ?? '', text: isOpen ? `${detail}.` : detail, parts };
+    return { key, text: isOpen ? `${detail}.` : detail, parts };
   });
-}
-
-/** Returns the parts of a message that the browser words itself, or that came without parts. */
-export function ownMessage(message: string, path = ''): FormMessage {
-  return { detail: path === '' ? message : `${path}: ${message}`, path, message, hint: '' };
 }
 
 /** Returns the message as one sentence, and the hint as a second sentence. */

@@ -7,21 +7,16 @@ import type {
   DefinitionKind,
   PlannedChange,
 } from '../../../../service/api/definitions.ts';
-import type { FormMessage, MessageCode } from '../../../../service/api/problems.ts';
+import type { FormMessage } from '../../../../service/api/problems.ts';
 import type { SubscriptionPreview } from '../../../../service/api/routing.ts';
+import { nameError, requireName } from '../../../core/name-error.ts';
 import { nounOf } from '../../../core/nouns.ts';
 import { call, hasStatus, RequestError } from '../../../core/request.ts';
 import { warningsIn } from '../warnings/words.ts';
 import type { Definition } from '../words.ts';
-import { ownMessage, problemsOf, type KeyProblem } from './problems.ts';
+import { problemsOf, type KeyProblem } from './problems.ts';
 
 const TIMEOUT_MS = 30_000;
-
-/** Returns an error that the form shows at the name of the definition. */
-function nameError(message: string, code?: MessageCode): RequestError {
-  const problem = { ...ownMessage(message, 'name'), code };
-  return new RequestError(400, problem.detail, { problems: [problem] });
-}
 
 /** Returns the problems for which the server has refused a draft. Returns none for any other error. */
 export function problemsOfRefusal(error: unknown): readonly KeyProblem[] {
@@ -30,8 +25,7 @@ export function problemsOfRefusal(error: unknown): readonly KeyProblem[] {
 
 /** Returns the input that names a definition. */
 function named(name: string): { readonly name: string; readonly signal: AbortSignal } {
-  // A browser would resolve an empty name, `.` or `..` as part of the path, and request a different resource.
-  if (/^\.{0,2}$/.test(name)) throw nameError('type a name.', 'required');
+  requireName(name);
   return { name, signal: AbortSignal.timeout(TIMEOUT_MS) };
 }
 

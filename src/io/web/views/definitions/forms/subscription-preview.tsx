@@ -1,6 +1,7 @@
 /** Shows which alerts of the last day a subscription would have taken, and who would have been notified. */
 
 import { createContext } from 'preact';
+import { worded } from '../../../../base/lib/text/form-messages.ts';
 import type { DefinitionItem } from '../../../../service/api/definitions.ts';
 import type { SubscriptionPreview } from '../../../../service/api/routing.ts';
 import { Button } from '../../../components/button.tsx';
@@ -12,7 +13,6 @@ import { messageOf } from '../../../core/data.ts';
 import { filterText } from '../../../core/filters.ts';
 import { hasStatus } from '../../../core/request.ts';
 import type { Editing, Subject } from '../editor/editing.ts';
-import { ownMessage } from '../editor/problems.ts';
 import { previewSubscription } from '../editor/requests.ts';
 import { useAnswer, type Answer } from '../editor/use-answer.ts';
 import { editLink } from '../kinds.ts';
@@ -170,7 +170,7 @@ export function reviewSubscription(stored: DefinitionItem | null): NonNullable<S
       ...losses,
       ...unwanted(after)
         .filter((text) => !unwanted(before).includes(text))
-        .map((text) => ownMessage(text, 'matchers')),
+        .map((text) => worded(text, '', { path: 'matchers' })),
       // The losses say more exactly which alerts lose their policy.
       ...(losses.length === 0 ? warnings : withoutCodes(warnings, ['policy-lost'])),
     ];

@@ -1,6 +1,7 @@
 /** The panel beside the form of an intake. It shows a body, and the alerts that the draft would make of that body. */
 
 import { useId, useState } from 'preact/hooks';
+import { worded } from '../../../../base/lib/text/form-messages.ts';
 import type { IntakePreview, LastBodyAnswer } from '../../../../service/api/intakes.ts';
 import { Button } from '../../../components/button.tsx';
 import { Fact } from '../../../components/fact.tsx';
@@ -15,7 +16,7 @@ import { messageOf, useData, usePolling } from '../../../core/data.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { call } from '../../../core/request.ts';
 import type { Editing } from '../editor/editing.ts';
-import { ownMessage, type KeyProblem } from '../editor/problems.ts';
+import type { KeyProblem } from '../editor/problems.ts';
 import { problemsOfRefusal } from '../editor/requests.ts';
 import './intakes.css';
 import { useAnswer } from '../editor/use-answer.ts';
@@ -67,7 +68,9 @@ export function useBodyPreview({ base, definition, kind, name }: Editing, tool: 
   );
   const invalid = problemsOfRefusal(answer.error);
   const failed = (answer.value?.failures ?? []).map(({ message, template }) => {
-    const problem = ownMessage(`fails with this body, and counts as empty (${message})`, template);
+    const problem = worded(`fails with this body, and counts as empty (${message})`, '', {
+      path: template,
+    });
     return { key: template, text: problem.detail, parts: problem };
   });
   /** The templates that cannot be read, or that fail with this body. The form shows each problem at its field. */

@@ -1,10 +1,11 @@
 /** Finds the field, the text and the button of a warning, from the parts that the server has sent. */
 
 import { capitalized } from '../../../../base/lib/text/capitalized.ts';
+import { worded } from '../../../../base/lib/text/form-messages.ts';
 import type { ChangeWarnings } from '../../../../service/api/definitions.ts';
 import type { FormField } from '../../../../service/api/forms.ts';
 import type { FormMessage, MessageCode, Warning } from '../../../../service/api/problems.ts';
-import { ownMessage, sentencesOf } from '../editor/problems.ts';
+import { sentencesOf } from '../editor/problems.ts';
 import type { Path } from '../forms/values.ts';
 
 interface WithWarnings {
@@ -34,7 +35,7 @@ export function existingIn(answer: ChangeWarnings | null): readonly FormMessage[
 
 /** Returns each warning once. A sentence without parts stays whole. */
 export function distinct(warnings: readonly Warning[]): readonly FormMessage[] {
-  const all = warnings.map((each) => (typeof each === 'string' ? ownMessage(each) : each));
+  const all = warnings.map((each) => (typeof each === 'string' ? worded(each) : each));
   return [...new Map(all.map((each) => [each.detail, each])).values()];
 }
 

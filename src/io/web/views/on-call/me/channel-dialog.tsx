@@ -13,8 +13,8 @@ import { SelectField } from '../../../components/fields.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { Note } from '../../../components/signs.tsx';
 import { submitWith } from '../../../components/submit.ts';
-import { useAction } from '../../../components/use-action.ts';
-import { call } from '../../../core/request.ts';
+import { InputError, useAction } from '../../../components/use-action.ts';
+import { call, RequestError } from '../../../core/request.ts';
 import { takesQuietMessages } from '../../definitions/forms/safe-defaults.ts';
 import { randomKey } from '../../definitions/forms/values.ts';
 import { isMask, TYPES, URGENCY_TEXTS } from './own-channels.ts';
@@ -64,7 +64,7 @@ export function ChannelDialog({ integration, onClose, onSaved, overview }: Chann
       // Without null, an SMS to a new number would get the default urgency, and not the urgency that the user sees.
       const body = { channels: channels.map((each) => ({ urgency: null, ...each })) };
       const signal = AbortSignal.timeout(TIMEOUT_MS);
-      onSaved(await call('PUT /me/channels', { body, signal }));
+      onSaved(await call('PUT /me/channels', { body, signal }).catch(inOwnWords));
     });
   const sharing = others.filter(
     (each) => isPhone(each) && isPhone(draft) && each.to === stored?.to,
@@ -139,8 +139,7 @@ export function ChannelDialog({ integration, onClose, onSaved, overview }: Chann
           onInput={(urgency) => change({ urgency: urgency || null })}
         />
         {!takesQuietMessages(draft) && lastQuietNote}
-        {/* The place of an error is an index in the request, which means nothing to the user. */}
-        <Problem message={problem?.replace(/^channels\[\d+\]\.to:/i, 'This') ?? null} />
+        <Problem message={problem} />
         <div class="actions">
           {stored && (
             <Button kind="danger" disabled={isBusy} onClick={() => setRemoving(true)}>
@@ -165,4 +164,10 @@ export function ChannelDialog({ integration, onClose, onSaved, overview }: Chann
       )}
     </Dialog>
   );
+}
+
+/** The sentence of an error begins with an index in the request, which means nothing to the user. Its parts do not. */
+function inOwnWords(error: unknown): never {
+  const [parts] = (error instanceof RequestError && error.parts.problems) || [];
+  throw parts ? new InputError(`${parts.message}; ${parts.hint}.`) : error;
 }
