@@ -34,10 +34,11 @@ export function stateChanges(before: State, after: State): ChangedRows {
     ),
     notifications: changedKeys(before.notifications, after.notifications),
     pending: values.pending || hasWaitingChanged(before, after, HTTP_LIMITS.rowsCompared),
+    // Comparing the tables, and not their rows, also finds a row that has come and gone. A page may have read that row.
     // The views that show acknowledgements show notes too.
-    acks: changedDirectories(before.acks, after.acks).length > 0 || before.notes !== after.notes,
+    acks: before.acks !== after.acks || before.notes !== after.notes,
     escalations: haveEscalationsChanged(before, after),
-    overrides: changedDirectories(before.overrides, after.overrides).length > 0,
+    overrides: before.overrides !== after.overrides,
     config: before.config !== after.config,
     ...(changedDirectories(before.intakes, after.intakes).length > 0 && { intakes: true }),
   };

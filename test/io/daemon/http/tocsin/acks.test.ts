@@ -194,6 +194,28 @@ describe('the API', () => {
     expect(stateChanges(before, after)).toMatchObject({ acks: true, escalations: true });
     expect(stateChanges(after, after)).toMatchObject({ acks: false, escalations: false });
   });
+
+  it('tells the event stream of a change that is undone at once, because a page may have read it', async () => {
+    const harness = await escalating();
+    const changesBy = async (work) => {
+      const before = harness.node.view().state;
+      await work();
+      return stateChanges(before, harness.node.view().state);
+    };
+    const ack = { alerts: [print('A')], author: 'ben' };
+
+    const ofUndo = await changesBy(async () => {
+      await harness.post(ACKS, ack);
+      await harness.post(`${ACKS}/withdraw`, { alerts: ack.alerts, acknowledgedBy: 'ben' });
+    });
+    const ofOtherEntry = await changesBy(() =>
+      harness.post('/api/v2/alerts', [{ labels: { alertname: 'Other' } }]),
+    );
+
+    expect(harness.node.view().state.acks.size).toBe(0);
+    expect(ofUndo).toMatchObject({ acks: true });
+    expect(ofOtherEntry).toMatchObject({ acks: false, overrides: false });
+  });
 });
 
 describe('a link', () => {
