@@ -25,6 +25,7 @@
   const requests = new Set();
   const events = { refusals: [], previews: [], saves: [], heldBack: [] };
   let maySave = false;
+  let hasImported = false;
   /** The forms and dialogs that were open before the last press. */
   let earlierForms = new Set();
   /** The controls that the last call of `look` has listed. */
@@ -43,8 +44,26 @@
     pauses.delete(id);
     real.clearTimeout(id);
   };
+  // When a button loads another page, the old page is never at rest again.
+  globalThis.navigation.addEventListener('navigate', ({ destination, downloadRequest }) => {
+    if (!destination.sameDocument && downloadRequest === null)
+      requests.add({ line: destination.url });
+  });
   // On a slow machine, a request must not fail because it takes long.
   AbortSignal.timeout = () => new AbortController().signal;
+
+  // The browser has no event for `import()`. But vite passes its own error handler to the promise of each import.
+  const catchErrors = Reflect.get(Promise.prototype, 'catch');
+  Reflect.set(Promise.prototype, 'catch', function (handler) {
+    if (String(handler).includes('vite:preloadError')) {
+      const request = { line: 'the code of a component' };
+      const finish = () => requests.delete(request);
+      hasImported = true;
+      requests.add(request);
+      this.then(finish, finish);
+    }
+    return catchErrors.call(this, handler);
+  });
 
   /** Says whether a request `reads`, `replaces` something that exists, or `acts` in any other way. */
   const effectOf = (method, url, { body, headers }) => {
@@ -123,6 +142,8 @@
   /** Returns what the page is still waiting for. */
   const unfinished = () => [
     ...[...requests].map(({ line }) => line),
+    ...(hasImported ? [] : ['the first import of a view']),
+    ...all('link[rel=stylesheet]').flatMap(({ href, sheet }) => (sheet === null ? [href] : [])),
     ...[...pauses].map(() => 'a pause'),
     ...shown('[aria-busy=true], p.empty[role=status]').map((each) => `busy: ${textOf(each)}`),
   ];
@@ -134,9 +155,7 @@
     unfinished,
 
     /** Resolves to whether the page has nothing to wait for, both now and after the next frame. */
-    async isAtRest(newScripts) {
-      // A script that has arrived may not have run yet. Importing it again waits for that.
-      await Promise.allSettled(newScripts.map((url) => import(url)));
+    async isAtRest() {
       const wasAtRest = unfinished().length === 0;
       await nextFrame();
       return wasAtRest && unfinished().length === 0;

@@ -1,7 +1,7 @@
 /** One browser window of the walk. Each step waits until the page is at rest, and returns what the page then shows. */
 
 import { fileURLToPath } from 'node:url';
-import type { Browser, Page, Request } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { openPage } from '../browser.ts';
 import type { Role, Sample } from './sample.ts';
 
@@ -57,29 +57,16 @@ export class Screen {
   readonly #url: string;
   readonly #complaints: readonly string[];
   #complaintsSeen = 0;
-  /** The files that the browser is loading. The page cannot see these requests itself. */
-  readonly #loading = new Set<Request>();
-  /** The scripts that the browser has asked for since the page was last tested for rest. */
-  readonly #newScripts: string[] = [];
   readonly #missingFiles: string[] = [];
 
   private constructor(page: Page, url: string, complaints: readonly string[]) {
     this.#page = page;
     this.#url = url;
     this.#complaints = complaints;
-    page.on('request', (request) => {
-      if (request.resourceType() === 'fetch') return;
-      // The browser does not always report the end of a request that a new page has cut off.
-      if (request.isNavigationRequest()) this.#loading.clear();
-      this.#loading.add(request);
-      if (request.resourceType() === 'script') this.#newScripts.push(request.url());
-    });
     page.on('response', (response) => {
       const isFile = response.request().resourceType() !== 'fetch';
       if (isFile && response.status() >= 400) this.#missingFiles.push(response.url());
     });
-    page.on('requestfinished', (request) => this.#loading.delete(request));
-    page.on('requestfailed', (request) => this.#loading.delete(request));
     // The browser asks before it leaves a form with unsaved changes.
     page.on('dialog', (dialog) => void dialog.accept());
   }
@@ -135,10 +122,8 @@ export class Screen {
     const giveUpAt = Date.now() + HANG_MS;
     while (!(await this.#isAtRest())) {
       if (Date.now() < giveUpAt) continue;
-      const files = [...this.#loading].map((each) => each.url());
-      throw new Error(
-        `the page hangs: ${[await this.#page.evaluate('walk.unfinished()'), files].flat().join(', ')}`,
-      );
+      const unfinished = await this.#page.evaluate<readonly string[]>('walk.unfinished()');
+      throw new Error(`the page hangs, and still waits for: ${unfinished.join(', ')}`);
     }
     const sight = await this.#page.evaluate<Omit<Sight, 'complaints'>>('walk.look()');
     const complaints = this.#complaints.slice(this.#complaintsSeen);
@@ -150,16 +135,11 @@ export class Screen {
     };
   }
 
-  async #isAtRest(): Promise<boolean> {
-    const wasLoading = this.#loading.size > 0;
-    const scripts = JSON.stringify(this.#newScripts.splice(0));
-    const isAtRest = await this.#page
-      .evaluate<boolean>(`walk.isAtRest(${scripts})`)
-      .catch((error: Error) => {
-        // A button has loaded another page.
-        if (/context was destroyed/.test(error.message)) return false;
-        throw error;
-      });
-    return isAtRest && !wasLoading && this.#loading.size + this.#newScripts.length === 0;
+  #isAtRest(): Promise<boolean> {
+    return this.#page.evaluate<boolean>('walk.isAtRest()').catch((error: Error) => {
+      // A button has loaded another page.
+      if (/context was destroyed/.test(error.message)) return false;
+      throw error;
+    });
   }
 }
