@@ -21,9 +21,9 @@ async function incidentsOfSample(now: string): Promise<readonly string[]> {
 
 const OTHER_DATES = [
   // A Sunday night, one week after the clocks of Europe went forward.
-  '2027-04-04T23:47:31.250Z',
+  '2027-04-04T23:30:31.250Z',
   // The clocks of Europe and of New York go back during the story.
-  '2027-11-09T06:12:59.999Z',
+  '2027-11-09T06:29:59.999Z',
   // The clocks of New York went forward on the day before.
   '2027-03-15T13:00:00.000Z',
 ];

@@ -42,8 +42,9 @@ export const CONFIG_FILE = 'tocsin.yml';
 const TEAM_WITH_CHAT = 'search';
 const SLOW_INTERVAL = '2h';
 /**
- * The fourth shift of each schedule begins this long after the start of the story. The sample has no incident within an
- * hour of its two shift changes, so daylight saving time can move a shift change without changing who is paged.
+ * The fourth shift of each schedule begins at the full hour that is nearest to this time after the start of the story. The
+ * sample has no incident within 90 minutes of its two shift changes, so neither that rounding nor daylight saving time
+ * changes who is paged.
  */
 const FOURTH_SHIFT_AFTER_MS = 9 * DAY_MS + 14 * HOUR_MS;
 const NEWCOMERS = ['zoe', 'abe', 'bea', 'cyd', 'dov', 'eva', 'flo', 'gil', 'hal', 'ida'];
@@ -126,7 +127,9 @@ export function scheduleDrafts(
 ): readonly Draft[] {
   const fourthShiftAt = beginsAt + FOURTH_SHIFT_AFTER_MS;
   const localStart = fourthShiftAt + offsetAt(fourthShiftAt, zone) - 3 * 7 * DAY_MS;
-  const start = new Date(localStart).toISOString().replace(/:[\d.]+Z$/, '');
+  const start = new Date(Math.round(localStart / HOUR_MS) * HOUR_MS)
+    .toISOString()
+    .replace(/:[\d.]+Z$/, '');
   return ['primary', 'secondary'].map((role, ahead) => {
     const turns = [...people.slice(ahead), ...people.slice(0, ahead)];
     const value = { location: zone, rotations: [{ people: turns, start, shift: '1w' }] };
