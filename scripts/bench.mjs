@@ -6,10 +6,11 @@
  */
 
 import { spawn } from 'node:child_process';
-import { appendFileSync, copyFileSync, readdirSync, rmSync } from 'node:fs';
+import { appendFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { ensureBenchTools, PATH, pythonPath } from './debian-tools.mjs';
+import { compiledManifest } from './layers.mjs';
 import { ensureBuilt, ensureInstalled, root, run } from './prepare.mjs';
 
 const results = path.join(root, 'bench/results.jsonl');
@@ -26,8 +27,8 @@ if (code !== 0) {
   process.stderr.write(output);
   process.exit(1);
 }
-// The program reads its version beside its sources.
-copyFileSync(path.join(root, 'package.json'), path.join(root, 'dist-bench/package.json'));
+// The program reads its version and its layers beside its sources.
+writeFileSync(path.join(root, 'dist-bench/package.json'), compiledManifest());
 const known = readdirSync(path.join(root, 'bench'))
   .filter((file) => file.endsWith('.ts'))
   .map((file) => file.slice(0, -3));

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { compiledManifest } from './layers.mjs';
 import { ensureInstalled, root, run } from './prepare.mjs';
 
 /**
@@ -24,7 +25,7 @@ export async function withProgram(source, use) {
 
 async function compile(source, folder) {
   const config = path.join(folder, 'tsconfig.json');
-  writeFileSync(path.join(folder, 'package.json'), '{ "type": "module" }');
+  writeFileSync(path.join(folder, 'package.json'), compiledManifest());
   symlinkSync(path.join(root, 'node_modules'), path.join(folder, 'node_modules'));
   writeFileSync(
     config,

@@ -11,6 +11,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import vm from 'node:vm';
 import { transformWithOxc } from 'vite';
+import { importedFile } from '../../../scripts/layers.mjs';
 
 /** What code outside the bare world sees of a module inside it. */
 export type Namespace = Record<string, unknown>;
@@ -79,9 +80,8 @@ class Linker {
   }
 
   #resolve(specifier: string, importer: string): Promise<vm.SourceTextModule> {
-    if (specifier.startsWith('.')) {
-      return this.#moduleAt(path.resolve(path.dirname(importer), specifier));
-    }
+    const file = importedFile(specifier, importer);
+    if (file !== null) return this.#moduleAt(file);
     const known = PACKAGES[specifier];
     if (known === undefined)
       throw new Error(`${importer} imports '${specifier}', which is not pure`);

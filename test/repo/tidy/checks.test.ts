@@ -176,6 +176,15 @@ describe('arrows: who may import whom', () => {
     expect(checkArrows(scratch).output).toContain(' 2 forbidden imports');
   });
 
+  it('an import that names a layer is checked too', () => {
+    plant('src/io/base/lib/b.ts', 'export const b = 1;');
+    plant('src/raft/a.ts', "export { b } from '#base/lib/b.ts';");
+    plant('src/io/storage/a.ts', "export { b } from '#base/lib/b.ts';");
+    const { output } = checkArrows(scratch);
+    expect(output).toContain('src/raft/a.ts → src/io/base/lib/b.ts\n  raft-imports-nothing: ');
+    expect(output).toContain(' 1 forbidden imports');
+  });
+
   it('a cycle is reported', () => {
     plant('src/raft/a.ts', "import { b } from './b.ts';\nexport const a = b;");
     plant('src/raft/b.ts', "import { a } from './a.ts';\nexport const b = a;");

@@ -18,6 +18,7 @@ import {
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { compiledManifest, importedFile } from '../../../../scripts/layers.mjs';
 import { broken, compiled } from '../../../support/broken-copy.ts';
 import { OPTIMIZE_LATER } from '../../../support/node-flags.ts';
 import type { Mutant } from './mutants.ts';
@@ -36,7 +37,7 @@ export class Lab {
 
   constructor() {
     mkdirSync(this.#unchanged);
-    writeFileSync(path.join(this.#folder, 'package.json'), '{ "type": "module" }');
+    writeFileSync(path.join(this.#unchanged, 'package.json'), compiledManifest());
     symlinkSync(path.join(ROOT, 'node_modules'), path.join(this.#folder, 'node_modules'));
     for (const file of reachedFrom(TRIAL)) put(this.#unchanged, file, unchangedJavaScript(file));
   }
@@ -90,8 +91,8 @@ function unchangedJavaScript(file: string): string {
 function reachedFrom(first: string): ReadonlySet<string> {
   const reached = new Set([first]);
   for (const file of reached) {
-    for (const [, to = ''] of readSource(file).matchAll(/from '(\.[^']+\.ts)'/g)) {
-      reached.add(path.join(path.dirname(file), to));
+    for (const [, to = ''] of readSource(file).matchAll(/from '([.#][^']+\.ts)'/g)) {
+      reached.add(path.relative(ROOT, importedFile(to, path.join(ROOT, file))));
     }
   }
   return reached;
