@@ -14,10 +14,10 @@ import {
   commandsToWire,
   type Batch,
   type Command,
-} from '../commands/command.ts';
-import { configSchema, keepWire, type Config } from '../commands/config/config.ts';
-import { LIMITS } from '../commands/limits.ts';
-import { MalformedCommand, type Wire } from '../commands/schema.ts';
+} from '#commands/command.ts';
+import { configSchema, keepWire, type Config } from '#commands/config/config.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { MalformedCommand, type Wire } from '#commands/schema.ts';
 import { EncodedList, EncodedRows, pack, packInParts } from './pack.ts';
 import { tokenBytes, tokenProblem, withMarksDoubled } from './tokens.ts';
 

@@ -6,9 +6,9 @@
  * contains new series names, or is not encoded the way this program writes it.
  */
 
-import { BATCH_VERSION, OBSERVE_TAG } from '../commands/command.ts';
-import type { Observe } from '../commands/input/observe.ts';
-import { LIMITS } from '../commands/limits.ts';
+import { BATCH_VERSION, OBSERVE_TAG } from '#commands/command.ts';
+import type { Observe } from '#commands/input/observe.ts';
+import { LIMITS } from '#commands/limits.ts';
 import { itemEnd, tokenBytes } from './tokens.ts';
 
 /**

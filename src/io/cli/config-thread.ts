@@ -4,7 +4,7 @@
  */
 
 import { parentPort } from 'node:worker_threads';
-import { answerTo, type ConfigRequest } from '../daemon/app/config/config-answers.ts';
+import { answerTo, type ConfigRequest } from '#daemon/app/config/config-answers.ts';
 
 parentPort?.on('message', (request: ConfigRequest) => {
   void answerTo(request).then((answer) => parentPort?.postMessage(answer));

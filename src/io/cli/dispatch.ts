@@ -2,10 +2,10 @@
 
 import { writeSync } from 'node:fs';
 import { Command, CommanderError } from 'commander';
-import { freezeStates } from '../../projections/fold/state/transaction.ts';
-import { EXIT } from '../base/exit.ts';
-import { FULL_VERSION } from '../base/version.ts';
-import { PRIVATE_UMASK } from '../storage/disk/private-files.ts';
+import { EXIT } from '#base/exit.ts';
+import { FULL_VERSION } from '#base/version.ts';
+import { freezeStates } from '#state/transaction.ts';
+import { PRIVATE_UMASK } from '#storage/disk/private-files.ts';
 import { commandList, COMMANDS, GROUPS, helpSection } from './command-list.ts';
 import { suggestionFor, withGuessReplaced, withSubcommand } from './first-guesses.ts';
 import { NODE_FLAGS } from './history/node-flags.ts';

@@ -8,9 +8,8 @@
 import { setPriority } from 'node:os';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
-import { freezeStates } from '../../projections/fold/state/transaction.ts';
-import { pastRoutesOf } from '../daemon/app/history/past-routes-of.ts';
-import { Past, refused, type QueryContext } from '../daemon/app/history/past.ts';
+import { pastRoutesOf } from '#daemon/app/history/past-routes-of.ts';
+import { Past, refused, type QueryContext } from '#daemon/app/history/past.ts';
 import {
   behindOf,
   FORMER_PATH,
@@ -19,17 +18,18 @@ import {
   type FromThread,
   type HistorySettings,
   type ToThread,
-} from '../daemon/app/history/protocol.ts';
-import { HistoryQueries } from '../daemon/app/history/queries.ts';
-import { rebuild } from '../daemon/app/journal/rebuild.ts';
-import type { RebuildOrder } from '../daemon/app/journal/repair.ts';
+} from '#daemon/app/history/protocol.ts';
+import { HistoryQueries } from '#daemon/app/history/queries.ts';
+import { rebuild } from '#daemon/app/journal/rebuild.ts';
+import type { RebuildOrder } from '#daemon/app/journal/repair.ts';
 import {
   storeFormer,
   storeSegment,
   type FormerOrder,
   type SegmentOrder,
-} from '../daemon/app/older-log/segment.ts';
-import { HISTORY_PATHS } from '../service/api/history.ts';
+} from '#daemon/app/older-log/segment.ts';
+import { HISTORY_PATHS } from '#service/api/history.ts';
+import { freezeStates } from '#state/transaction.ts';
 
 /**
  * The nice value of this thread. Its priority is lower than the node's priority, so that the node never waits for a

@@ -5,11 +5,11 @@
 
 import { PassThrough, Readable, Writable } from 'node:stream';
 import { CommanderError } from 'commander';
-import { tableOf } from '../../projections/fold/state/tables/snapshot-pages.ts';
-import { EXIT, type ExitCode } from '../base/exit.ts';
-import type { Checkpoint } from '../replay/recording/checkpoints.ts';
-import { HISTORY_PATHS, type ToolLine, type ToolProgress } from '../service/api/history.ts';
-import { whatIfRequestSchema } from '../service/api/what-if-request.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import type { Checkpoint } from '#replay/recording/checkpoints.ts';
+import { HISTORY_PATHS, type ToolLine, type ToolProgress } from '#service/api/history.ts';
+import { whatIfRequestSchema } from '#service/api/what-if-request.ts';
+import { tableOf } from '#state/tables/snapshot-pages.ts';
 import { COMMANDS, type ListedCommand } from './command-list.ts';
 import { isWhatIfCall, NODE_FLAGS } from './history/node-flags.ts';
 import { withAges } from './shared/ages.ts';
@@ -55,7 +55,7 @@ export async function runWhatIf(body: Uint8Array, node: ToolNode): Promise<Respo
   const { args, config = { files: [], patterns: [], keyHashes: {} } } = parsed.data;
   if (!isWhatIfCall(args))
     return refuse('args: begin with what-if or tune, or with replay and the flag of a change');
-  const { filesOf } = await import('../config/files/sent-files.ts');
+  const { filesOf } = await import('#config/files/sent-files.ts');
   return runTool(args, { ...node, files: filesOf(config) });
 }
 

@@ -5,9 +5,9 @@
 
 import { setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
-import { repack } from '../../log/by-series/repack.ts';
-import { blockingCompressor } from '../storage/disk/compressor.ts';
-import { nodeDigest } from '../storage/disk/digest.ts';
+import { repack } from '#log/by-series/repack.ts';
+import { blockingCompressor } from '#storage/disk/compressor.ts';
+import { nodeDigest } from '#storage/disk/digest.ts';
 
 /** The nice value of this thread. Nothing waits for packing, so it gives way to the node and to history queries. */
 const NICE = 15;

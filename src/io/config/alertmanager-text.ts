@@ -6,9 +6,9 @@
  * with `<secret>`. Where amtool requires a URL, the replacement is a URL that contains `<secret>`.
  */
 
-import { channelTraits } from '../../commands/config/channel-traits.ts';
-import { PROVIDER_FIELDS } from '../base/schema/providers.ts';
-import { isFields, Scalar, scalarText, type Fields, type Value } from '../base/schema/tree.ts';
+import { PROVIDER_FIELDS } from '#base/schema/providers.ts';
+import { isFields, Scalar, scalarText, type Fields, type Value } from '#base/schema/tree.ts';
+import { channelTraits } from '#commands/config/channel-traits.ts';
 import { parseYaml } from './files/yaml.ts';
 import { isPlainTopic, SECRET, withoutUrlSecrets } from './redact.ts';
 import { isSecret } from './secret-keys.ts';

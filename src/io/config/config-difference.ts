@@ -5,8 +5,8 @@
  * paired by their `name`. Routes are paired by position, or by their matchers if the number of routes has changed.
  */
 
-import { asObject } from '../base/schema/fields.ts';
-import { isFields, Scalar, type Fields, type Value } from '../base/schema/tree.ts';
+import { asObject } from '#base/schema/fields.ts';
+import { isFields, Scalar, type Fields, type Value } from '#base/schema/tree.ts';
 
 /** Identifies a list item by its key. `at` is the index at which the item is inserted if it is new. */
 interface Item {

@@ -6,9 +6,9 @@
  * item by its `name`, which may contain dots, or by its index from 0.
  */
 
-import { bad, good, type Parsed } from '../base/lib/parsed.ts';
-import { asObject } from '../base/schema/fields.ts';
-import { isFields, Scalar, type Fields, type Value } from '../base/schema/tree.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { asObject } from '#base/schema/fields.ts';
+import { isFields, Scalar, type Fields, type Value } from '#base/schema/tree.ts';
 import { parseYaml } from './files/yaml.ts';
 
 export interface Edit {

@@ -5,12 +5,12 @@
  */
 
 import { z } from 'zod';
-import { LIMITS } from '../../commands/limits.ts';
-import type { Matcher } from '../../commands/matchers.ts';
-import { bad, good, type Parsed } from '../base/lib/parsed.ts';
-import { cutMatcher } from '../base/lib/text/cut-labels.ts';
-import { leaf, list, pairs, text } from '../base/schema/fields.ts';
-import { Scalar } from '../base/schema/tree.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { cutMatcher } from '#base/lib/text/cut-labels.ts';
+import { leaf, list, pairs, text } from '#base/schema/fields.ts';
+import { Scalar } from '#base/schema/tree.ts';
+import { LIMITS } from '#commands/limits.ts';
+import type { Matcher } from '#commands/matchers.ts';
 import { checkRegex, parseMatchers } from './matcher-text.ts';
 
 export type Pairs = readonly (readonly [string, string])[];

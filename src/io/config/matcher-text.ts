@@ -6,11 +6,11 @@
  * accept the text with different results.
  */
 
-import type { Matcher } from '../../commands/matchers.ts';
-import { matches } from '../../projections/fold/state/match/matching.ts';
-import { regexpFault, listFault } from '../../projections/fold/state/match/regexps.ts';
-import { compareStrings } from '../../projections/fold/state/store/compare-strings.ts';
-import { bad, good, type Parsed } from '../base/lib/parsed.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { matches } from '#state/match/matching.ts';
+import { regexpFault, listFault } from '#state/match/regexps.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 
 /** Parses a list of matchers. With `classicNames`, only the classic parser is used. */
 export function parseMatchers(text: string, classicNames: boolean): Parsed<readonly Matcher[]> {

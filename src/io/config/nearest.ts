@@ -3,7 +3,7 @@
  * mistyped name.
  */
 
-import { nearestName } from '../base/lib/text/edit-distance.ts';
+import { nearestName } from '#base/lib/text/edit-distance.ts';
 
 /** Returns the hint, or the empty string if no known name is similar. */
 export function didYouMean(wrong: string, known: readonly string[]): string {

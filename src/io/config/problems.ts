@@ -4,9 +4,9 @@
  * position.
  */
 
-import { printable } from '../base/lib/text/characters.ts';
-import type { InForm } from '../base/lib/text/form-messages.ts';
-import type { Path } from '../base/schema/tree.ts';
+import { printable } from '#base/lib/text/characters.ts';
+import type { InForm } from '#base/lib/text/form-messages.ts';
+import type { Path } from '#base/schema/tree.ts';
 
 export interface Problem {
   /** The path of the file as the user wrote it. */

@@ -1,9 +1,9 @@
 /** Works out which channels need only their destination, because `global` has their provider. */
 
-import type { Providers } from '../base/ports/forms.ts';
-import type { GlobalSettings } from '../base/schema/global.ts';
-import { withProvider } from '../base/schema/providers.ts';
-import { INTEGRATIONS } from '../connectors/notify/registry.ts';
+import type { Providers } from '#base/ports/forms.ts';
+import type { GlobalSettings } from '#base/schema/global.ts';
+import { withProvider } from '#base/schema/providers.ts';
+import { INTEGRATIONS } from '#connectors/notify/registry.ts';
 import { treeOf } from './definitions/tree.ts';
 
 /** A made-up destination, with which a channel is validated. Nothing is sent to it. */

@@ -8,12 +8,12 @@
  * - One call reports all problems of a file, each with its line, its column and a hint.
  */
 
-import { withoutPeople, type ApplyConfig, type Config } from '../../commands/config/config.ts';
-import { LIMITS } from '../../commands/limits.ts';
-import { MalformedCommand } from '../../commands/schema.ts';
-import { encodeBatch } from '../../log/codec.ts';
-import { counted } from '../base/lib/text/counted.ts';
-import { isFields, Scalar, type Fields, type Path, type Value } from '../base/schema/tree.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { isFields, Scalar, type Fields, type Path, type Value } from '#base/schema/tree.ts';
+import { withoutPeople, type ApplyConfig, type Config } from '#commands/config/config.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { MalformedCommand } from '#commands/schema.ts';
+import { encodeBatch } from '#log/codec.ts';
 import { warnOfMasks, type MaskedSecret } from './definitions/masks.ts';
 import { readKeyFiles, type KeyFile } from './files/key-files.ts';
 import { readNamedFiles, type NamedFile } from './files/named-files.ts';

@@ -6,8 +6,8 @@
  */
 
 import type { z } from 'zod';
-import { adviceOf, type Advice } from '../base/lib/text/form-messages.ts';
-import { isFields, type Fields, type Path, type Value } from '../base/schema/tree.ts';
+import { adviceOf, type Advice } from '#base/lib/text/form-messages.ts';
+import { isFields, type Fields, type Path, type Value } from '#base/schema/tree.ts';
 import { hintOfDialect } from './dialects.ts';
 import { parseYaml, type Fault, type ParsedYaml, type TextPosition } from './files/yaml.ts';
 import { labelFields, type LabelFields } from './label-fields.ts';

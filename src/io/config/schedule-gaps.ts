@@ -6,15 +6,18 @@
  */
 
 import { setImmediate } from 'node:timers/promises';
-import type { Config } from '../../commands/config/config.ts';
+import { adviceOf, type Advice } from '#base/lib/text/form-messages.ts';
+import { DAY_MS, MINUTE_MS, SECOND_MS } from '#base/lib/time/durations.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import type { Config } from '#commands/config/config.ts';
 import {
   intervalNames,
   isEmptyTurn,
   withNamelessPerson,
   type OnCallSchedule,
   type Rotation,
-} from '../../commands/on-call/schedules.ts';
-import type { LocalTime, LocalTimeIn } from '../../projections/fold/alerting/muting/muting.ts';
+} from '#commands/on-call/schedules.ts';
+import type { LocalTime, LocalTimeIn } from '#fold/alerting/muting/muting.ts';
 import {
   examineRotations,
   latestLocalTime,
@@ -22,10 +25,7 @@ import {
   peopleOfRotations,
   peopleOfShift,
   shiftNumber,
-} from '../../projections/fold/alerting/on-call/schedules/schedules.ts';
-import { adviceOf, type Advice } from '../base/lib/text/form-messages.ts';
-import { DAY_MS, MINUTE_MS, SECOND_MS } from '../base/lib/time/durations.ts';
-import { localTimeIn } from '../base/lib/time/zone.ts';
+} from '#fold/alerting/on-call/schedules/schedules.ts';
 import type { Problem } from './problems.ts';
 
 /**

@@ -5,8 +5,8 @@
  * chosen, such as the name of a header, is classified by how its name looks.
  */
 
-import { SECRET_NAME } from '../base/lib/text/secret-names.ts';
-import { jsonSchemaOf, type JsonSchema } from '../base/schema/json-schema.ts';
+import { SECRET_NAME } from '#base/lib/text/secret-names.ts';
+import { jsonSchemaOf, type JsonSchema } from '#base/schema/json-schema.ts';
 import { formsBelow } from './definitions/tree.ts';
 import { SECTIONS } from './sections.ts';
 

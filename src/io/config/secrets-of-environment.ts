@@ -6,8 +6,8 @@
  * text of the file keeps the names of the variables.
  */
 
-import { asObject } from '../base/schema/fields.ts';
-import { isFields, Scalar, type Fields, type Path, type Value } from '../base/schema/tree.ts';
+import { asObject } from '#base/schema/fields.ts';
+import { isFields, Scalar, type Fields, type Path, type Value } from '#base/schema/tree.ts';
 import type { Reader } from './reader.ts';
 import { isSecret } from './secret-keys.ts';
 

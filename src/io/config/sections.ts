@@ -4,10 +4,10 @@
  */
 
 import { z } from 'zod';
-import type { DefinitionKind } from '../../commands/config/definitions.ts';
-import { LIMITS } from '../../commands/limits.ts';
-import { lazy, list, maps, maybe, text } from '../base/schema/fields.ts';
-import { globalFields } from '../base/schema/global.ts';
+import { lazy, list, maps, maybe, text } from '#base/schema/fields.ts';
+import { globalFields } from '#base/schema/global.ts';
+import type { DefinitionKind } from '#commands/config/definitions.ts';
+import { LIMITS } from '#commands/limits.ts';
 import { checkFields } from './checks/fields.ts';
 import { labelFields } from './label-fields.ts';
 import { deliveryFailuresFields } from './sections/delivery-failures.ts';

@@ -1,12 +1,12 @@
 /** The schemas of `oidc` and `proxy_auth` in the web configuration file, and of the scopes that the file grants. */
 
-import { LIMITS } from '../../commands/limits.ts';
-import { isHttpsOrLoopback } from '../base/lib/net/loopback.ts';
-import { bad, good } from '../base/lib/parsed.ts';
-import { SCOPES, type Grant, type ProxyAuthSettings } from '../base/ports/sign-in.ts';
-import { exclusive, fields, flag, leaf, list, maybe, name, refuse } from '../base/schema/fields.ts';
-import { writtenAs } from '../base/schema/json-schema.ts';
-import { parseHttpUrl } from '../base/schema/urls.ts';
+import { isHttpsOrLoopback } from '#base/lib/net/loopback.ts';
+import { bad, good } from '#base/lib/parsed.ts';
+import { SCOPES, type Grant, type ProxyAuthSettings } from '#base/ports/sign-in.ts';
+import { exclusive, fields, flag, leaf, list, maybe, name, refuse } from '#base/schema/fields.ts';
+import { writtenAs } from '#base/schema/json-schema.ts';
+import { parseHttpUrl } from '#base/schema/urls.ts';
+import { LIMITS } from '#commands/limits.ts';
 import { parseNetwork } from './networks.ts';
 
 /** The most grants in one list. Each request of a signed-in user is compared with all of them. */

@@ -7,15 +7,14 @@
  */
 
 import { dirname } from 'node:path';
-import { LIMITS } from '../../commands/limits.ts';
-import { bad, good } from '../base/lib/parsed.ts';
+import { bad, good } from '#base/lib/parsed.ts';
 import {
   SCOPES,
   type OidcSettings,
   type PasswordUser,
   type ProxyAuthSettings,
   type Scope,
-} from '../base/ports/sign-in.ts';
+} from '#base/ports/sign-in.ts';
 import {
   exclusive,
   fields,
@@ -29,9 +28,10 @@ import {
   refuse,
   text,
   whole,
-} from '../base/schema/fields.ts';
-import { withFilesIn } from '../base/schema/http-config.ts';
-import type { Path } from '../base/schema/tree.ts';
+} from '#base/schema/fields.ts';
+import { withFilesIn } from '#base/schema/http-config.ts';
+import type { Path } from '#base/schema/tree.ts';
+import { LIMITS } from '#commands/limits.ts';
 import { parseYaml } from './files/yaml.ts';
 import { didYouMean } from './nearest.ts';
 import { pathText, type Problem } from './problems.ts';

@@ -5,12 +5,12 @@
  * Each function names every field of its model, so a new field does not compile until it has a key here.
  */
 
-import type { Receiver } from '../../commands/config/config.ts';
-import { matcherText } from '../../commands/matchers.ts';
-import type { EscalationPolicy } from '../../commands/on-call/escalations.ts';
-import type { OnCallSchedule, Rotation } from '../../commands/on-call/schedules.ts';
-import type { NoFields } from '../../commands/schema.ts';
-import { durationText } from '../base/lib/time/durations.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import type { Receiver } from '#commands/config/config.ts';
+import { matcherText } from '#commands/matchers.ts';
+import type { EscalationPolicy } from '#commands/on-call/escalations.ts';
+import type { OnCallSchedule, Rotation } from '#commands/on-call/schedules.ts';
+import type { NoFields } from '#commands/schema.ts';
 
 export function optionalDuration(ms: number | null | undefined): string | undefined {
   return ms === undefined || ms === null ? undefined : durationText(ms);

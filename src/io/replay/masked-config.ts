@@ -1,8 +1,8 @@
 /** Knows which fields of a parsed configuration can hold secrets. The journal and the snapshot tools mask these fields. */
 
-import type { ListWithSecrets } from '../../commands/config/kinds.ts';
-import type { Interruptible } from '../../projections/fold/state/store/interruptible.ts';
-import type { Defined, MergedConfig } from '../../projections/fold/state/tables/config.ts';
+import type { ListWithSecrets } from '#commands/config/kinds.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Defined, MergedConfig } from '#state/tables/config.ts';
 
 export interface ConfigMasks {
   /** Masks a whole value. The hash of a key is masked too, because a weak key could be guessed from its hash. */

@@ -6,17 +6,17 @@
  * log.
  */
 
-import type { Route } from '../../commands/config/config.ts';
-import { fingerprint, labelValue, type Labels } from '../../commands/labels.ts';
-import { isNotice } from '../../commands/notifications/decisions.ts';
-import { routesOfLabels, routingOf } from '../../projections/fold/state/match/routing.ts';
-import type { AlertingState } from '../../projections/fold/state/state.ts';
-import { compareStrings } from '../../projections/fold/state/store/compare-strings.ts';
-import { entries, get } from '../../projections/fold/state/store/table.ts';
-import { checkOfAlert, isPlain } from '../../projections/views/conditions/check-of-alert.ts';
-import { HOUR_MS } from '../base/lib/time/durations.ts';
-import { offsetAt } from '../base/lib/time/zone.ts';
-import { receiverOf } from '../service/queries/wording/names.ts';
+import { HOUR_MS } from '#base/lib/time/durations.ts';
+import { offsetAt } from '#base/lib/time/zone.ts';
+import type { Route } from '#commands/config/config.ts';
+import { fingerprint, labelValue, type Labels } from '#commands/labels.ts';
+import { isNotice } from '#commands/notifications/decisions.ts';
+import { receiverOf } from '#service/queries/wording/names.ts';
+import { routesOfLabels, routingOf } from '#state/match/routing.ts';
+import type { AlertingState } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { entries, get } from '#state/store/table.ts';
+import { checkOfAlert, isPlain } from '#views/conditions/check-of-alert.ts';
 import { isNight, zoneOfPerson } from './messages/nights.ts';
 import { pageKey } from './messages/pages.ts';
 import { sectionsOf, type Question } from './reader/question.ts';

@@ -6,7 +6,7 @@
  * written as differences, so that the series of one host get the same bytes, which are then stored once.
  */
 
-import { POINT_TIME_MAX } from '../../commands/input/observe.ts';
+import { POINT_TIME_MAX } from '#commands/input/observe.ts';
 import { largeArray, type Codec } from '../packed.ts';
 import { ByteReader, ByteWriter, isSameBytes, MalformedPart } from './numbers.ts';
 import type { Cut } from './outline.ts';

@@ -5,8 +5,8 @@
  * This takes about a second without a pause, so a node runs it in a worker thread.
  */
 
-import { tagOf, type Batch } from '../../commands/command.ts';
-import { unpackTimes, type Observe } from '../../commands/input/observe.ts';
+import { tagOf, type Batch } from '#commands/command.ts';
+import { unpackTimes, type Observe } from '#commands/input/observe.ts';
 import type { LoadedSegment } from '../closed-segment.ts';
 import { entryAt, entryFrameBytes } from '../group.ts';
 import { largeArray, pack, type Codec } from '../packed.ts';

@@ -6,7 +6,7 @@
  * the segment bounds everything that a reader allocates.
  */
 
-import { LIMITS } from '../../commands/limits.ts';
+import { LIMITS } from '#commands/limits.ts';
 import { entryFrameBytes } from '../group.ts';
 import { IMAGE_BYTES_MAX } from '../packed.ts';
 import { HEADER_BYTES } from '../segment-header.ts';

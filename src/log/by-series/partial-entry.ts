@@ -1,7 +1,7 @@
 /** Declares an entry of which only some readings are present, and decodes the entries that readings are cut out of. */
 
-import type { Batch } from '../../commands/command.ts';
-import { MalformedCommand } from '../../commands/schema.ts';
+import type { Batch } from '#commands/command.ts';
+import { MalformedCommand } from '#commands/schema.ts';
 import { decodeBatch } from '../codec.ts';
 import type { LogEntry } from '../entry.ts';
 

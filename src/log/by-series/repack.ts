@@ -5,8 +5,8 @@
  * byte. And the reader of single series must return every reading as the entry itself has it.
  */
 
-import { readingsIn, tagOf } from '../../commands/command.ts';
-import { bytesOf, sentTimes, type Observe } from '../../commands/input/observe.ts';
+import { readingsIn, tagOf } from '#commands/command.ts';
+import { bytesOf, sentTimes, type Observe } from '#commands/input/observe.ts';
 import type { LoadedSegment } from '../closed-segment.ts';
 import type { Repacked } from '../disk.ts';
 import type { LogEntry } from '../entry.ts';

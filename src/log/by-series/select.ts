@@ -6,8 +6,8 @@
  * which also reports the damage.
  */
 
-import type { Command } from '../../commands/command.ts';
-import { timesField, type Observe } from '../../commands/input/observe.ts';
+import type { Command } from '#commands/command.ts';
+import { timesField, type Observe } from '#commands/input/observe.ts';
 import type { LogEntry } from '../entry.ts';
 import { payloadAt } from '../group.ts';
 import { largeArray, unpack, type Codec } from '../packed.ts';

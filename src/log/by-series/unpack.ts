@@ -6,7 +6,7 @@
  * reader takes them for whole entries. `UnpackedSegment.entries` has what is left of them.
  */
 
-import { timesAt, type Observe } from '../../commands/input/observe.ts';
+import { timesAt, type Observe } from '#commands/input/observe.ts';
 import { payloadAt } from '../group.ts';
 import { unpack, type Codec, type Unpacked } from '../packed.ts';
 import { HEADER_BYTES } from '../segment-header.ts';

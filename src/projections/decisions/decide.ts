@@ -7,9 +7,9 @@
  * early; the groups that it did not reach are still due at the next call, and no group is decided twice.
  */
 
-import { integrationKey, type Integration } from '../../commands/config/config.ts';
-import { fitFlush } from '../../commands/entry-size.ts';
-import { LIMITS } from '../../commands/limits.ts';
+import { integrationKey, type Integration } from '#commands/config/config.ts';
+import { fitFlush } from '#commands/entry-size.ts';
+import { LIMITS } from '#commands/limits.ts';
 import {
   isNotifyReason,
   VERDICTS_MAX,
@@ -17,25 +17,25 @@ import {
   type Muted,
   type Reason,
   type Verdict,
-} from '../../commands/notifications/decisions.ts';
-import { isDecidedNext, STILL_SENDING } from '../fold/alerting/alerts/missed-ticks.ts';
-import type { LocalTimeIn } from '../fold/alerting/muting/muting.ts';
-import { certainlyNotified } from '../fold/alerting/notifications/uncertain-deliveries.ts';
-import { selectionFor } from '../fold/alerting/on-call/announced.ts';
-import { HELD, integrationOfTimer } from '../fold/alerting/on-call/digest-windows.ts';
-import { canEscalate } from '../fold/alerting/on-call/directory.ts';
-import { usesOnCall } from '../fold/alerting/on-call/group-parts.ts';
-import { OnCallNow } from '../fold/alerting/on-call/schedules/on-call-now.ts';
-import { CatchAlls } from '../fold/alerting/on-call/work/catch-alls.ts';
-import { hasRenewedAlert } from '../fold/state/config/intakes.ts';
-import { hasRule } from '../fold/state/fold-rules.ts';
-import { configOf, routeOfGroup, routingOf, type RouteNode } from '../fold/state/match/routing.ts';
-import { groupOfTimer, offTickAt } from '../fold/state/off-ticks.ts';
-import type { UncertainDelivery, Group, State, LastNotified } from '../fold/state/state.ts';
-import type { Interruptible } from '../fold/state/store/interruptible.ts';
-import { get } from '../fold/state/store/table.ts';
-import { hasDue, oldestDue, someDue } from '../fold/state/store/timers.ts';
-import { gapsSince } from '../fold/state/time/gaps.ts';
+} from '#commands/notifications/decisions.ts';
+import { isDecidedNext, STILL_SENDING } from '#fold/alerting/alerts/missed-ticks.ts';
+import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
+import { certainlyNotified } from '#fold/alerting/notifications/uncertain-deliveries.ts';
+import { selectionFor } from '#fold/alerting/on-call/announced.ts';
+import { HELD, integrationOfTimer } from '#fold/alerting/on-call/digest-windows.ts';
+import { canEscalate } from '#fold/alerting/on-call/directory.ts';
+import { usesOnCall } from '#fold/alerting/on-call/group-parts.ts';
+import { OnCallNow } from '#fold/alerting/on-call/schedules/on-call-now.ts';
+import { CatchAlls } from '#fold/alerting/on-call/work/catch-alls.ts';
+import { hasRenewedAlert } from '#state/config/intakes.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf, routeOfGroup, routingOf, type RouteNode } from '#state/match/routing.ts';
+import { groupOfTimer, offTickAt } from '#state/off-ticks.ts';
+import type { UncertainDelivery, Group, State, LastNotified } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import { hasDue, oldestDue, someDue } from '#state/store/timers.ts';
+import { gapsSince } from '#state/time/gaps.ts';
 import { alertsNow } from './group-alerts.ts';
 import { DigestCounts } from './on-call/digest-verdicts.ts';
 import { planEscalation } from './on-call/escalation-plan.ts';

@@ -9,17 +9,17 @@
  * accompanying alert is also listed as muted, because the fold and the views read the cause from there.
  */
 
-import { LIMITS } from '../../commands/limits.ts';
-import { causeText } from '../../commands/notifications/causes.ts';
-import type { Muted } from '../../commands/notifications/decisions.ts';
-import { firingSuccessors, isOver } from '../fold/alerting/life-cycle/successors.ts';
-import { onlyForwards } from '../fold/alerting/notifications/forwards.ts';
-import type { CurrentAlerts } from '../fold/alerting/on-call/announced.ts';
-import { configOf, routeOfGroup } from '../fold/state/match/routing.ts';
-import type { Alert, Group, State } from '../fold/state/state.ts';
-import { compareStrings } from '../fold/state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../fold/state/store/interruptible.ts';
-import { get } from '../fold/state/store/table.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { causeText } from '#commands/notifications/causes.ts';
+import type { Muted } from '#commands/notifications/decisions.ts';
+import { firingSuccessors, isOver } from '#fold/alerting/life-cycle/successors.ts';
+import { onlyForwards } from '#fold/alerting/notifications/forwards.ts';
+import type { CurrentAlerts } from '#fold/alerting/on-call/announced.ts';
+import { configOf, routeOfGroup } from '#state/match/routing.ts';
+import type { Alert, Group, State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 import { higherLevels } from './suppressors/levels.ts';
 import type { Suppressions } from './suppressors/suppressions.ts';
 

@@ -3,12 +3,12 @@
  * times in the log.
  */
 
-import type { Cron, Schedule } from '../../commands/input/heartbeats.ts';
-import { heartbeatsOf } from '../fold/sources/heartbeats/definitions.ts';
-import type { State } from '../fold/state/state.ts';
-import type { Interruptible } from '../fold/state/store/interruptible.ts';
-import { existing } from '../fold/state/store/table.ts';
-import { someDue } from '../fold/state/store/timers.ts';
+import type { Cron, Schedule } from '#commands/input/heartbeats.ts';
+import { heartbeatsOf } from '#fold/sources/heartbeats/definitions.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { existing } from '#state/store/table.ts';
+import { someDue } from '#state/store/timers.ts';
 
 /**
  * Returns the first time after `after` that matches a `cron` schedule. It needs time zone rules, so `src/io` provides

@@ -6,25 +6,25 @@
  * nothing is due. The node and the test scenarios both use this file, so they behave alike.
  */
 
-import type { Command } from '../../commands/command.ts';
-import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '../../commands/entry-size.ts';
-import type { Attempt } from '../../commands/notifications/delivery.ts';
-import { bundleKeyOf, isWaitingForBundle } from '../fold/alerting/bundles/bundles.ts';
-import type { LocalTimeIn } from '../fold/alerting/muting/muting.ts';
+import type { Command } from '#commands/command.ts';
+import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '#commands/entry-size.ts';
+import type { Attempt } from '#commands/notifications/delivery.ts';
+import { bundleKeyOf, isWaitingForBundle } from '#fold/alerting/bundles/bundles.ts';
+import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
 import {
   AttemptQueue,
   type DueAttemptsOptions,
   type SendLimits,
-} from '../fold/alerting/notifications/attempt-queue.ts';
-import { canEscalate } from '../fold/alerting/on-call/directory.ts';
-import { OnCallNow } from '../fold/alerting/on-call/schedules/on-call-now.ts';
-import { hasRule } from '../fold/state/fold-rules.ts';
-import type { State } from '../fold/state/state.ts';
-import { runToCompletion, type Interruptible } from '../fold/state/store/interruptible.ts';
-import { existing, get } from '../fold/state/store/table.ts';
-import { nextTimer } from '../fold/state/store/timers.ts';
-import { hasPending } from '../fold/state/time/gaps.ts';
-import { notificationId } from '../fold/state/transaction.ts';
+} from '#fold/alerting/notifications/attempt-queue.ts';
+import { canEscalate } from '#fold/alerting/on-call/directory.ts';
+import { OnCallNow } from '#fold/alerting/on-call/schedules/on-call-now.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import { runToCompletion, type Interruptible } from '#state/store/interruptible.ts';
+import { existing, get } from '#state/store/table.ts';
+import { nextTimer } from '#state/store/timers.ts';
+import { hasPending } from '#state/time/gaps.ts';
+import { notificationId } from '#state/transaction.ts';
 import { decide, type DecideOptions } from './decide.ts';
 import { dueSchedules, type NextCronTime } from './heartbeat-schedules.ts';
 import { decideDigests } from './on-call/digest-decisions.ts';

@@ -3,11 +3,11 @@
  * leader appends only what every member can read.
  */
 
-import type { Command, CommandKind } from '../../commands/command.ts';
-import type { Observe } from '../../commands/input/observe.ts';
-import type { FoldRuleDefinition } from '../fold/state/fold-rule-definition.ts';
-import { hasRule, FOLD_RULES, type FoldRule } from '../fold/state/fold-rules.ts';
-import type { State } from '../fold/state/state.ts';
+import type { Command, CommandKind } from '#commands/command.ts';
+import type { Observe } from '#commands/input/observe.ts';
+import type { FoldRuleDefinition } from '#state/fold-rule-definition.ts';
+import { hasRule, FOLD_RULES, type FoldRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
 
 /** The kinds of command that every build can read. Never add a kind here: a new kind needs a fold rule. */
 type KindOfVersion1 =

@@ -1,10 +1,10 @@
 /** Computes how long the leader keeps a series that gets no readings. */
 
-import { STALE_AFTER_MS } from '../../commands/config/expression-checks.ts';
-import { expressionChecksOf } from '../fold/sources/conditions/compiled-checks.ts';
-import { checksOf } from '../fold/state/match/checks.ts';
-import { stateLimitsOf } from '../fold/state/state-limits.ts';
-import type { State } from '../fold/state/state.ts';
+import { STALE_AFTER_MS } from '#commands/config/expression-checks.ts';
+import { expressionChecksOf } from '#fold/sources/conditions/compiled-checks.ts';
+import { checksOf } from '#state/match/checks.ts';
+import { stateLimitsOf } from '#state/state-limits.ts';
+import type { State } from '#state/state.ts';
 
 const DAY_MS = 24 * 3_600_000;
 

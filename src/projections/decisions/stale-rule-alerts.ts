@@ -3,11 +3,11 @@
  * The alert keeps firing because nothing shows a recovery, but nothing confirms it either.
  */
 
-import { ruleIndexOf } from '../fold/sources/prometheus/definitions.ts';
-import { KEPT_INTERVALS } from '../fold/sources/prometheus/replicas.ts';
-import type { State } from '../fold/state/state.ts';
-import { get } from '../fold/state/store/table.ts';
-import { listeningTime } from '../fold/state/time/gaps.ts';
+import { ruleIndexOf } from '#fold/sources/prometheus/definitions.ts';
+import { KEPT_INTERVALS } from '#fold/sources/prometheus/replicas.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
+import { listeningTime } from '#state/time/gaps.ts';
 
 /**
  * Whether a rule has label sets and, at log time `now`, has had no result for four intervals. Gaps in listening do not

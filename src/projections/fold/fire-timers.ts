@@ -1,5 +1,9 @@
 /** Hands each timer of the fold that is due to the reducer of its kind. */
 
+import { hasRule } from '#state/fold-rules.ts';
+import { type Interruptible } from '#state/store/interruptible.ts';
+import { allDue, hasDue } from '#state/store/timers.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { endSession } from './admin/cluster/sessions.ts';
 import { alertDue } from './alerting/alerts/alerts.ts';
 import { answerDue } from './alerting/answers/answers.ts';
@@ -17,10 +21,6 @@ import { ruleDue } from './sources/prometheus/evaluations.ts';
 import { senderDue } from './sources/senders/senders.ts';
 import { pendingDue } from './sources/series/breaches.ts';
 import { missingDue } from './sources/series/series.ts';
-import { hasRule } from './state/fold-rules.ts';
-import { type Interruptible } from './state/store/interruptible.ts';
-import { allDue, hasDue } from './state/store/timers.ts';
-import type { Transaction } from './state/transaction.ts';
 
 /**
  * The most timers that fire in one entry. Each takes about 300 bytes until the entry is folded, and the timers of all

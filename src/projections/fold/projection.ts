@@ -6,10 +6,21 @@
  * applied, and finally deferred alerts fire if there is capacity left.
  */
 
-import type { BeginRequest } from '../../commands/cluster/membership.ts';
-import type { Batch, Command } from '../../commands/command.ts';
-import type { Attempt } from '../../commands/notifications/delivery.ts';
-import type { TakeAnswer } from '../../commands/on-call/acks.ts';
+import type { BeginRequest } from '#commands/cluster/membership.ts';
+import type { Batch, Command } from '#commands/command.ts';
+import type { Attempt } from '#commands/notifications/delivery.ts';
+import type { TakeAnswer } from '#commands/on-call/acks.ts';
+import { admin } from '#state/audit.ts';
+import type { Checks, Watchers } from '#state/match/checks.ts';
+import { THIS_BUILD, type Build } from '#state/reducers.ts';
+import type { SeriesIndex } from '#state/series-index.ts';
+import type { KeptState, State } from '#state/state.ts';
+import { IdSet } from '#state/store/id-set.ts';
+import { runToCompletion, type Interruptible } from '#state/store/interruptible.ts';
+import type { NameIndex } from '#state/store/name-index.ts';
+import { resumeListening } from '#state/time/gaps.ts';
+import { areStatesFrozen, Transaction } from '#state/transaction.ts';
+import type { Transition } from '#state/transitions.ts';
 import { foldCredential } from './admin/cluster/accounts.ts';
 import { forgetMember, setMember } from './admin/cluster/members.ts';
 import { beginRequest } from './admin/cluster/requests.ts';
@@ -79,17 +90,6 @@ import { seriesIdsOf } from './sources/series/series-ids.ts';
 import { observe } from './sources/series/series.ts';
 import { acceptHandOver } from './sources/shards/accept-hand-over.ts';
 import { SteadyWindows } from './sources/steps/steady.ts';
-import { admin } from './state/audit.ts';
-import type { Checks, Watchers } from './state/match/checks.ts';
-import { THIS_BUILD, type Build } from './state/reducers.ts';
-import type { SeriesIndex } from './state/series-index.ts';
-import type { KeptState, State } from './state/state.ts';
-import { IdSet } from './state/store/id-set.ts';
-import { runToCompletion, type Interruptible } from './state/store/interruptible.ts';
-import type { NameIndex } from './state/store/name-index.ts';
-import { resumeListening } from './state/time/gaps.ts';
-import { areStatesFrozen, Transaction } from './state/transaction.ts';
-import type { Transition } from './state/transitions.ts';
 
 /** The result of folding one entry. */
 export interface Applied {

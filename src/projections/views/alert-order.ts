@@ -3,7 +3,7 @@
  * use `index .Alerts 0` rely on this order.
  */
 
-import { byCodePoint, labelValue, type Labels } from '../../commands/labels.ts';
+import { byCodePoint, labelValue, type Labels } from '#commands/labels.ts';
 
 /** Compares the labels of two alerts as Alertmanager's `AlertSlice.Less` does. */
 export function byAlertLabels(a: Labels, b: Labels): number {

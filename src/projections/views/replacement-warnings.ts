@@ -3,7 +3,7 @@
  * log and in the status.
  */
 
-import { singular, type DefinitionKind } from '../../commands/config/definitions.ts';
+import { singular, type DefinitionKind } from '#commands/config/definitions.ts';
 
 /**
  * Returns one sentence for each definition in `first`, and one more for the remaining definitions if `count` is larger.

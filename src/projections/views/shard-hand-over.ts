@@ -3,21 +3,21 @@
  * long the target must hold each alert, and the name of its series.
  */
 
-import type { Config } from '../../commands/config/config.ts';
-import { labelValue } from '../../commands/labels.ts';
+import type { Config } from '#commands/config/config.ts';
+import { labelValue } from '#commands/labels.ts';
 import {
   expressionChecksOf,
   type CompiledExpressionCheck,
   type Configured,
   type ExpressionChecks,
-} from '../fold/sources/conditions/compiled-checks.ts';
-import { instanceKey } from '../fold/sources/conditions/instance-rows.ts';
-import { owns, shardOf } from '../fold/state/match/ownership.ts';
-import type { Alert, State } from '../fold/state/state.ts';
-import { groupBy } from '../fold/state/store/collections.ts';
-import { rowAt } from '../fold/state/store/paged-table.ts';
-import { get } from '../fold/state/store/table.ts';
-import { integrationOfSeries } from '../fold/state/tables/failures.ts';
+} from '#fold/sources/conditions/compiled-checks.ts';
+import { instanceKey } from '#fold/sources/conditions/instance-rows.ts';
+import { owns, shardOf } from '#state/match/ownership.ts';
+import type { Alert, State } from '#state/state.ts';
+import { groupBy } from '#state/store/collections.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import { get } from '#state/store/table.ts';
+import { integrationOfSeries } from '#state/tables/failures.ts';
 
 /**
  * The assumed time between two runs of a cron job. The real schedule is not evaluated here, and most jobs run daily.

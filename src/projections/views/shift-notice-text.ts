@@ -1,9 +1,9 @@
 /** Words a shift notice. Messages, the history and the web interface all show the same sentence. */
 
-import { peopleOfOverride } from '../../commands/on-call/overrides.ts';
-import { namesText } from '../fold/alerting/on-call/schedules/names-text.ts';
-import { periodText } from '../fold/alerting/on-call/schedules/period-text.ts';
-import type { ShiftNotice } from '../fold/state/tables/notifications.ts';
+import { peopleOfOverride } from '#commands/on-call/overrides.ts';
+import { namesText } from '#fold/alerting/on-call/schedules/names-text.ts';
+import { periodText } from '#fold/alerting/on-call/schedules/period-text.ts';
+import type { ShiftNotice } from '#state/tables/notifications.ts';
 
 /** Returns the sentence of a notice to `person` about `schedule`. */
 export function noticeText(shift: ShiftNotice, person = '', schedule = ''): string {

@@ -3,10 +3,10 @@
  * nothing.
  */
 
-import { matchingSilences } from '../decisions/suppressors/silence.ts';
-import type { Silence, State } from '../fold/state/state.ts';
-import type { Interruptible } from '../fold/state/store/interruptible.ts';
-import { entries, type Table } from '../fold/state/store/table.ts';
+import { matchingSilences } from '#decisions/suppressors/silence.ts';
+import type { Silence, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries, type Table } from '#state/store/table.ts';
 import { isFiring } from './views.ts';
 
 type Counts = ReadonlyMap<string, number>;

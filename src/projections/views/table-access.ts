@@ -1,6 +1,6 @@
 /** Declares who may see the rows of each table. A new table does not compile until it has a line here. */
 
-import type { TableName } from '../fold/state/tables.ts';
+import type { TableName } from '#state/tables.ts';
 
 interface TableAccess {
   /** The scope that a client needs to see the rows through a node. Use the scope of the route that lists these rows. */

@@ -6,18 +6,18 @@
  * they are shown or sent.
  */
 
-import { senderOf } from '../../commands/input/senders.ts';
-import { labelPairs, labelValue, type Labels } from '../../commands/labels.ts';
-import type { Cause } from '../../commands/notifications/causes.ts';
-import type { Suppressions } from '../decisions/suppressors/suppressions.ts';
-import { limitReached } from '../fold/alerting/alerts/deferrals.ts';
-import { valueOf } from '../fold/alerting/alerts/values.ts';
-import type { Alert, AlertingState, Notification, State } from '../fold/state/state.ts';
-import { runToCompletion, type Interruptible } from '../fold/state/store/interruptible.ts';
-import { entries, existing } from '../fold/state/store/table.ts';
-import type { Origin } from '../fold/state/tables/alerts.ts';
-import { logTimeOf } from '../fold/state/time/client-time.ts';
-import type { AlertLimit } from '../fold/state/transitions.ts';
+import { senderOf } from '#commands/input/senders.ts';
+import { labelPairs, labelValue, type Labels } from '#commands/labels.ts';
+import type { Cause } from '#commands/notifications/causes.ts';
+import type { Suppressions } from '#decisions/suppressors/suppressions.ts';
+import { limitReached } from '#fold/alerting/alerts/deferrals.ts';
+import { valueOf } from '#fold/alerting/alerts/values.ts';
+import type { Alert, AlertingState, Notification, State } from '#state/state.ts';
+import { runToCompletion, type Interruptible } from '#state/store/interruptible.ts';
+import { entries, existing } from '#state/store/table.ts';
+import type { Origin } from '#state/tables/alerts.ts';
+import { logTimeOf } from '#state/time/client-time.ts';
+import type { AlertLimit } from '#state/transitions.ts';
 import { waitingAlertsInterruptibly } from './sources/registry.ts';
 import type { WaitingAlert } from './sources/source.ts';
 

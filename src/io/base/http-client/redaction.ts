@@ -11,7 +11,7 @@
  * matches are blanked.
  */
 
-import { lowerAscii } from '../../../projections/fold/state/store/lower-ascii.ts';
+import { lowerAscii } from '#state/store/lower-ascii.ts';
 
 /** Returns the text with each character of a secret replaced by a star, so that the length does not change. */
 export function blankOut(text: string, secrets: readonly string[]): string {

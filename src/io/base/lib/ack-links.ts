@@ -8,10 +8,10 @@
  */
 
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
-import { isNotice } from '../../../commands/notifications/decisions.ts';
-import { linkKeyOf } from '../../../projections/fold/alerting/on-call/acks.ts';
-import type { Notification, State } from '../../../projections/fold/state/state.ts';
-import { notificationId } from '../../../projections/fold/state/transaction.ts';
+import { isNotice } from '#commands/notifications/decisions.ts';
+import { linkKeyOf } from '#fold/alerting/on-call/acks.ts';
+import type { Notification, State } from '#state/state.ts';
+import { notificationId } from '#state/transaction.ts';
 
 export const ACK_PATH = '/ack';
 

@@ -1,10 +1,10 @@
 /** Writes and reads the values of buttons. A value is one letter for the action, followed by the token of the link. */
 
-import { rememberedIntegrations } from '../../../projections/fold/alerting/answers/interactive.ts';
-import { isAnswerable } from '../../../projections/fold/alerting/answers/messages.ts';
-import { linkKeyOf } from '../../../projections/fold/alerting/on-call/acks.ts';
-import type { Notification, State } from '../../../projections/fold/state/state.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
+import { rememberedIntegrations } from '#fold/alerting/answers/interactive.ts';
+import { isAnswerable } from '#fold/alerting/answers/messages.ts';
+import { linkKeyOf } from '#fold/alerting/on-call/acks.ts';
+import type { Notification, State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import type { AnswerAction, Button, Interaction } from '../ports/answers.ts';
 import { sirenTagOf, smsCodeOf, tokenOf } from './ack-links.ts';
 

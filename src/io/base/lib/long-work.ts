@@ -6,7 +6,7 @@
  * built. If nothing else is waiting, work starts at once in the rest of the current slice.
  */
 
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 
 const PART_MS = 5;
 

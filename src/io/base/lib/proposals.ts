@@ -1,6 +1,6 @@
 /** Commits the commands of one request one after the other, because together they might not fit into one log entry. */
 
-import type { Command } from '../../../commands/command.ts';
+import type { Command } from '#commands/command.ts';
 import type { Ingest, Proposed } from '../ports/ingest.ts';
 import { counted } from './text/counted.ts';
 

@@ -1,6 +1,6 @@
 /** Derives ids and display forms from the URLs of a `prometheus` monitor. Each URL is one replica of Prometheus. */
 
-import { fingerprint } from '../../../commands/labels.ts';
+import { fingerprint } from '#commands/labels.ts';
 
 /** Returns the parsed URLs by the ids that they have in the state, in the order of `texts`. */
 export function urlsById(texts: readonly string[]): ReadonlyMap<string, URL> {

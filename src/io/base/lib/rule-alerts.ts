@@ -6,8 +6,8 @@
  * pushed alert.
  */
 
-import type { AlertingRule } from '../../../commands/config/rule-groups.ts';
-import { RULE_ALERTS_MAX } from '../../../commands/input/evaluation.ts';
+import type { AlertingRule } from '#commands/config/rule-groups.ts';
+import { RULE_ALERTS_MAX } from '#commands/input/evaluation.ts';
 import {
   fingerprint,
   labelPairs,
@@ -16,10 +16,10 @@ import {
   labelsText,
   textLengthOf,
   type Labels,
-} from '../../../commands/labels.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import type { RuleAlert } from '../../../projections/views/prometheus/changes.ts';
+} from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { RuleAlert } from '#views/prometheus/changes.ts';
 import { Budget } from '../template/budget.ts';
 import { TEMPLATE_LIMITS } from '../template/limits.ts';
 import type { Sample } from '../template/prometheus/functions.ts';

@@ -6,7 +6,7 @@
  * turn has finished when `start` returns.
  */
 
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import type { Clock } from '../ports/system.ts';
 
 /** How long all work together may block the event loop between two polls of the sockets. */

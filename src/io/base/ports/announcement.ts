@@ -9,8 +9,8 @@ import {
   SENDER_KEEP_MS,
   SENDERS_MAX,
   HAND_OVER_MAX,
-} from '../../../commands/input/senders.ts';
-import { LIMITS } from '../../../commands/limits.ts';
+} from '#commands/input/senders.ts';
+import { LIMITS } from '#commands/limits.ts';
 
 /** The header is sent with `POST /api/v2/alerts`. Its value is a query string, so names may contain any character. */
 export const SENDER_HEADER = 'Tocsin-Sender';

@@ -3,8 +3,8 @@
  * where it arrives: by a button in a chat, by a reply to an SMS, or by a key during a call.
  */
 
-import type { Receipt } from '../../../commands/notifications/delivery.ts';
-import type { Obstacle } from '../../../commands/notifications/obstacles.ts';
+import type { Receipt } from '#commands/notifications/delivery.ts';
+import type { Obstacle } from '#commands/notifications/obstacles.ts';
 import type { Cancellation } from './cancellation.ts';
 import type { Logger } from './system.ts';
 

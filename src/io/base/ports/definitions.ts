@@ -3,10 +3,10 @@
  * definitions that the API owns.
  */
 
-import type { Config } from '../../../commands/config/config.ts';
-import type { Definition, DefinitionKind } from '../../../commands/config/definitions.ts';
-import type { DefinitionRefusal } from '../../../projections/fold/admin/definitions/refusals.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
+import type { Config } from '#commands/config/config.ts';
+import type { Definition, DefinitionKind } from '#commands/config/definitions.ts';
+import type { DefinitionRefusal } from '#fold/admin/definitions/refusals.ts';
+import type { State } from '#state/state.ts';
 import type { FormMessage, Providers, Warning } from './forms.ts';
 import type { Proposed } from './ingest.ts';
 import type { Principal } from './principal.ts';

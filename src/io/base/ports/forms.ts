@@ -1,6 +1,6 @@
 /** Declares the description of a form, which is derived from the configuration's schemas for the web interface. */
 
-import { DEFINITION_KINDS, type DefinitionKind } from '../../../commands/config/definitions.ts';
+import { DEFINITION_KINDS, type DefinitionKind } from '#commands/config/definitions.ts';
 
 /** Checks have an editor of their own, and monitors are edited as text. */
 export const FORM_KINDS = DEFINITION_KINDS.filter(

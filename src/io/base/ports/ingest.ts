@@ -1,7 +1,7 @@
 /** The port through which inputs pass commands and readings to the node. */
 
-import type { Command } from '../../../commands/command.ts';
-import type { Observe } from '../../../commands/input/observe.ts';
+import type { Command } from '#commands/command.ts';
+import type { Observe } from '#commands/input/observe.ts';
 
 /**
  * The result of a proposal. With the error code `indeterminate`, the proposal may be in the log. With any other code,

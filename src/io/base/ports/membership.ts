@@ -1,6 +1,6 @@
 /** Declares the requests and answers that create a cluster and change its members. */
 
-import type { Actor } from '../../../commands/actor.ts';
+import type { Actor } from '#commands/actor.ts';
 
 /** A node that wants to become a member. */
 export interface Candidate {

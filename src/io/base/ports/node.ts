@@ -1,11 +1,11 @@
 /** Declares the interface through which adapters call the node, and the events that the node reports to them. */
 
-import type { Actor } from '../../../commands/actor.ts';
-import type { Admin } from '../../../commands/cluster/admin.ts';
-import type { Batch } from '../../../commands/command.ts';
-import type { KeptState, State } from '../../../projections/fold/state/state.ts';
-import type { Transition } from '../../../projections/fold/state/transitions.ts';
-import type { Effect } from '../../../raft/types.ts';
+import type { Actor } from '#commands/actor.ts';
+import type { Admin } from '#commands/cluster/admin.ts';
+import type { Batch } from '#commands/command.ts';
+import type { Effect } from '#raft/types.ts';
+import type { KeptState, State } from '#state/state.ts';
+import type { Transition } from '#state/transitions.ts';
 import type { Ingest, Proposed } from './ingest.ts';
 import type { MembershipAnswer, MembershipChange } from './membership.ts';
 import type { SnapshotWritten } from './snapshots.ts';

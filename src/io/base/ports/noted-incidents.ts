@@ -1,8 +1,8 @@
 /** Declares the query with which a request for a note, or for its withdrawal, finds its incidents in the history. */
 
-import type { Actor } from '../../../commands/actor.ts';
-import type { Labels } from '../../../commands/labels.ts';
-import type { Matcher } from '../../../commands/matchers.ts';
+import type { Actor } from '#commands/actor.ts';
+import type { Labels } from '#commands/labels.ts';
+import type { Matcher } from '#commands/matchers.ts';
 
 /** The path of the query. No HTTP route leads to it. Its parameter `query` holds a {@link WantedIncidents}. */
 export const NOTED_INCIDENTS_PATH = '/noted-incidents';

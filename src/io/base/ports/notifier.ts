@@ -1,11 +1,11 @@
 /** Declares the ports between the node and the notifiers, which send notifications. */
 
-import type { Config, TemplateFile } from '../../../commands/config/config.ts';
-import type { Labels } from '../../../commands/labels.ts';
-import type { Receipt } from '../../../commands/notifications/delivery.ts';
-import type { Obstacle } from '../../../commands/notifications/obstacles.ts';
-import type { Notification, NotifiedAlert, State } from '../../../projections/fold/state/state.ts';
-import type { HandOver } from '../../../projections/views/shard-hand-over.ts';
+import type { Config, TemplateFile } from '#commands/config/config.ts';
+import type { Labels } from '#commands/labels.ts';
+import type { Receipt } from '#commands/notifications/delivery.ts';
+import type { Obstacle } from '#commands/notifications/obstacles.ts';
+import type { Notification, NotifiedAlert, State } from '#state/state.ts';
+import type { HandOver } from '#views/shard-hand-over.ts';
 import type { Interaction, Interactive } from './answers.ts';
 import type { Cancellation } from './cancellation.ts';
 

@@ -1,14 +1,10 @@
 /** Declares what the node sends to its history thread to preview a check, and the limits of a preview. */
 
-import type { Config, StateLimits } from '../../../commands/config/config.ts';
-import type {
-  Definition,
-  DefinitionChange,
-  ReferredKind,
-} from '../../../commands/config/definitions.ts';
-import { compileFormula } from '../../../projections/fold/sources/conditions/formula.ts';
-import { globOfCheck } from '../../../projections/fold/state/match/exclusions.ts';
-import type { Glob } from '../../../projections/fold/state/match/glob.ts';
+import type { Config, StateLimits } from '#commands/config/config.ts';
+import type { Definition, DefinitionChange, ReferredKind } from '#commands/config/definitions.ts';
+import { compileFormula } from '#fold/sources/conditions/formula.ts';
+import { globOfCheck } from '#state/match/exclusions.ts';
+import type { Glob } from '#state/match/glob.ts';
 import type { FormMessage } from './forms.ts';
 
 export const PREVIEW_LIMITS = {

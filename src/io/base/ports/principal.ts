@@ -1,6 +1,6 @@
 /** Declares the principal: the user, client or node that asks for an action, or for a change of a definition. */
 
-import type { Actor } from '../../../commands/actor.ts';
+import type { Actor } from '#commands/actor.ts';
 import type { Scope } from './sign-in.ts';
 
 export interface Principal {

@@ -1,6 +1,6 @@
 /** Declares the settings of `oidc` and `proxy_auth` in the web configuration file, as the HTTP server uses them. */
 
-import { SCOPES, type Scope } from '../../../commands/cluster/roles.ts';
+import { SCOPES, type Scope } from '#commands/cluster/roles.ts';
 
 export { SCOPES, type Scope };
 

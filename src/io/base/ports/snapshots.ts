@@ -1,7 +1,7 @@
 /** Declares the port of the snapshot store, which serves startup, housekeeping and transfers to other members. */
 
-import type { KeptState } from '../../../projections/fold/state/state.ts';
-import type { ConfigAt } from '../../../raft/types.ts';
+import type { ConfigAt } from '#raft/types.ts';
+import type { KeptState } from '#state/state.ts';
 
 /** The metadata of a snapshot, and the list of its chunks. */
 export interface Manifest {

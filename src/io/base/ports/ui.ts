@@ -1,6 +1,6 @@
 /** The ports through which the HTTP server gets the web application and the status page. */
 
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import type { View } from './node.ts';
 import type { MonitorReport, NodeStatus } from './status.ts';
 import type { Trouble } from './troubles.ts';

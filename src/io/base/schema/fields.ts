@@ -7,7 +7,7 @@
  */
 
 import { z } from 'zod';
-import { LIMITS } from '../../../commands/limits.ts';
+import { LIMITS } from '#commands/limits.ts';
 import { bad, good, type Parsed } from '../lib/parsed.ts';
 import { adviceOf, type Advice } from '../lib/text/form-messages.ts';
 import { DURATION, GO_DURATION, parseDuration, parseGoDuration } from '../lib/time/durations.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { z } from 'zod';
-import { LIMITS } from '../../../commands/limits.ts';
+import { LIMITS } from '#commands/limits.ts';
 import {
   duration,
   exclusive,

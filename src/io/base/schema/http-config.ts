@@ -8,7 +8,7 @@
 
 import { posix } from 'node:path';
 import { z } from 'zod';
-import { LIMITS } from '../../../commands/limits.ts';
+import { LIMITS } from '#commands/limits.ts';
 import { bad, good } from '../lib/parsed.ts';
 import {
   asObject,

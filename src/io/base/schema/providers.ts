@@ -7,7 +7,7 @@
  */
 
 import type { z } from 'zod';
-import { LIMITS } from '../../../commands/limits.ts';
+import { LIMITS } from '#commands/limits.ts';
 import { bad, good } from '../lib/parsed.ts';
 import type { Advice } from '../lib/text/form-messages.ts';
 import { pastedNumber, storedNumber } from '../lib/text/pasted-number.ts';

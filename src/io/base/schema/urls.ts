@@ -8,7 +8,7 @@
  * No error message contains the URL, because a URL is often a secret.
  */
 
-import { LIMITS } from '../../../commands/limits.ts';
+import { LIMITS } from '#commands/limits.ts';
 import { bad, good, type Parsed } from '../lib/parsed.ts';
 
 const EXAMPLE = 'write for example http://host:8080/path';

@@ -7,8 +7,8 @@
  * an alert share one budget, and an annotation that exceeds it is cut or replaced by an error.
  */
 
-import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
-import type { AlertTexts } from '../../../projections/views/views.ts';
+import { labelPairs, labelValue, type Labels } from '#commands/labels.ts';
+import type { AlertTexts } from '#views/views.ts';
 import { allowanceOf, Budget } from './budget.ts';
 import { OutputLimitError, TemplateError } from './errors.ts';
 import { programOf, renderProgram } from './executor.ts';

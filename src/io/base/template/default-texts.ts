@@ -11,7 +11,7 @@
  * Names that begin with `__` are shared parts. Users call them from their own templates too.
  */
 
-import { PAGE_ALERT_NAME } from '../../../commands/on-call/pages.ts';
+import { PAGE_ALERT_NAME } from '#commands/on-call/pages.ts';
 import { DEFAULT_EMAIL, IS_ACK, IS_NOTICE } from './default-email.ts';
 import type { Source } from './parse/ast.ts';
 

@@ -3,7 +3,7 @@
  * be written. Pure: the caller supplies the time zones.
  */
 
-import { lowerAscii } from '../../../projections/fold/state/store/lower-ascii.ts';
+import { lowerAscii } from '#state/store/lower-ascii.ts';
 import { GoTime, type ZoneOffset, type Zones } from './values.ts';
 
 const MONTHS =

@@ -7,9 +7,9 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent } from 'undici';
-import { addressText } from '../../base/lib/net/addresses.ts';
-import type { Random } from '../../base/ports/system.ts';
-import type { HostPort } from '../../daemon/app/options.ts';
+import { addressText } from '#base/lib/net/addresses.ts';
+import type { Random } from '#base/ports/system.ts';
+import type { HostPort } from '#daemon/app/options.ts';
 import { CHAOS_GUARD } from '../programs.ts';
 import { alertsOf, hasPendingNotifications, statusOf, type MemberStatus } from './member-status.ts';
 import { Member, type MemberLocation, type MemberModules, type UnexpectedExit } from './member.ts';

@@ -8,8 +8,8 @@
 
 import { rename, rm } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { preciseSpanText } from '../../base/lib/time/time-text.ts';
-import type { Random } from '../../base/ports/system.ts';
+import { preciseSpanText } from '#base/lib/time/time-text.ts';
+import type { Random } from '#base/ports/system.ts';
 import type { Cluster } from './cluster.ts';
 import type { Member } from './member.ts';
 import type { LinkFault } from './peer-proxies.ts';

@@ -6,8 +6,8 @@
  * that the ledger has. That proves that the present members descend from these entries, even if their owner is gone.
  */
 
-import type { Command } from '../../../commands/command.ts';
-import { labelsObject } from '../../../projections/views/views.ts';
+import type { Command } from '#commands/command.ts';
+import { labelsObject } from '#views/views.ts';
 import type { Member } from './member.ts';
 import { PROBE_ALERT, PROBE_SERIES } from './probes.ts';
 import { replayTo, type ReplayResult } from './replays.ts';

@@ -9,8 +9,8 @@
 import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent, request } from 'undici';
-import type { Random } from '../../base/ports/system.ts';
-import type { PostedAlert } from '../../service/api/alertmanager.ts';
+import type { Random } from '#base/ports/system.ts';
+import type { PostedAlert } from '#service/api/alertmanager.ts';
 import { ALERT_LABEL, ALERT_LIFE_MS } from './config.ts';
 import { makeStorms } from './storm.ts';
 

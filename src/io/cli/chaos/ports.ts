@@ -5,7 +5,7 @@
 
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import type { Random } from '../../base/ports/system.ts';
+import type { Random } from '#base/ports/system.ts';
 
 const FIRST_PORT = 10_000;
 const LAST_PORT = 30_000;

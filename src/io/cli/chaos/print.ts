@@ -1,7 +1,7 @@
 /** Formats the report of `tocsin chaos` as a table or as JSON. */
 
-import { counted, withCommas } from '../../base/lib/text/counted.ts';
-import { preciseSpanText } from '../../base/lib/time/time-text.ts';
+import { counted, withCommas } from '#base/lib/text/counted.ts';
+import { preciseSpanText } from '#base/lib/time/time-text.ts';
 import { tableLines, type Column } from '../shared/render-table.ts';
 import type { Percentiles, ChaosReport, ClusterReport, ShadowReport } from './report.ts';
 

@@ -2,9 +2,9 @@
  * Replays the log of a member up to a given index, so that the report can check that all members reach the same state.
  */
 
-import type { Folded } from '../../replay/recording/fold.ts';
-import { openOwnRecording } from '../../replay/recording/recording.ts';
-import { Replay } from '../../replay/recording/run.ts';
+import type { Folded } from '#replay/recording/fold.ts';
+import { openOwnRecording } from '#replay/recording/recording.ts';
+import { Replay } from '#replay/recording/run.ts';
 import type { Member } from './member.ts';
 
 export interface ReplayResult {

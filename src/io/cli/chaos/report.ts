@@ -4,9 +4,9 @@
  * This file is pure: it uses no process, clock or stream.
  */
 
-import { groupBy } from '../../../projections/fold/state/store/collections.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { counted } from '../../base/lib/text/counted.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { groupBy } from '#state/store/collections.ts';
 import type { FaultKind } from './faults.ts';
 import type { ReceivedNotification } from './inbox.ts';
 import type { Ledger, Traffic } from './ledger.ts';

@@ -9,8 +9,8 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { SeededRandom } from '../../base/lib/seeded-random.ts';
-import { counted } from '../../base/lib/text/counted.ts';
+import { SeededRandom } from '#base/lib/seeded-random.ts';
+import { counted } from '#base/lib/text/counted.ts';
 import { Cluster } from './cluster.ts';
 import { configText } from './config.ts';
 import { FaultMaker, nextFault, nextPauseMs, type FaultKind } from './faults.ts';

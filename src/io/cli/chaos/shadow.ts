@@ -1,7 +1,7 @@
 /** Prepares the shadow cluster of `tocsin chaos --config`: checks the file and the ports, and gives the members' flags. */
 
-import { addressText } from '../../base/lib/net/addresses.ts';
-import { readConfiguration } from '../../daemon/app/config/configuration.ts';
+import { addressText } from '#base/lib/net/addresses.ts';
+import { readConfiguration } from '#daemon/app/config/configuration.ts';
 import { fixedAddresses, type FixedAddresses } from './cluster.ts';
 import { ownEnvironment } from './member.ts';
 import { canListen } from './ports.ts';

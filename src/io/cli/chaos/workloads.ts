@@ -3,7 +3,7 @@
  * that accompany the user's own traffic.
  */
 
-import type { Random } from '../../base/ports/system.ts';
+import type { Random } from '#base/ports/system.ts';
 import type { Cluster } from './cluster.ts';
 import { ALERT_LABEL } from './config.ts';
 import { DESTROYED_SUFFIX } from './faults.ts';

@@ -1,14 +1,14 @@
 /** `tocsin check owner FILE NAME…` shows which shard owns a series or a heartbeat. It needs no running node. */
 
 import { Command } from 'commander';
-import { normalizeDots } from '../../../commands/input/series-path.ts';
-import { intakesIn } from '../../../projections/fold/state/config/intakes.ts';
-import { ownerOf } from '../../../projections/fold/state/match/ownership.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { readConfigFile } from '../../config/files/file.ts';
-import { problemText } from '../../config/problems.ts';
-import { KEEP_CHECKS } from '../../config/sharding/own-part.ts';
-import { withoutKey } from '../../config/sharding/written.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { normalizeDots } from '#commands/input/series-path.ts';
+import { readConfigFile } from '#config/files/file.ts';
+import { problemText } from '#config/problems.ts';
+import { KEEP_CHECKS } from '#config/sharding/own-part.ts';
+import { withoutKey } from '#config/sharding/written.ts';
+import { intakesIn } from '#state/config/intakes.ts';
+import { ownerOf } from '#state/match/ownership.ts';
 import { classicNamesOption } from '../shared/classic-names.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';

@@ -6,23 +6,23 @@
 
 import { Command } from 'commander';
 import { z } from 'zod';
-import type { ApplyConfig } from '../../../commands/config/config.ts';
-import { labelsFrom, type Labels } from '../../../commands/labels.ts';
-import { matcherText } from '../../../commands/matchers.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { curlLine } from '#base/lib/text/curl-line.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import type { ApplyConfig } from '#commands/config/config.ts';
+import { labelsFrom, type Labels } from '#commands/labels.ts';
+import { matcherText } from '#commands/matchers.ts';
+import { readConfigFile } from '#config/files/file.ts';
+import { problemText } from '#config/problems.ts';
 import {
   groupOf,
   routesOf,
   routingOf,
   type RouteNode,
   type Routing,
-} from '../../../projections/fold/state/match/routing.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { curlLine } from '../../base/lib/text/curl-line.ts';
-import { durationText } from '../../base/lib/time/durations.ts';
-import { localTimeIn } from '../../base/lib/time/zone.ts';
-import { readConfigFile } from '../../config/files/file.ts';
-import { problemText } from '../../config/problems.ts';
-import { firstNotifications } from '../../tools/pipeline-test/alerts-at-once.ts';
+} from '#state/match/routing.ts';
+import { firstNotifications } from '#tools/pipeline-test/alerts-at-once.ts';
 import { classicNamesOption } from '../shared/classic-names.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import type { ListRow } from '../shared/documents.ts';

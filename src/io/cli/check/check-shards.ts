@@ -5,14 +5,14 @@
 
 import { writeFile } from 'node:fs/promises';
 import { Command } from 'commander';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { printable } from '../../base/lib/text/characters.ts';
-import { scalarText } from '../../base/schema/tree.ts';
-import { readDivision } from '../../config/files/file.ts';
-import { problemText } from '../../config/problems.ts';
-import type { PlacedCheck } from '../../config/sharding/placement.ts';
-import { relayExpression } from '../../config/sharding/series-paths.ts';
-import { fieldsOf, itemsOf, patternsOf } from '../../config/sharding/written.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { printable } from '#base/lib/text/characters.ts';
+import { scalarText } from '#base/schema/tree.ts';
+import { readDivision } from '#config/files/file.ts';
+import { problemText } from '#config/problems.ts';
+import type { PlacedCheck } from '#config/sharding/placement.ts';
+import { relayExpression } from '#config/sharding/series-paths.ts';
+import { fieldsOf, itemsOf, patternsOf } from '#config/sharding/written.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 

@@ -6,10 +6,10 @@
  */
 
 import { Command } from 'commander';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { readConfigFile } from '../../config/files/file.ts';
-import { problemText } from '../../config/problems.ts';
-import type { ReadConfig } from '../../config/read.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { readConfigFile } from '#config/files/file.ts';
+import { problemText } from '#config/problems.ts';
+import type { ReadConfig } from '#config/read.ts';
 import { checkReceiverCommand } from '../client/check-receiver.ts';
 import { listChecksCommand } from '../client/definition.ts';
 import { classicNamesOption } from '../shared/classic-names.ts';

@@ -7,20 +7,20 @@
  */
 
 import { Command, Option } from 'commander';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { parseJson } from '../../base/lib/text/json-syntax.ts';
-import { textProblemLine } from '../../base/lib/text/text.ts';
-import { timeZones } from '../../base/lib/time/template-zones.ts';
-import { dataFromJson } from '../../base/template/data-json.ts';
-import { DEFAULT_TEMPLATES } from '../../base/template/default-texts.ts';
-import { TemplateError } from '../../base/template/errors.ts';
-import type { Source } from '../../base/template/parse/ast.ts';
-import { routeLabelRenderer, routeLabelsIn } from '../../base/template/route-labels.ts';
-import { Templates } from '../../base/template/templates.ts';
-import type { GoValue } from '../../base/template/values.ts';
-import { BadPattern, matchingPaths } from '../../config/files/file-glob.ts';
-import { readConfigText } from '../../config/files/file.ts';
-import { problemText } from '../../config/problems.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { parseJson } from '#base/lib/text/json-syntax.ts';
+import { textProblemLine } from '#base/lib/text/text.ts';
+import { timeZones } from '#base/lib/time/template-zones.ts';
+import { dataFromJson } from '#base/template/data-json.ts';
+import { DEFAULT_TEMPLATES } from '#base/template/default-texts.ts';
+import { TemplateError } from '#base/template/errors.ts';
+import type { Source } from '#base/template/parse/ast.ts';
+import { routeLabelRenderer, routeLabelsIn } from '#base/template/route-labels.ts';
+import { Templates } from '#base/template/templates.ts';
+import type { GoValue } from '#base/template/values.ts';
+import { BadPattern, matchingPaths } from '#config/files/file-glob.ts';
+import { readConfigText } from '#config/files/file.ts';
+import { problemText } from '#config/problems.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 

@@ -5,9 +5,9 @@
  * labels are escaped, so they cannot break either format.
  */
 
-import { counted } from '../../base/lib/text/counted.ts';
-import type { Comparison, TestOutcome } from '../../tools/pipeline-test/compare.ts';
-import type { PipelineTest } from '../../tools/pipeline-test/pipeline-test.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import type { Comparison, TestOutcome } from '#tools/pipeline-test/compare.ts';
+import type { PipelineTest } from '#tools/pipeline-test/pipeline-test.ts';
 import { cellText, tableLines, type Column } from '../shared/render-table.ts';
 
 export const TEST_FORMATS = ['text', 'tap', 'junit'] as const;

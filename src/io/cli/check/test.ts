@@ -6,14 +6,14 @@
  */
 
 import { Command, InvalidArgumentError } from 'commander';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { localTimeIn } from '../../base/lib/time/zone.ts';
-import { problemText } from '../../config/problems.ts';
-import { EntryLimitReached } from '../../replay/what-if/virtual-leader.ts';
-import { compareRun } from '../../tools/pipeline-test/compare.ts';
-import type { TestFile } from '../../tools/pipeline-test/pipeline-test.ts';
-import { readTests } from '../../tools/pipeline-test/read-tests.ts';
-import { runTest } from '../../tools/pipeline-test/run-test.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import { problemText } from '#config/problems.ts';
+import { EntryLimitReached } from '#replay/what-if/virtual-leader.ts';
+import { compareRun } from '#tools/pipeline-test/compare.ts';
+import type { TestFile } from '#tools/pipeline-test/pipeline-test.ts';
+import { readTests } from '#tools/pipeline-test/read-tests.ts';
+import { runTest } from '#tools/pipeline-test/run-test.ts';
 import { POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from '../history/range-options.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';

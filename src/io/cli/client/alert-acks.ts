@@ -7,21 +7,21 @@
 
 import { Command } from 'commander';
 import { z } from 'zod';
-import { labelsFrom } from '../../../commands/labels.ts';
-import { matcherText, type Matcher } from '../../../commands/matchers.ts';
-import { matchesAll } from '../../../projections/fold/state/match/matching.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { durationText } from '../../base/lib/time/durations.ts';
-import { didYouMean } from '../../config/nearest.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { labelsFrom } from '#commands/labels.ts';
+import { matcherText, type Matcher } from '#commands/matchers.ts';
+import { didYouMean } from '#config/nearest.ts';
 import {
   ACK_OPERATIONS,
   type AckAnswer,
   type AckRequest,
   type EscalationAnswer,
-} from '../../service/api/acks.ts';
-import { accessSchema, ADMINISTRATION_OPERATIONS } from '../../service/api/administration.ts';
-import { onCallSchema, SCHEDULE_OPERATIONS } from '../../service/api/schedules.ts';
+} from '#service/api/acks.ts';
+import { accessSchema, ADMINISTRATION_OPERATIONS } from '#service/api/administration.ts';
+import { onCallSchema, SCHEDULE_OPERATIONS } from '#service/api/schedules.ts';
+import { matchesAll } from '#state/match/matching.ts';
 import { ask, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { urlOf } from '../shared/failover.ts';

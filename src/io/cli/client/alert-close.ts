@@ -6,10 +6,10 @@
  */
 
 import { Command } from 'commander';
-import type { Matcher } from '../../../commands/matchers.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { PAGE_OPERATIONS, type CloseRequest } from '../../service/api/pages.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { PAGE_OPERATIONS, type CloseRequest } from '#service/api/pages.ts';
 import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { collectMatchers } from '../shared/label-arguments.ts';

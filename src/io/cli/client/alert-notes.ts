@@ -7,20 +7,20 @@
 
 import { Command } from 'commander';
 import { z } from 'zod';
-import type { Matcher } from '../../../commands/matchers.ts';
-import { ruleRefusal } from '../../../projections/fold/state/fold-rules.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { countedWithCommas } from '../../base/lib/text/counted.ts';
-import { shellQuoted } from '../../base/lib/text/text.ts';
-import { timeText, timeTextIn } from '../../base/lib/time/time-text.ts';
-import { precisionMsOf } from '../../base/ports/noted-incidents.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { countedWithCommas } from '#base/lib/text/counted.ts';
+import { shellQuoted } from '#base/lib/text/text.ts';
+import { timeText, timeTextIn } from '#base/lib/time/time-text.ts';
+import { precisionMsOf } from '#base/ports/noted-incidents.ts';
+import type { Matcher } from '#commands/matchers.ts';
 import {
   ACK_OPERATIONS,
   noteAnswerSchema,
   type NoteRequest,
   type ReassignRequest,
-} from '../../service/api/acks.ts';
-import { STATUS_OPERATIONS, upgradeSchema } from '../../service/api/status.ts';
+} from '#service/api/acks.ts';
+import { STATUS_OPERATIONS, upgradeSchema } from '#service/api/status.ts';
+import { ruleRefusal } from '#state/fold-rules.ts';
 import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { matchersArgument } from '../shared/label-arguments.ts';

@@ -1,10 +1,10 @@
 /** `tocsin alert ls --pending` lists the alerts that are in breach and do not fire yet. */
 
-import type { Matcher } from '../../../commands/matchers.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { numberText } from '../../base/lib/text/evaluation-text.ts';
-import type { PendingAlert } from '../../service/api/notifications.ts';
-import { WATCHED_OPERATIONS } from '../../service/api/watched.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { numberText } from '#base/lib/text/evaluation-text.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import type { PendingAlert } from '#service/api/notifications.ts';
+import { WATCHED_OPERATIONS } from '#service/api/watched.ts';
 import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { filterQuery, labelText } from '../shared/label-arguments.ts';

@@ -1,8 +1,8 @@
 /** Asks a node for what Alertmanager's API cannot say about firing alerts, such as their values. */
 
-import type { Matcher } from '../../../commands/matchers.ts';
-import { ALERT_DETAILS_OPERATIONS, type AlertDetails } from '../../service/api/alert-details.ts';
-import type { QueryOf } from '../../service/api/operation-types.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { ALERT_DETAILS_OPERATIONS, type AlertDetails } from '#service/api/alert-details.ts';
+import type { QueryOf } from '#service/api/operation-types.ts';
 import { ask, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { filterQuery } from '../shared/label-arguments.ts';
 import type { TeamFlags } from './team-option.ts';

@@ -5,15 +5,15 @@
  */
 
 import { Command, Option } from 'commander';
-import { labelsFrom } from '../../../commands/labels.ts';
-import type { Matcher } from '../../../commands/matchers.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { numberText } from '../../base/lib/text/evaluation-text.ts';
-import { intakeHeadline } from '../../base/lib/text/intake-text.ts';
-import type { AckAnswer } from '../../service/api/acks.ts';
-import type { AlertDetails } from '../../service/api/alert-details.ts';
-import type { AlertAnswer, PostedAlert } from '../../service/api/alertmanager.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { numberText } from '#base/lib/text/evaluation-text.ts';
+import { intakeHeadline } from '#base/lib/text/intake-text.ts';
+import { labelsFrom } from '#commands/labels.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import type { AckAnswer } from '#service/api/acks.ts';
+import type { AlertDetails } from '#service/api/alert-details.ts';
+import type { AlertAnswer, PostedAlert } from '#service/api/alertmanager.ts';
 import { API_V2 } from '../shared/api-v2.ts';
 import { ask, askAndPrint, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, withNodeOptions } from '../shared/client.ts';

@@ -2,12 +2,12 @@
  * `tocsin oncall link`, `links` and `revoke` manage the secret URLs from which calendar applications read a schedule.
  */
 
-import { calendarLinkId, tokenOfFileName } from '../../base/lib/calendar-tokens.ts';
+import { calendarLinkId, tokenOfFileName } from '#base/lib/calendar-tokens.ts';
 import {
   CALENDAR_LINK_OPERATIONS,
   type ListedCalendarLink,
   type PostedCalendarLink,
-} from '../../service/api/calendar-links.ts';
+} from '#service/api/calendar-links.ts';
 import { ask, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { listLines, type Column, type Format } from '../shared/render-table.ts';
 import { withLocalTimes } from '../shared/time-flags.ts';

@@ -2,7 +2,7 @@
 
 import { userInfo } from 'node:os';
 import { InvalidArgumentError } from 'commander';
-import { parseDuration } from '../../base/lib/time/durations.ts';
+import { parseDuration } from '#base/lib/time/durations.ts';
 
 export function durationOf(text: string): number {
   const parsed = parseDuration(text);

@@ -4,9 +4,9 @@
  */
 
 import { Command, Option } from 'commander';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { preciseSpanText } from '../../base/lib/time/time-text.ts';
-import { RECEIVER_OPERATIONS, type ReceiverTestAnswer } from '../../service/api/receivers.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { preciseSpanText } from '#base/lib/time/time-text.ts';
+import { RECEIVER_OPERATIONS, type ReceiverTestAnswer } from '#service/api/receivers.ts';
 import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { nodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';

@@ -9,21 +9,21 @@
 
 import { existsSync } from 'node:fs';
 import { z } from 'zod';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { printable } from '#base/lib/text/characters.ts';
+import { counted } from '#base/lib/text/counted.ts';
 import {
   DEFINITION_KINDS,
   definitionKey,
   KINDS,
   NOTIFIED_KINDS,
-} from '../../../commands/config/definitions.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { printable } from '../../base/lib/text/characters.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { jsonOf } from '../../config/files/json.ts';
+} from '#commands/config/definitions.ts';
+import { jsonOf } from '#config/files/json.ts';
 import {
   operationsOfKind,
   type DefinitionKind,
   type doneSchema,
-} from '../../service/api/definitions.ts';
+} from '#service/api/definitions.ts';
 import { ask, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import type { NodeError } from '../shared/node-errors.ts';

@@ -5,15 +5,15 @@
  * resolved. The keys within an item are not validated here; the node does that.
  */
 
-import { definitionKey, singular } from '../../../commands/config/definitions.ts';
-import { quoteMeta } from '../../base/lib/text/quote-meta.ts';
-import { isFields, Scalar, type Path, type Value } from '../../base/schema/tree.ts';
-import { formsOf, typedValue } from '../../config/definitions/tree.ts';
-import { parseYaml, type Fault } from '../../config/files/yaml.ts';
-import { didYouMean } from '../../config/nearest.ts';
-import { byPosition, pathText, problemText, type Problem } from '../../config/problems.ts';
-import { SECTIONS } from '../../config/sections.ts';
-import { DEFINITION_KINDS, type DefinitionKind } from '../../service/api/definitions.ts';
+import { quoteMeta } from '#base/lib/text/quote-meta.ts';
+import { isFields, Scalar, type Path, type Value } from '#base/schema/tree.ts';
+import { definitionKey, singular } from '#commands/config/definitions.ts';
+import { formsOf, typedValue } from '#config/definitions/tree.ts';
+import { parseYaml, type Fault } from '#config/files/yaml.ts';
+import { didYouMean } from '#config/nearest.ts';
+import { byPosition, pathText, problemText, type Problem } from '#config/problems.ts';
+import { SECTIONS } from '#config/sections.ts';
+import { DEFINITION_KINDS, type DefinitionKind } from '#service/api/definitions.ts';
 import { readInput } from '../shared/json-file.ts';
 
 export interface FileItem {

@@ -3,15 +3,15 @@
  * separately.
  */
 
-import { REFERRED_KINDS } from '../../../commands/config/definitions.ts';
-import { labelsFrom, labelsText } from '../../../commands/labels.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { printable } from '../../base/lib/text/characters.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { offsetText } from '../../base/lib/time/time-text.ts';
-import { offsetAt } from '../../base/lib/time/zone.ts';
-import { parseRange, type WrittenRange } from '../../replay/recording/written-range.ts';
-import { PREVIEW_OPERATIONS, type Preview } from '../../service/api/preview.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { printable } from '#base/lib/text/characters.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { offsetText } from '#base/lib/time/time-text.ts';
+import { offsetAt } from '#base/lib/time/zone.ts';
+import { REFERRED_KINDS } from '#commands/config/definitions.ts';
+import { labelsFrom, labelsText } from '#commands/labels.ts';
+import { parseRange, type WrittenRange } from '#replay/recording/written-range.ts';
+import { PREVIEW_OPERATIONS, type Preview } from '#service/api/preview.ts';
 import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { barOn } from '../shared/progress-bar.ts';

@@ -5,14 +5,10 @@
 
 import { Argument, Command } from 'commander';
 import { z } from 'zod';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import {
-  notesText,
-  unknownInstancesText,
-  unmatchedText,
-} from '../../base/lib/text/evaluation-text.ts';
-import { isWarning } from '../../base/lib/text/refusal-text.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { notesText, unknownInstancesText, unmatchedText } from '#base/lib/text/evaluation-text.ts';
+import { isWarning } from '#base/lib/text/refusal-text.ts';
 import {
   checkStatusSchema,
   DEFINITION_KINDS,
@@ -25,7 +21,7 @@ import {
   recipientStatusSchema,
   type DefinitionKind,
   type IntakeStatus,
-} from '../../service/api/definitions.ts';
+} from '#service/api/definitions.ts';
 import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands, withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';

@@ -1,8 +1,8 @@
 /** Splits an import into requests that are small enough for a node, and sends them to `POST /tocsin/v1/import`. */
 
-import { groupBy } from '../../../projections/fold/state/store/collections.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { IMPORT_OPERATIONS, type ImportRequest } from '../../service/api/import.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { IMPORT_OPERATIONS, type ImportRequest } from '#service/api/import.ts';
+import { groupBy } from '#state/store/collections.ts';
 import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
 

@@ -6,8 +6,8 @@
  */
 
 import { Command } from 'commander';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { readStorage } from '../../daemon/app/data/alertmanager-files.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { readStorage } from '#daemon/app/data/alertmanager-files.ts';
 import { printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';

@@ -1,10 +1,10 @@
 /** `tocsin me` shows, tests and changes the channels of the person whose password the command gives. */
 
 import { Argument, Command, Option } from 'commander';
-import { OWN_CHANNEL_TYPES, type OwnChannelType } from '../../../commands/on-call/channel-codes.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import type { AnswerOf } from '../../service/api/operation-types.ts';
-import { ME_OPERATIONS, type OwnChannel, type OwnOverview } from '../../service/api/people/me.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { OWN_CHANNEL_TYPES, type OwnChannelType } from '#commands/on-call/channel-codes.ts';
+import type { AnswerOf } from '#service/api/operation-types.ts';
+import { ME_OPERATIONS, type OwnChannel, type OwnOverview } from '#service/api/people/me.ts';
 import { ask, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';

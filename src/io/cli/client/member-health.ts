@@ -1,8 +1,8 @@
 /** Derives the health of members, and warnings about them, for `tocsin status` and `tocsin members list`. */
 
-import { isMissed } from '../../base/lib/text/failure-tolerance.ts';
-import { mixedAccountsWarnings } from '../../base/lib/text/mixed-accounts.ts';
-import type { NodeStatusAnswer } from '../../service/api/status.ts';
+import { isMissed } from '#base/lib/text/failure-tolerance.ts';
+import { mixedAccountsWarnings } from '#base/lib/text/mixed-accounts.ts';
+import type { NodeStatusAnswer } from '#service/api/status.ts';
 import { cellText } from '../shared/render-table.ts';
 
 type Health = NodeStatusAnswer['members'][number]['health'];

@@ -1,8 +1,8 @@
 /** Words the troubles of members, the state of the majority, and a pending upgrade, for `status` and `members list`. */
 
-import { toleranceSentence, votersOf } from '../../base/lib/text/failure-tolerance.ts';
-import { START_SILENT_MEMBERS } from '../../base/ports/troubles.ts';
-import type { NodeStatusAnswer, TroubleAnswer, UpgradeAnswer } from '../../service/api/status.ts';
+import { toleranceSentence, votersOf } from '#base/lib/text/failure-tolerance.ts';
+import { START_SILENT_MEMBERS } from '#base/ports/troubles.ts';
+import type { NodeStatusAnswer, TroubleAnswer, UpgradeAnswer } from '#service/api/status.ts';
 import { cellText } from '../shared/render-table.ts';
 import { healthOf, type Reported } from './member-health.ts';
 

@@ -8,11 +8,11 @@
 
 import { Command } from 'commander';
 import { z } from 'zod';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { spanText } from '../../base/lib/time/time-text.ts';
-import { ADMINISTRATION_OPERATIONS, finalizedSchema } from '../../service/api/administration.ts';
-import { SENDER_OPERATIONS } from '../../service/api/senders.ts';
-import { memberSchema, STATUS_OPERATIONS } from '../../service/api/status.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { spanText } from '#base/lib/time/time-text.ts';
+import { ADMINISTRATION_OPERATIONS, finalizedSchema } from '#service/api/administration.ts';
+import { SENDER_OPERATIONS } from '#service/api/senders.ts';
+import { memberSchema, STATUS_OPERATIONS } from '#service/api/status.ts';
 import {
   callNode,
   fetchDocument,

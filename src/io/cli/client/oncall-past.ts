@@ -1,11 +1,11 @@
 /** `tocsin oncall who --at TIME` shows who was on call at a past time, also in schedules that were deleted since. */
 
 import { z } from 'zod';
-import { isSameList } from '../../../projections/fold/state/store/collections.ts';
-import { EXIT } from '../../base/exit.ts';
-import { timeText } from '../../base/lib/time/time-text.ts';
-import { SCHEDULE_OPERATIONS, type OnCallNow } from '../../service/api/schedules.ts';
-import { unknownName } from '../../service/queries/on-call/schedules.ts';
+import { EXIT } from '#base/exit.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { SCHEDULE_OPERATIONS, type OnCallNow } from '#service/api/schedules.ts';
+import { unknownName } from '#service/queries/on-call/schedules.ts';
+import { isSameList } from '#state/store/collections.ts';
 import { ask, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { withAnswer } from '../shared/node-operations.ts';
 import type { TimeFlag } from '../shared/time-flags.ts';

@@ -5,13 +5,12 @@
 
 import { Command, Option } from 'commander';
 import { z } from 'zod';
-import type { Roster } from '../../../projections/fold/alerting/on-call/schedules/shifts.ts';
-import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { DAY_MS } from '../../base/lib/time/durations.ts';
-import { timeTextIn } from '../../base/lib/time/time-text.ts';
-import { localTimeIn } from '../../base/lib/time/zone.ts';
-import { problemText } from '../../config/problems.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { DAY_MS } from '#base/lib/time/durations.ts';
+import { timeTextIn } from '#base/lib/time/time-text.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import { problemText } from '#config/problems.ts';
+import type { Roster } from '#fold/alerting/on-call/schedules/shifts.ts';
 import {
   onCallNowSchema,
   onCallSchema,
@@ -20,13 +19,14 @@ import {
   type ListedShift,
   type OnCallNow,
   type PostedOverride,
-} from '../../service/api/schedules.ts';
+} from '#service/api/schedules.ts';
 import {
   onCallNow,
   shiftJson,
   shiftsBetween,
   unknownName,
-} from '../../service/queries/on-call/schedules.ts';
+} from '#service/queries/on-call/schedules.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
 import { ask, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands } from '../shared/client.ts';
 import type { CommandIo } from '../shared/command-io.ts';
@@ -353,7 +353,7 @@ async function fileShifts(
 
 async function rostersIn(file: string): Promise<NodeResponse<readonly Roster[]>> {
   // The configuration reader is imported only here, because loading it takes longer than a request to a node.
-  const { readConfigFile } = await import('../../config/files/file.ts');
+  const { readConfigFile } = await import('#config/files/file.ts');
   const read = await readConfigFile({ file, classicNames: false });
   if (!read.ok) return rejected(read.problems.map(problemText).join('\nerror: '));
   const { config } = read.command;

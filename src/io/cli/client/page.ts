@@ -6,8 +6,8 @@
 
 import { Command } from 'commander';
 import { z } from 'zod';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { PAGE_OPERATIONS, type PageRequest } from '../../service/api/pages.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { PAGE_OPERATIONS, type PageRequest } from '#service/api/pages.ts';
 import { ask, askAndPrint, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';

@@ -2,7 +2,7 @@
 
 import { Command } from 'commander';
 import { z } from 'zod';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
 import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { nodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';

@@ -8,20 +8,17 @@
 import { createReadStream } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { Command } from 'commander';
-import type { StatePage } from '../../../projections/fold/state/tables/snapshot-pages.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { timeTextIn } from '../../base/lib/time/time-text.ts';
-import {
-  createRestoredCluster,
-  type RestoredCluster,
-} from '../../daemon/app/data/restored-cluster.ts';
-import { restoreJournal } from '../../daemon/app/journal/backups.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { timeTextIn } from '#base/lib/time/time-text.ts';
+import { createRestoredCluster, type RestoredCluster } from '#daemon/app/data/restored-cluster.ts';
+import { restoreJournal } from '#daemon/app/journal/backups.ts';
+import type { StatePage } from '#state/tables/snapshot-pages.ts';
 import {
   BackupDamaged,
   readBackup,
   type BackupHead,
   type BackupPart,
-} from '../../storage/disk/backup-format.ts';
+} from '#storage/disk/backup-format.ts';
 import { CommandFailed } from '../shared/command-failed.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { fillDirectory, requireEmpty } from '../shared/fill-directory.ts';

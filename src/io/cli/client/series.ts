@@ -7,15 +7,15 @@
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { Command } from 'commander';
-import { labelsFrom } from '../../../commands/labels.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { counted } from '../../base/lib/text/counted.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { labelsFrom } from '#commands/labels.ts';
 import {
   FORGETTING_OPERATIONS,
   NEEDS_CONFIRMATION,
   type ForgottenAnswer,
-} from '../../service/api/forgetting.ts';
-import { alertName } from '../../service/queries/wording/names.ts';
+} from '#service/api/forgetting.ts';
+import { alertName } from '#service/queries/wording/names.ts';
 import { ask, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';

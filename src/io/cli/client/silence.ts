@@ -8,12 +8,12 @@
 import { randomUUID } from 'node:crypto';
 import { Command, Option } from 'commander';
 import { z } from 'zod';
-import { matcherText, type Matcher } from '../../../commands/matchers.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { authorText } from '../../base/lib/text/author-text.ts';
-import { HOUR_MS } from '../../base/lib/time/durations.ts';
-import type { PostedSilence, SilenceAnswer } from '../../service/api/alertmanager.ts';
-import { importSchema } from '../../service/api/import.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { authorText } from '#base/lib/text/author-text.ts';
+import { HOUR_MS } from '#base/lib/time/durations.ts';
+import { matcherText, type Matcher } from '#commands/matchers.ts';
+import type { PostedSilence, SilenceAnswer } from '#service/api/alertmanager.ts';
+import { importSchema } from '#service/api/import.ts';
 import { API_V2 } from '../shared/api-v2.ts';
 import { ask, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands } from '../shared/client.ts';

@@ -3,8 +3,8 @@
  * used.
  */
 
-import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
-import { RULE_OPERATIONS, type RuleAnswer } from '../../service/api/rules.ts';
+import { RULE_OPERATIONS, type RuleAnswer } from '#service/api/rules.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 import { ask, type NodeFlags } from '../shared/ask-node.ts';
 
 type LabelMap = Readonly<Record<string, string>>;

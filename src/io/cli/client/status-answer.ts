@@ -1,7 +1,7 @@
 /** Asks a node or another member for its status, for `tocsin status` and `tocsin members`. */
 
 import { z } from 'zod';
-import { memberSchema, nodeStatusSchema, STATUS_OPERATIONS } from '../../service/api/status.ts';
+import { memberSchema, nodeStatusSchema, STATUS_OPERATIONS } from '#service/api/status.ts';
 import { fetchDocument, flagsForMember, type Fetched, type NodeFlags } from '../shared/ask-node.ts';
 import { withAnswer } from '../shared/node-operations.ts';
 import { withLocalTimes } from '../shared/time-flags.ts';

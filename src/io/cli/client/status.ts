@@ -7,14 +7,14 @@
  */
 
 import { Command } from 'commander';
-import { shardText } from '../../../projections/fold/state/match/ownership.ts';
-import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
-import { replacementWarnings } from '../../../projections/views/replacement-warnings.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { unreachedText } from '../../base/lib/text/failure-text.ts';
-import { MINUTE_MS } from '../../base/lib/time/durations.ts';
-import { RULE_OPERATIONS } from '../../service/api/rules.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { unreachedText } from '#base/lib/text/failure-text.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
+import { RULE_OPERATIONS } from '#service/api/rules.ts';
+import { shardText } from '#state/match/ownership.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { replacementWarnings } from '#views/replacement-warnings.ts';
 import type { Fetched, NodeFlags } from '../shared/ask-node.ts';
 import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';

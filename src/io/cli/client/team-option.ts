@@ -2,9 +2,9 @@
 
 import { Option } from 'commander';
 import { z } from 'zod';
-import { EXIT } from '../../base/exit.ts';
-import { didYouMean } from '../../config/nearest.ts';
-import { operationsOfKind } from '../../service/api/definitions.ts';
+import { EXIT } from '#base/exit.ts';
+import { didYouMean } from '#config/nearest.ts';
+import { operationsOfKind } from '#service/api/definitions.ts';
 import { ask, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { withAnswer } from '../shared/node-operations.ts';
 

@@ -6,8 +6,8 @@ import {
   causesOf,
   isOnCall,
   type SharedCause,
-} from '../../base/lib/text/shared-causes.ts';
-import type { Unreachable } from '../../service/api/unreachable.ts';
+} from '#base/lib/text/shared-causes.ts';
+import type { Unreachable } from '#service/api/unreachable.ts';
 import { cellText } from '../shared/render-table.ts';
 
 /** Returns a short summary for a table cell. */

@@ -1,9 +1,9 @@
 /** Names the most urgent alerts of a node, for `tocsin status`. */
 
 import { z } from 'zod';
-import { labelsFrom } from '../../../commands/labels.ts';
-import { intakeProblem, isNamedBySummary } from '../../base/lib/text/intake-text.ts';
-import { ALERT_OPERATIONS, alertSchema } from '../../service/api/alertmanager.ts';
+import { intakeProblem, isNamedBySummary } from '#base/lib/text/intake-text.ts';
+import { labelsFrom } from '#commands/labels.ts';
+import { ALERT_OPERATIONS, alertSchema } from '#service/api/alertmanager.ts';
 import { ask, type NodeFlags } from '../shared/ask-node.ts';
 import { withAnswer } from '../shared/node-operations.ts';
 import { cellText } from '../shared/render-table.ts';

@@ -1,14 +1,14 @@
 /** Turns the argument `alert` of a history tool, which may be any words from a page or a list, into a selector. */
 
 import { Argument, InvalidArgumentError } from 'commander';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { printable } from '../../base/lib/text/characters.ts';
-import { shellQuoted } from '../../base/lib/text/text.ts';
-import { findingsOf } from '../../replay/reader/findings.ts';
-import type { Range } from '../../replay/recording/point.ts';
-import type { Recording } from '../../replay/recording/recording.ts';
-import { isSelector, parseAlertQuery } from '../../replay/timeline/alert-filter.ts';
-import { AlertSearch, SELECTORS_MAX } from '../../replay/timeline/alert-search.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { printable } from '#base/lib/text/characters.ts';
+import { shellQuoted } from '#base/lib/text/text.ts';
+import { findingsOf } from '#replay/reader/findings.ts';
+import type { Range } from '#replay/recording/point.ts';
+import type { Recording } from '#replay/recording/recording.ts';
+import { isSelector, parseAlertQuery } from '#replay/timeline/alert-filter.ts';
+import { AlertSearch, SELECTORS_MAX } from '#replay/timeline/alert-search.ts';
 import type { Terminal } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { sentenceOf } from './range-options.ts';

@@ -4,8 +4,8 @@
  */
 
 import { Command, InvalidArgumentError } from 'commander';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { HISTORY_OPERATIONS, toolLineSchema } from '../../service/api/history.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { HISTORY_OPERATIONS, toolLineSchema } from '#service/api/history.ts';
 import { credentialsHint, readNodeFlags } from '../shared/client.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { askInTurn, type NodeFlags } from '../shared/failover.ts';

@@ -1,16 +1,16 @@
 /** Formats and compares the definitions that the API owns, for `tocsin config show` and `tocsin config diff`. */
 
 import { stringify } from 'yaml';
-import { definitionKey, singular } from '../../../commands/config/definitions.ts';
-import { isSameData } from '../../../projections/fold/state/store/collections.ts';
-import { redactSecrets } from '../../config/redact.ts';
+import { definitionKey, singular } from '#commands/config/definitions.ts';
+import { redactSecrets } from '#config/redact.ts';
 import {
   definitionsIn,
   sectionsOf,
   type Put,
   type WithDefinitions,
-} from '../../replay/recording/definitions.ts';
-import { definitionChanges } from '../../replay/timeline/configuration-changes.ts';
+} from '#replay/recording/definitions.ts';
+import { definitionChanges } from '#replay/timeline/configuration-changes.ts';
+import { isSameData } from '#state/store/collections.ts';
 
 export const DEFINITIONS_UNKNOWN = 'the definitions of the API are not known: entries are missing';
 

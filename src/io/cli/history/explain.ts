@@ -6,26 +6,17 @@
  */
 
 import { Command } from 'commander';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { findingsOf } from '../../replay/reader/findings.ts';
-import { outageNotes } from '../../replay/reader/outages.ts';
-import type { Range } from '../../replay/recording/point.ts';
-import type { Recording } from '../../replay/recording/recording.ts';
-import { collectStories, explain } from '../../replay/story/explain.ts';
-import {
-  overviewRows,
-  storyMarkdown,
-  storyText,
-  noStoryLines,
-} from '../../replay/story/story-text.ts';
-import {
-  isSelector,
-  parseAlertQuery,
-  type AlertQuery,
-} from '../../replay/timeline/alert-filter.ts';
-import type { Stories, Story } from '../../service/api/stories.ts';
-import { integrationName } from '../../service/queries/wording/names.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { findingsOf } from '#replay/reader/findings.ts';
+import { outageNotes } from '#replay/reader/outages.ts';
+import type { Range } from '#replay/recording/point.ts';
+import type { Recording } from '#replay/recording/recording.ts';
+import { collectStories, explain } from '#replay/story/explain.ts';
+import { overviewRows, storyMarkdown, storyText, noStoryLines } from '#replay/story/story-text.ts';
+import { isSelector, parseAlertQuery, type AlertQuery } from '#replay/timeline/alert-filter.ts';
+import type { Stories, Story } from '#service/api/stories.ts';
+import { integrationName } from '#service/queries/wording/names.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { valueOf } from '../shared/flag-values.ts';
 import { wrapLine } from '../shared/render-cells.ts';

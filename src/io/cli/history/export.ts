@@ -7,18 +7,18 @@
  */
 
 import { Command, Option } from 'commander';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { VERSION } from '../../base/version.ts';
-import { readConfig } from '../../config/read.ts';
-import { exportRange } from '../../replay/export/export.ts';
-import { NotExported } from '../../replay/export/not-exported.ts';
-import type { ReadFile } from '../../replay/export/redact/context.ts';
-import { Pseudonyms } from '../../replay/export/redact/pseudonyms.ts';
-import { RealNames } from '../../replay/export/redact/real-names.ts';
-import { Redaction } from '../../replay/export/redact/redaction.ts';
-import type { Range } from '../../replay/recording/point.ts';
-import type { Recording } from '../../replay/recording/recording.ts';
-import type { WrittenRange } from '../../replay/recording/written-range.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { VERSION } from '#base/version.ts';
+import { readConfig } from '#config/read.ts';
+import { exportRange } from '#replay/export/export.ts';
+import { NotExported } from '#replay/export/not-exported.ts';
+import type { ReadFile } from '#replay/export/redact/context.ts';
+import { Pseudonyms } from '#replay/export/redact/pseudonyms.ts';
+import { RealNames } from '#replay/export/redact/real-names.ts';
+import { Redaction } from '#replay/export/redact/redaction.ts';
+import type { Range } from '#replay/recording/point.ts';
+import type { Recording } from '#replay/recording/recording.ts';
+import type { WrittenRange } from '#replay/recording/written-range.ts';
 import { CommandFailed } from '../shared/command-failed.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { fillDirectory } from '../shared/fill-directory.ts';

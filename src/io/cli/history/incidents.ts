@@ -5,17 +5,17 @@
  */
 
 import { Command } from 'commander';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { incidentColumns } from '../../replay/incidents/columns.ts';
-import { parseSearchTerms, type SearchTerms } from '../../replay/incidents/search-terms.ts';
-import { searchIncidents } from '../../replay/incidents/search.ts';
-import { findingsOf } from '../../replay/reader/findings.ts';
-import { outageNotes } from '../../replay/reader/outages.ts';
-import type { Range } from '../../replay/recording/point.ts';
-import type { Recording } from '../../replay/recording/recording.ts';
-import { readTeam } from '../../replay/review/team-filter.ts';
-import { parseAlertQuery } from '../../replay/timeline/alert-filter.ts';
-import type { IncidentAnswer } from '../../service/api/incidents.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { incidentColumns } from '#replay/incidents/columns.ts';
+import { parseSearchTerms, type SearchTerms } from '#replay/incidents/search-terms.ts';
+import { searchIncidents } from '#replay/incidents/search.ts';
+import { findingsOf } from '#replay/reader/findings.ts';
+import { outageNotes } from '#replay/reader/outages.ts';
+import type { Range } from '#replay/recording/point.ts';
+import type { Recording } from '#replay/recording/recording.ts';
+import { readTeam } from '#replay/review/team-filter.ts';
+import { parseAlertQuery } from '#replay/timeline/alert-filter.ts';
+import type { IncidentAnswer } from '#service/api/incidents.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { valueOf } from '../shared/flag-values.ts';
 import { Output } from '../shared/render-output.ts';

@@ -1,8 +1,8 @@
 /** Words the command `flush` for the table of `tocsin log`, and finds the commands that this table leaves out. */
 
-import type { Muted, Verdict } from '../../../commands/notifications/decisions.ts';
-import type { CommandRow } from '../../replay/entries/entry-rows.ts';
-import { groupName, readableReason, reasonText } from '../../service/queries/wording/names.ts';
+import type { Muted, Verdict } from '#commands/notifications/decisions.ts';
+import type { CommandRow } from '#replay/entries/entry-rows.ts';
+import { groupName, readableReason, reasonText } from '#service/queries/wording/names.ts';
 
 /** The fields of a flush that `shown-fields.ts` lists, as far as they are worded here. */
 interface ShownFlush {

@@ -1,8 +1,8 @@
 /** Formats the rows of `tocsin log`. Every format is streamed, so memory does not grow with the range. */
 
-import { csvHead, csvLine } from '../../base/lib/text/csv.ts';
-import { timeOrNull, timeTextIn } from '../../base/lib/time/time-text.ts';
-import type { CommandRow, ReadingRow } from '../../replay/entries/entry-rows.ts';
+import { csvHead, csvLine } from '#base/lib/text/csv.ts';
+import { timeOrNull, timeTextIn } from '#base/lib/time/time-text.ts';
+import type { CommandRow, ReadingRow } from '#replay/entries/entry-rows.ts';
 import {
   fitLine,
   markdownHead,

@@ -4,21 +4,21 @@
  */
 
 import { Command } from 'commander';
-import { globMatches, parseGlob } from '../../../projections/fold/state/match/glob.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { countedWithCommas } from '../../base/lib/text/counted.ts';
-import { shellQuoted } from '../../base/lib/text/text.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { countedWithCommas } from '#base/lib/text/counted.ts';
+import { shellQuoted } from '#base/lib/text/text.ts';
 import {
   commandRows,
   ReadingRows,
   ROW_KINDS,
   type CommandRow,
   type ReadingRow,
-} from '../../replay/entries/entry-rows.ts';
-import { EntryScan } from '../../replay/entries/entry-scan.ts';
-import type { Range } from '../../replay/recording/point.ts';
-import type { Recording } from '../../replay/recording/recording.ts';
+} from '#replay/entries/entry-rows.ts';
+import { EntryScan } from '#replay/entries/entry-scan.ts';
+import type { Range } from '#replay/recording/point.ts';
+import type { Recording } from '#replay/recording/recording.ts';
+import { globMatches, parseGlob } from '#state/match/glob.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { valueOf } from '../shared/flag-values.ts';
 import { Output } from '../shared/render-output.ts';

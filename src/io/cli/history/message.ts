@@ -6,20 +6,20 @@
  */
 
 import { Command, InvalidArgumentError } from 'commander';
-import { definitionKey } from '../../../commands/config/definitions.ts';
-import { isWaitingForBundle } from '../../../projections/fold/alerting/bundles/bundles.ts';
-import type { Notification, State } from '../../../projections/fold/state/state.ts';
-import { entries, get } from '../../../projections/fold/state/store/table.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { timeText } from '../../base/lib/time/time-text.ts';
-import type { RenderedMessage } from '../../base/ports/notifier.ts';
-import { recordedMessage } from '../../daemon/app/history/recorded-message.ts';
-import { entryUpTo } from '../../replay/recording/range.ts';
-import { recordedState, type Recording } from '../../replay/recording/recording.ts';
-import { Replay } from '../../replay/recording/run.ts';
-import { stateAt, whyUnknown, type StateAt } from '../../replay/recording/state-at.ts';
-import { contextText } from '../../service/queries/wording/names.ts';
-import { PageHashes } from '../../storage/snapshots/root.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import type { RenderedMessage } from '#base/ports/notifier.ts';
+import { definitionKey } from '#commands/config/definitions.ts';
+import { recordedMessage } from '#daemon/app/history/recorded-message.ts';
+import { isWaitingForBundle } from '#fold/alerting/bundles/bundles.ts';
+import { entryUpTo } from '#replay/recording/range.ts';
+import { recordedState, type Recording } from '#replay/recording/recording.ts';
+import { Replay } from '#replay/recording/run.ts';
+import { stateAt, whyUnknown, type StateAt } from '#replay/recording/state-at.ts';
+import { contextText } from '#service/queries/wording/names.ts';
+import type { Notification, State } from '#state/state.ts';
+import { entries, get } from '#state/store/table.ts';
+import { PageHashes } from '#storage/snapshots/root.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { outputOption } from '../shared/render-table.ts';

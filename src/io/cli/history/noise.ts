@@ -6,17 +6,17 @@
  */
 
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { secondsCell } from '../../base/lib/text/csv.ts';
-import { durationText } from '../../base/lib/time/durations.ts';
-import { preciseSpanText, spanText } from '../../base/lib/time/time-text.ts';
-import { Noise, NOISE_NEEDS, type NoiseRow } from '../../replay/noise.ts';
-import { findingsOf } from '../../replay/reader/findings.ts';
-import { outageNotes } from '../../replay/reader/outages.ts';
-import { HistoryReader } from '../../replay/reader/reader.ts';
-import type { Range } from '../../replay/recording/point.ts';
-import type { Recording } from '../../replay/recording/recording.ts';
-import { readTeam } from '../../replay/review/team-filter.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { secondsCell } from '#base/lib/text/csv.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { preciseSpanText, spanText } from '#base/lib/time/time-text.ts';
+import { Noise, NOISE_NEEDS, type NoiseRow } from '#replay/noise.ts';
+import { findingsOf } from '#replay/reader/findings.ts';
+import { outageNotes } from '#replay/reader/outages.ts';
+import { HistoryReader } from '#replay/reader/reader.ts';
+import type { Range } from '#replay/recording/point.ts';
+import type { Recording } from '#replay/recording/recording.ts';
+import { readTeam } from '#replay/review/team-filter.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';

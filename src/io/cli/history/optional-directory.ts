@@ -3,12 +3,12 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { Command } from 'commander';
-import { EXIT } from '../../base/exit.ts';
-import { escapedLine } from '../../base/lib/text/characters.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { shellQuoted } from '../../base/lib/text/text.ts';
-import { parseTime } from '../../base/lib/time/written-time.ts';
-import { parsePoint } from '../../replay/recording/point.ts';
+import { EXIT } from '#base/exit.ts';
+import { escapedLine } from '#base/lib/text/characters.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { shellQuoted } from '#base/lib/text/text.ts';
+import { parseTime } from '#base/lib/time/written-time.ts';
+import { parsePoint } from '#replay/recording/point.ts';
 import { beforeArguments } from '../shared/aliases.ts';
 import type { CommandIo } from '../shared/command-io.ts';
 import { historyNodeOptions } from '../shared/node-address.ts';

@@ -2,8 +2,8 @@
  * Validates a receiver name from the command line. Otherwise a misspelt name would look like a receiver without events.
  */
 
-import { integrationKey } from '../../../commands/config/config.ts';
-import type { AlertingState } from '../../../projections/fold/state/state.ts';
+import { integrationKey } from '#commands/config/config.ts';
+import type { AlertingState } from '#state/state.ts';
 
 /**
  * Returns an error message if `asked` names neither a receiver nor an integration in the configuration of any of

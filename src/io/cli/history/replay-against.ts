@@ -6,30 +6,25 @@
  * only if both logs are complete and have the same notifications.
  */
 
-import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../commands/input/intakes.ts';
-import { labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
-import type { Muted } from '../../../commands/notifications/decisions.ts';
-import { isShadowCluster } from '../../../log/cluster-id.ts';
-import { epochOf } from '../../../log/epoch.ts';
-import { labelsObject } from '../../../projections/views/views.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { durationText } from '../../base/lib/time/durations.ts';
-import { preciseSpanText, spanText, timeText } from '../../base/lib/time/time-text.ts';
-import {
-  compare,
-  LATE_MS_MAX,
-  type Comparison,
-  type Difference,
-} from '../../replay/against/compare.ts';
-import { Decisions, type Decision } from '../../replay/against/decisions.ts';
-import { alertsOnlyIn, type Content, type Span } from '../../replay/messages/message.ts';
-import { endOf } from '../../replay/recording/range.ts';
-import { openRecording, type Recording } from '../../replay/recording/recording.ts';
-import { Replay } from '../../replay/recording/run.ts';
-import { AlertFilter, type AlertQuery } from '../../replay/timeline/alert-filter.ts';
-import { reasonWithoutRecovery } from '../../service/queries/wording/endings.ts';
-import { alertName, readableReason } from '../../service/queries/wording/names.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { preciseSpanText, spanText, timeText } from '#base/lib/time/time-text.ts';
+import { INTAKE_ID_LABEL, INTAKE_LABEL } from '#commands/input/intakes.ts';
+import { labelsText, labelValue, type Labels } from '#commands/labels.ts';
+import type { Muted } from '#commands/notifications/decisions.ts';
+import { isShadowCluster } from '#log/cluster-id.ts';
+import { epochOf } from '#log/epoch.ts';
+import { compare, LATE_MS_MAX, type Comparison, type Difference } from '#replay/against/compare.ts';
+import { Decisions, type Decision } from '#replay/against/decisions.ts';
+import { alertsOnlyIn, type Content, type Span } from '#replay/messages/message.ts';
+import { endOf } from '#replay/recording/range.ts';
+import { openRecording, type Recording } from '#replay/recording/recording.ts';
+import { Replay } from '#replay/recording/run.ts';
+import { AlertFilter, type AlertQuery } from '#replay/timeline/alert-filter.ts';
+import { reasonWithoutRecovery } from '#service/queries/wording/endings.ts';
+import { alertName, readableReason } from '#service/queries/wording/names.ts';
+import { labelsObject } from '#views/views.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { fitLine } from '../shared/render-cells.ts';
 import { Output } from '../shared/render-output.ts';

@@ -1,8 +1,8 @@
 /** The schemas of the JSON documents that `tocsin replay` and `tocsin log` print. */
 
 import { z } from 'zod';
-import { EVENT_SCHEMAS } from '../../replay/timeline/timeline-event.ts';
-import { labels, optionalTime, time } from '../../service/api/common-schemas.ts';
+import { EVENT_SCHEMAS } from '#replay/timeline/timeline-event.ts';
+import { labels, optionalTime, time } from '#service/api/common-schemas.ts';
 
 const fingerprints = z.array(z.string()).readonly();
 

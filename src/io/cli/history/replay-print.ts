@@ -4,17 +4,17 @@
  * All formats are streamed: the first lines are printed before the replay ends, and memory does not grow with the log.
  */
 
-import { csvHead, csvLine } from '../../base/lib/text/csv.ts';
-import { timeTextIn } from '../../base/lib/time/time-text.ts';
-import { eventJson } from '../../replay/timeline/event-json.ts';
-import { collapseRepeats, type Repeated } from '../../replay/timeline/repeats.ts';
-import type { TableRow } from '../../replay/timeline/table-rows.ts';
+import { csvHead, csvLine } from '#base/lib/text/csv.ts';
+import { timeTextIn } from '#base/lib/time/time-text.ts';
+import { eventJson } from '#replay/timeline/event-json.ts';
+import { collapseRepeats, type Repeated } from '#replay/timeline/repeats.ts';
+import type { TableRow } from '#replay/timeline/table-rows.ts';
 import {
   detailText,
   whoText,
   type EventKind,
   type TimelineEvent,
-} from '../../replay/timeline/timeline-event.ts';
+} from '#replay/timeline/timeline-event.ts';
 import { markdownHead, markdownLine, splitTime, WIDTH_MIN } from '../shared/render-cells.ts';
 import { cellText, type Format } from '../shared/render-table.ts';
 import { padToWidth, prefixOf, widthOf } from '../shared/render-width.ts';

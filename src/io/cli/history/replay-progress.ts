@@ -5,11 +5,11 @@
  * from the files of the journal.
  */
 
-import { withCommas } from '../../base/lib/text/counted.ts';
-import { durationText, MINUTE_MS, SECOND_MS } from '../../base/lib/time/durations.ts';
-import type { Point } from '../../replay/recording/point.ts';
-import type { Recording } from '../../replay/recording/recording.ts';
-import type { ToolProgress } from '../../service/api/history.ts';
+import { withCommas } from '#base/lib/text/counted.ts';
+import { durationText, MINUTE_MS, SECOND_MS } from '#base/lib/time/durations.ts';
+import type { Point } from '#replay/recording/point.ts';
+import type { Recording } from '#replay/recording/recording.ts';
+import type { ToolProgress } from '#service/api/history.ts';
 import { barOn, type Bar, type BarStream } from '../shared/progress-bar.ts';
 
 /** An index of the log, with a time. */

@@ -1,21 +1,21 @@
 /** Chooses whether the log or the journal answers `tocsin replay`, and gives both sources the same form. */
 
-import { counted, countedWithCommas } from '../../base/lib/text/counted.ts';
-import type { Findings } from '../../replay/reader/findings.ts';
+import { counted, countedWithCommas } from '#base/lib/text/counted.ts';
+import type { Findings } from '#replay/reader/findings.ts';
 import {
   JournalTimeline,
   type LeftOut,
   type TimelineQuestion,
-} from '../../replay/reader/journal-timeline.ts';
-import { Outages } from '../../replay/reader/outages.ts';
-import { stretchesIn } from '../../replay/reader/plan.ts';
-import { isLongFold, reachesBeyondLog } from '../../replay/reader/sources.ts';
-import type { Range } from '../../replay/recording/point.ts';
-import type { Recording } from '../../replay/recording/recording.ts';
-import { Replay } from '../../replay/recording/run.ts';
-import type { Unknown } from '../../replay/recording/unknown.ts';
-import type { TimelineSource } from '../../replay/timeline/timeline-source.ts';
-import type { Outage } from '../../service/api/common-schemas.ts';
+} from '#replay/reader/journal-timeline.ts';
+import { Outages } from '#replay/reader/outages.ts';
+import { stretchesIn } from '#replay/reader/plan.ts';
+import { isLongFold, reachesBeyondLog } from '#replay/reader/sources.ts';
+import type { Range } from '#replay/recording/point.ts';
+import type { Recording } from '#replay/recording/recording.ts';
+import { Replay } from '#replay/recording/run.ts';
+import type { Unknown } from '#replay/recording/unknown.ts';
+import type { TimelineSource } from '#replay/timeline/timeline-source.ts';
+import type { Outage } from '#service/api/common-schemas.ts';
 import type { Summary } from './replay-print.ts';
 import { summaryOf } from './replay-summary.ts';
 

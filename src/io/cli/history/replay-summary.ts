@@ -4,15 +4,15 @@
  */
 
 import { Option } from 'commander';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { countedWithCommas, withCommas } from '../../base/lib/text/counted.ts';
-import { timeOrNull, timeText } from '../../base/lib/time/time-text.ts';
-import { leftOutSentences } from '../../replay/journal/left-out-breaches.ts';
-import type { Findings } from '../../replay/reader/findings.ts';
-import type { Tally } from '../../replay/recording/fold.ts';
-import type { Difference, Origin, RowDifference } from '../../replay/recording/proof.ts';
-import type { Unknown } from '../../replay/recording/unknown.ts';
-import { unknownText } from '../../replay/timeline/unknown-events.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { countedWithCommas, withCommas } from '#base/lib/text/counted.ts';
+import { timeOrNull, timeText } from '#base/lib/time/time-text.ts';
+import { leftOutSentences } from '#replay/journal/left-out-breaches.ts';
+import type { Findings } from '#replay/reader/findings.ts';
+import type { Tally } from '#replay/recording/fold.ts';
+import type { Difference, Origin, RowDifference } from '#replay/recording/proof.ts';
+import type { Unknown } from '#replay/recording/unknown.ts';
+import { unknownText } from '#replay/timeline/unknown-events.ts';
 import { cellText } from '../shared/render-table.ts';
 import { truncateToWidth } from '../shared/render-width.ts';
 import type { Summary } from './replay-print.ts';

@@ -10,30 +10,30 @@
  */
 
 import { Command } from 'commander';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { parseDuration } from '../../base/lib/time/durations.ts';
-import { localTimeIn } from '../../base/lib/time/zone.ts';
-import { outageNotes } from '../../replay/reader/outages.ts';
-import type { Range } from '../../replay/recording/point.ts';
-import type { Recording } from '../../replay/recording/recording.ts';
-import type { WrittenRange } from '../../replay/recording/written-range.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { parseDuration } from '#base/lib/time/durations.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import { outageNotes } from '#replay/reader/outages.ts';
+import type { Range } from '#replay/recording/point.ts';
+import type { Recording } from '#replay/recording/recording.ts';
+import type { WrittenRange } from '#replay/recording/written-range.ts';
 import {
   parseAlertOrSeries,
   parseAlertQuery,
   AlertFilter,
   type AlertQuery,
-} from '../../replay/timeline/alert-filter.ts';
+} from '#replay/timeline/alert-filter.ts';
 import {
   isNeverHidden,
   isShown,
   parseCause,
   parseEventKinds,
   type EventFilter,
-} from '../../replay/timeline/event-filter.ts';
-import { withIntervals } from '../../replay/timeline/interval-events.ts';
-import { tableRows } from '../../replay/timeline/table-rows.ts';
-import type { TimelineEvent } from '../../replay/timeline/timeline-event.ts';
-import { causeName } from '../../service/queries/wording/names.ts';
+} from '#replay/timeline/event-filter.ts';
+import { withIntervals } from '#replay/timeline/interval-events.ts';
+import { tableRows } from '#replay/timeline/table-rows.ts';
+import type { TimelineEvent } from '#replay/timeline/timeline-event.ts';
+import { causeName } from '#service/queries/wording/names.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { valueOf } from '../shared/flag-values.ts';
 import { Output } from '../shared/render-output.ts';

@@ -3,7 +3,7 @@
 import { constants } from 'node:fs';
 import { access, realpath, rename, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
 import type { Output } from '../shared/render-output.ts';
 import { withCleanup } from '../shared/unfinished.ts';
 

@@ -3,8 +3,8 @@
  */
 
 import { open } from 'node:fs/promises';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { decodeText, textProblemLine } from '../../base/lib/text/text.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { decodeText, textProblemLine } from '#base/lib/text/text.ts';
 
 /** The maximum size of the notes, about ten thousand words. It keeps a report below half a megabyte. */
 const NOTES_BYTES_MAX = 64 * 1024;

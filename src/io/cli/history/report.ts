@@ -6,21 +6,21 @@
  */
 
 import { Command, Option } from 'commander';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { good } from '../../base/lib/parsed.ts';
-import { localTimeIn } from '../../base/lib/time/zone.ts';
-import { VERSION } from '../../base/version.ts';
-import { redactSecrets } from '../../config/redact.ts';
-import { INTEGRATION_TYPES } from '../../config/sections/receivers.ts';
-import { findingsOf } from '../../replay/reader/findings.ts';
-import type { Range } from '../../replay/recording/point.ts';
-import type { Recording } from '../../replay/recording/recording.ts';
-import type { WrittenRange } from '../../replay/recording/written-range.ts';
-import { htmlOf } from '../../replay/report/html.ts';
-import { jsonOf } from '../../replay/report/json.ts';
-import { markdownOf } from '../../replay/report/markdown.ts';
-import { reportOf, type Report } from '../../replay/report/report.ts';
-import { sheetOf } from '../../replay/report/sheet.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { good } from '#base/lib/parsed.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import { VERSION } from '#base/version.ts';
+import { redactSecrets } from '#config/redact.ts';
+import { INTEGRATION_TYPES } from '#config/sections/receivers.ts';
+import { findingsOf } from '#replay/reader/findings.ts';
+import type { Range } from '#replay/recording/point.ts';
+import type { Recording } from '#replay/recording/recording.ts';
+import type { WrittenRange } from '#replay/recording/written-range.ts';
+import { htmlOf } from '#replay/report/html.ts';
+import { jsonOf } from '#replay/report/json.ts';
+import { markdownOf } from '#replay/report/markdown.ts';
+import { reportOf, type Report } from '#replay/report/report.ts';
+import { sheetOf } from '#replay/report/sheet.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { notEmpty } from '../shared/flag-values.ts';
 import { Output } from '../shared/render-output.ts';

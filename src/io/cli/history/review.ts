@@ -5,20 +5,20 @@
  */
 
 import { Command, Option } from 'commander';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { timeTextIn } from '../../base/lib/time/time-text.ts';
-import { findingsOf } from '../../replay/reader/findings.ts';
-import { outageNotes } from '../../replay/reader/outages.ts';
-import type { Range } from '../../replay/recording/point.ts';
-import type { Recording } from '../../replay/recording/recording.ts';
-import { readReview } from '../../replay/review/review.ts';
-import { csvLines, terminalCells, type Cells } from '../../replay/review/tables.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { timeTextIn } from '#base/lib/time/time-text.ts';
+import { findingsOf } from '#replay/reader/findings.ts';
+import { outageNotes } from '#replay/reader/outages.ts';
+import type { Range } from '#replay/recording/point.ts';
+import type { Recording } from '#replay/recording/recording.ts';
+import { readReview } from '#replay/review/review.ts';
+import { csvLines, terminalCells, type Cells } from '#replay/review/tables.ts';
 import {
   REVIEW_TABLES,
   type Review,
   type ReviewPeriod,
   type ReviewTable,
-} from '../../service/api/review.ts';
+} from '#service/api/review.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { cellText, outputOption, terminalLines } from '../shared/render-table.ts';

@@ -7,9 +7,9 @@
  */
 
 import { z } from 'zod';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { HISTORY_OPERATIONS, toolLineSchema } from '../../service/api/history.ts';
-import { nodeStatusSchema, STATUS_OPERATIONS } from '../../service/api/status.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { HISTORY_OPERATIONS, toolLineSchema } from '#service/api/history.ts';
+import { nodeStatusSchema, STATUS_OPERATIONS } from '#service/api/status.ts';
 import { ask, fetchDocument, flagsForMember } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import type { ListRow } from '../shared/documents.ts';

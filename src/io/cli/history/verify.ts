@@ -7,18 +7,18 @@
  */
 
 import { Command, InvalidArgumentError } from 'commander';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { timeOrNull, timeTextIn } from '../../base/lib/time/time-text.ts';
-import { listJournal } from '../../replay/journal/files.ts';
-import { openOwnRecording } from '../../replay/recording/recording.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { timeOrNull, timeTextIn } from '#base/lib/time/time-text.ts';
+import { listJournal } from '#replay/journal/files.ts';
+import { openOwnRecording } from '#replay/recording/recording.ts';
 import {
   differingRoots,
   verify,
   type NamedRecording,
   type StoreReport,
   type Verification,
-} from '../../replay/verify/verify.ts';
+} from '#replay/verify/verify.ts';
 import { readNodeFlags } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { historyNodeOptions } from '../shared/node-address.ts';

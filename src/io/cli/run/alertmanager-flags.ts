@@ -2,9 +2,9 @@
 
 import { networkInterfaces } from 'node:os';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { parseGoDuration } from '../../base/lib/time/durations.ts';
-import type { HostPort } from '../../daemon/app/options.ts';
-import { LOG_LEVELS, type LogLevel } from '../../daemon/app/process/system-ports.ts';
+import { parseGoDuration } from '#base/lib/time/durations.ts';
+import type { HostPort } from '#daemon/app/options.ts';
+import { LOG_LEVELS, type LogLevel } from '#daemon/app/process/system-ports.ts';
 import {
   notEmpty,
   parseAddress,

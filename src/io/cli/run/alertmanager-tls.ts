@@ -3,10 +3,10 @@
 import path from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { standardYaml } from '../../config/compose.ts';
-import { readConfigText } from '../../config/files/file.ts';
-import { problemText } from '../../config/problems.ts';
-import type { DaemonOptions } from '../../daemon/app/options.ts';
+import { standardYaml } from '#config/compose.ts';
+import { readConfigText } from '#config/files/file.ts';
+import { problemText } from '#config/problems.ts';
+import type { DaemonOptions } from '#daemon/app/options.ts';
 
 /** An optional string. An empty string counts as absent. */
 const optionalText = z

@@ -10,11 +10,11 @@ import { hostname } from 'node:os';
 import path from 'node:path';
 import { unescape } from 'node:querystring';
 import { Command, InvalidArgumentError } from 'commander';
-import type { ExitCode } from '../../base/exit.ts';
-import { readConfigText } from '../../config/files/file.ts';
-import { problemText } from '../../config/problems.ts';
-import { DEFAULT_RETENTION, type DaemonOptions, type HostPort } from '../../daemon/app/options.ts';
-import type { FlagNames } from '../../daemon/app/process/flag-names.ts';
+import type { ExitCode } from '#base/exit.ts';
+import { readConfigText } from '#config/files/file.ts';
+import { problemText } from '#config/problems.ts';
+import { DEFAULT_RETENTION, type DaemonOptions, type HostPort } from '#daemon/app/options.ts';
+import type { FlagNames } from '#daemon/app/process/flag-names.ts';
 import { journalRetentionFor, parseAddress, parseJoin } from '../shared/flag-values.ts';
 import {
   addAlertmanagerFlags,

@@ -4,13 +4,13 @@
  */
 
 import type { Command, Option } from 'commander';
-import { SENDS_PER_INTEGRATION } from '../../../projections/decisions/next-commands.ts';
 import {
   DEFAULT_RETENTION,
   type DaemonOptions,
   type HostPort,
   type Retention,
-} from '../../daemon/app/options.ts';
+} from '#daemon/app/options.ts';
+import { SENDS_PER_INTEGRATION } from '#decisions/next-commands.ts';
 import { envOption, toggleOption } from '../shared/environment.ts';
 import {
   durationFlag,

@@ -56,7 +56,7 @@ export function areSampleFlags(words: readonly string[], { stderr }: Terminals):
 /** Writes the sample company, unless an earlier run has written it. Returns null after it has printed an error. */
 export async function sampleScene({ stderr, stdout }: Terminals): Promise<Scene | null> {
   const { inboxPortOf, keepSending, sampleFlags, writeSample } =
-    await import('../../tools/sample/sample.ts');
+    await import('#tools/sample/sample.ts');
   // The user may have emptied the folder to begin anew. `rmdir` removes only an empty folder.
   await rmdir(SAMPLE).catch(() => undefined);
   if (!existsSync(SAMPLE)) {

@@ -15,10 +15,10 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { isatty } from 'node:tty';
 import { Command } from 'commander';
-import { EXIT } from '../../base/exit.ts';
-import { escapedLines } from '../../base/lib/text/characters.ts';
-import { jsonObject } from '../../base/lib/text/json-values.ts';
-import { commandWords, DEMO_COMMAND } from '../../daemon/app/process/start-command.ts';
+import { EXIT } from '#base/exit.ts';
+import { escapedLines } from '#base/lib/text/characters.ts';
+import { jsonObject } from '#base/lib/text/json-values.ts';
+import { commandWords, DEMO_COMMAND } from '#daemon/app/process/start-command.ts';
 import { example, MAIN } from '../programs.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import {

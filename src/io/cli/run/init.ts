@@ -2,8 +2,8 @@
 
 import { readFile, writeFile } from 'node:fs/promises';
 import { Command } from 'commander';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { shellQuoted } from '../../base/lib/text/text.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { shellQuoted } from '#base/lib/text/text.ts';
 import { CONFIG_SCHEMA, example } from '../programs.ts';
 import type { CommandIo } from '../shared/command-io.ts';
 import { notEmpty } from '../shared/flag-values.ts';

@@ -3,10 +3,10 @@
  * wall clock. The first SIGTERM or SIGINT stops the node gracefully; a second stops it at once.
  */
 
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import type { DaemonOptions } from '../../daemon/app/options.ts';
-import { cgroupMemoryLimit } from '../../daemon/app/process/memory-limit.ts';
-import { tuneHeapFor } from '../../daemon/app/process/memory-shares.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import type { DaemonOptions } from '#daemon/app/options.ts';
+import { cgroupMemoryLimit } from '#daemon/app/process/memory-limit.ts';
+import { tuneHeapFor } from '#daemon/app/process/memory-shares.ts';
 import { BACKUP_PROCESS, CONFIG_THREAD, HISTORY_THREAD, PACKING_THREAD } from '../programs.ts';
 import { replaceSignalHandlers } from './signals.ts';
 
@@ -23,7 +23,7 @@ export async function runNode(options: Omit<DaemonOptions, 'programs'>): Promise
   });
   const memoryLimitBytes = options.memoryLimitBytes ?? cgroupMemoryLimit();
   tuneHeapFor(memoryLimitBytes);
-  const { runDaemon } = await import('../../daemon/app/daemon.ts');
+  const { runDaemon } = await import('#daemon/app/daemon.ts');
   const programs = {
     config: CONFIG_THREAD,
     history: HISTORY_THREAD,

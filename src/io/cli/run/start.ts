@@ -7,11 +7,11 @@
 
 import { hostname } from 'node:os';
 import { Command, InvalidArgumentError, type Option } from 'commander';
-import type { ExitCode } from '../../base/exit.ts';
-import { LABEL_LENGTH_MAX } from '../../base/ports/peer-list.ts';
-import { problemOfPeerPort } from '../../daemon/app/cluster/peer-port.ts';
-import type { DaemonOptions, HostPort } from '../../daemon/app/options.ts';
-import { LOG_LEVELS, type LogLevel } from '../../daemon/app/process/system-ports.ts';
+import type { ExitCode } from '#base/exit.ts';
+import { LABEL_LENGTH_MAX } from '#base/ports/peer-list.ts';
+import { problemOfPeerPort } from '#daemon/app/cluster/peer-port.ts';
+import type { DaemonOptions, HostPort } from '#daemon/app/options.ts';
+import { LOG_LEVELS, type LogLevel } from '#daemon/app/process/system-ports.ts';
 import { classicNamesOption } from '../shared/classic-names.ts';
 import { envOption, toggleOption } from '../shared/environment.ts';
 import {

@@ -7,9 +7,9 @@ import {
   silenceSchema,
   type PostedAlert,
   type PostedSilence,
-} from '../../service/api/alertmanager.ts';
-import { stringList } from '../../service/api/common-schemas.ts';
-import { inQuery, json } from '../../service/api/operation.ts';
+} from '#service/api/alertmanager.ts';
+import { stringList } from '#service/api/common-schemas.ts';
+import { inQuery, json } from '#service/api/operation.ts';
 import type { NodeOperation } from './node-operations.ts';
 
 const ALERTS = { root: '/api/v2', path: '/alerts' } as const;

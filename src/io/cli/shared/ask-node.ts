@@ -1,8 +1,8 @@
 /** Calls one operation of the API on a running node, and returns either the validated answer or an error with an exit code. */
 
 import type { z } from 'zod';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import type { AnswerOf, AnyInput, InputOf } from '../../service/api/operation-types.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import type { AnswerOf, AnyInput, InputOf } from '#service/api/operation-types.ts';
 import { call, type Call, type CallAnswer } from './client.ts';
 import type { Terminals } from './command-io.ts';
 import { askInTurn, urlOf, type NodeFlags } from './failover.ts';

@@ -5,7 +5,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { InvalidArgumentError, type Command, type Option } from 'commander';
-import { parseDuration } from '../../base/lib/time/durations.ts';
+import { parseDuration } from '#base/lib/time/durations.ts';
 import { envOption } from './environment.ts';
 import type { NodeFlags } from './failover.ts';
 import { DELAY_MS_MAX, send, textOf, type HttpAnswer } from './http-request.ts';

@@ -1,9 +1,9 @@
 /** What `dispatch.ts` passes to every subcommand: the output streams, and a callback for the exit code. */
 
 import type { Writable } from 'node:stream';
-import type { ExitCode } from '../../base/exit.ts';
-import type { ConfigFiles } from '../../config/files/file.ts';
-import type { Checkpoint } from '../../replay/recording/checkpoints.ts';
+import type { ExitCode } from '#base/exit.ts';
+import type { ConfigFiles } from '#config/files/file.ts';
+import type { Checkpoint } from '#replay/recording/checkpoints.ts';
 
 /** A stream that may be a terminal. */
 export type Terminal = Writable & {

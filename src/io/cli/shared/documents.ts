@@ -6,31 +6,31 @@
  */
 
 import { z } from 'zod';
-import { ackSchema } from '../../service/api/acks.ts';
-import { finalizedSchema } from '../../service/api/administration.ts';
-import { alertSchema, silenceSchema } from '../../service/api/alertmanager.ts';
-import { calendarLinkSchema } from '../../service/api/calendar-links.ts';
-import { optionalTime, time } from '../../service/api/common-schemas.ts';
-import { listedDefinitionSchema } from '../../service/api/definitions.ts';
-import { incidentSchema } from '../../service/api/incidents.ts';
-import { noiseRow } from '../../service/api/noise.ts';
-import { messageSchema, pendingSchema } from '../../service/api/notifications.ts';
+import { ackSchema } from '#service/api/acks.ts';
+import { finalizedSchema } from '#service/api/administration.ts';
+import { alertSchema, silenceSchema } from '#service/api/alertmanager.ts';
+import { calendarLinkSchema } from '#service/api/calendar-links.ts';
+import { optionalTime, time } from '#service/api/common-schemas.ts';
+import { listedDefinitionSchema } from '#service/api/definitions.ts';
+import { incidentSchema } from '#service/api/incidents.ts';
+import { noiseRow } from '#service/api/noise.ts';
+import { messageSchema, pendingSchema } from '#service/api/notifications.ts';
 import {
   accountSchema,
   createdTokenSchema,
   invitationSchema,
   tokenSchema,
-} from '../../service/api/people/accounts.ts';
-import { ownOverviewSchema } from '../../service/api/people/me.ts';
-import { signedInUserSchema } from '../../service/api/people/sessions.ts';
-import { previewSchema } from '../../service/api/preview.ts';
-import { receiverTestedSchema } from '../../service/api/receivers.ts';
-import { definitionChangeSchema, reportSchema } from '../../service/api/report.ts';
-import { reviewSchema } from '../../service/api/review.ts';
-import { absenceSchema, onCallNowSchema, shiftSchema } from '../../service/api/schedules.ts';
-import { memberSchema } from '../../service/api/status.ts';
-import { storiesSchema } from '../../service/api/stories.ts';
-import { whatIfSchema } from '../../service/api/what-if.ts';
+} from '#service/api/people/accounts.ts';
+import { ownOverviewSchema } from '#service/api/people/me.ts';
+import { signedInUserSchema } from '#service/api/people/sessions.ts';
+import { previewSchema } from '#service/api/preview.ts';
+import { receiverTestedSchema } from '#service/api/receivers.ts';
+import { definitionChangeSchema, reportSchema } from '#service/api/report.ts';
+import { reviewSchema } from '#service/api/review.ts';
+import { absenceSchema, onCallNowSchema, shiftSchema } from '#service/api/schedules.ts';
+import { memberSchema } from '#service/api/status.ts';
+import { storiesSchema } from '#service/api/stories.ts';
+import { whatIfSchema } from '#service/api/what-if.ts';
 import {
   againstSchema,
   commandsSchema,

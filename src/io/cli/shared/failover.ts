@@ -5,7 +5,7 @@
  * without any doubt about whether it has received a change.
  */
 
-import { EXIT } from '../../base/exit.ts';
+import { EXIT } from '#base/exit.ts';
 import { send } from './http-request.ts';
 import type { UrlList } from './node-address.ts';
 import type { WebClient } from './web-client.ts';

@@ -10,11 +10,11 @@
 import { constants } from 'node:fs';
 import { access, mkdir, readdir, readFile, rename, rm, rmdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { EXIT } from '../../base/exit.ts';
-import { syncDirectory, UNFINISHED_MARKER } from '../../base/lib/durable-files.ts';
-import { unlessMissing } from '../../base/lib/missing-files.ts';
-import { makePrivate } from '../../storage/disk/private-files.ts';
-import { lockDataDirectory } from '../../storage/snapshots/leveldb/lock.ts';
+import { EXIT } from '#base/exit.ts';
+import { syncDirectory, UNFINISHED_MARKER } from '#base/lib/durable-files.ts';
+import { unlessMissing } from '#base/lib/missing-files.ts';
+import { makePrivate } from '#storage/disk/private-files.ts';
+import { lockDataDirectory } from '#storage/snapshots/leveldb/lock.ts';
 import { CommandFailed } from './command-failed.ts';
 import { withCleanup } from './unfinished.ts';
 

@@ -3,18 +3,18 @@
 import { isIPv6 } from 'node:net';
 import { posix } from 'node:path';
 import { InvalidArgumentError } from 'commander';
-import { regexpFault } from '../../../projections/fold/state/match/regexps.ts';
-import type { Parsed } from '../../base/lib/parsed.ts';
-import { parseDuration } from '../../base/lib/time/durations.ts';
-import { parseHttpUrl } from '../../base/schema/urls.ts';
-import { parseNetwork } from '../../config/networks.ts';
+import type { Parsed } from '#base/lib/parsed.ts';
+import { parseDuration } from '#base/lib/time/durations.ts';
+import { parseHttpUrl } from '#base/schema/urls.ts';
+import { parseNetwork } from '#config/networks.ts';
 import {
   DEFAULT_RETENTION,
   type DaemonOptions,
   type HostPort,
   type Retention,
-} from '../../daemon/app/options.ts';
-import { MEMORY_LIMIT_MIN } from '../../daemon/app/process/memory-shares.ts';
+} from '#daemon/app/options.ts';
+import { MEMORY_LIMIT_MIN } from '#daemon/app/process/memory-shares.ts';
+import { regexpFault } from '#state/match/regexps.ts';
 
 const DEFAULT_JOURNAL_RETENTION_MS = 400 * 86_400_000;
 

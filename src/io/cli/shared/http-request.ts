@@ -13,8 +13,8 @@ import type {
   RequestOptions,
 } from 'node:http';
 import { fileURLToPath } from 'node:url';
-import { KEY_PROOF_HEADER } from '../../base/lib/net/key-proof.ts';
-import { BACKUP_KEY_FILE_HEADER, BACKUP_KEY_HEADER } from '../../service/api/backup-key.ts';
+import { KEY_PROOF_HEADER } from '#base/lib/net/key-proof.ts';
+import { BACKUP_KEY_FILE_HEADER, BACKUP_KEY_HEADER } from '#service/api/backup-key.ts';
 import { DIRECT_HINT, readLocalKey } from './local-key.ts';
 import { connectOptions, type WebClient } from './web-client.ts';
 

@@ -3,9 +3,9 @@
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import type { z } from 'zod';
-import { printable } from '../../base/lib/text/characters.ts';
-import { parseJson } from '../../base/lib/text/json-syntax.ts';
-import { decodeText, textProblemLine } from '../../base/lib/text/text.ts';
+import { printable } from '#base/lib/text/characters.ts';
+import { parseJson } from '#base/lib/text/json-syntax.ts';
+import { decodeText, textProblemLine } from '#base/lib/text/text.ts';
 
 /**
  * Reads a JSON list and validates each item. Returns the items, or an error message that refers to an item by `noun`.

@@ -4,8 +4,8 @@
  */
 
 import { Argument, InvalidArgumentError } from 'commander';
-import { matcherText, type Matcher } from '../../../commands/matchers.ts';
-import { parseMatcher } from '../../config/matcher-text.ts';
+import { matcherText, type Matcher } from '#commands/matchers.ts';
+import { parseMatcher } from '#config/matcher-text.ts';
 
 /** Parses one argument of `[matchers...]` and appends it to `before`. Commander calls this for each argument. */
 export function collectMatchers(text: string, before: readonly Matcher[] = []): readonly Matcher[] {

@@ -6,9 +6,9 @@
 
 import { readFile, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { isLoopback } from '../../base/lib/net/addresses.ts';
-import { ADMIN_KEY_PREFIX, keyProof } from '../../base/lib/net/key-proof.ts';
-import { BACKUP_KEY_FILE } from '../../service/api/backup-key.ts';
+import { isLoopback } from '#base/lib/net/addresses.ts';
+import { ADMIN_KEY_PREFIX, keyProof } from '#base/lib/net/key-proof.ts';
+import { BACKUP_KEY_FILE } from '#service/api/backup-key.ts';
 
 /** Where releases up to 0.5.0 serve a backup. This path does not follow the operation, because those releases never change. */
 // oxlint-disable-next-line api/no-spelled-path -- A released path must not follow the operation.

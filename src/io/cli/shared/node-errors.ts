@@ -1,7 +1,7 @@
 /** Reads the body of an error response. Commands act on the `code` of an error, and never on its sentence. */
 
 import { z } from 'zod';
-import { PROBLEM_JSON, type ProblemCode } from '../../service/api/problems.ts';
+import { PROBLEM_JSON, type ProblemCode } from '#service/api/problems.ts';
 
 export interface NodeError {
   readonly status: number;

@@ -4,14 +4,9 @@
  */
 
 import type { z } from 'zod';
-import { requestPath } from '../../base/lib/text/request-path.ts';
-import type {
-  AddressOf,
-  AnswerOf,
-  DeepReadonly,
-  QueryOf,
-} from '../../service/api/operation-types.ts';
-import { json, TOCSIN_API, type Operation } from '../../service/api/operation.ts';
+import { requestPath } from '#base/lib/text/request-path.ts';
+import type { AddressOf, AnswerOf, DeepReadonly, QueryOf } from '#service/api/operation-types.ts';
+import { json, TOCSIN_API, type Operation } from '#service/api/operation.ts';
 
 export interface NodeOperation extends Pick<
   Operation,

@@ -6,10 +6,10 @@
 
 import { fstatSync } from 'node:fs';
 import type { Writable } from 'node:stream';
-import { escapedLine } from '../../base/lib/text/characters.ts';
-import { withCommas } from '../../base/lib/text/counted.ts';
-import { durationText, SECOND_MS } from '../../base/lib/time/durations.ts';
-import type { ToolProgress } from '../../service/api/history.ts';
+import { escapedLine } from '#base/lib/text/characters.ts';
+import { withCommas } from '#base/lib/text/counted.ts';
+import { durationText, SECOND_MS } from '#base/lib/time/durations.ts';
+import type { ToolProgress } from '#service/api/history.ts';
 
 /** The stream for the messages of a command. */
 export type BarStream = Writable & {

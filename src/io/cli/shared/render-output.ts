@@ -9,8 +9,8 @@
  */
 
 import type { Writable } from 'node:stream';
-import type { ExitCode } from '../../base/exit.ts';
-import { escapedLines } from '../../base/lib/text/characters.ts';
+import type { ExitCode } from '#base/exit.ts';
+import { escapedLines } from '#base/lib/text/characters.ts';
 import { makeWayFor } from './progress-bar.ts';
 
 /** The streams of a subcommand: results go to stdout, messages go to stderr. */

@@ -4,8 +4,8 @@
  */
 
 import { Option } from 'commander';
-import { escapedLine } from '../../base/lib/text/characters.ts';
-import { csvHead, csvLine } from '../../base/lib/text/csv.ts';
+import { escapedLine } from '#base/lib/text/characters.ts';
+import { csvHead, csvLine } from '#base/lib/text/csv.ts';
 import type { ListName, ListRow } from './documents.ts';
 import { markdownHead, markdownLine, INDENT, WIDTH_MIN, wrapLine } from './render-cells.ts';
 import { padToWidth, widthOf } from './render-width.ts';

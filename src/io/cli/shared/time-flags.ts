@@ -4,12 +4,12 @@
  */
 
 import { InvalidArgumentError, type Command, type Option } from 'commander';
-import { firstInstantAtLocalTime } from '../../../projections/fold/alerting/on-call/schedules/schedules.ts';
-import { DAY_MS } from '../../base/lib/time/durations.ts';
-import { instantOf, type TimeRole } from '../../base/lib/time/time-roles.ts';
-import { timeTextIn } from '../../base/lib/time/time-text.ts';
-import { assumptionAbout, localTimeOf, parseTime } from '../../base/lib/time/written-time.ts';
-import { localTimeIn, offsetAt, zoneNamed } from '../../base/lib/time/zone.ts';
+import { DAY_MS } from '#base/lib/time/durations.ts';
+import { instantOf, type TimeRole } from '#base/lib/time/time-roles.ts';
+import { timeTextIn } from '#base/lib/time/time-text.ts';
+import { assumptionAbout, localTimeOf, parseTime } from '#base/lib/time/written-time.ts';
+import { localTimeIn, offsetAt, zoneNamed } from '#base/lib/time/zone.ts';
+import { firstInstantAtLocalTime } from '#fold/alerting/on-call/schedules/schedules.ts';
 import { envOption } from './environment.ts';
 
 export interface ZoneFlag {

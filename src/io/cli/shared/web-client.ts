@@ -9,12 +9,12 @@
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
-import { tlsOptionsFor, type TlsSettings } from '../../base/lib/net/trusted-roots.ts';
-import { secretIn } from '../../base/lib/secret-files.ts';
-import { decodeText, textProblemLine } from '../../base/lib/text/text.ts';
-import { httpConfig, withFilesIn, type HttpConfig } from '../../base/schema/http-config.ts';
-import { problemText } from '../../config/problems.ts';
-import { Reader } from '../../config/reader.ts';
+import { tlsOptionsFor, type TlsSettings } from '#base/lib/net/trusted-roots.ts';
+import { secretIn } from '#base/lib/secret-files.ts';
+import { decodeText, textProblemLine } from '#base/lib/text/text.ts';
+import { httpConfig, withFilesIn, type HttpConfig } from '#base/schema/http-config.ts';
+import { problemText } from '#config/problems.ts';
+import { Reader } from '#config/reader.ts';
 
 export interface WebClient {
   /** The value of the header `Authorization`, or null. */

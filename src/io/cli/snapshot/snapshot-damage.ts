@@ -3,8 +3,8 @@
  * is reported as a single line.
  */
 
-import { groupBy } from '../../../projections/fold/state/store/collections.ts';
-import { counted } from '../../base/lib/text/counted.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { groupBy } from '#state/store/collections.ts';
 
 /** The pages of one snapshot that were lost to one cause. This is the shape used in JSON output. */
 export interface Damage {

@@ -3,12 +3,12 @@
  * never changes.
  */
 
-import { labelsText } from '../../../commands/labels.ts';
-import { matcherText, type Matcher } from '../../../commands/matchers.ts';
-import { isSameData } from '../../../log/codec.ts';
-import type { Instance, Track } from '../../../projections/fold/state/tables/conditions.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { timeText } from '../../base/lib/time/time-text.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { labelsText } from '#commands/labels.ts';
+import { matcherText, type Matcher } from '#commands/matchers.ts';
+import { isSameData } from '#log/codec.ts';
+import type { Instance, Track } from '#state/tables/conditions.ts';
 import type { Column } from '../shared/render-table.ts';
 import { mayBeTime, type Change } from './snapshot-change.ts';
 

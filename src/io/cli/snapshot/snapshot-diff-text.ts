@@ -1,7 +1,7 @@
 /** Prints the differences between two states for people: first the sentences, and then the count of the bookkeeping. */
 
-import { groupBy } from '../../../projections/fold/state/store/collections.ts';
-import { counted } from '../../base/lib/text/counted.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { groupBy } from '#state/store/collections.ts';
 import { cellText, listLines, type Column, type Format } from '../shared/render-table.ts';
 import type { Change } from './snapshot-change.ts';
 import type { RowFilter } from './snapshot-filter.ts';

@@ -4,22 +4,18 @@
  */
 
 import { createReadStream } from 'node:fs';
-import { isSameData } from '../../../log/codec.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { rowsOfPage, type StateRow } from '../../../projections/fold/state/store/page-rows.ts';
-import { rowAt } from '../../../projections/fold/state/store/paged-table.ts';
-import {
-  pagesOf,
-  stateFrom,
-  type StatePage,
-} from '../../../projections/fold/state/tables/snapshot-pages.ts';
-import { redactedKey } from '../../../projections/views/table-access.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { timeTextIn } from '../../base/lib/time/time-text.ts';
-import type { Manifest } from '../../base/ports/snapshots.ts';
-import type { Clock } from '../../replay/recording/point.ts';
-import { isBackup, readBackup } from '../../storage/disk/backup-format.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { timeTextIn } from '#base/lib/time/time-text.ts';
+import type { Manifest } from '#base/ports/snapshots.ts';
+import { isSameData } from '#log/codec.ts';
+import type { Clock } from '#replay/recording/point.ts';
+import type { State } from '#state/state.ts';
+import { rowsOfPage, type StateRow } from '#state/store/page-rows.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import { pagesOf, stateFrom, type StatePage } from '#state/tables/snapshot-pages.ts';
+import { isBackup, readBackup } from '#storage/disk/backup-format.ts';
+import { redactedKey } from '#views/table-access.ts';
 import { exitOf, worstOf } from '../history/replay-summary.ts';
 import { wrapLine } from '../shared/render-cells.ts';
 import { listLines, type Format } from '../shared/render-table.ts';

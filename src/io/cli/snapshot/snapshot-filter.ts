@@ -7,35 +7,30 @@
  */
 
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { fingerprint, labelPairs, type Labels } from '../../../commands/labels.ts';
-import { matcherText } from '../../../commands/matchers.ts';
-import { labelsOfLevel } from '../../../projections/fold/sources/conditions/compiled-checks.ts';
-import { instanceKey } from '../../../projections/fold/sources/conditions/instance-rows.ts';
-import { seriesIdIn } from '../../../projections/fold/sources/series/series-ids.ts';
-import { alertLabels, checksOf } from '../../../projections/fold/state/match/checks.ts';
-import { IndexPart, MatcherIndex } from '../../../projections/fold/state/match/matcher-index.ts';
-import { matchesAll } from '../../../projections/fold/state/match/matching.ts';
-import type { Notification, State } from '../../../projections/fold/state/state.ts';
-import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
-import { rowsOfPage, type StateRow } from '../../../projections/fold/state/store/page-rows.ts';
-import { rowAt, rowsOf } from '../../../projections/fold/state/store/paged-table.ts';
-import type { KeysAndRows, RowPage } from '../../../projections/fold/state/store/row-page.ts';
-import { entries } from '../../../projections/fold/state/store/table.ts';
-import type { TableName } from '../../../projections/fold/state/tables.ts';
-import {
-  pagesOf,
-  stateFrom,
-  tableOf,
-  type StatePage,
-} from '../../../projections/fold/state/tables/snapshot-pages.ts';
-import { instancesOf } from '../../../projections/views/conditions/views.ts';
-import { tableOfTimer } from '../../../projections/views/table-access.ts';
-import { shellQuoted } from '../../base/lib/text/text.ts';
+import { shellQuoted } from '#base/lib/text/text.ts';
+import { fingerprint, labelPairs, type Labels } from '#commands/labels.ts';
+import { matcherText } from '#commands/matchers.ts';
+import { labelsOfLevel } from '#fold/sources/conditions/compiled-checks.ts';
+import { instanceKey } from '#fold/sources/conditions/instance-rows.ts';
+import { seriesIdIn } from '#fold/sources/series/series-ids.ts';
 import {
   isSelectedBy,
   parseAlertOrSeries,
   type AlertQuery,
-} from '../../replay/timeline/alert-filter.ts';
+} from '#replay/timeline/alert-filter.ts';
+import { alertLabels, checksOf } from '#state/match/checks.ts';
+import { IndexPart, MatcherIndex } from '#state/match/matcher-index.ts';
+import { matchesAll } from '#state/match/matching.ts';
+import type { Notification, State } from '#state/state.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
+import { rowsOfPage, type StateRow } from '#state/store/page-rows.ts';
+import { rowAt, rowsOf } from '#state/store/paged-table.ts';
+import type { KeysAndRows, RowPage } from '#state/store/row-page.ts';
+import { entries } from '#state/store/table.ts';
+import type { TableName } from '#state/tables.ts';
+import { pagesOf, stateFrom, tableOf, type StatePage } from '#state/tables/snapshot-pages.ts';
+import { instancesOf } from '#views/conditions/views.ts';
+import { tableOfTimer } from '#views/table-access.ts';
 import { valueOf } from '../shared/flag-values.ts';
 import { TABLE_NAMES, tableListLines, tablesAbout } from './snapshot-table-list.ts';
 

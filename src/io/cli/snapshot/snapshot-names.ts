@@ -1,20 +1,20 @@
 /** Gives names to the ids in a state, and writes its rows for people. An id without a known name stays as it is. */
 
-import { labelPairs, labelsText, type Labels } from '../../../commands/labels.ts';
-import { matcherText } from '../../../commands/matchers.ts';
-import { integrationOfTimer } from '../../../projections/fold/alerting/on-call/digest-windows.ts';
-import { expressionChecksOf } from '../../../projections/fold/sources/conditions/compiled-checks.ts';
-import { indexRules } from '../../../projections/fold/sources/prometheus/definitions.ts';
-import { checksOf } from '../../../projections/fold/state/match/checks.ts';
-import { groupOfTimer } from '../../../projections/fold/state/off-ticks.ts';
-import { rowAt } from '../../../projections/fold/state/store/paged-table.ts';
-import { entries, get } from '../../../projections/fold/state/store/table.ts';
-import type { State, TableName } from '../../../projections/fold/state/tables.ts';
-import type { Names, TimeText } from '../../../projections/fold/state/tables/layout.ts';
-import { headlineOf } from '../../base/lib/text/alert-title.ts';
-import { listText, oneLine } from '../../base/lib/text/message-words.ts';
-import { timeTextIn } from '../../base/lib/time/time-text.ts';
-import { AlertNames } from '../../replay/report/alert-names.ts';
+import { headlineOf } from '#base/lib/text/alert-title.ts';
+import { listText, oneLine } from '#base/lib/text/message-words.ts';
+import { timeTextIn } from '#base/lib/time/time-text.ts';
+import { labelPairs, labelsText, type Labels } from '#commands/labels.ts';
+import { matcherText } from '#commands/matchers.ts';
+import { integrationOfTimer } from '#fold/alerting/on-call/digest-windows.ts';
+import { expressionChecksOf } from '#fold/sources/conditions/compiled-checks.ts';
+import { indexRules } from '#fold/sources/prometheus/definitions.ts';
+import { AlertNames } from '#replay/report/alert-names.ts';
+import { checksOf } from '#state/match/checks.ts';
+import { groupOfTimer } from '#state/off-ticks.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import { entries, get } from '#state/store/table.ts';
+import type { State, TableName } from '#state/tables.ts';
+import type { Names, TimeText } from '#state/tables/layout.ts';
 import { mayBeTime } from './snapshot-change.ts';
 
 /** The tables from which names are taken. Every client may read them, so a name reveals nothing of a closed table. */

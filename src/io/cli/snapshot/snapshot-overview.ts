@@ -1,14 +1,14 @@
 /** The default text of `tocsin snapshot show`: what fires, who has taken it, who is on call, and what is silenced. */
 
-import { peopleOnCall } from '../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
-import { entries, get } from '../../../projections/fold/state/store/table.ts';
-import { TABLES, type State } from '../../../projections/fold/state/tables.ts';
-import type { SectionRows } from '../../../projections/fold/state/tables/layout.ts';
-import { sizesOf } from '../../../projections/fold/state/tables/snapshot-pages.ts';
-import { waitingAlerts } from '../../../projections/views/sources/registry.ts';
-import { alertTitle } from '../../base/lib/text/alert-title.ts';
-import { numberText } from '../../base/lib/text/evaluation-text.ts';
-import { localTimeIn } from '../../base/lib/time/zone.ts';
+import { alertTitle } from '#base/lib/text/alert-title.ts';
+import { numberText } from '#base/lib/text/evaluation-text.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import { peopleOnCall } from '#fold/alerting/on-call/schedules/on-call-now.ts';
+import { entries, get } from '#state/store/table.ts';
+import { TABLES, type State } from '#state/tables.ts';
+import type { SectionRows } from '#state/tables/layout.ts';
+import { sizesOf } from '#state/tables/snapshot-pages.ts';
+import { waitingAlerts } from '#views/sources/registry.ts';
 import type { StateNames } from './snapshot-names.ts';
 import { sectionLines } from './snapshot-tables.ts';
 

@@ -1,22 +1,15 @@
 /** Finds the phase of each alert in two states, from the rows that differ between these states. */
 
-import { fingerprint, type Labels } from '../../../commands/labels.ts';
-import {
-  expressionChecksOf,
-  labelsOfLevel,
-} from '../../../projections/fold/sources/conditions/compiled-checks.ts';
-import { alertLabels, checksOf } from '../../../projections/fold/state/match/checks.ts';
-import { rowAt } from '../../../projections/fold/state/store/paged-table.ts';
-import type { State } from '../../../projections/fold/state/tables.ts';
-import type { Alert } from '../../../projections/fold/state/tables/alerts.ts';
-import type {
-  Instance,
-  NamedInstance,
-  Track,
-} from '../../../projections/fold/state/tables/conditions.ts';
-import type { OpenAlert } from '../../../projections/fold/state/tables/intakes.ts';
-import type { LabelSet } from '../../../projections/fold/state/tables/prometheus.ts';
-import { isDeferred, type Breach } from '../../../projections/fold/state/tables/series.ts';
+import { fingerprint, type Labels } from '#commands/labels.ts';
+import { expressionChecksOf, labelsOfLevel } from '#fold/sources/conditions/compiled-checks.ts';
+import { alertLabels, checksOf } from '#state/match/checks.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import type { State } from '#state/tables.ts';
+import type { Alert } from '#state/tables/alerts.ts';
+import type { Instance, NamedInstance, Track } from '#state/tables/conditions.ts';
+import type { OpenAlert } from '#state/tables/intakes.ts';
+import type { LabelSet } from '#state/tables/prometheus.ts';
+import { isDeferred, type Breach } from '#state/tables/series.ts';
 import type { Change } from './snapshot-change.ts';
 
 type Phase = readonly [labels: Labels, phase: string];

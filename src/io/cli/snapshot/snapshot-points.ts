@@ -3,20 +3,20 @@
  * folded from the log.
  */
 
-import { decodeBatch } from '../../../log/codec.ts';
-import { GAP_MS, leaderBegan } from '../../../projections/fold/state/time/gaps.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { timeText, timeTextIn } from '../../base/lib/time/time-text.ts';
-import { outageText } from '../../replay/reader/outages.ts';
-import { openRecordingOrBackup } from '../../replay/recording/backup-recording.ts';
-import { withCheckpoints } from '../../replay/recording/checkpoints.ts';
-import { COMMANDS } from '../../replay/recording/fold.ts';
-import { proveByNextSnapshot } from '../../replay/recording/next-snapshot-proof.ts';
-import { assumptionOf, parsePoint, type Clock } from '../../replay/recording/point.ts';
-import { limitedTo, type Recording } from '../../replay/recording/recording.ts';
-import { stateAt, whyUnknown, type StateAt } from '../../replay/recording/state-at.ts';
-import { pointIn } from '../../replay/recording/written-range.ts';
-import { isBackup } from '../../storage/disk/backup-format.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { timeText, timeTextIn } from '#base/lib/time/time-text.ts';
+import { decodeBatch } from '#log/codec.ts';
+import { outageText } from '#replay/reader/outages.ts';
+import { openRecordingOrBackup } from '#replay/recording/backup-recording.ts';
+import { withCheckpoints } from '#replay/recording/checkpoints.ts';
+import { COMMANDS } from '#replay/recording/fold.ts';
+import { proveByNextSnapshot } from '#replay/recording/next-snapshot-proof.ts';
+import { assumptionOf, parsePoint, type Clock } from '#replay/recording/point.ts';
+import { limitedTo, type Recording } from '#replay/recording/recording.ts';
+import { stateAt, whyUnknown, type StateAt } from '#replay/recording/state-at.ts';
+import { pointIn } from '#replay/recording/written-range.ts';
+import { GAP_MS, leaderBegan } from '#state/time/gaps.ts';
+import { isBackup } from '#storage/disk/backup-format.ts';
 import { sentenceOf } from '../history/range-options.ts';
 import { withProgress } from '../history/replay-progress.ts';
 import { worstOf } from '../history/replay-summary.ts';

@@ -3,18 +3,14 @@
  * secrets in the settings of integrations and monitors.
  */
 
-import type { AppliedConfig, State } from '../../../projections/fold/state/state.ts';
-import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
-import type { KeysAndRows, RowPage } from '../../../projections/fold/state/store/row-page.ts';
-import type { Account, Token } from '../../../projections/fold/state/tables/accounts.ts';
-import type { DefinitionRow } from '../../../projections/fold/state/tables/definitions.ts';
-import {
-  pagesOf,
-  stateFrom,
-  tableOf,
-} from '../../../projections/fold/state/tables/snapshot-pages.ts';
-import { redactedKey, type TableWithSecrets } from '../../../projections/views/table-access.ts';
-import { maskedConfig } from '../../replay/masked-config.ts';
+import { maskedConfig } from '#replay/masked-config.ts';
+import type { AppliedConfig, State } from '#state/state.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
+import type { KeysAndRows, RowPage } from '#state/store/row-page.ts';
+import type { Account, Token } from '#state/tables/accounts.ts';
+import type { DefinitionRow } from '#state/tables/definitions.ts';
+import { pagesOf, stateFrom, tableOf } from '#state/tables/snapshot-pages.ts';
+import { redactedKey, type TableWithSecrets } from '#views/table-access.ts';
 
 const HIDDEN = '<secret>';
 

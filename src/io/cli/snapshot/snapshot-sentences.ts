@@ -5,25 +5,25 @@
  * so a new table is shown until somebody decides otherwise.
  */
 
-import { actorText } from '../../../commands/actor.ts';
-import { scopesOfStored } from '../../../commands/cluster/roles.ts';
-import { singular } from '../../../commands/config/definitions.ts';
-import { labelValue, type Labels } from '../../../commands/labels.ts';
-import { peopleOfOverride } from '../../../commands/on-call/overrides.ts';
-import { isSameData } from '../../../log/codec.ts';
-import { groupBy } from '../../../projections/fold/state/store/collections.ts';
-import type { PagedTable } from '../../../projections/fold/state/store/paged-table.ts';
-import { get, type Table } from '../../../projections/fold/state/store/table.ts';
-import type { State, TableName } from '../../../projections/fold/state/tables.ts';
-import type { Alert } from '../../../projections/fold/state/tables/alerts.ts';
-import type { Group } from '../../../projections/fold/state/tables/groups.ts';
-import { heartbeatState } from '../../../projections/fold/state/tables/heartbeats.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { ENDING_WORDS, endingOf } from '../../base/lib/text/endings.ts';
-import { jsonObject } from '../../base/lib/text/json-values.ts';
-import { COMMENT_MAX, listText, oneLine } from '../../base/lib/text/message-words.ts';
-import { changesBetween } from '../../replay/timeline/configuration-changes.ts';
-import { readableReason } from '../../service/queries/wording/names.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { ENDING_WORDS, endingOf } from '#base/lib/text/endings.ts';
+import { jsonObject } from '#base/lib/text/json-values.ts';
+import { COMMENT_MAX, listText, oneLine } from '#base/lib/text/message-words.ts';
+import { actorText } from '#commands/actor.ts';
+import { scopesOfStored } from '#commands/cluster/roles.ts';
+import { singular } from '#commands/config/definitions.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
+import { peopleOfOverride } from '#commands/on-call/overrides.ts';
+import { isSameData } from '#log/codec.ts';
+import { changesBetween } from '#replay/timeline/configuration-changes.ts';
+import { readableReason } from '#service/queries/wording/names.ts';
+import { groupBy } from '#state/store/collections.ts';
+import type { PagedTable } from '#state/store/paged-table.ts';
+import { get, type Table } from '#state/store/table.ts';
+import type { State, TableName } from '#state/tables.ts';
+import type { Alert } from '#state/tables/alerts.ts';
+import type { Group } from '#state/tables/groups.ts';
+import { heartbeatState } from '#state/tables/heartbeats.ts';
 import type { Change } from './snapshot-change.ts';
 import { StateNames } from './snapshot-names.ts';
 import { phasesIn, phasesOf } from './snapshot-phases.ts';

@@ -3,21 +3,18 @@
  * found, and derives the exit code from it.
  */
 
-import type { State } from '../../../projections/fold/state/state.ts';
-import { stateFrom, tableOf } from '../../../projections/fold/state/tables/snapshot-pages.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { timeText } from '../../base/lib/time/time-text.ts';
-import type { Manifest } from '../../base/ports/snapshots.ts';
-import { snapshotsWithCheckpoints, type Checkpoint } from '../../replay/recording/checkpoints.ts';
-import { directoriesIn } from '../../replay/recording/directories.ts';
-import { exportNotesOf } from '../../replay/recording/export-note.ts';
-import { openSnapshotsOf, openSnapshotsOrNone } from '../../replay/recording/joined-snapshots.ts';
-import { copiesIn } from '../../replay/recording/older-log.ts';
-import { openRecording } from '../../replay/recording/recording.ts';
-import type {
-  OpenedReadOnlySnapshots,
-  ReadOnlySnapshots,
-} from '../../storage/snapshots/read-only.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import type { Manifest } from '#base/ports/snapshots.ts';
+import { snapshotsWithCheckpoints, type Checkpoint } from '#replay/recording/checkpoints.ts';
+import { directoriesIn } from '#replay/recording/directories.ts';
+import { exportNotesOf } from '#replay/recording/export-note.ts';
+import { openSnapshotsOf, openSnapshotsOrNone } from '#replay/recording/joined-snapshots.ts';
+import { copiesIn } from '#replay/recording/older-log.ts';
+import { openRecording } from '#replay/recording/recording.ts';
+import type { State } from '#state/state.ts';
+import { stateFrom, tableOf } from '#state/tables/snapshot-pages.ts';
+import type { OpenedReadOnlySnapshots, ReadOnlySnapshots } from '#storage/snapshots/read-only.ts';
 import type { BarStream } from '../shared/progress-bar.ts';
 import { Output, type Streams } from '../shared/render-output.ts';
 import { cellText } from '../shared/render-table.ts';

@@ -1,16 +1,11 @@
 /** `tocsin snapshot show` prints a snapshot, or the state at any point of the log, as tables or as JSON. */
 
-import type { State } from '../../../projections/fold/state/state.ts';
-import { rowsOfPage } from '../../../projections/fold/state/store/page-rows.ts';
-import {
-  pagesOf,
-  stateFrom,
-  storedPage,
-  type StatePage,
-} from '../../../projections/fold/state/tables/snapshot-pages.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import type { Manifest } from '../../base/ports/snapshots.ts';
-import type { Clock } from '../../replay/recording/point.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import type { Manifest } from '#base/ports/snapshots.ts';
+import type { Clock } from '#replay/recording/point.ts';
+import type { State } from '#state/state.ts';
+import { rowsOfPage } from '#state/store/page-rows.ts';
+import { pagesOf, stateFrom, storedPage, type StatePage } from '#state/tables/snapshot-pages.ts';
 import { exitOf } from '../history/replay-summary.ts';
 import { wrapLine } from '../shared/render-cells.ts';
 import type { Format } from '../shared/render-table.ts';

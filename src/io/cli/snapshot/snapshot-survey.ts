@@ -1,6 +1,6 @@
 /** Reads every chunk of every snapshot in a store, for `tocsin snapshot ls` and `tocsin snapshot verify`. */
 
-import type { Manifest } from '../../base/ports/snapshots.ts';
+import type { Manifest } from '#base/ports/snapshots.ts';
 import { barOn } from '../shared/progress-bar.ts';
 import { damageOf, type Damage, type LostPage } from './snapshot-damage.ts';
 import type { Session, SnapshotState } from './snapshot-session.ts';

@@ -1,7 +1,7 @@
 /** Says what each table of the state holds, and finds the tables that a user may mean by a word. */
 
-import { TABLES, type TableName } from '../../../projections/fold/state/tables.ts';
-import { nearestName } from '../../base/lib/text/edit-distance.ts';
+import { nearestName } from '#base/lib/text/edit-distance.ts';
+import { TABLES, type TableName } from '#state/tables.ts';
 import { terminalLines } from '../shared/render-table.ts';
 
 /** What each table holds. A new table does not compile until it has a sentence here. */

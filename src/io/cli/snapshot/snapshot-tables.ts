@@ -1,15 +1,11 @@
 /** Prints a state as text tables, such as its series, firing alerts, notifications and timers. */
 
-import { rowsOfPage } from '../../../projections/fold/state/store/page-rows.ts';
-import { TABLES, type State, type TableName } from '../../../projections/fold/state/tables.ts';
-import type { SectionRows } from '../../../projections/fold/state/tables/layout.ts';
-import {
-  pagesOf,
-  sizesOf,
-  tableOf,
-} from '../../../projections/fold/state/tables/snapshot-pages.ts';
-import type { ConfState } from '../../../raft/types.ts';
-import type { Manifest } from '../../base/ports/snapshots.ts';
+import type { Manifest } from '#base/ports/snapshots.ts';
+import type { ConfState } from '#raft/types.ts';
+import { rowsOfPage } from '#state/store/page-rows.ts';
+import { TABLES, type State, type TableName } from '#state/tables.ts';
+import type { SectionRows } from '#state/tables/layout.ts';
+import { pagesOf, sizesOf, tableOf } from '#state/tables/snapshot-pages.ts';
 import { bytesText, cellText, terminalLines, type Column } from '../shared/render-table.ts';
 import { padToWidth, widthOf } from '../shared/render-width.ts';
 import type { Damage } from './snapshot-damage.ts';

@@ -1,7 +1,7 @@
 /** `tocsin snapshot verify` reads every chunk of every snapshot, and reports the damaged chunks. */
 
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { timeTextIn } from '../../base/lib/time/time-text.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { timeTextIn } from '#base/lib/time/time-text.ts';
 import type { ListRow } from '../shared/documents.ts';
 import { listLines, type Column, type Format } from '../shared/render-table.ts';
 import { printedZone, type ZoneFlag } from '../shared/time-flags.ts';

@@ -4,7 +4,7 @@
  */
 
 import { Command, Option } from 'commander';
-import { redactSecrets } from '../../config/redact.ts';
+import { redactSecrets } from '#config/redact.ts';
 import { clockOf, POINT_HELP, zoneOption, type ZoneFlag } from '../history/range-options.ts';
 import type { CommandIo } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';

@@ -3,7 +3,7 @@
  * may be applied, because the imported schedules and policies would page the node's definition in the item's place.
  */
 
-import { definitionKey, NOTIFIED_KINDS, singular } from '../../../commands/config/definitions.ts';
+import { definitionKey, NOTIFIED_KINDS, singular } from '#commands/config/definitions.ts';
 import { keyOf, titleOf, type FileItem } from '../client/definition-file.ts';
 import { emailOf } from './apply-record.ts';
 

@@ -4,10 +4,10 @@
  */
 
 import { z } from 'zod';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { printable } from '../../base/lib/text/characters.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { STATUS_OPERATIONS } from '../../service/api/status.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { printable } from '#base/lib/text/characters.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { STATUS_OPERATIONS } from '#service/api/status.ts';
 import { keyOf, recordFileOf, titleOf, type FileItem } from '../client/definition-file.ts';
 import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';

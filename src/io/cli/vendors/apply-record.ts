@@ -8,8 +8,8 @@
  */
 
 import { z } from 'zod';
-import { jsonOf } from '../../config/files/json.ts';
-import { readJsonIfIntact, sha256, writeJsonFile } from '../../tools/importer/source/files.ts';
+import { jsonOf } from '#config/files/json.ts';
+import { readJsonIfIntact, sha256, writeJsonFile } from '#tools/importer/source/files.ts';
 import { keyOf, recordFileOf, type FileItem } from '../client/definition-file.ts';
 
 const appliedSchema = z.object({

@@ -3,17 +3,17 @@
  * second run changes nothing. It knows its own overrides by their author, and never changes any other override.
  */
 
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { printable } from '../../base/lib/text/characters.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { timeText, timeTextIn } from '../../base/lib/time/time-text.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { printable } from '#base/lib/text/characters.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { timeText, timeTextIn } from '#base/lib/time/time-text.ts';
 import {
   SCHEDULE_OPERATIONS,
   type ListedOverride,
   type PostedOverride,
-} from '../../service/api/schedules.ts';
-import type { Override } from '../../tools/importer/conversion.ts';
-import type { SavedOverrides } from '../../tools/importer/source/saved-overrides.ts';
+} from '#service/api/schedules.ts';
+import type { Override } from '#tools/importer/conversion.ts';
+import type { SavedOverrides } from '#tools/importer/source/saved-overrides.ts';
 import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';

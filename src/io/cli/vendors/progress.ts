@@ -1,8 +1,8 @@
 /** Shows the progress of a fetch on stderr: in one changing line on a terminal, and otherwise in a few lines. */
 
-import { printable } from '../../base/lib/text/characters.ts';
-import { withCommas } from '../../base/lib/text/counted.ts';
-import type { Progress } from '../../tools/importer/source/source.ts';
+import { printable } from '#base/lib/text/characters.ts';
+import { withCommas } from '#base/lib/text/counted.ts';
+import type { Progress } from '#tools/importer/source/source.ts';
 import type { Terminal } from '../shared/command-io.ts';
 
 /** Without a terminal, a long step prints its count this often. */

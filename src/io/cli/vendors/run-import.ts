@@ -3,15 +3,15 @@
 import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { printable } from '../../base/lib/text/characters.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { shellQuoted } from '../../base/lib/text/text.ts';
-import { timeText } from '../../base/lib/time/time-text.ts';
-import { problemText } from '../../config/problems.ts';
-import { realClock } from '../../daemon/app/process/system-ports.ts';
-import { isProved, reportText } from '../../tools/importer/report/report.ts';
-import { writePrivateFile } from '../../tools/importer/source/files.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { printable } from '#base/lib/text/characters.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { shellQuoted } from '#base/lib/text/text.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { problemText } from '#config/problems.ts';
+import { realClock } from '#daemon/app/process/system-ports.ts';
+import { isProved, reportText } from '#tools/importer/report/report.ts';
+import { writePrivateFile } from '#tools/importer/source/files.ts';
 import {
   checkDefinitionsFile,
   checkSavedFolder,
@@ -20,22 +20,19 @@ import {
   REPORT_FILE,
   restrictToOwner,
   writeDefinitions,
-} from '../../tools/importer/source/folder.ts';
-import { KeysFile } from '../../tools/importer/source/keys.ts';
-import { fetchResponses } from '../../tools/importer/source/live.ts';
-import { NamesFile } from '../../tools/importer/source/names.ts';
-import type { Timer } from '../../tools/importer/source/pace.ts';
-import { unfinishedResponses } from '../../tools/importer/source/response-folders.ts';
-import { readOverrides, saveOverrides } from '../../tools/importer/source/saved-overrides.ts';
-import { readSaved } from '../../tools/importer/source/saved.ts';
-import { apiUrlOf } from '../../tools/importer/source/source.ts';
-import { ImportFailure, type Vendor } from '../../tools/importer/vendor.ts';
-import { convert } from '../../tools/importer/write/convert.ts';
-import { definitionsText } from '../../tools/importer/write/file-text.ts';
-import {
-  readPersonTemplate,
-  type PersonTemplate,
-} from '../../tools/importer/write/person-template.ts';
+} from '#tools/importer/source/folder.ts';
+import { KeysFile } from '#tools/importer/source/keys.ts';
+import { fetchResponses } from '#tools/importer/source/live.ts';
+import { NamesFile } from '#tools/importer/source/names.ts';
+import type { Timer } from '#tools/importer/source/pace.ts';
+import { unfinishedResponses } from '#tools/importer/source/response-folders.ts';
+import { readOverrides, saveOverrides } from '#tools/importer/source/saved-overrides.ts';
+import { readSaved } from '#tools/importer/source/saved.ts';
+import { apiUrlOf } from '#tools/importer/source/source.ts';
+import { ImportFailure, type Vendor } from '#tools/importer/vendor.ts';
+import { convert } from '#tools/importer/write/convert.ts';
+import { definitionsText } from '#tools/importer/write/file-text.ts';
+import { readPersonTemplate, type PersonTemplate } from '#tools/importer/write/person-template.ts';
 import { definitionsIn } from '../client/definition-file.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { urlOf } from '../shared/failover.ts';

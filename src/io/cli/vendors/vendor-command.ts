@@ -4,7 +4,7 @@
  */
 
 import { Command } from 'commander';
-import type { Vendor } from '../../tools/importer/vendor.ts';
+import type { Vendor } from '#tools/importer/vendor.ts';
 import type { NodeFlags } from '../shared/ask-node.ts';
 import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo } from '../shared/command-io.ts';
@@ -21,17 +21,17 @@ const VENDORS: Readonly<Record<Vendor['name'], ListedVendor>> = {
   opsgenie: {
     title: 'Opsgenie',
     exampleUrl: 'https://api.eu.opsgenie.com',
-    load: async () => (await import('../../tools/importer/opsgenie/opsgenie.ts')).OPSGENIE,
+    load: async () => (await import('#tools/importer/opsgenie/opsgenie.ts')).OPSGENIE,
   },
   pagerduty: {
     title: 'PagerDuty',
     exampleUrl: 'https://api.pagerduty.com',
-    load: async () => (await import('../../tools/importer/pagerduty/pagerduty.ts')).PAGERDUTY,
+    load: async () => (await import('#tools/importer/pagerduty/pagerduty.ts')).PAGERDUTY,
   },
   oncall: {
     title: 'Grafana OnCall',
     exampleUrl: 'https://oncall.example.com',
-    load: async () => (await import('../../tools/importer/oncall/oncall.ts')).ONCALL,
+    load: async () => (await import('#tools/importer/oncall/oncall.ts')).ONCALL,
   },
 };
 

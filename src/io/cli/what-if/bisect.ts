@@ -5,25 +5,21 @@
  */
 
 import { Command } from 'commander';
-import type { ApplyConfig } from '../../../commands/config/config.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { isFields, type Fields } from '../../base/schema/tree.ts';
-import {
-  differencesBetween,
-  withDifferences,
-  type Difference,
-} from '../../config/config-difference.ts';
-import { readConfigFile } from '../../config/files/file.ts';
-import { parseYaml } from '../../config/files/yaml.ts';
-import { problemText } from '../../config/problems.ts';
-import { readConfig } from '../../config/read.ts';
-import { redactSecrets, SECRET } from '../../config/redact.ts';
-import type { Recording } from '../../replay/recording/recording.ts';
-import type { WrittenRange } from '../../replay/recording/written-range.ts';
-import { parseStrictly } from '../../replay/timeline/alert-filter.ts';
-import { findCausingEdits, type Expected } from '../../replay/what-if/bisect/search.ts';
-import { AFTER_MS, type WhatIf } from '../../replay/what-if/what-if.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { isFields, type Fields } from '#base/schema/tree.ts';
+import type { ApplyConfig } from '#commands/config/config.ts';
+import { differencesBetween, withDifferences, type Difference } from '#config/config-difference.ts';
+import { readConfigFile } from '#config/files/file.ts';
+import { parseYaml } from '#config/files/yaml.ts';
+import { problemText } from '#config/problems.ts';
+import { readConfig } from '#config/read.ts';
+import { redactSecrets, SECRET } from '#config/redact.ts';
+import type { Recording } from '#replay/recording/recording.ts';
+import type { WrittenRange } from '#replay/recording/written-range.ts';
+import { parseStrictly } from '#replay/timeline/alert-filter.ts';
+import { findCausingEdits, type Expected } from '#replay/what-if/bisect/search.ts';
+import { AFTER_MS, type WhatIf } from '#replay/what-if/what-if.ts';
 import {
   POINT_HELP,
   rangeOf,

@@ -1,30 +1,30 @@
 /** Applies the changes of `--set` and `--without` to the definitions that the API owns. */
 
-import { leftOutReceiver } from '../../../commands/config/config.ts';
+import { isFields, Scalar, type Value } from '#base/schema/tree.ts';
+import { leftOutReceiver } from '#commands/config/config.ts';
 import {
   hasIntegrations,
   type Definition,
   type DefinitionKind,
   type WrittenRoute,
-} from '../../../commands/config/definitions.ts';
-import { targetsOf, usesOf } from '../../../projections/fold/admin/definitions/references.ts';
-import type { AppliedConfig } from '../../../projections/fold/state/state.ts';
-import { isSameData } from '../../../projections/fold/state/store/collections.ts';
-import { isFields, Scalar, type Value } from '../../base/schema/tree.ts';
+} from '#commands/config/definitions.ts';
 import {
   comingOf,
   readDefinition,
   refusedDefinition,
   type DefinitionContext,
-} from '../../config/definitions/read.ts';
-import { shownDefinition } from '../../config/definitions/written.ts';
-import { withEdit, type Edit } from '../../config/edits.ts';
-import { parseYaml } from '../../config/files/yaml.ts';
-import { readConfig } from '../../config/read.ts';
-import { redactSecrets } from '../../config/redact.ts';
-import { sectionsOf, type Put } from '../../replay/recording/definitions.ts';
-import { ChangeRefused } from '../../replay/what-if/changes.ts';
-import type { DefinitionEdit } from '../../replay/what-if/definitions.ts';
+} from '#config/definitions/read.ts';
+import { shownDefinition } from '#config/definitions/written.ts';
+import { withEdit, type Edit } from '#config/edits.ts';
+import { parseYaml } from '#config/files/yaml.ts';
+import { readConfig } from '#config/read.ts';
+import { redactSecrets } from '#config/redact.ts';
+import { targetsOf, usesOf } from '#fold/admin/definitions/references.ts';
+import { sectionsOf, type Put } from '#replay/recording/definitions.ts';
+import { ChangeRefused } from '#replay/what-if/changes.ts';
+import type { DefinitionEdit } from '#replay/what-if/definitions.ts';
+import type { AppliedConfig } from '#state/state.ts';
+import { isSameData } from '#state/store/collections.ts';
 import { withoutSecrets } from './edit-problems.ts';
 
 /**

@@ -1,10 +1,10 @@
 /** Builds the request that runs a what-if on a member. The request carries the files that the command line names. */
 
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { DISK } from '../../config/files/file.ts';
-import { packConfig } from '../../config/files/sent-files.ts';
-import { problemText } from '../../config/problems.ts';
-import { WHAT_IF_BYTES_MAX } from '../../service/api/what-if-request.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { DISK } from '#config/files/file.ts';
+import { packConfig } from '#config/files/sent-files.ts';
+import { problemText } from '#config/problems.ts';
+import { WHAT_IF_BYTES_MAX } from '#service/api/what-if-request.ts';
 import { fileAndPoint } from './what-if-options.ts';
 
 /** Returns the body for a command line that begins with the name of the tool. An invalid file is not sent. */

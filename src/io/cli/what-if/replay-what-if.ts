@@ -6,18 +6,18 @@
  * prints no result. The exit code is 0 only if the whole range is known and nothing would differ.
  */
 
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { timeText } from '../../base/lib/time/time-text.ts';
-import { VERSION } from '../../base/version.ts';
-import type { Recording } from '../../replay/recording/recording.ts';
-import type { WrittenRange } from '../../replay/recording/written-range.ts';
-import { AlertFilter } from '../../replay/timeline/alert-filter.ts';
-import { documentOf } from '../../replay/what-if/document.ts';
-import { QuietSeriesFinder } from '../../replay/what-if/quiet-series/quiet-series.ts';
-import { lacksMemory } from '../../replay/what-if/results/deferrals.ts';
-import { isTo } from '../../replay/what-if/results/messages.ts';
-import { AFTER_MS, type WhatIf } from '../../replay/what-if/what-if.ts';
-import type { WhatIfDocument } from '../../service/api/what-if.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { VERSION } from '#base/version.ts';
+import type { Recording } from '#replay/recording/recording.ts';
+import type { WrittenRange } from '#replay/recording/written-range.ts';
+import { AlertFilter } from '#replay/timeline/alert-filter.ts';
+import { documentOf } from '#replay/what-if/document.ts';
+import { QuietSeriesFinder } from '#replay/what-if/quiet-series/quiet-series.ts';
+import { lacksMemory } from '#replay/what-if/results/deferrals.ts';
+import { isTo } from '#replay/what-if/results/messages.ts';
+import { AFTER_MS, type WhatIf } from '#replay/what-if/what-if.ts';
+import type { WhatIfDocument } from '#service/api/what-if.ts';
 import { clockOf, type ZoneFlag } from '../history/range-options.ts';
 import { receiverProblem } from '../history/receiver-names.ts';
 import { Progress } from '../history/replay-progress.ts';

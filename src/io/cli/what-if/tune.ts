@@ -4,26 +4,21 @@
  */
 
 import { Command, Option } from 'commander';
-import type { Condition } from '../../../commands/config/config.ts';
-import { STALE_AFTER_MS } from '../../../commands/config/expression-checks.ts';
-import {
-  allChecks,
-  isPlain,
-  levelsOf,
-  type AnyCheck,
-} from '../../../projections/views/conditions/check-of-alert.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { durationText } from '../../base/lib/time/durations.ts';
-import { spanText } from '../../base/lib/time/time-text.ts';
-import { missingMsOf } from '../../replay/checks/breach-words.ts';
-import type { Recording } from '../../replay/recording/recording.ts';
-import { snapshotTables } from '../../replay/recording/state-at.ts';
-import type { WrittenRange } from '../../replay/recording/written-range.ts';
-import { ChangeRefused, type RequestedChange } from '../../replay/what-if/changes.ts';
-import { QuietSeriesFinder } from '../../replay/what-if/quiet-series/quiet-series.ts';
-import { rulesNamed } from '../../replay/what-if/rule-edits.ts';
-import { tryValues, type Knob, type TuneCallbacks } from '../../replay/what-if/tune.ts';
-import { AFTER_MS } from '../../replay/what-if/what-if.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { spanText } from '#base/lib/time/time-text.ts';
+import type { Condition } from '#commands/config/config.ts';
+import { STALE_AFTER_MS } from '#commands/config/expression-checks.ts';
+import { missingMsOf } from '#replay/checks/breach-words.ts';
+import type { Recording } from '#replay/recording/recording.ts';
+import { snapshotTables } from '#replay/recording/state-at.ts';
+import type { WrittenRange } from '#replay/recording/written-range.ts';
+import { ChangeRefused, type RequestedChange } from '#replay/what-if/changes.ts';
+import { QuietSeriesFinder } from '#replay/what-if/quiet-series/quiet-series.ts';
+import { rulesNamed } from '#replay/what-if/rule-edits.ts';
+import { tryValues, type Knob, type TuneCallbacks } from '#replay/what-if/tune.ts';
+import { AFTER_MS } from '#replay/what-if/what-if.ts';
+import { allChecks, isPlain, levelsOf, type AnyCheck } from '#views/conditions/check-of-alert.ts';
 import {
   POINT_HELP,
   rangeOf,

@@ -1,7 +1,7 @@
 /** Defines `tocsin what-if`. The what-if flags of `tocsin replay` run the same code. */
 
 import { Command } from 'commander';
-import { parseAlertOrSeries } from '../../replay/timeline/alert-filter.ts';
+import { parseAlertOrSeries } from '#replay/timeline/alert-filter.ts';
 import { POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from '../history/range-options.ts';
 import { verboseOption } from '../history/replay-summary.ts';
 import type { CommandIo } from '../shared/command-io.ts';

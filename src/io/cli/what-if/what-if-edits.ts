@@ -1,23 +1,23 @@
 /** Parses `--set` and `--without` into edits. A what-if applies each edit to every configuration in its range. */
 
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
 import {
   leftOutReceiver,
   type ApplyConfig,
   type Config,
   type Route,
-} from '../../../commands/config/config.ts';
-import { withLists } from '../../../projections/fold/state/config/lists.ts';
-import { allChecks } from '../../../projections/views/conditions/check-of-alert.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { parseEdit, withEdit, type Edit } from '../../config/edits.ts';
-import { problemText } from '../../config/problems.ts';
-import { readConfig, type ReadConfig } from '../../config/read.ts';
-import { redactSecrets } from '../../config/redact.ts';
-import { withRuleGroupsOf } from '../../config/rule-files/rule-files.ts';
-import { ChangeRefused, type RequestedChange } from '../../replay/what-if/changes.ts';
-import type { DefinitionEdit } from '../../replay/what-if/definitions.ts';
-import { ruleSettingOf, withoutRule } from '../../replay/what-if/rule-edits.ts';
-import { withIntakeKeysOf } from '../../replay/what-if/second-fold/intakes.ts';
+} from '#commands/config/config.ts';
+import { parseEdit, withEdit, type Edit } from '#config/edits.ts';
+import { problemText } from '#config/problems.ts';
+import { readConfig, type ReadConfig } from '#config/read.ts';
+import { redactSecrets } from '#config/redact.ts';
+import { withRuleGroupsOf } from '#config/rule-files/rule-files.ts';
+import { ChangeRefused, type RequestedChange } from '#replay/what-if/changes.ts';
+import type { DefinitionEdit } from '#replay/what-if/definitions.ts';
+import { ruleSettingOf, withoutRule } from '#replay/what-if/rule-edits.ts';
+import { withIntakeKeysOf } from '#replay/what-if/second-fold/intakes.ts';
+import { withLists } from '#state/config/lists.ts';
+import { allChecks } from '#views/conditions/check-of-alert.ts';
 import {
   withEditsInDefinition,
   withoutInDefinitions,

@@ -1,24 +1,24 @@
 /** Defines the what-if flags of `tocsin what-if` and `tocsin replay`, and resolves their values against a recording. */
 
 import { Option, type Command } from 'commander';
-import type { ApplyConfig } from '../../../commands/config/config.ts';
-import { fileCommandOf } from '../../../projections/fold/state/config/lists.ts';
-import { entries } from '../../../projections/fold/state/store/table.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import type { ConfigFiles } from '../../config/files/file.ts';
-import { parseMatchers } from '../../config/matcher-text.ts';
-import { problemText } from '../../config/problems.ts';
-import { originalOf, revisionsOf } from '../../replay/reader/revisions.ts';
-import type { Revision } from '../../replay/recording/definition-history.ts';
-import { parseNextTime, parsePoint, type Clock, type Point } from '../../replay/recording/point.ts';
-import { entryUpTo } from '../../replay/recording/range.ts';
-import { recordedState, type Recording } from '../../replay/recording/recording.ts';
-import { pointIn } from '../../replay/recording/written-range.ts';
-import type { AlertQuery } from '../../replay/timeline/alert-filter.ts';
-import type { RequestedChange } from '../../replay/what-if/changes.ts';
-import type { Outage } from '../../replay/what-if/outcome-models.ts';
-import type { OutcomeModel } from '../../replay/what-if/receivers.ts';
-import { PageHashes } from '../../storage/snapshots/root.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import type { ApplyConfig } from '#commands/config/config.ts';
+import type { ConfigFiles } from '#config/files/file.ts';
+import { parseMatchers } from '#config/matcher-text.ts';
+import { problemText } from '#config/problems.ts';
+import { originalOf, revisionsOf } from '#replay/reader/revisions.ts';
+import type { Revision } from '#replay/recording/definition-history.ts';
+import { parseNextTime, parsePoint, type Clock, type Point } from '#replay/recording/point.ts';
+import { entryUpTo } from '#replay/recording/range.ts';
+import { recordedState, type Recording } from '#replay/recording/recording.ts';
+import { pointIn } from '#replay/recording/written-range.ts';
+import type { AlertQuery } from '#replay/timeline/alert-filter.ts';
+import type { RequestedChange } from '#replay/what-if/changes.ts';
+import type { Outage } from '#replay/what-if/outcome-models.ts';
+import type { OutcomeModel } from '#replay/what-if/receivers.ts';
+import { fileCommandOf } from '#state/config/lists.ts';
+import { entries } from '#state/store/table.ts';
+import { PageHashes } from '#storage/snapshots/root.ts';
 import { durationFlag } from '../shared/flag-values.ts';
 import type { Format } from '../shared/render-table.ts';
 import type { WantedEdit } from './what-if-edits.ts';
@@ -192,7 +192,7 @@ async function fileOf(
   clock: Clock,
   files: ConfigFiles | undefined,
 ): Promise<Parsed<RequestedChange>> {
-  const { DISK, readConfigFile } = await import('../../config/files/file.ts');
+  const { DISK, readConfigFile } = await import('#config/files/file.ts');
   const [file, point] = fileAndPoint(text, files ?? DISK);
   const read = await readConfigFile({ file, isSimulated: true }, '--what-if', files);
   if (!read.ok) return bad(read.problems.map(problemText).join('\n'));

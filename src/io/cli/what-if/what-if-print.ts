@@ -3,18 +3,14 @@
  * differ. A is the recorded history, and B is the simulated one.
  */
 
-import { counted, withCommas } from '../../base/lib/text/counted.ts';
-import { preciseSpanText, spanText, timeText, timeTextIn } from '../../base/lib/time/time-text.ts';
-import type { RecordedReceivers } from '../../replay/what-if/receivers.ts';
-import {
-  deferredSentence,
-  deferredText,
-  lacksMemory,
-} from '../../replay/what-if/results/deferrals.ts';
-import type { Differences } from '../../replay/what-if/results/differences.ts';
-import type { WhatIf } from '../../replay/what-if/what-if.ts';
-import type { WhatIfDocument } from '../../service/api/what-if.ts';
-import { reasonWithoutRecovery } from '../../service/queries/wording/endings.ts';
+import { counted, withCommas } from '#base/lib/text/counted.ts';
+import { preciseSpanText, spanText, timeText, timeTextIn } from '#base/lib/time/time-text.ts';
+import type { RecordedReceivers } from '#replay/what-if/receivers.ts';
+import { deferredSentence, deferredText, lacksMemory } from '#replay/what-if/results/deferrals.ts';
+import type { Differences } from '#replay/what-if/results/differences.ts';
+import type { WhatIf } from '#replay/what-if/what-if.ts';
+import type { WhatIfDocument } from '#service/api/what-if.ts';
+import { reasonWithoutRecovery } from '#service/queries/wording/endings.ts';
 import {
   cellLines,
   tableLines,

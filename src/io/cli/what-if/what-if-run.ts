@@ -1,29 +1,26 @@
 /** Runs one what-if over a range. `tocsin what-if`, `tocsin tune` and `tocsin bisect` share this code. */
 
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import type { Parsed } from '../../base/lib/parsed.ts';
-import { localTimeIn } from '../../base/lib/time/zone.ts';
-import { INTEGRATION_TYPES } from '../../config/sections/receivers.ts';
-import type { Recording } from '../../replay/recording/recording.ts';
-import { touches } from '../../replay/recording/unknown.ts';
-import { clampNotes, rangeIn, type WrittenRange } from '../../replay/recording/written-range.ts';
-import type { AlertFilter } from '../../replay/timeline/alert-filter.ts';
-import { ChangeRefused, type RequestedChange } from '../../replay/what-if/changes.ts';
-import type {
-  QuietSeries,
-  QuietSeriesFinder,
-} from '../../replay/what-if/quiet-series/quiet-series.ts';
-import { IdealReceivers, RecordedReceivers } from '../../replay/what-if/receivers.ts';
-import type { Differences } from '../../replay/what-if/results/differences.ts';
-import { TooManyMessages } from '../../replay/what-if/results/messages.ts';
-import { SharedReplay } from '../../replay/what-if/shared-replay.ts';
-import { warmUpOf } from '../../replay/what-if/warm-up.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import type { Parsed } from '#base/lib/parsed.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import { INTEGRATION_TYPES } from '#config/sections/receivers.ts';
+import type { Recording } from '#replay/recording/recording.ts';
+import { touches } from '#replay/recording/unknown.ts';
+import { clampNotes, rangeIn, type WrittenRange } from '#replay/recording/written-range.ts';
+import type { AlertFilter } from '#replay/timeline/alert-filter.ts';
+import { ChangeRefused, type RequestedChange } from '#replay/what-if/changes.ts';
+import type { QuietSeries, QuietSeriesFinder } from '#replay/what-if/quiet-series/quiet-series.ts';
+import { IdealReceivers, RecordedReceivers } from '#replay/what-if/receivers.ts';
+import type { Differences } from '#replay/what-if/results/differences.ts';
+import { TooManyMessages } from '#replay/what-if/results/messages.ts';
+import { SharedReplay } from '#replay/what-if/shared-replay.ts';
+import { warmUpOf } from '#replay/what-if/warm-up.ts';
 import {
   AFTER_MS,
   WhatIf,
   type WhatIfModules,
   type WhatIfOptions,
-} from '../../replay/what-if/what-if.ts';
+} from '#replay/what-if/what-if.ts';
 import { sentenceOf } from '../history/range-options.ts';
 import { inRecording } from '../history/recorded-range.ts';
 import { CommandFailed } from '../shared/command-failed.ts';

@@ -3,20 +3,17 @@
  * flapping and absent data.
  */
 
-import type { Check } from '../../../commands/config/config.ts';
+import { SECOND_MS } from '#base/lib/time/durations.ts';
+import type { Path } from '#base/schema/tree.ts';
+import type { Check } from '#commands/config/config.ts';
 import {
   INPUTS_MAX,
   STALE_AFTER_MS,
   type ExpressionCheck,
-} from '../../../commands/config/expression-checks.ts';
-import { labelValue } from '../../../commands/labels.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import {
-  compileFormula,
-  type Formula,
-} from '../../../projections/fold/sources/conditions/formula.ts';
-import { SECOND_MS } from '../../base/lib/time/durations.ts';
-import type { Path } from '../../base/schema/tree.ts';
+} from '#commands/config/expression-checks.ts';
+import { labelValue } from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { compileFormula, type Formula } from '#fold/sources/conditions/formula.ts';
 import type { Reader } from '../reader.ts';
 import { warnOfConditions } from '../warnings/conditions.ts';
 import type { GivenCheck } from './fields.ts';

@@ -1,14 +1,8 @@
 /** The schema of the keys of a check. */
 
 import type { z } from 'zod';
-import {
-  COUNTED_READINGS_MAX,
-  EXPRESSION_LENGTH_MAX,
-} from '../../../commands/config/expression-checks.ts';
-import { normalizeDots } from '../../../commands/input/series-path.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { parseDuration, YEAR_MS } from '../../base/lib/time/durations.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { parseDuration, YEAR_MS } from '#base/lib/time/durations.ts';
 import {
   duration,
   fields,
@@ -21,8 +15,11 @@ import {
   number,
   pairs,
   text,
-} from '../../base/schema/fields.ts';
-import { jsonSchemaOf, matching, writtenAs } from '../../base/schema/json-schema.ts';
+} from '#base/schema/fields.ts';
+import { jsonSchemaOf, matching, writtenAs } from '#base/schema/json-schema.ts';
+import { COUNTED_READINGS_MAX, EXPRESSION_LENGTH_MAX } from '#commands/config/expression-checks.ts';
+import { normalizeDots } from '#commands/input/series-path.ts';
+import { LIMITS } from '#commands/limits.ts';
 import type { LabelFields } from '../label-fields.ts';
 import { childRoutes } from '../sections/routes.ts';
 import { teamKey } from '../sections/teams.ts';

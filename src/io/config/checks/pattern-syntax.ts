@@ -3,11 +3,6 @@
  * a Graphite function or a tag operator gets a warning, because it would silently match nothing.
  */
 
-import { EXPRESSION_LENGTH_MAX, INPUTS_MAX } from '../../../commands/config/expression-checks.ts';
-import { normalizeDots } from '../../../commands/input/series-path.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import { compileFormula } from '../../../projections/fold/sources/conditions/formula.ts';
-import { globMatches, globProblem, parseGlob } from '../../../projections/fold/state/match/glob.ts';
 import {
   scalarText,
   isFields,
@@ -15,7 +10,12 @@ import {
   type Fields,
   type Path,
   type Value,
-} from '../../base/schema/tree.ts';
+} from '#base/schema/tree.ts';
+import { EXPRESSION_LENGTH_MAX, INPUTS_MAX } from '#commands/config/expression-checks.ts';
+import { normalizeDots } from '#commands/input/series-path.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { compileFormula } from '#fold/sources/conditions/formula.ts';
+import { globMatches, globProblem, parseGlob } from '#state/match/glob.ts';
 import type { Reader } from '../reader.ts';
 import { fieldsOf, itemsOf } from '../sharding/written.ts';
 import { foreignSyntaxIn, hintForExclusion, hintForInput } from './graphite/hints.ts';

@@ -1,14 +1,9 @@
 /** Reads `exclude` of a check, warns of a misplaced capture, and enforces the size limit that all patterns of a check share. */
 
-import { EXCLUSIONS_MAX } from '../../../commands/config/expression-checks.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import {
-  EXPANSION_HINT,
-  expansionFault,
-  parseGlob,
-  type Glob,
-} from '../../../projections/fold/state/match/glob.ts';
-import type { Path } from '../../base/schema/tree.ts';
+import type { Path } from '#base/schema/tree.ts';
+import { EXCLUSIONS_MAX } from '#commands/config/expression-checks.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { EXPANSION_HINT, expansionFault, parseGlob, type Glob } from '#state/match/glob.ts';
 import type { Reader } from '../reader.ts';
 import type { GivenCheck } from './fields.ts';
 

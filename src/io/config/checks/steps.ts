@@ -1,8 +1,8 @@
 /** Checks the keys `step` and `delay`, which only a check with a window or with named inputs can have. */
 
-import type { Formula } from '../../../projections/fold/sources/conditions/formula.ts';
-import { DAY_MS, durationText, SECOND_MS } from '../../base/lib/time/durations.ts';
-import type { Path } from '../../base/schema/tree.ts';
+import { DAY_MS, durationText, SECOND_MS } from '#base/lib/time/durations.ts';
+import type { Path } from '#base/schema/tree.ts';
+import type { Formula } from '#fold/sources/conditions/formula.ts';
 import type { Reader } from '../reader.ts';
 import type { GivenCheck } from './fields.ts';
 

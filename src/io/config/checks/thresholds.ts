@@ -5,10 +5,10 @@
  * A threshold that could never fire or never recover is rejected, with the reason.
  */
 
-import type { Condition } from '../../../commands/config/config.ts';
-import { LEVELS_MAX, type ExpressionCheck } from '../../../commands/config/expression-checks.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import type { Path } from '../../base/schema/tree.ts';
+import type { Path } from '#base/schema/tree.ts';
+import type { Condition } from '#commands/config/config.ts';
+import { LEVELS_MAX, type ExpressionCheck } from '#commands/config/expression-checks.ts';
+import { LIMITS } from '#commands/limits.ts';
 import type { Reader } from '../reader.ts';
 import type { GivenCheck } from './fields.ts';
 

@@ -3,8 +3,8 @@
  * definitions. It is only a warning, because earlier releases accepted such files.
  */
 
-import { DEFINITION_KINDS, type DefinitionKind } from '../../../commands/config/definitions.ts';
-import { isFields, Scalar, type Path, type Value } from '../../base/schema/tree.ts';
+import { isFields, Scalar, type Path, type Value } from '#base/schema/tree.ts';
+import { DEFINITION_KINDS, type DefinitionKind } from '#commands/config/definitions.ts';
 import { pathText, type Problem } from '../problems.ts';
 import type { Reader } from '../reader.ts';
 import { SECRET } from '../redact.ts';

@@ -2,7 +2,7 @@
  * Works out from which stored list item a plain `<secret>` takes its secret, and notices when that is only a guess.
  */
 
-import { channelTraits } from '../../../commands/config/channel-traits.ts';
+import { channelTraits } from '#commands/config/channel-traits.ts';
 import { jsonOf } from '../files/json.ts';
 import { SECRET } from '../redact.ts';
 import { taggedMaskIn, withoutTags } from './tags.ts';

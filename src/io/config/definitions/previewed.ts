@@ -3,19 +3,15 @@
  * of the request that the check needs and the cluster does not have yet.
  */
 
+import type { ReadPreviewed, WrittenPreview } from '#base/ports/preview.ts';
 import {
   definitionKey,
   REFERRED_KINDS,
   singular,
   type DefinitionChange,
   type DefinitionKind,
-} from '../../../commands/config/definitions.ts';
-import {
-  keysOfUse,
-  referenceTestOf,
-  usesOf,
-} from '../../../projections/fold/admin/definitions/references.ts';
-import type { ReadPreviewed, WrittenPreview } from '../../base/ports/preview.ts';
+} from '#commands/config/definitions.ts';
+import { keysOfUse, referenceTestOf, usesOf } from '#fold/admin/definitions/references.ts';
 import { pathText } from '../problems.ts';
 import {
   comingOf,

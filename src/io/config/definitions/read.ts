@@ -5,12 +5,22 @@
  * This code reads no file and no environment variable, and does not parse the applied file again.
  */
 
+import { keyHashOf } from '#base/lib/key-hash.ts';
+import { detailOf, worded } from '#base/lib/text/form-messages.ts';
+import { isObject, jsonObject } from '#base/lib/text/json-values.ts';
+import { storedNumber } from '#base/lib/text/pasted-number.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import type { FormMessage } from '#base/ports/forms.ts';
+import { GLOBAL_DEFAULTS, type GlobalSettings } from '#base/schema/global.ts';
+import type { JsonSchema } from '#base/schema/json-schema.ts';
+import { NUMBER_KEYS } from '#base/schema/providers.ts';
+import { isFields, Scalar, type Fields, type Path, type Value } from '#base/schema/tree.ts';
 import {
   lacksChannels,
   type ApplyConfig,
   type Config,
   type Receiver,
-} from '../../../commands/config/config.ts';
+} from '#commands/config/config.ts';
 import {
   defineSchema,
   DEFINITION_TEXT_MAX,
@@ -21,31 +31,15 @@ import {
   type DefinitionKind,
   type Model,
   type WrittenRoute,
-} from '../../../commands/config/definitions.ts';
-import { labelValue } from '../../../commands/labels.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import type { Matcher } from '../../../commands/matchers.ts';
-import { MalformedCommand } from '../../../commands/schema.ts';
-import {
-  kindOfNamesake,
-  type DefinitionName,
-} from '../../../projections/fold/admin/definitions/references.ts';
-import { isOfKind, itemsIn } from '../../../projections/fold/state/config/lists.ts';
-import {
-  instructionCountOf,
-  writtenOutSize,
-} from '../../../projections/fold/state/match/regexps.ts';
-import { DEFAULT_STATE_LIMITS } from '../../../projections/fold/state/state-limits.ts';
-import { keyHashOf } from '../../base/lib/key-hash.ts';
-import { detailOf, worded } from '../../base/lib/text/form-messages.ts';
-import { isObject, jsonObject } from '../../base/lib/text/json-values.ts';
-import { storedNumber } from '../../base/lib/text/pasted-number.ts';
-import { durationText } from '../../base/lib/time/durations.ts';
-import type { FormMessage } from '../../base/ports/forms.ts';
-import { GLOBAL_DEFAULTS, type GlobalSettings } from '../../base/schema/global.ts';
-import type { JsonSchema } from '../../base/schema/json-schema.ts';
-import { NUMBER_KEYS } from '../../base/schema/providers.ts';
-import { isFields, Scalar, type Fields, type Path, type Value } from '../../base/schema/tree.ts';
+} from '#commands/config/definitions.ts';
+import { labelValue } from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { MalformedCommand } from '#commands/schema.ts';
+import { kindOfNamesake, type DefinitionName } from '#fold/admin/definitions/references.ts';
+import { isOfKind, itemsIn } from '#state/config/lists.ts';
+import { instructionCountOf, writtenOutSize } from '#state/match/regexps.ts';
+import { DEFAULT_STATE_LIMITS } from '#state/state-limits.ts';
 import { pathText, type Problem } from '../problems.ts';
 import { warnOfOddValues } from '../read.ts';
 import { Reader } from '../reader.ts';

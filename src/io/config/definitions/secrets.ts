@@ -6,10 +6,10 @@
  * its secret. A plain `<secret>` takes the secret of the list item that it probably came from.
  */
 
-import type { DefinitionKind } from '../../../commands/config/definitions.ts';
-import { isObject } from '../../base/lib/text/json-values.ts';
-import { asObject } from '../../base/schema/fields.ts';
-import type { Path } from '../../base/schema/tree.ts';
+import { isObject } from '#base/lib/text/json-values.ts';
+import { asObject } from '#base/schema/fields.ts';
+import type { Path } from '#base/schema/tree.ts';
+import type { DefinitionKind } from '#commands/config/definitions.ts';
 import { jsonOf } from '../files/json.ts';
 import { pathText } from '../problems.ts';
 import { SECRET } from '../redact.ts';

@@ -3,10 +3,10 @@
  * have the key. Requests are matched by the hash alone.
  */
 
-import { KINDS, type DefinitionKind } from '../../../commands/config/definitions.ts';
-import { storedKeyOf } from '../../base/lib/key-hash.ts';
-import { jsonObject } from '../../base/lib/text/json-values.ts';
-import { scalarText } from '../../base/schema/tree.ts';
+import { storedKeyOf } from '#base/lib/key-hash.ts';
+import { jsonObject } from '#base/lib/text/json-values.ts';
+import { scalarText } from '#base/schema/tree.ts';
+import { KINDS, type DefinitionKind } from '#commands/config/definitions.ts';
 import { treeOf } from './tree.ts';
 
 /** Returns the JSON `text` of a definition with the hash in place of the key. A text without a key is unchanged. */

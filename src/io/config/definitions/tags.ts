@@ -6,8 +6,8 @@
  */
 
 import { createHmac } from 'node:crypto';
-import { isObject } from '../../base/lib/text/json-values.ts';
-import { asObject } from '../../base/schema/fields.ts';
+import { isObject } from '#base/lib/text/json-values.ts';
+import { asObject } from '#base/schema/fields.ts';
 import { SECRET } from '../redact.ts';
 
 const TAG_DIGITS = 8;

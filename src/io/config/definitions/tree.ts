@@ -6,10 +6,10 @@
  */
 
 import type { z } from 'zod';
-import { isObject } from '../../base/lib/text/json-values.ts';
-import { asObject, flag, integer, number } from '../../base/schema/fields.ts';
-import { jsonSchemaOf, type JsonSchema } from '../../base/schema/json-schema.ts';
-import { isFields, Scalar, type Path, type Value } from '../../base/schema/tree.ts';
+import { isObject } from '#base/lib/text/json-values.ts';
+import { asObject, flag, integer, number } from '#base/schema/fields.ts';
+import { jsonSchemaOf, type JsonSchema } from '#base/schema/json-schema.ts';
+import { isFields, Scalar, type Path, type Value } from '#base/schema/tree.ts';
 import { DEPTH_MAX } from '../compose.ts';
 import { plainOf } from '../files/json.ts';
 import { SECTIONS } from '../sections.ts';

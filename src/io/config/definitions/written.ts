@@ -6,16 +6,10 @@
  * expects one, or if it would print exactly as it was written. So no label or token is altered.
  */
 
-import {
-  DEFINITION_KINDS,
-  KINDS,
-  type DefinitionKind,
-} from '../../../commands/config/definitions.ts';
-import { labelsFrom, labelsText } from '../../../commands/labels.ts';
-import { isObject } from '../../base/lib/text/json-values.ts';
-import type { WrittenDefinition, WrittenDefinitions } from '../../base/ports/definitions.ts';
-import { asObject } from '../../base/schema/fields.ts';
-import type { JsonSchema } from '../../base/schema/json-schema.ts';
+import { isObject } from '#base/lib/text/json-values.ts';
+import type { WrittenDefinition, WrittenDefinitions } from '#base/ports/definitions.ts';
+import { asObject } from '#base/schema/fields.ts';
+import type { JsonSchema } from '#base/schema/json-schema.ts';
 import {
   scalarText,
   isFields,
@@ -23,7 +17,9 @@ import {
   type Fields,
   type Path,
   type Value,
-} from '../../base/schema/tree.ts';
+} from '#base/schema/tree.ts';
+import { DEFINITION_KINDS, KINDS, type DefinitionKind } from '#commands/config/definitions.ts';
+import { labelsFrom, labelsText } from '#commands/labels.ts';
 import { parseYaml } from '../files/yaml.ts';
 import { SECRET, withoutUrlSecrets } from '../redact.ts';
 import { isSecret } from '../secret-keys.ts';

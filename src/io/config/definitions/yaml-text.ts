@@ -5,8 +5,8 @@
  * a second for thousands of items and leaves words such as `on` unquoted.
  */
 
-import { isObject } from '../../base/lib/text/json-values.ts';
-import { Scalar, type Fields } from '../../base/schema/tree.ts';
+import { isObject } from '#base/lib/text/json-values.ts';
+import { Scalar, type Fields } from '#base/schema/tree.ts';
 
 /** Returns the JSON of a definition as an indented YAML list item, ready to paste below its section. */
 export function yamlItem(json: string): string {

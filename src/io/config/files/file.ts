@@ -7,10 +7,10 @@
 import { existsSync } from 'node:fs';
 import { open, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import type { Config, TemplateFile } from '../../../commands/config/config.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import { decodeText } from '../../base/lib/text/text.ts';
-import { forgetZones } from '../../base/lib/time/zone-database.ts';
+import { decodeText } from '#base/lib/text/text.ts';
+import { forgetZones } from '#base/lib/time/zone-database.ts';
+import type { Config, TemplateFile } from '#commands/config/config.ts';
+import { LIMITS } from '#commands/limits.ts';
 import type { Problem } from '../problems.ts';
 import {
   readConfig,

@@ -1,7 +1,7 @@
 /** Converts settings to JSON with sorted keys, so that equal settings are equal strings in the log. */
 
-import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
-import { isFields, Scalar, type Value } from '../../base/schema/tree.ts';
+import { isFields, Scalar, type Value } from '#base/schema/tree.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 
 /** Returns JSON in which the keys of every object are sorted by their UTF-16 units. */
 export function jsonOf(value: unknown): string {

@@ -4,9 +4,9 @@
  */
 
 import { dirname } from 'node:path';
-import type { Config } from '../../../commands/config/config.ts';
-import { readSecretFile, UnusableSetting } from '../../base/lib/secret-files.ts';
-import { isFields, Scalar } from '../../base/schema/tree.ts';
+import { readSecretFile, UnusableSetting } from '#base/lib/secret-files.ts';
+import { isFields, Scalar } from '#base/schema/tree.ts';
+import type { Config } from '#commands/config/config.ts';
 import { pathText, type Problem } from '../problems.ts';
 import type { Reader } from '../reader.ts';
 import { KEYED_KINDS, Keys, type KeyedKind } from '../sections/keys.ts';

@@ -4,8 +4,8 @@
  */
 
 import { stat } from 'node:fs/promises';
-import { readSecretFile, UnusableSetting } from '../../base/lib/secret-files.ts';
-import { isFields, Scalar, type Path, type Value } from '../../base/schema/tree.ts';
+import { readSecretFile, UnusableSetting } from '#base/lib/secret-files.ts';
+import { isFields, Scalar, type Path, type Value } from '#base/schema/tree.ts';
 import { pathText, type Problem } from '../problems.ts';
 import type { Reader } from '../reader.ts';
 import { resolvePath } from './file-glob.ts';

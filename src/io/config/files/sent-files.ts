@@ -3,7 +3,7 @@
  * own disk. Files with secrets are not packed; only the hashes of the keys of heartbeats and intakes are.
  */
 
-import type { Config } from '../../../commands/config/config.ts';
+import type { Config } from '#commands/config/config.ts';
 import type { Problem } from '../problems.ts';
 import { readConfigFile, DISK, type ConfigFiles } from './file.ts';
 import type { KeyFile } from './key-files.ts';

@@ -6,7 +6,7 @@
  */
 
 import { Scalar, visit, type Document } from 'yaml';
-import { characterHint, characterName, codePointText } from '../../base/lib/text/characters.ts';
+import { characterHint, characterName, codePointText } from '#base/lib/text/characters.ts';
 
 interface StrayCharacter {
   /** The offset of the character in the text. */

@@ -21,8 +21,8 @@ import {
   type YAMLError,
   type YAMLMap,
 } from 'yaml';
-import { leadingSignProblem, QUOTES_HINT, yamlLosses } from '../../base/lib/text/yaml-losses.ts';
-import { isFields, Scalar, type Fields, type Path, type Value } from '../../base/schema/tree.ts';
+import { leadingSignProblem, QUOTES_HINT, yamlLosses } from '#base/lib/text/yaml-losses.ts';
+import { isFields, Scalar, type Fields, type Path, type Value } from '#base/schema/tree.ts';
 import { composeYaml, DEPTH_MAX } from '../compose.ts';
 import { strayCharacters } from './stray-characters.ts';
 

@@ -6,11 +6,11 @@
  * and proposals. A key without a hint is folded away, under its own name.
  */
 
-import { kindsNamedAt } from '../../../commands/config/definitions.ts';
-import { DURATION } from '../../base/lib/time/durations.ts';
-import { NO_PROVIDERS, type FormField, type FormKind, type Hint } from '../../base/ports/forms.ts';
-import type { JsonSchema } from '../../base/schema/json-schema.ts';
-import { INTEGRATIONS } from '../../connectors/notify/registry.ts';
+import { DURATION } from '#base/lib/time/durations.ts';
+import { NO_PROVIDERS, type FormField, type FormKind, type Hint } from '#base/ports/forms.ts';
+import type { JsonSchema } from '#base/schema/json-schema.ts';
+import { kindsNamedAt } from '#commands/config/definitions.ts';
+import { INTEGRATIONS } from '#connectors/notify/registry.ts';
 import { NAMES_FILE } from '../definitions/read.ts';
 import { formsBelow, formsOf } from '../definitions/tree.ts';
 import { COMMON_HINTS, HINTS } from './hints.ts';

@@ -1,8 +1,8 @@
 /** The wording of the forms, the order of their fields, and the values that they propose. */
 
-import { CHANNEL_TYPES, channelTraits } from '../../../commands/config/channel-traits.ts';
-import type { FormKind, Hint } from '../../base/ports/forms.ts';
-import { INTEGRATIONS } from '../../connectors/notify/registry.ts';
+import type { FormKind, Hint } from '#base/ports/forms.ts';
+import { CHANNEL_TYPES, channelTraits } from '#commands/config/channel-traits.ts';
+import { INTEGRATIONS } from '#connectors/notify/registry.ts';
 
 const CHANNEL_HINTS = Object.fromEntries(
   CHANNEL_TYPES.map((type): [string, Hint] => {

@@ -1,7 +1,7 @@
 /** Folds away the fields of a channel that a provider in `global` supplies, so that the form asks for the destination. */
 
-import type { FormField, Providers } from '../../base/ports/forms.ts';
-import { providedKeysOf } from '../../base/schema/providers.ts';
+import type { FormField, Providers } from '#base/ports/forms.ts';
+import { providedKeysOf } from '#base/schema/providers.ts';
 
 const HELP =
   'Leave this empty to use global of the configuration file. A channel with its own URL or credentials inherits nothing.';

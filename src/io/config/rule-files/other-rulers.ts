@@ -4,16 +4,10 @@
  * None of these keys makes a file invalid, whatever its value. Each key is either honoured or ignored with a warning.
  */
 
-import type { RuleGroup } from '../../../commands/config/rule-groups.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import { duration, goDuration } from '../../base/schema/fields.ts';
-import {
-  scalarText,
-  isFields,
-  type Fields,
-  type Path,
-  type Value,
-} from '../../base/schema/tree.ts';
+import { duration, goDuration } from '#base/schema/fields.ts';
+import { scalarText, isFields, type Fields, type Path, type Value } from '#base/schema/tree.ts';
+import type { RuleGroup } from '#commands/config/rule-groups.ts';
+import { LIMITS } from '#commands/limits.ts';
 import type { Reader } from '../reader.ts';
 
 const SPREAD = 'groups are spread over their interval';

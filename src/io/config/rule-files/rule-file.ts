@@ -6,26 +6,18 @@
  */
 
 import type { z } from 'zod';
+import { counted } from '#base/lib/text/counted.ts';
+import { duration, fields, integer, maybe, name, text, textTree } from '#base/schema/fields.ts';
+import { isFields, type Path, type Value } from '#base/schema/tree.ts';
+import { ruleTextErrorOf } from '#base/template/prometheus/rule-texts.ts';
 import {
   GROUP_RULES_MAX,
   type AlertingRule,
   type RuleGroup,
-} from '../../../commands/config/rule-groups.ts';
-import { annotationsFrom, type Labels } from '../../../commands/labels.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import { alertsSeriesIn } from '../../../projections/views/prometheus/alerts-series.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import {
-  duration,
-  fields,
-  integer,
-  maybe,
-  name,
-  text,
-  textTree,
-} from '../../base/schema/fields.ts';
-import { isFields, type Path, type Value } from '../../base/schema/tree.ts';
-import { ruleTextErrorOf } from '../../base/template/prometheus/rule-texts.ts';
+} from '#commands/config/rule-groups.ts';
+import { annotationsFrom, type Labels } from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { alertsSeriesIn } from '#views/prometheus/alerts-series.ts';
 import type { LabelFields, Pairs } from '../label-fields.ts';
 import type { Problem } from '../problems.ts';
 import { Reader } from '../reader.ts';

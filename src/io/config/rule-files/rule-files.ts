@@ -6,12 +6,12 @@
  */
 
 import { dirname, normalize } from 'node:path';
-import type { Config, Monitor } from '../../../commands/config/config.ts';
-import { RULE_GROUPS_MAX, type RuleGroup } from '../../../commands/config/rule-groups.ts';
-import { fingerprint } from '../../../commands/labels.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import { lacksRules } from '../../../projections/fold/sources/prometheus/definitions.ts';
-import { isFields, Scalar, type Path } from '../../base/schema/tree.ts';
+import { isFields, Scalar, type Path } from '#base/schema/tree.ts';
+import type { Config, Monitor } from '#commands/config/config.ts';
+import { RULE_GROUPS_MAX, type RuleGroup } from '#commands/config/rule-groups.ts';
+import { fingerprint } from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { lacksRules } from '#fold/sources/prometheus/definitions.ts';
 import { BadPattern, matchingPaths, resolvePath } from '../files/file-glob.ts';
 import type { TextPosition } from '../files/yaml.ts';
 import { pathText, type Problem } from '../problems.ts';

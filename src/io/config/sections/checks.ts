@@ -5,17 +5,11 @@
  * becomes a plain check, and any other becomes an expression check.
  */
 
-import type { Check, Config, Monitor, Shard } from '../../../commands/config/config.ts';
-import {
-  STALE_AFTER_MS,
-  type ExpressionCheck,
-} from '../../../commands/config/expression-checks.ts';
-import { annotationsFrom, labelsFrom, withLabel } from '../../../commands/labels.ts';
-import {
-  SPREAD_HINT,
-  whySpread,
-} from '../../../projections/fold/sources/conditions/check-placement.ts';
-import type { Path } from '../../base/schema/tree.ts';
+import type { Path } from '#base/schema/tree.ts';
+import type { Check, Config, Monitor, Shard } from '#commands/config/config.ts';
+import { STALE_AFTER_MS, type ExpressionCheck } from '#commands/config/expression-checks.ts';
+import { annotationsFrom, labelsFrom, withLabel } from '#commands/labels.ts';
+import { SPREAD_HINT, whySpread } from '#fold/sources/conditions/check-placement.ts';
 import { readExpressionCheck } from '../checks/expression-checks.ts';
 import { checkFields, type GivenCheck } from '../checks/fields.ts';
 import { checkPatternSyntax } from '../checks/pattern-syntax.ts';

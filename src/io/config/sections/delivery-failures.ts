@@ -5,17 +5,14 @@
  * and resolutions work as for other alerts. The fold generates the readings for that check.
  */
 
-import type { Check, Config } from '../../../commands/config/config.ts';
-import { annotationsFrom, labelsFrom } from '../../../commands/labels.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import { isForward } from '../../../projections/fold/alerting/notifications/forwards.ts';
-import {
-  FAILURES_ALERT_NAME,
-  FAILURES_SERIES,
-} from '../../../projections/fold/state/tables/failures.ts';
-import { MINUTE_MS } from '../../base/lib/time/durations.ts';
-import { duration, fields, maybe, name, text } from '../../base/schema/fields.ts';
-import { isFields, Scalar } from '../../base/schema/tree.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
+import { duration, fields, maybe, name, text } from '#base/schema/fields.ts';
+import { isFields, Scalar } from '#base/schema/tree.ts';
+import type { Check, Config } from '#commands/config/config.ts';
+import { annotationsFrom, labelsFrom } from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { isForward } from '#fold/alerting/notifications/forwards.ts';
+import { FAILURES_ALERT_NAME, FAILURES_SERIES } from '#state/tables/failures.ts';
 import type { Reader } from '../reader.ts';
 import type { Names } from './names.ts';
 

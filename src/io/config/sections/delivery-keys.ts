@@ -2,10 +2,10 @@
  * Reads the delivery keys of a receiver or a person: `deliver_within`, `fallback`, `resolved_contract` and `digest`.
  */
 
-import { channelTraits } from '../../../commands/config/channel-traits.ts';
-import type { Integration, Receiver } from '../../../commands/config/config.ts';
-import { isForward } from '../../../projections/fold/alerting/notifications/forwards.ts';
-import type { Fields, Path } from '../../base/schema/tree.ts';
+import type { Fields, Path } from '#base/schema/tree.ts';
+import { channelTraits } from '#commands/config/channel-traits.ts';
+import type { Integration, Receiver } from '#commands/config/config.ts';
+import { isForward } from '#fold/alerting/notifications/forwards.ts';
 import { sortedMatchers } from '../matcher-text.ts';
 import type { Reader } from '../reader.ts';
 import type { Names } from './names.ts';

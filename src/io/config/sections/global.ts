@@ -3,8 +3,8 @@
  * not repeat these defaults.
  */
 
-import { MINUTE_MS } from '../../base/lib/time/durations.ts';
-import { GLOBAL_DEFAULTS, globalFields, type GlobalSettings } from '../../base/schema/global.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
+import { GLOBAL_DEFAULTS, globalFields, type GlobalSettings } from '#base/schema/global.ts';
 import type { Reader } from '../reader.ts';
 
 export interface GlobalConfig {

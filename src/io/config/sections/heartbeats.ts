@@ -6,20 +6,16 @@
  */
 
 import type { z } from 'zod';
-import type { Config } from '../../../commands/config/config.ts';
-import {
-  CRON_LENGTH_MAX,
-  HEARTBEAT_NAME_MAX,
-  type Heartbeat,
-} from '../../../commands/input/heartbeats.ts';
-import { annotationsFrom, fingerprint, labelPairs, labelsFrom } from '../../../commands/labels.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { parseCron } from '../../base/lib/time/cron-expression.ts';
-import { parseDuration, SECOND_MS, YEAR_MS } from '../../base/lib/time/durations.ts';
-import { duration, fields, leaf, maybe, name, secret, text } from '../../base/schema/fields.ts';
-import { jsonSchemaOf, writtenAs } from '../../base/schema/json-schema.ts';
-import type { Path } from '../../base/schema/tree.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { parseCron } from '#base/lib/time/cron-expression.ts';
+import { parseDuration, SECOND_MS, YEAR_MS } from '#base/lib/time/durations.ts';
+import { duration, fields, leaf, maybe, name, secret, text } from '#base/schema/fields.ts';
+import { jsonSchemaOf, writtenAs } from '#base/schema/json-schema.ts';
+import type { Path } from '#base/schema/tree.ts';
+import type { Config } from '#commands/config/config.ts';
+import { CRON_LENGTH_MAX, HEARTBEAT_NAME_MAX, type Heartbeat } from '#commands/input/heartbeats.ts';
+import { annotationsFrom, fingerprint, labelPairs, labelsFrom } from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
 import type { LabelFields, Pairs } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
 import { warnOfCron } from '../warnings/cron-lines.ts';

@@ -7,13 +7,13 @@
  */
 
 import { dirname } from 'node:path';
-import type { Config, MetricPrefix } from '../../../commands/config/config.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import { keyHashOf } from '../../base/lib/key-hash.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { readSecretFile, UnusableSetting } from '../../base/lib/secret-files.ts';
-import { exclusive, fields, leaf, maybe, name, secret, url } from '../../base/schema/fields.ts';
-import { isFields, Scalar } from '../../base/schema/tree.ts';
+import { keyHashOf } from '#base/lib/key-hash.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { readSecretFile, UnusableSetting } from '#base/lib/secret-files.ts';
+import { exclusive, fields, leaf, maybe, name, secret, url } from '#base/schema/fields.ts';
+import { isFields, Scalar } from '#base/schema/tree.ts';
+import type { Config, MetricPrefix } from '#commands/config/config.ts';
+import { LIMITS } from '#commands/limits.ts';
 import { resolvePath } from '../files/file-glob.ts';
 import type { NamedFile } from '../files/named-files.ts';
 import { pathText, type Problem } from '../problems.ts';

@@ -3,11 +3,11 @@
  * somebody signs in, gives a password, or presses a button in Slack or Telegram.
  */
 
-import type { Receiver } from '../../../commands/config/config.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { leaf, maybe } from '../../base/schema/fields.ts';
-import { matching } from '../../base/schema/json-schema.ts';
-import type { Fields, Path } from '../../base/schema/tree.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { leaf, maybe } from '#base/schema/fields.ts';
+import { matching } from '#base/schema/json-schema.ts';
+import type { Fields, Path } from '#base/schema/tree.ts';
+import type { Receiver } from '#commands/config/config.ts';
 import type { Reader } from '../reader.ts';
 
 const EMAIL = /^[^\s@<>]{1,64}@[^\s@<>]{1,189}$/;

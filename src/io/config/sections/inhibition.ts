@@ -5,9 +5,9 @@
  * causes an unnecessary notification; no alert is muted that the file does not mute.
  */
 
-import type { InhibitRule } from '../../../commands/config/config.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import { fields, list, maybe, text, refuse } from '../../base/schema/fields.ts';
+import { fields, list, maybe, text, refuse } from '#base/schema/fields.ts';
+import type { InhibitRule } from '#commands/config/config.ts';
+import { LIMITS } from '#commands/limits.ts';
 import type { LabelFields } from '../label-fields.ts';
 import { matchesAbsent, sortedMatchers } from '../matcher-text.ts';
 import type { Reader } from '../reader.ts';

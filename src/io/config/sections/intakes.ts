@@ -1,7 +1,13 @@
 /** Reads the section `intakes`, which lists the keys with which other tools open and close alerts. */
 
 import type { z } from 'zod';
-import type { Config } from '../../../commands/config/config.ts';
+import { bad, good } from '#base/lib/parsed.ts';
+import { writeValue } from '#base/lib/text/form-messages.ts';
+import { DAY_MS, SECOND_MS } from '#base/lib/time/durations.ts';
+import { fields, leaf, maybe, name, secret, templated, text, whole } from '#base/schema/fields.ts';
+import { required } from '#base/schema/missing-keys.ts';
+import type { Path } from '#base/schema/tree.ts';
+import type { Config } from '#commands/config/config.ts';
 import {
   INTAKE_ID_LABEL,
   INTAKE_LABEL,
@@ -9,24 +15,9 @@ import {
   OPEN_ALERTS_MAX,
   type Intake,
   type Mapping,
-} from '../../../commands/input/intakes.ts';
-import { annotationsFrom } from '../../../commands/labels.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import { bad, good } from '../../base/lib/parsed.ts';
-import { writeValue } from '../../base/lib/text/form-messages.ts';
-import { DAY_MS, SECOND_MS } from '../../base/lib/time/durations.ts';
-import {
-  fields,
-  leaf,
-  maybe,
-  name,
-  secret,
-  templated,
-  text,
-  whole,
-} from '../../base/schema/fields.ts';
-import { required } from '../../base/schema/missing-keys.ts';
-import type { Path } from '../../base/schema/tree.ts';
+} from '#commands/input/intakes.ts';
+import { annotationsFrom } from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
 import type { LabelFields } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
 import { spanFrom } from './heartbeats.ts';

@@ -6,11 +6,11 @@
  * ranges include both ends. A negative day of the month counts from the end of the month.
  */
 
-import type { IntervalPart, TimeInterval } from '../../../commands/config/config.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { WEEKDAYS } from '../../base/lib/time/weekdays.ts';
-import { fields, leaf, list, maybe, name, refuse } from '../../base/schema/fields.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { WEEKDAYS } from '#base/lib/time/weekdays.ts';
+import { fields, leaf, list, maybe, name, refuse } from '#base/schema/fields.ts';
+import type { IntervalPart, TimeInterval } from '#commands/config/config.ts';
+import { LIMITS } from '#commands/limits.ts';
 import type { Reader } from '../reader.ts';
 import { zoneField } from './location.ts';
 import { uniqueNames } from './names.ts';

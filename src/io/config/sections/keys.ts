@@ -1,15 +1,10 @@
 /** Validates the secret keys of heartbeats and intakes. No problem or warning ever quotes a key. */
 
-import {
-  DEFINITION_KINDS,
-  KINDS,
-  singular,
-  type KindWith,
-} from '../../../commands/config/definitions.ts';
-import { KEY_LENGTH_MIN } from '../../../commands/input/heartbeats.ts';
-import { hashInStoredKey, keyHashOf } from '../../base/lib/key-hash.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import type { Path } from '../../base/schema/tree.ts';
+import { hashInStoredKey, keyHashOf } from '#base/lib/key-hash.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import type { Path } from '#base/schema/tree.ts';
+import { DEFINITION_KINDS, KINDS, singular, type KindWith } from '#commands/config/definitions.ts';
+import { KEY_LENGTH_MIN } from '#commands/input/heartbeats.ts';
 import type { Reader } from '../reader.ts';
 
 export type KeyedKind = KindWith<{ secrets: 'key' }>;

@@ -4,11 +4,11 @@
  * A name means the same zone as it does to Go and cron on this machine. An unknown name is rejected.
  */
 
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { machineZoneName } from '../../base/lib/time/machine-zone.ts';
-import { findZone, isZoneName } from '../../base/lib/time/zone-database.ts';
-import { leaf } from '../../base/schema/fields.ts';
-import type { Path } from '../../base/schema/tree.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { machineZoneName } from '#base/lib/time/machine-zone.ts';
+import { findZone, isZoneName } from '#base/lib/time/zone-database.ts';
+import { leaf } from '#base/schema/fields.ts';
+import type { Path } from '#base/schema/tree.ts';
 import { didYouMean } from '../nearest.ts';
 import type { Reader } from '../reader.ts';
 

@@ -5,15 +5,15 @@
 
 import { posix } from 'node:path';
 import type { z } from 'zod';
-import type { Monitor } from '../../../commands/config/config.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import { bad, good } from '../../base/lib/parsed.ts';
-import { DAY_MS, durationText, SECOND_MS } from '../../base/lib/time/durations.ts';
-import { fields, leaf, maybe, name } from '../../base/schema/fields.ts';
-import { withFilesIn } from '../../base/schema/http-config.ts';
-import { isFields, Scalar, type Path } from '../../base/schema/tree.ts';
-import type { CheckedSeries, PollingFields } from '../../connectors/monitors/monitor-type.ts';
-import { MONITOR_TYPES } from '../../connectors/monitors/registry.ts';
+import { bad, good } from '#base/lib/parsed.ts';
+import { DAY_MS, durationText, SECOND_MS } from '#base/lib/time/durations.ts';
+import { fields, leaf, maybe, name } from '#base/schema/fields.ts';
+import { withFilesIn } from '#base/schema/http-config.ts';
+import { isFields, Scalar, type Path } from '#base/schema/tree.ts';
+import type { Monitor } from '#commands/config/config.ts';
+import { LIMITS } from '#commands/limits.ts';
+import type { CheckedSeries, PollingFields } from '#connectors/monitors/monitor-type.ts';
+import { MONITOR_TYPES } from '#connectors/monitors/registry.ts';
 import { jsonOf } from '../files/json.ts';
 import type { Reader } from '../reader.ts';
 import { warnOfTargets } from '../warnings/graphite-monitors.ts';

@@ -5,16 +5,9 @@
  * Names are taken from the raw sections. So if an item is invalid, references to it are not reported as further errors.
  */
 
-import {
-  NOTIFIED_KINDS,
-  singular,
-  type DefinitionKind,
-} from '../../../commands/config/definitions.ts';
-import {
-  NO_CHANNEL_HINT,
-  noChannelText,
-} from '../../../projections/fold/alerting/on-call/without-channels.ts';
-import { isFields, Scalar, type Path, type Value } from '../../base/schema/tree.ts';
+import { isFields, Scalar, type Path, type Value } from '#base/schema/tree.ts';
+import { NOTIFIED_KINDS, singular, type DefinitionKind } from '#commands/config/definitions.ts';
+import { NO_CHANNEL_HINT, noChannelText } from '#fold/alerting/on-call/without-channels.ts';
 import { missingName } from '../nearest.ts';
 import type { Reader } from '../reader.ts';
 

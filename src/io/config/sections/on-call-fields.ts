@@ -1,22 +1,8 @@
 /** The schemas of the keys for on-call, fallbacks and digests. Alertmanager has none of these keys. */
 
 import type { z } from 'zod';
-import { LIMITS } from '../../../commands/limits.ts';
-import {
-  NAMES_PER_STEP_MAX,
-  SETUP_RUNS,
-  STEPS_MAX,
-  URGENCIES,
-} from '../../../commands/on-call/escalations.ts';
-import {
-  PEOPLE_ON_CALL_MAX,
-  PEOPLE_PER_SHIFT_MAX,
-  peopleOfTurn,
-  ROTATIONS_MAX,
-  TURNS_MAX,
-} from '../../../commands/on-call/schedules.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { DAY_MS, SECOND_MS } from '../../base/lib/time/durations.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { DAY_MS, SECOND_MS } from '#base/lib/time/durations.ts';
 import {
   duration,
   fields,
@@ -28,9 +14,23 @@ import {
   name,
   refuse,
   whole,
-} from '../../base/schema/fields.ts';
-import { matching, TEXT } from '../../base/schema/json-schema.ts';
-import { required } from '../../base/schema/missing-keys.ts';
+} from '#base/schema/fields.ts';
+import { matching, TEXT } from '#base/schema/json-schema.ts';
+import { required } from '#base/schema/missing-keys.ts';
+import { LIMITS } from '#commands/limits.ts';
+import {
+  NAMES_PER_STEP_MAX,
+  SETUP_RUNS,
+  STEPS_MAX,
+  URGENCIES,
+} from '#commands/on-call/escalations.ts';
+import {
+  PEOPLE_ON_CALL_MAX,
+  PEOPLE_PER_SHIFT_MAX,
+  peopleOfTurn,
+  ROTATIONS_MAX,
+  TURNS_MAX,
+} from '#commands/on-call/schedules.ts';
 import type { LabelFields } from '../label-fields.ts';
 import { zoneField } from './location.ts';
 import { teamKey } from './teams.ts';

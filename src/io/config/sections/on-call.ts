@@ -2,18 +2,18 @@
  * Reads `schedules`, `escalations` and `ack_timeout`. If the file omits one of these keys, the model omits its field.
  */
 
-import type { Config } from '../../../commands/config/config.ts';
-import { NOTIFIED_KINDS } from '../../../commands/config/definitions.ts';
-import { ESCALATIONS_MAX, type EscalationPolicy } from '../../../commands/on-call/escalations.ts';
+import { maybe } from '#base/schema/fields.ts';
+import type { Path, Value } from '#base/schema/tree.ts';
+import type { Config } from '#commands/config/config.ts';
+import { NOTIFIED_KINDS } from '#commands/config/definitions.ts';
+import { ESCALATIONS_MAX, type EscalationPolicy } from '#commands/on-call/escalations.ts';
 import {
   firstChainedBackup,
   SCHEDULES_MAX,
   type OnCallSchedule,
   type Turn,
-} from '../../../commands/on-call/schedules.ts';
-import type { NoFields } from '../../../commands/schema.ts';
-import { maybe } from '../../base/schema/fields.ts';
-import type { Path, Value } from '../../base/schema/tree.ts';
+} from '#commands/on-call/schedules.ts';
+import type { NoFields } from '#commands/schema.ts';
 import { pathText } from '../problems.ts';
 import type { Reader } from '../reader.ts';
 import type { SchedulePosition } from '../schedule-gaps.ts';

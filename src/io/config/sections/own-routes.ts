@@ -6,13 +6,13 @@
  * alerts and the alerts of Prometheus rules out of these routes.
  */
 
-import type { Route } from '../../../commands/config/config.ts';
-import { parentOfIntakeRoutes } from '../../../commands/config/route-inheritance.ts';
-import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
-import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
-import type { Matcher } from '../../../commands/matchers.ts';
-import { groupBy } from '../../../projections/fold/state/store/collections.ts';
-import type { Path, Value } from '../../base/schema/tree.ts';
+import type { Path, Value } from '#base/schema/tree.ts';
+import type { Route } from '#commands/config/config.ts';
+import { parentOfIntakeRoutes } from '#commands/config/route-inheritance.ts';
+import { INTAKE_LABEL } from '#commands/input/intakes.ts';
+import { labelPairs, labelValue, type Labels } from '#commands/labels.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { groupBy } from '#state/store/collections.ts';
 import { sortedMatchers } from '../matcher-text.ts';
 import type { RouteTree } from './routes.ts';
 

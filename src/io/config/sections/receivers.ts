@@ -7,21 +7,10 @@
 
 import { posix } from 'node:path';
 import { z } from 'zod';
-import { RECEIVERS_MAX, type Integration, type Receiver } from '../../../commands/config/config.ts';
-import { NOTIFIED_KINDS } from '../../../commands/config/definitions.ts';
-import { labelsFrom } from '../../../commands/labels.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import {
-  quietIntegrations,
-  sendsMessages,
-  takesNotices,
-} from '../../../projections/fold/alerting/notifications/notices.ts';
-import { serves } from '../../../projections/fold/alerting/on-call/urgency.ts';
-import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
-import { asObject, fields, flag, list, maybe, name } from '../../base/schema/fields.ts';
-import { withFilesIn } from '../../base/schema/http-config.ts';
-import { jsonSchemaOf, writtenAs } from '../../base/schema/json-schema.ts';
-import { withProvider, withStoredNumbers } from '../../base/schema/providers.ts';
+import { asObject, fields, flag, list, maybe, name } from '#base/schema/fields.ts';
+import { withFilesIn } from '#base/schema/http-config.ts';
+import { jsonSchemaOf, writtenAs } from '#base/schema/json-schema.ts';
+import { withProvider, withStoredNumbers } from '#base/schema/providers.ts';
 import {
   isFields,
   Scalar,
@@ -29,9 +18,20 @@ import {
   type Fields,
   type Path,
   type Value,
-} from '../../base/schema/tree.ts';
-import type { IntegrationSchema } from '../../connectors/notify/integration.ts';
-import { INTEGRATIONS } from '../../connectors/notify/registry.ts';
+} from '#base/schema/tree.ts';
+import { RECEIVERS_MAX, type Integration, type Receiver } from '#commands/config/config.ts';
+import { NOTIFIED_KINDS } from '#commands/config/definitions.ts';
+import { labelsFrom } from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
+import type { IntegrationSchema } from '#connectors/notify/integration.ts';
+import { INTEGRATIONS } from '#connectors/notify/registry.ts';
+import {
+  quietIntegrations,
+  sendsMessages,
+  takesNotices,
+} from '#fold/alerting/notifications/notices.ts';
+import { serves } from '#fold/alerting/on-call/urgency.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 import { jsonOf } from '../files/json.ts';
 import { labelFields, type LabelFields } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';

@@ -6,20 +6,20 @@
  */
 
 import { z } from 'zod';
-import type { Route, RouteLabels } from '../../../commands/config/config.ts';
-import type { WrittenRoute } from '../../../commands/config/definitions.ts';
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from '#base/lib/time/durations.ts';
+import { duration, fields, flag, list, maybe, text } from '#base/schema/fields.ts';
+import { writtenAs } from '#base/schema/json-schema.ts';
+import { isFields, type Path, type Value } from '#base/schema/tree.ts';
+import type { Route, RouteLabels } from '#commands/config/config.ts';
+import type { WrittenRoute } from '#commands/config/definitions.ts';
 import {
   inheritSettings,
   type Inherited,
   type OwnSettings,
-} from '../../../commands/config/route-inheritance.ts';
-import { annotationsFrom, type Labels } from '../../../commands/labels.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import type { Matcher } from '../../../commands/matchers.ts';
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from '../../base/lib/time/durations.ts';
-import { duration, fields, flag, list, maybe, text } from '../../base/schema/fields.ts';
-import { writtenAs } from '../../base/schema/json-schema.ts';
-import { isFields, type Path, type Value } from '../../base/schema/tree.ts';
+} from '#commands/config/route-inheritance.ts';
+import { annotationsFrom, type Labels } from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
+import type { Matcher } from '#commands/matchers.ts';
 import type { LabelFields } from '../label-fields.ts';
 import { sortedMatchers } from '../matcher-text.ts';
 import { ROUTE_HINT, type Reader } from '../reader.ts';

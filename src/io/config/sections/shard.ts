@@ -5,11 +5,11 @@
  * has no definite order are rejected.
  */
 
-import { SHARDS_MAX, type Config } from '../../../commands/config/config.ts';
-import { ownerOf } from '../../../projections/fold/state/match/ownership.ts';
-import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { fields, flag, leaf, list, maybe } from '../../base/schema/fields.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { fields, flag, leaf, list, maybe } from '#base/schema/fields.ts';
+import { SHARDS_MAX, type Config } from '#commands/config/config.ts';
+import { ownerOf } from '#state/match/ownership.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 import type { Reader } from '../reader.ts';
 
 const NUMBER = /^\d+$/;

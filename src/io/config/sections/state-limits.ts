@@ -4,12 +4,12 @@
  * If a file has none of these keys, its command stores no limits. So a later release can change the defaults.
  */
 
-import type { Config, StateLimits } from '../../../commands/config/config.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import { compileFormula } from '../../../projections/fold/sources/conditions/formula.ts';
-import { DEFAULT_STATE_LIMITS } from '../../../projections/fold/state/state-limits.ts';
-import { durationText, MINUTE_MS } from '../../base/lib/time/durations.ts';
-import { duration, maybe, whole } from '../../base/schema/fields.ts';
+import { durationText, MINUTE_MS } from '#base/lib/time/durations.ts';
+import { duration, maybe, whole } from '#base/schema/fields.ts';
+import type { Config, StateLimits } from '#commands/config/config.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { compileFormula } from '#fold/sources/conditions/formula.ts';
+import { DEFAULT_STATE_LIMITS } from '#state/state-limits.ts';
 import type { Reader } from '../reader.ts';
 
 const ROWS_MAX = 100_000_000;

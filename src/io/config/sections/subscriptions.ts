@@ -1,15 +1,12 @@
 /** Reads the section `subscriptions`. Each subscription becomes one route that is tried beside the routing tree. */
 
-import type { Config, Route } from '../../../commands/config/config.ts';
-import type { WrittenRoute } from '../../../commands/config/definitions.ts';
-import { SUBSCRIPTIONS_MAX } from '../../../commands/config/kinds.ts';
-import { routeOfSubscription } from '../../../commands/config/route-inheritance.ts';
-import {
-  SUBSCRIPTION_NAME_MAX,
-  type Subscription,
-} from '../../../commands/config/subscriptions.ts';
-import { fields, flag, maybe, name } from '../../base/schema/fields.ts';
-import type { Path } from '../../base/schema/tree.ts';
+import { fields, flag, maybe, name } from '#base/schema/fields.ts';
+import type { Path } from '#base/schema/tree.ts';
+import type { Config, Route } from '#commands/config/config.ts';
+import type { WrittenRoute } from '#commands/config/definitions.ts';
+import { SUBSCRIPTIONS_MAX } from '#commands/config/kinds.ts';
+import { routeOfSubscription } from '#commands/config/route-inheritance.ts';
+import { SUBSCRIPTION_NAME_MAX, type Subscription } from '#commands/config/subscriptions.ts';
 import type { LabelFields } from '../label-fields.ts';
 import type { Reader } from '../reader.ts';
 import type { Names } from './names.ts';

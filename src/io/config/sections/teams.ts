@@ -1,15 +1,11 @@
 /** Reads the section `teams`, and the key `team` of the definitions that a team can own. */
 
-import type { Config } from '../../../commands/config/config.ts';
-import { DEFINITION_KINDS, isOwnable, TEAMS_MAX } from '../../../commands/config/kinds.ts';
-import {
-  TEAM_GROUPS_MAX,
-  TEAM_PEOPLE_MAX,
-  type Ownership,
-} from '../../../commands/config/teams.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import { fields, list, maybe, name } from '../../base/schema/fields.ts';
-import { isFields, Scalar, scalarText, type Value } from '../../base/schema/tree.ts';
+import { fields, list, maybe, name } from '#base/schema/fields.ts';
+import { isFields, Scalar, scalarText, type Value } from '#base/schema/tree.ts';
+import type { Config } from '#commands/config/config.ts';
+import { DEFINITION_KINDS, isOwnable, TEAMS_MAX } from '#commands/config/kinds.ts';
+import { TEAM_GROUPS_MAX, TEAM_PEOPLE_MAX, type Ownership } from '#commands/config/teams.ts';
+import { LIMITS } from '#commands/limits.ts';
 import type { Reader } from '../reader.ts';
 import type { Names } from './names.ts';
 

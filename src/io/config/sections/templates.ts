@@ -7,18 +7,18 @@
  */
 
 import { setImmediate } from 'node:timers/promises';
-import type { TemplateFile } from '../../../commands/config/config.ts';
-import { labelPairs, type Labels } from '../../../commands/labels.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import { isFields, Scalar, type Fields, type Path, type Value } from '../../base/schema/tree.ts';
-import { annotationErrorOf, firstExcess } from '../../base/template/alert-texts.ts';
-import { DEFAULT_TEMPLATES } from '../../base/template/default-texts.ts';
-import { DEFAULTS } from '../../base/template/defaults.ts';
-import { TemplateError } from '../../base/template/errors.ts';
-import { positionOf } from '../../base/template/parse/ast.ts';
-import { surveyOf, type Survey } from '../../base/template/survey.ts';
-import { Templates } from '../../base/template/templates.ts';
-import { INTEGRATIONS } from '../../connectors/notify/registry.ts';
+import { isFields, Scalar, type Fields, type Path, type Value } from '#base/schema/tree.ts';
+import { annotationErrorOf, firstExcess } from '#base/template/alert-texts.ts';
+import { DEFAULT_TEMPLATES } from '#base/template/default-texts.ts';
+import { DEFAULTS } from '#base/template/defaults.ts';
+import { TemplateError } from '#base/template/errors.ts';
+import { positionOf } from '#base/template/parse/ast.ts';
+import { surveyOf, type Survey } from '#base/template/survey.ts';
+import { Templates } from '#base/template/templates.ts';
+import type { TemplateFile } from '#commands/config/config.ts';
+import { labelPairs, type Labels } from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { INTEGRATIONS } from '#connectors/notify/registry.ts';
 import { didYouMean } from '../nearest.ts';
 import { pathText, type Problem } from '../problems.ts';
 import type { Reader } from '../reader.ts';

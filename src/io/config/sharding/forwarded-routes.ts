@@ -6,10 +6,10 @@
  * new key is notified again.
  */
 
-import { writtenMatcher, type Matcher } from '../../../commands/matchers.ts';
-import { addToList } from '../../../projections/fold/state/store/collections.ts';
-import { quoteMeta } from '../../base/lib/text/quote-meta.ts';
-import { scalarText, isFields, Scalar, type Fields } from '../../base/schema/tree.ts';
+import { quoteMeta } from '#base/lib/text/quote-meta.ts';
+import { scalarText, isFields, Scalar, type Fields } from '#base/schema/tree.ts';
+import { writtenMatcher, type Matcher } from '#commands/matchers.ts';
+import { addToList } from '#state/store/collections.ts';
 import type { PlacedCheck } from './placement.ts';
 import { fieldsOf, itemsOf, patternsOf } from './written.ts';
 

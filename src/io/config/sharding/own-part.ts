@@ -9,9 +9,9 @@
  * - The log stores the part as an ordinary configuration, so the history tools need not know of the division.
  */
 
-import { LIMITS } from '../../../commands/limits.ts';
-import { asObject, list, maybe, name } from '../../base/schema/fields.ts';
-import { scalarText, type Fields, type Value } from '../../base/schema/tree.ts';
+import { asObject, list, maybe, name } from '#base/schema/fields.ts';
+import { scalarText, type Fields, type Value } from '#base/schema/tree.ts';
+import { LIMITS } from '#commands/limits.ts';
 import { yamlText } from '../definitions/yaml-text.ts';
 import { didYouMean } from '../nearest.ts';
 import type { Problem } from '../problems.ts';

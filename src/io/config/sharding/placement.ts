@@ -9,10 +9,10 @@
  * it is, even if this code keeps more checks on the notifying cluster than necessary.
  */
 
-import type { Monitor } from '../../../commands/config/config.ts';
-import { pathOf } from '../../../projections/fold/sources/conditions/check-placement.ts';
-import { FAILURES_SERIES } from '../../../projections/fold/state/tables/failures.ts';
-import { scalarText, isFields, type Fields } from '../../base/schema/tree.ts';
+import { scalarText, isFields, type Fields } from '#base/schema/tree.ts';
+import type { Monitor } from '#commands/config/config.ts';
+import { pathOf } from '#fold/sources/conditions/check-placement.ts';
+import { FAILURES_SERIES } from '#state/tables/failures.ts';
 import type { Reader } from '../reader.ts';
 import { ProducedPaths } from './series-paths.ts';
 import { fieldsOf, itemsOf, patternsOf } from './written.ts';

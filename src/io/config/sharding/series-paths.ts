@@ -6,8 +6,8 @@
  * it needs.
  */
 
-import { pathOf } from '../../../projections/fold/sources/conditions/check-placement.ts';
-import { parseGlob, partMatches, type Part } from '../../../projections/fold/state/match/glob.ts';
+import { pathOf } from '#fold/sources/conditions/check-placement.ts';
+import { parseGlob, partMatches, type Part } from '#state/match/glob.ts';
 
 /**
  * Matches a part with only letters, digits, wildcards and braces that are not nested. The relay's file accepts these

@@ -3,8 +3,8 @@
  * sections report such values.
  */
 
-import { asObject } from '../../base/schema/fields.ts';
-import { scalarText, isFields, type Fields, type Value } from '../../base/schema/tree.ts';
+import { asObject } from '#base/schema/fields.ts';
+import { scalarText, isFields, type Fields, type Value } from '#base/schema/tree.ts';
 
 export function fieldsOf(value: Value | undefined): Fields {
   return isFields(value) ? value : {};

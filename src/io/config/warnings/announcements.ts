@@ -1,7 +1,7 @@
 /** Warns of a schedule that announces its changes of shifts to a receiver that cannot get them. */
 
-import type { Config } from '../../../commands/config/config.ts';
-import { takesNotices } from '../../../projections/fold/alerting/notifications/notices.ts';
+import type { Config } from '#commands/config/config.ts';
+import { takesNotices } from '#fold/alerting/notifications/notices.ts';
 import type { Reader } from '../reader.ts';
 
 /** `schedules` has only the schedules that `reader` read. */

@@ -4,11 +4,11 @@
  * A condition that depends on its inputs and uses its operators in the usual way never gets a warning.
  */
 
-import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
-import type { Operator } from '../../../projections/fold/sources/conditions/expression.ts';
-import type { Formula, Term } from '../../../projections/fold/sources/conditions/formula.ts';
-import { durationText } from '../../base/lib/time/durations.ts';
-import type { Path } from '../../base/schema/tree.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import type { Path } from '#base/schema/tree.ts';
+import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
+import type { Operator } from '#fold/sources/conditions/expression.ts';
+import type { Formula, Term } from '#fold/sources/conditions/formula.ts';
 import type { Reader } from '../reader.ts';
 
 type Warning = readonly [message: string, hint: string];

@@ -1,8 +1,8 @@
 /** Warns of cron expressions that are valid but are commonly misunderstood. */
 
-import { writeValue, type Advice } from '../../base/lib/text/form-messages.ts';
-import type { CronExpression } from '../../base/lib/time/cron-expression.ts';
-import type { Path } from '../../base/schema/tree.ts';
+import { writeValue, type Advice } from '#base/lib/text/form-messages.ts';
+import type { CronExpression } from '#base/lib/time/cron-expression.ts';
+import type { Path } from '#base/schema/tree.ts';
 import type { Reader } from '../reader.ts';
 
 export function warnOfCron(reader: Reader, cron: CronExpression, path: Path): void {

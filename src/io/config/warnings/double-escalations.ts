@@ -6,12 +6,12 @@
  * and routes beyond the limit get no warning.
  */
 
-import type { Config, Route } from '../../../commands/config/config.ts';
-import { labelsText } from '../../../commands/labels.ts';
-import type { Matcher } from '../../../commands/matchers.ts';
-import { exampleAlert } from '../../../projections/fold/state/match/example-alerts.ts';
-import { routesOf, routingOf } from '../../../projections/fold/state/match/routing.ts';
-import type { Path } from '../../base/schema/tree.ts';
+import type { Path } from '#base/schema/tree.ts';
+import type { Config, Route } from '#commands/config/config.ts';
+import { labelsText } from '#commands/labels.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { exampleAlert } from '#state/match/example-alerts.ts';
+import { routesOf, routingOf } from '#state/match/routing.ts';
 import { pathText } from '../problems.ts';
 import type { Reader } from '../reader.ts';
 import type { AlertSource } from '../sections/own-routes.ts';

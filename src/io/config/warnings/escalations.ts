@@ -3,18 +3,15 @@
  * author intended.
  */
 
-import type { Config, Receiver, Route } from '../../../commands/config/config.ts';
-import { matcherText, type Matcher } from '../../../commands/matchers.ts';
-import type { OnCallSchedule } from '../../../commands/on-call/schedules.ts';
-import {
-  directoryOf,
-  policiesOfCriticalAlert,
-} from '../../../projections/fold/alerting/on-call/directory.ts';
-import { serves } from '../../../projections/fold/alerting/on-call/urgency.ts';
-import { matches } from '../../../projections/fold/state/match/matching.ts';
-import { routingOf } from '../../../projections/fold/state/match/routing.ts';
-import type { Advice } from '../../base/lib/text/form-messages.ts';
-import type { Path } from '../../base/schema/tree.ts';
+import type { Advice } from '#base/lib/text/form-messages.ts';
+import type { Path } from '#base/schema/tree.ts';
+import type { Config, Receiver, Route } from '#commands/config/config.ts';
+import { matcherText, type Matcher } from '#commands/matchers.ts';
+import type { OnCallSchedule } from '#commands/on-call/schedules.ts';
+import { directoryOf, policiesOfCriticalAlert } from '#fold/alerting/on-call/directory.ts';
+import { serves } from '#fold/alerting/on-call/urgency.ts';
+import { matches } from '#state/match/matching.ts';
+import { routingOf } from '#state/match/routing.ts';
 import { pathText } from '../problems.ts';
 import type { Reader } from '../reader.ts';
 import type { AlertSource } from '../sections/own-routes.ts';

@@ -1,11 +1,11 @@
 /** Warns of a Graphite monitor that cannot feed its checks, because of a slip in a target, a missing alias or a short `from`. */
 
-import type { Monitor } from '../../../commands/config/config.ts';
-import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
-import type { Formula } from '../../../projections/fold/sources/conditions/formula.ts';
-import { durationText } from '../../base/lib/time/durations.ts';
-import { fromMsOf, spanMsOf, withGraphiteMinutes } from '../../base/lib/time/graphite-spans.ts';
-import type { Path } from '../../base/schema/tree.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { fromMsOf, spanMsOf, withGraphiteMinutes } from '#base/lib/time/graphite-spans.ts';
+import type { Path } from '#base/schema/tree.ts';
+import type { Monitor } from '#commands/config/config.ts';
+import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
+import type { Formula } from '#fold/sources/conditions/formula.ts';
 import { parseTarget, type Target } from '../checks/graphite/target.ts';
 import type { Reader } from '../reader.ts';
 import { ProducedPaths } from '../sharding/series-paths.ts';

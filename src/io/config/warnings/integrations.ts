@@ -3,11 +3,11 @@
  * setting, because it may be a secret.
  */
 
-import { phoneNumber } from '../../../projections/fold/alerting/reload/phone-number.ts';
-import type { Advice } from '../../base/lib/text/form-messages.ts';
-import { lengthProblem } from '../../base/lib/text/pasted-number.ts';
-import { NUMBER_KEYS } from '../../base/schema/providers.ts';
-import { scalarText, isFields, type Path, type Value } from '../../base/schema/tree.ts';
+import type { Advice } from '#base/lib/text/form-messages.ts';
+import { lengthProblem } from '#base/lib/text/pasted-number.ts';
+import { NUMBER_KEYS } from '#base/schema/providers.ts';
+import { scalarText, isFields, type Path, type Value } from '#base/schema/tree.ts';
+import { phoneNumber } from '#fold/alerting/reload/phone-number.ts';
 import type { Reader } from '../reader.ts';
 
 /** Records the warnings for one integration. `item` must be a valid item of `<type>_configs`. */

@@ -4,15 +4,15 @@
  * it is not refused, because the channel may be meant for the public service.
  */
 
-import { linkOf } from '../../base/lib/replica-urls.ts';
+import { linkOf } from '#base/lib/replica-urls.ts';
 import {
   PUBLIC_URLS,
   withProvider,
   type ProviderSettings,
   type ProviderType,
-} from '../../base/schema/providers.ts';
-import { isFields, scalarText, type Value } from '../../base/schema/tree.ts';
-import type { SettingsWarning } from '../../connectors/notify/integration.ts';
+} from '#base/schema/providers.ts';
+import { isFields, scalarText, type Value } from '#base/schema/tree.ts';
+import type { SettingsWarning } from '#connectors/notify/integration.ts';
 
 const CAUSE = 'has its own credentials or http_config, but no api_url';
 

@@ -3,32 +3,20 @@
  * change a definition, and the labels and routes say who is paged.
  */
 
-import {
-  isRouted,
-  type DefinitionChange,
-  type Model,
-} from '../../../commands/config/definitions.ts';
-import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
-import { labelPairs, labelsFrom, withLabel, type Labels } from '../../../commands/labels.ts';
-import { matcherText, type Matcher } from '../../../commands/matchers.ts';
-import { teamOf } from '../../../projections/fold/admin/definitions/teams.ts';
-import { compileCheck } from '../../../projections/fold/sources/conditions/compiled-checks.ts';
-import { changedLists, countsOf, withLists } from '../../../projections/fold/state/config/lists.ts';
-import { exampleAlert, matchersTo } from '../../../projections/fold/state/match/example-alerts.ts';
-import {
-  FIRST_DEFINED_ROUTE,
-  RouteResolver,
-} from '../../../projections/fold/state/match/own-routes.ts';
-import {
-  configOf,
-  routesOf,
-  routingInterruptibly,
-  type Routing,
-} from '../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { worded } from '../../base/lib/text/form-messages.ts';
-import type { Warning } from '../../base/ports/forms.ts';
+import { worded } from '#base/lib/text/form-messages.ts';
+import type { Warning } from '#base/ports/forms.ts';
+import { isRouted, type DefinitionChange, type Model } from '#commands/config/definitions.ts';
+import { INTAKE_LABEL } from '#commands/input/intakes.ts';
+import { labelPairs, labelsFrom, withLabel, type Labels } from '#commands/labels.ts';
+import { matcherText, type Matcher } from '#commands/matchers.ts';
+import { teamOf } from '#fold/admin/definitions/teams.ts';
+import { compileCheck } from '#fold/sources/conditions/compiled-checks.ts';
+import { changedLists, countsOf, withLists } from '#state/config/lists.ts';
+import { exampleAlert, matchersTo } from '#state/match/example-alerts.ts';
+import { FIRST_DEFINED_ROUTE, RouteResolver } from '#state/match/own-routes.ts';
+import { configOf, routesOf, routingInterruptibly, type Routing } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import type { AlertSource } from '../sections/own-routes.ts';
 
 type Source = Pick<AlertSource, 'captures' | 'labels' | 'levels'>;

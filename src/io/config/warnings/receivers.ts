@@ -3,12 +3,12 @@
  * a destination, such as a phone number.
  */
 
-import { channelTraits } from '../../../commands/config/channel-traits.ts';
-import type { Integration, Receiver } from '../../../commands/config/config.ts';
-import { matcherText } from '../../../commands/matchers.ts';
-import { destinationOf } from '../../../projections/fold/alerting/reload/destinations.ts';
-import { matches } from '../../../projections/fold/state/match/matching.ts';
-import type { Path } from '../../base/schema/tree.ts';
+import type { Path } from '#base/schema/tree.ts';
+import { channelTraits } from '#commands/config/channel-traits.ts';
+import type { Integration, Receiver } from '#commands/config/config.ts';
+import { matcherText } from '#commands/matchers.ts';
+import { destinationOf } from '#fold/alerting/reload/destinations.ts';
+import { matches } from '#state/match/matching.ts';
 import type { Reader } from '../reader.ts';
 
 type Placed = ReadonlyMap<Receiver, Path>;

@@ -6,7 +6,9 @@
  */
 
 import { setImmediate } from 'node:timers/promises';
-import type { Config } from '../../../commands/config/config.ts';
+import { durationText, HOUR_MS, YEAR_MS } from '#base/lib/time/durations.ts';
+import { localTimeIn, offsetAt } from '#base/lib/time/zone.ts';
+import type { Config } from '#commands/config/config.ts';
 import {
   chainsOf,
   intervalNames,
@@ -15,10 +17,8 @@ import {
   withNamelessPerson,
   type OnCallSchedule,
   type Rotation,
-} from '../../../commands/on-call/schedules.ts';
-import { partsOf } from '../../../projections/fold/alerting/on-call/schedules/shifts.ts';
-import { durationText, HOUR_MS, YEAR_MS } from '../../base/lib/time/durations.ts';
-import { localTimeIn, offsetAt } from '../../base/lib/time/zone.ts';
+} from '#commands/on-call/schedules.ts';
+import { partsOf } from '#fold/alerting/on-call/schedules/shifts.ts';
 import type { Problem } from '../problems.ts';
 import type { SchedulePosition } from '../schedule-gaps.ts';
 

@@ -6,19 +6,19 @@
  * The work is limited, and subscriptions beyond the limit get no warning.
  */
 
-import type { Config, Route } from '../../../commands/config/config.ts';
-import type { WrittenRoute } from '../../../commands/config/definitions.ts';
-import { labelsText } from '../../../commands/labels.ts';
-import { routingWithDrafts } from '../../../projections/fold/state/match/draft-subscriptions.ts';
-import { exampleAlert, matchersTo } from '../../../projections/fold/state/match/example-alerts.ts';
-import { sourceOfRoute } from '../../../projections/fold/state/match/own-routes.ts';
+import type { Config, Route } from '#commands/config/config.ts';
+import type { WrittenRoute } from '#commands/config/definitions.ts';
+import { labelsText } from '#commands/labels.ts';
+import { routingWithDrafts } from '#state/match/draft-subscriptions.ts';
+import { exampleAlert, matchersTo } from '#state/match/example-alerts.ts';
+import { sourceOfRoute } from '#state/match/own-routes.ts';
 import {
   integrationsOf,
   routesOf,
   routingOf,
   type RouteNode,
   type Routing,
-} from '../../../projections/fold/state/match/routing.ts';
+} from '#state/match/routing.ts';
 import type { Reader } from '../reader.ts';
 import type { WrittenSubscription } from '../sections/subscriptions.ts';
 import { mayBeActiveTogether } from './double-escalations.ts';

@@ -4,24 +4,17 @@
  * A file gets no such warning, because it would get the warning at every reload.
  */
 
-import type { DefinitionChange } from '../../../commands/config/definitions.ts';
-import { labelsText } from '../../../commands/labels.ts';
-import { teamOf } from '../../../projections/fold/admin/definitions/teams.ts';
-import { FINALIZE_COMMAND, hasRule } from '../../../projections/fold/state/fold-rules.ts';
-import {
-  draftsIn,
-  routingWithDrafts,
-} from '../../../projections/fold/state/match/draft-subscriptions.ts';
-import { exampleAlert } from '../../../projections/fold/state/match/example-alerts.ts';
-import {
-  configOf,
-  routingOf,
-  type RouteNode,
-} from '../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { worded } from '../../base/lib/text/form-messages.ts';
-import { listText } from '../../base/lib/text/message-words.ts';
-import type { Warning } from '../../base/ports/forms.ts';
+import { worded } from '#base/lib/text/form-messages.ts';
+import { listText } from '#base/lib/text/message-words.ts';
+import type { Warning } from '#base/ports/forms.ts';
+import type { DefinitionChange } from '#commands/config/definitions.ts';
+import { labelsText } from '#commands/labels.ts';
+import { teamOf } from '#fold/admin/definitions/teams.ts';
+import { FINALIZE_COMMAND, hasRule } from '#state/fold-rules.ts';
+import { draftsIn, routingWithDrafts } from '#state/match/draft-subscriptions.ts';
+import { exampleAlert } from '#state/match/example-alerts.ts';
+import { configOf, routingOf, type RouteNode } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
 
 /** The most subscriptions that are compared with the saved subscription. */
 const EXAMINED_MAX = 50;

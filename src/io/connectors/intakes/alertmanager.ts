@@ -4,8 +4,8 @@
  * The outer `status` is ignored, because it can be `resolved` while an alert that the sender has left out still fires.
  */
 
-import { fingerprint, labelsFrom } from '../../../commands/labels.ts';
-import { isObject } from '../../base/lib/text/json-values.ts';
+import { isObject } from '#base/lib/text/json-values.ts';
+import { fingerprint, labelsFrom } from '#commands/labels.ts';
 import {
   fieldsOf,
   firstText,

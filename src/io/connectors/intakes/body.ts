@@ -6,8 +6,8 @@
  * hash table as a form even if the script says `application/json`.
  */
 
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { isObject } from '../../base/lib/text/json-values.ts';
+import { isObject } from '#base/lib/text/json-values.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import { inUtf8 } from './charsets.ts';
 import { encodedFields, multipartFields, percentDecoded, type FormField } from './forms.ts';
 import { NO_LIMITS, NO_MEMORY, parseJson, type ParsedJson, type ParseRules } from './json.ts';

@@ -1,7 +1,7 @@
 /** Converts the text of a sender to UTF-8. UTF-16 and byte order marks are handled earlier, by lib/text/text.ts. */
 
 import { isUtf8 } from 'node:buffer';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 
 /** How many bytes are converted between two yields. */
 const STEP_BYTES = 256 * 1024;

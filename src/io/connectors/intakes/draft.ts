@@ -5,8 +5,8 @@
  * store.
  */
 
-import type { IntakeEvent } from '../../../commands/input/intakes.ts';
-import { isObject } from '../../base/lib/text/json-values.ts';
+import { isObject } from '#base/lib/text/json-values.ts';
+import type { IntakeEvent } from '#commands/input/intakes.ts';
 import { jsonText } from './json.ts';
 import { INTAKE_LIMITS } from './limits.ts';
 

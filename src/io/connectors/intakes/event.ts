@@ -3,6 +3,7 @@
  * so no draft is ever refused for its size.
  */
 
+import { cutText, fewerPairs, valueLengthFor } from '#base/lib/text/cut-labels.ts';
 import {
   INTAKE_ID_LABEL,
   INTAKE_ID_MAX,
@@ -10,7 +11,7 @@ import {
   SENDER_RANK_MAX,
   type Intake,
   type IntakeEvent,
-} from '../../../commands/input/intakes.ts';
+} from '#commands/input/intakes.ts';
 import {
   fingerprint,
   labelPairs,
@@ -19,11 +20,10 @@ import {
   labelValue,
   textLengthOf,
   type Labels,
-} from '../../../commands/labels.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
-import { rankOfSeverity } from '../../../projections/fold/alerting/alerts/severity-ranks.ts';
-import { cutText, fewerPairs, valueLengthFor } from '../../base/lib/text/cut-labels.ts';
+} from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { ACK_COMMENT_MAX } from '#commands/on-call/acks.ts';
+import { rankOfSeverity } from '#fold/alerting/alerts/severity-ranks.ts';
 import { firstText, textOf, type Draft, type Fields } from './draft.ts';
 import { withoutKey } from './hidden-key.ts';
 import { INTAKE_LIMITS } from './limits.ts';

@@ -1,6 +1,6 @@
 /** Splits a URL-encoded or a multipart form into its fields. The fields stay bytes, because their charset may be any. */
 
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 
 export type FormField = readonly [name: Buffer, value: Buffer];
 

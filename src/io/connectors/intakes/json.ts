@@ -9,11 +9,8 @@
  * - Memory is charged while the values are made, because `{}` takes twenty times as much memory as its text.
  */
 
-import {
-  runToCompletion,
-  type Interruptible,
-} from '../../../projections/fold/state/store/interruptible.ts';
-import { isObject, jsonValue } from '../../base/lib/text/json-values.ts';
+import { isObject, jsonValue } from '#base/lib/text/json-values.ts';
+import { runToCompletion, type Interruptible } from '#state/store/interruptible.ts';
 import { INTAKE_LIMITS } from './limits.ts';
 
 export type ParsedJson =

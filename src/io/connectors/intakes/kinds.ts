@@ -8,7 +8,7 @@
  * member of the previous release does.
  */
 
-import type { Mapping } from '../../../commands/input/intakes.ts';
+import type { Mapping } from '#commands/input/intakes.ts';
 import { fieldsOf, firstText, itemsOf, wordOf, type Draft, type Fields } from './draft.ts';
 import { INTAKE_LIMITS } from './limits.ts';
 import { printedTimeOf } from './mapping.ts';

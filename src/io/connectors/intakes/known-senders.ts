@@ -7,7 +7,7 @@
  * The templates read a plain problem and its recovery. `kinds.ts` has the other kinds of message.
  */
 
-import type { Mapping } from '../../../commands/input/intakes.ts';
+import type { Mapping } from '#commands/input/intakes.ts';
 import { azureActivityKind, azureKind } from './azure-kinds.ts';
 import { fieldsOf, wordOf, type Fields, type Read } from './draft.ts';
 import {

@@ -5,7 +5,7 @@
  * answer from `closed` the event is a trigger, and without an id the trigger opens an alert of its own.
  */
 
-import type { Mapping } from '../../../commands/input/intakes.ts';
+import type { Mapping } from '#commands/input/intakes.ts';
 import { timeOf, type Fields, type Read } from './draft.ts';
 
 /** Renders the template that has the given key in the definition. Returns the empty string if the template fails. */

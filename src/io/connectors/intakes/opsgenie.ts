@@ -1,6 +1,6 @@
 /** Reads the requests of Opsgenie's Alert API: the creation of an alert, and the actions on an alert. */
 
-import { byCodePoint } from '../../../commands/labels.ts';
+import { byCodePoint } from '#commands/labels.ts';
 import { fieldsOf, firstText, itemsOf, textOf, wordOf, type Fields, type Read } from './draft.ts';
 
 /** What the path `/v2/alerts/ALIAS/ACTION` says. */

@@ -1,6 +1,6 @@
 /** Reads an event of PagerDuty's Events API v2. */
 
-import { isObject } from '../../base/lib/text/json-values.ts';
+import { isObject } from '#base/lib/text/json-values.ts';
 import { fieldsOf, itemsOf, textOf, wordOf, type Draft, type Fields, type Read } from './draft.ts';
 
 const ACTIONS: ReadonlyMap<string, Draft['action']> = new Map([

@@ -3,10 +3,10 @@
  * whole group has one id, so only its members tell a new problem from a repeat.
  */
 
-import { GROUP_MEMBERS_MAX } from '../../../commands/input/intakes.ts';
-import { fingerprint } from '../../../commands/labels.ts';
-import { withoutMeasurements } from '../../../projections/fold/alerting/alerts/same-problem.ts';
-import { firingMembersOf } from '../../base/lib/text/alertmanager-group.ts';
+import { firingMembersOf } from '#base/lib/text/alertmanager-group.ts';
+import { GROUP_MEMBERS_MAX } from '#commands/input/intakes.ts';
+import { fingerprint } from '#commands/labels.ts';
+import { withoutMeasurements } from '#fold/alerting/alerts/same-problem.ts';
 import { firstText, textOf, type Draft } from './draft.ts';
 import { jsonText } from './json.ts';
 import { INTAKE_LIMITS } from './limits.ts';

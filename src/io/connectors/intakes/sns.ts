@@ -4,7 +4,7 @@
  * Tocsin fetches nothing. So it does not verify the signature, and a person must confirm a subscription.
  */
 
-import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
 import {
   fieldsOf,
   firstText,

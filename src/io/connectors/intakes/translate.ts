@@ -3,14 +3,14 @@
  * {@link translate}, so they agree.
  */
 
-import type { Intake, IntakeEvent, IntakeFormat } from '../../../commands/input/intakes.ts';
-import { labelValue, type Labels } from '../../../commands/labels.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { isObject } from '../../base/lib/text/json-values.ts';
-import { timeZones } from '../../base/lib/time/template-zones.ts';
-import { bodyRenderer } from '../../base/template/body-texts.ts';
-import { Budget } from '../../base/template/budget.ts';
-import { TemplateError } from '../../base/template/errors.ts';
+import { isObject } from '#base/lib/text/json-values.ts';
+import { timeZones } from '#base/lib/time/template-zones.ts';
+import { bodyRenderer } from '#base/template/body-texts.ts';
+import { Budget } from '#base/template/budget.ts';
+import { TemplateError } from '#base/template/errors.ts';
+import type { Intake, IntakeEvent, IntakeFormat } from '#commands/input/intakes.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import { hasAlertList, readAlertmanager } from './alertmanager.ts';
 import type { Draft, Fields, Read } from './draft.ts';
 import { eventOf, lengthOfEvent, storableId, type EventRules } from './event.ts';

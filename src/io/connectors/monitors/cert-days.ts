@@ -3,11 +3,11 @@
  * certificate has expired.
  */
 
-import type { ServerCertificates } from '../../base/http-client/connection.ts';
-import { sentChainExpiry, trustedUntil } from '../../base/lib/net/certificate-chains.ts';
-import { authoritiesOf } from '../../base/lib/net/trusted-roots.ts';
-import { DAY_MS } from '../../base/lib/time/durations.ts';
-import type { Clock } from '../../base/ports/system.ts';
+import type { ServerCertificates } from '#base/http-client/connection.ts';
+import { sentChainExpiry, trustedUntil } from '#base/lib/net/certificate-chains.ts';
+import { authoritiesOf } from '#base/lib/net/trusted-roots.ts';
+import { DAY_MS } from '#base/lib/time/durations.ts';
+import type { Clock } from '#base/ports/system.ts';
 import type { Reading } from './polling.ts';
 
 /**

@@ -5,15 +5,11 @@
  * host, but never the path or credentials.
  */
 
-import {
-  basicAuthorization,
-  credentialsOf,
-  type Route,
-} from '../../base/http-client/connection.ts';
-import { logIn } from '../../base/http-client/oauth2.ts';
-import { exchangeFollowing } from '../../base/http-client/redirects.ts';
-import type { Clock } from '../../base/ports/system.ts';
-import type { HttpConfig } from '../../base/schema/http-config.ts';
+import { basicAuthorization, credentialsOf, type Route } from '#base/http-client/connection.ts';
+import { logIn } from '#base/http-client/oauth2.ts';
+import { exchangeFollowing } from '#base/http-client/redirects.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { HttpConfig } from '#base/schema/http-config.ts';
 
 export interface HttpPoll {
   readonly url: string;

@@ -5,8 +5,8 @@
  * less often while they continue.
  */
 
-import type { LostReadings } from '../../base/ports/ingest.ts';
-import type { Clock, Logger } from '../../base/ports/system.ts';
+import type { LostReadings } from '#base/ports/ingest.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
 
 /** Why readings are dropped. */
 export const DROP_REASONS = [

@@ -5,10 +5,10 @@
 
 import type { Observable } from 'rxjs';
 import type { z } from 'zod';
-import type { Condition, Monitor } from '../../../commands/config/config.ts';
-import type { NodeHandle } from '../../base/ports/node.ts';
-import type { Clock } from '../../base/ports/system.ts';
-import type { Path } from '../../base/schema/tree.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { Path } from '#base/schema/tree.ts';
+import type { Condition, Monitor } from '#commands/config/config.ts';
 import type { PollingModules, PollResult } from './polling.ts';
 
 export interface MonitorType {

@@ -8,11 +8,11 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { defer, type Observable, type SchedulerLike, type Subscription } from 'rxjs';
-import type { Condition, Monitor } from '../../../commands/config/config.ts';
-import { monitorSeriesName } from '../../base/lib/text/series-name.ts';
-import type { Ingest } from '../../base/ports/ingest.ts';
-import type { DroppedOfMonitor, MonitorReport } from '../../base/ports/status.ts';
-import type { Clock, Logger, Random } from '../../base/ports/system.ts';
+import { monitorSeriesName } from '#base/lib/text/series-name.ts';
+import type { Ingest } from '#base/ports/ingest.ts';
+import type { DroppedOfMonitor, MonitorReport } from '#base/ports/status.ts';
+import type { Clock, Logger, Random } from '#base/ports/system.ts';
+import type { Condition, Monitor } from '#commands/config/config.ts';
 import { CarbonWriter, type CarbonWriterOptions } from './carbon/carbon-writer.ts';
 import type { IngestCounters } from './ingest-counters.ts';
 import type { MonitorContext } from './monitor-type.ts';

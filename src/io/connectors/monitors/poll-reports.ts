@@ -5,17 +5,17 @@
  * of a problem changes, it is reported at most every few seconds.
  */
 
+import { printable } from '#base/lib/text/characters.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { Clock } from '#base/ports/system.ts';
 import {
   POLL_PROBLEM_LENGTH_MAX,
   POLL_RESULTS_MAX,
   type ReportedPoll,
-} from '../../../commands/input/polls.ts';
-import { pollChange } from '../../../projections/fold/sources/monitors/polls.ts';
-import { hasRule } from '../../../projections/fold/state/fold-rules.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import { printable } from '../../base/lib/text/characters.ts';
-import type { NodeHandle } from '../../base/ports/node.ts';
-import type { Clock } from '../../base/ports/system.ts';
+} from '#commands/input/polls.ts';
+import { pollChange } from '#fold/sources/monitors/polls.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { get } from '#state/store/table.ts';
 
 export interface PollReportsModules {
   readonly clock: Clock;

@@ -21,7 +21,7 @@ import {
   timer,
   type SchedulerLike,
 } from 'rxjs';
-import type { Random } from '../../base/ports/system.ts';
+import type { Random } from '#base/ports/system.ts';
 import type { DropReason } from './ingest-counters.ts';
 
 /** A series name, its value, and the time of the point in seconds since 1970 if the source has one. */

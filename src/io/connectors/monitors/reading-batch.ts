@@ -6,10 +6,10 @@
  * array writes.
  */
 
-import { NO_TIME, timesField, type Observe } from '../../../commands/input/observe.ts';
-import { loggedTime, NOW_SECONDS } from '../../base/lib/time/point-time.ts';
-import type { Ingest, OnReadingsLost } from '../../base/ports/ingest.ts';
-import type { Clock } from '../../base/ports/system.ts';
+import { loggedTime, NOW_SECONDS } from '#base/lib/time/point-time.ts';
+import type { Ingest, OnReadingsLost } from '#base/ports/ingest.ts';
+import type { Clock } from '#base/ports/system.ts';
+import { NO_TIME, timesField, type Observe } from '#commands/input/observe.ts';
 import type { IngestCounters } from './ingest-counters.ts';
 import type { Reading } from './polling.ts';
 

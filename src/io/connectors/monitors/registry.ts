@@ -3,7 +3,7 @@
  * here, and `monitors.ts` runs them.
  */
 
-import type { Monitor } from '../../../commands/config/config.ts';
+import type { Monitor } from '#commands/config/config.ts';
 import { graphiteMonitor } from './graphite/graphite-monitor.ts';
 import { hostMonitor } from './host/host-monitor.ts';
 import { httpMonitor } from './http/http-monitor.ts';

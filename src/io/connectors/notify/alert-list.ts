@@ -9,11 +9,11 @@
  * If space is short, alert names take priority over label values, and firing alerts over resolved alerts.
  */
 
-import { labelValue } from '../../../commands/labels.ts';
-import type { NotifiedAlert } from '../../../projections/fold/state/state.ts';
-import { labelsObject } from '../../../projections/views/views.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import type { KeyValues } from '../../base/template/data.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import type { KeyValues } from '#base/template/data.ts';
+import { labelValue } from '#commands/labels.ts';
+import type { NotifiedAlert } from '#state/state.ts';
+import { labelsObject } from '#views/views.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 
 /** The maximum number of lines in the list, and of alerts whose labels it shows. No message has space for more. */

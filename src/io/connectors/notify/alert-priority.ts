@@ -1,8 +1,8 @@
 /** Decides which alerts of a group a message shows if it cannot show all. */
 
-import { labelValue } from '../../../commands/labels.ts';
-import type { NotifiedAlert } from '../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import { labelValue } from '#commands/labels.ts';
+import type { NotifiedAlert } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 
 /**
  * Orders alerts by priority: first one alert of each alert name, then the rest. In both parts, firing alerts come

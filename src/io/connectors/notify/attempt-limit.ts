@@ -6,11 +6,11 @@
  * that has exceeded it before, so that a slow receiver does not get endless duplicates.
  */
 
-import { HttpClientError } from '../../base/http-client/errors.ts';
-import type { Canceller } from '../../base/lib/cancellation.ts';
-import { AdaptiveTimeout } from '../../base/lib/net/adaptive-timeout.ts';
-import type { Delivery } from '../../base/ports/notifier.ts';
-import type { Clock } from '../../base/ports/system.ts';
+import { HttpClientError } from '#base/http-client/errors.ts';
+import type { Canceller } from '#base/lib/cancellation.ts';
+import { AdaptiveTimeout } from '#base/lib/net/adaptive-timeout.ts';
+import type { Delivery } from '#base/ports/notifier.ts';
+import type { Clock } from '#base/ports/system.ts';
 
 const ANSWER_MS_MAX = 10_000;
 

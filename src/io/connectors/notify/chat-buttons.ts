@@ -1,11 +1,11 @@
 /** What the integrations with buttons share: calls to the service outside a notification, and handing in a press. */
 
-import { jsonObject } from '../../base/lib/text/json-values.ts';
-import { inUnits } from '../../base/lib/text/truncate.ts';
-import { pause } from '../../base/lib/time/within.ts';
-import type { ConnectionModules, Interaction, Press, Reply } from '../../base/ports/answers.ts';
-import type { Cancellation } from '../../base/ports/cancellation.ts';
-import type { Clock } from '../../base/ports/system.ts';
+import { jsonObject } from '#base/lib/text/json-values.ts';
+import { inUnits } from '#base/lib/text/truncate.ts';
+import { pause } from '#base/lib/time/within.ts';
+import type { ConnectionModules, Interaction, Press, Reply } from '#base/ports/answers.ts';
+import type { Cancellation } from '#base/ports/cancellation.ts';
+import type { Clock } from '#base/ports/system.ts';
 import {
   attemptOverHttp,
   type HttpAnswer,

@@ -2,7 +2,7 @@
  * Classifies a 2xx response whose body was not read completely, for services that also report errors with a 2xx status.
  */
 
-import { UNREADABLE_STATUS } from '../../../commands/notifications/delivery.ts';
+import { UNREADABLE_STATUS } from '#commands/notifications/delivery.ts';
 import type { HttpAnswer, ResponseOutcome } from './http-integration.ts';
 
 /** No error response is this long. A longer body must be the echo of a message that was posted successfully. */

@@ -3,16 +3,13 @@
  * from the state when a message is sent.
  */
 
-import { annotationsFrom, labelPairs, labelValue } from '../../../commands/labels.ts';
-import { countsAsFailing } from '../../../projections/fold/alerting/notifications/deliveries.ts';
-import type { NotifiedAlert, State } from '../../../projections/fold/state/state.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import {
-  FAILURES_ALERT_NAME,
-  integrationOfSeries,
-} from '../../../projections/fold/state/tables/failures.ts';
-import { oneLine } from '../../base/lib/text/message-words.ts';
-import { firstObstacleWords } from '../../base/lib/text/obstacle-text.ts';
+import { oneLine } from '#base/lib/text/message-words.ts';
+import { firstObstacleWords } from '#base/lib/text/obstacle-text.ts';
+import { annotationsFrom, labelPairs, labelValue } from '#commands/labels.ts';
+import { countsAsFailing } from '#fold/alerting/notifications/deliveries.ts';
+import type { NotifiedAlert, State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
+import { FAILURES_ALERT_NAME, integrationOfSeries } from '#state/tables/failures.ts';
 
 /** The most characters of a service's answer that the summary quotes. */
 const ANSWER_MAX = 200;

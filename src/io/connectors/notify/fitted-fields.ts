@@ -4,8 +4,8 @@
  * A valid field is not changed. Each change is recorded in `texts.adjustments`.
  */
 
-import { isNotice } from '../../../commands/notifications/decisions.ts';
-import type { TextLimit } from '../../base/lib/text/truncate.ts';
+import type { TextLimit } from '#base/lib/text/truncate.ts';
+import { isNotice } from '#commands/notifications/decisions.ts';
 import { alertNames } from './alert-list.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 import { cutText, lostNames } from './text-limits.ts';

@@ -6,8 +6,8 @@
  * `Map` or a result of {@link goMap} stands for a Go map, whose keys are sorted.
  */
 
-import { byCodePoint } from '../../../commands/labels.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import { byCodePoint } from '#commands/labels.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 
 /** Returns the JSON document, including the final line break. */
 export function goJson(value: unknown): string {

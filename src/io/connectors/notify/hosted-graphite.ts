@@ -5,12 +5,12 @@
  * their place.
  */
 
-import { annotationsFrom, labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
-import { ID_ANNOTATION, literal } from '../../../projections/fold/sources/conditions/composites.ts';
-import type { Notification, NotifiedAlert } from '../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { MESSAGE_TEXT, RELEASED_MESSAGE_TEXT } from '../../base/lib/channel-texts.ts';
-import { alertTexts } from '../../base/template/alert-texts.ts';
+import { MESSAGE_TEXT, RELEASED_MESSAGE_TEXT } from '#base/lib/channel-texts.ts';
+import { alertTexts } from '#base/template/alert-texts.ts';
+import { annotationsFrom, labelPairs, labelValue, type Labels } from '#commands/labels.ts';
+import { ID_ANNOTATION, literal } from '#fold/sources/conditions/composites.ts';
+import type { Notification, NotifiedAlert } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 
 /** Replaces the message template that an earlier release stored in a channel's settings with the current template. */
 export function withCurrentText(settings: string): string {

@@ -12,20 +12,20 @@
  * - `unknown`: the request was sent and no readable response came, so only the receiver knows whether it arrived.
  */
 
-import { UNREADABLE_DETAIL, UNREADABLE_STATUS } from '../../../commands/notifications/delivery.ts';
-import { basicAuthorization, connect, credentialsOf } from '../../base/http-client/connection.ts';
-import { problemOf } from '../../base/http-client/errors.ts';
-import type { Headers } from '../../base/http-client/head.ts';
-import { logIn } from '../../base/http-client/oauth2.ts';
-import { namesFile, readHttpSettings, type HttpSettings } from '../../base/http-client/settings.ts';
-import { secretsOfUrl } from '../../base/http-client/url-secrets.ts';
-import { Canceller } from '../../base/lib/cancellation.ts';
-import { turnToRender } from '../../base/lib/long-work.ts';
-import { secretsInMaps } from '../../base/lib/text/secret-names.ts';
-import type { Cancellation } from '../../base/ports/cancellation.ts';
-import type { Delivery, DeliveryResult, ReadableMessage } from '../../base/ports/notifier.ts';
-import type { HttpConfig } from '../../base/schema/http-config.ts';
-import { TemplateError } from '../../base/template/errors.ts';
+import { basicAuthorization, connect, credentialsOf } from '#base/http-client/connection.ts';
+import { problemOf } from '#base/http-client/errors.ts';
+import type { Headers } from '#base/http-client/head.ts';
+import { logIn } from '#base/http-client/oauth2.ts';
+import { namesFile, readHttpSettings, type HttpSettings } from '#base/http-client/settings.ts';
+import { secretsOfUrl } from '#base/http-client/url-secrets.ts';
+import { Canceller } from '#base/lib/cancellation.ts';
+import { turnToRender } from '#base/lib/long-work.ts';
+import { secretsInMaps } from '#base/lib/text/secret-names.ts';
+import type { Cancellation } from '#base/ports/cancellation.ts';
+import type { Delivery, DeliveryResult, ReadableMessage } from '#base/ports/notifier.ts';
+import type { HttpConfig } from '#base/schema/http-config.ts';
+import { TemplateError } from '#base/template/errors.ts';
+import { UNREADABLE_DETAIL, UNREADABLE_STATUS } from '#commands/notifications/delivery.ts';
 import { AttemptLimit } from './attempt-limit.ts';
 import type { BodyReservation } from './body-memory.ts';
 import { goJson } from './go-json.ts';

@@ -11,20 +11,15 @@ import type {
   ExchangeResult,
   ExchangeModules,
   ExchangeOptions,
-} from '../../base/http-client/exchange.ts';
-import type { Headers } from '../../base/http-client/head.ts';
-import {
-  blankOut,
-  blankOutCut,
-  printable,
-  redactionMargin,
-} from '../../base/http-client/redaction.ts';
-import { exchangeFollowing, type Redirect } from '../../base/http-client/redirects.ts';
-import type { HttpResponse } from '../../base/http-client/response-reader.ts';
-import { retryAfterMs } from '../../base/http-client/retry-after.ts';
-import type { HttpSettings } from '../../base/http-client/settings.ts';
-import type { Cancellation } from '../../base/ports/cancellation.ts';
-import type { Confirmation } from '../../base/ports/notifier.ts';
+} from '#base/http-client/exchange.ts';
+import type { Headers } from '#base/http-client/head.ts';
+import { blankOut, blankOutCut, printable, redactionMargin } from '#base/http-client/redaction.ts';
+import { exchangeFollowing, type Redirect } from '#base/http-client/redirects.ts';
+import type { HttpResponse } from '#base/http-client/response-reader.ts';
+import { retryAfterMs } from '#base/http-client/retry-after.ts';
+import type { HttpSettings } from '#base/http-client/settings.ts';
+import type { Cancellation } from '#base/ports/cancellation.ts';
+import type { Confirmation } from '#base/ports/notifier.ts';
 
 export interface Post {
   readonly url: URL;

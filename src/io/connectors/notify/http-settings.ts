@@ -5,10 +5,10 @@
  * finish at once, and rendering all their templates would block the event loop.
  */
 
-import { turnToRender } from '../../base/lib/long-work.ts';
-import * as files from '../../base/lib/secret-files.ts';
+import { turnToRender } from '#base/lib/long-work.ts';
+import * as files from '#base/lib/secret-files.ts';
 
-export { UnusableSetting } from '../../base/lib/secret-files.ts';
+export { UnusableSetting } from '#base/lib/secret-files.ts';
 
 /** Thrown if a template renders something that no attempt could send, such as an invalid address. */
 export class UnsendableText extends Error {}

@@ -1,7 +1,7 @@
 /** Helpers against duplicates at a receiver: the key of an incident, and the marker for a possible duplicate. */
 
 import { createHash } from 'node:crypto';
-import type { Notification } from '../../../projections/fold/state/state.ts';
+import type { Notification } from '#state/state.ts';
 
 /**
  * Returns the key under which PagerDuty, Opsgenie and others merge the notifications of a group, as 64 hex digits.

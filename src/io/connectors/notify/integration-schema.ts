@@ -8,8 +8,7 @@
  */
 
 import { z } from 'zod';
-import { LIMITS } from '../../../commands/limits.ts';
-import { good, type Parsed } from '../../base/lib/parsed.ts';
+import { good, type Parsed } from '#base/lib/parsed.ts';
 import {
   exclusive,
   fields,
@@ -24,10 +23,11 @@ import {
   text,
   url,
   type Shape,
-} from '../../base/schema/fields.ts';
-import type { GlobalSettings } from '../../base/schema/global.ts';
-import { httpConfig, type HttpConfig } from '../../base/schema/http-config.ts';
-import { addKey, requireKey } from '../../base/schema/missing-keys.ts';
+} from '#base/schema/fields.ts';
+import type { GlobalSettings } from '#base/schema/global.ts';
+import { httpConfig, type HttpConfig } from '#base/schema/http-config.ts';
+import { addKey, requireKey } from '#base/schema/missing-keys.ts';
+import { LIMITS } from '#commands/limits.ts';
 import type { SettingsWarning, IntegrationSchema } from './integration.ts';
 
 /**

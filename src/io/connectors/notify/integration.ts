@@ -4,14 +4,13 @@
  */
 
 import type { z } from 'zod';
-import type { ChannelType } from '../../../commands/config/channel-traits.ts';
-import type { KeptConnections } from '../../base/http-client/kept-connections.ts';
-import type { ReusableConnection } from '../../base/http-client/reusable-connection.ts';
-import type { Parsed } from '../../base/lib/parsed.ts';
-import type { InForm } from '../../base/lib/text/form-messages.ts';
-import type { Interactive } from '../../base/ports/answers.ts';
-import type { Cancellation } from '../../base/ports/cancellation.ts';
-import type { Hint } from '../../base/ports/forms.ts';
+import type { KeptConnections } from '#base/http-client/kept-connections.ts';
+import type { ReusableConnection } from '#base/http-client/reusable-connection.ts';
+import type { Parsed } from '#base/lib/parsed.ts';
+import type { InForm } from '#base/lib/text/form-messages.ts';
+import type { Interactive } from '#base/ports/answers.ts';
+import type { Cancellation } from '#base/ports/cancellation.ts';
+import type { Hint } from '#base/ports/forms.ts';
 import type {
   AcceptedMessage,
   Delivery,
@@ -22,10 +21,11 @@ import type {
   RenderedMessage,
   SirenRequest,
   SirenResult,
-} from '../../base/ports/notifier.ts';
-import type { Clock } from '../../base/ports/system.ts';
-import type { GlobalSettings } from '../../base/schema/global.ts';
-import type { Zones } from '../../base/template/values.ts';
+} from '#base/ports/notifier.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { GlobalSettings } from '#base/schema/global.ts';
+import type { Zones } from '#base/template/values.ts';
+import type { ChannelType } from '#commands/config/channel-traits.ts';
 import type { BodyReservation } from './body-memory.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 

@@ -4,18 +4,18 @@
  * If the state no longer holds the alerts as they were notified, their current state is used, and the preview says so.
  */
 
-import { integrationKey } from '../../../commands/config/config.ts';
-import { senderName } from '../../../commands/input/senders.ts';
-import { valueOf } from '../../../projections/fold/alerting/alerts/values.ts';
-import { notifiedAlert } from '../../../projections/fold/alerting/notifications/contents.ts';
-import { receiptFor } from '../../../projections/fold/alerting/notifications/notifications.ts';
-import { routeLabelsOf } from '../../../projections/fold/state/match/route-labels.ts';
-import type { Notification, NotifiedAlert, State } from '../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import { previewAckUrl } from '../../base/lib/ack-links.ts';
-import { runInSlices } from '../../base/lib/long-work.ts';
-import type { Delivery, Notifier, RenderedMessage } from '../../base/ports/notifier.ts';
+import { previewAckUrl } from '#base/lib/ack-links.ts';
+import { runInSlices } from '#base/lib/long-work.ts';
+import type { Delivery, Notifier, RenderedMessage } from '#base/ports/notifier.ts';
+import { integrationKey } from '#commands/config/config.ts';
+import { senderName } from '#commands/input/senders.ts';
+import { valueOf } from '#fold/alerting/alerts/values.ts';
+import { notifiedAlert } from '#fold/alerting/notifications/contents.ts';
+import { receiptFor } from '#fold/alerting/notifications/notifications.ts';
+import { routeLabelsOf } from '#state/match/route-labels.ts';
+import type { Notification, NotifiedAlert, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 
 export interface PreviewOptions {
   /** The id of the notification. */

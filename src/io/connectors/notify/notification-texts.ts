@@ -5,24 +5,24 @@
  * does not prevent the notification: its output is replaced, and the outcome gives the reason.
  */
 
-import { isNotice } from '../../../commands/notifications/decisions.ts';
-import { isSilent } from '../../../projections/fold/alerting/on-call/urgency.ts';
-import type { NotifiedAlert } from '../../../projections/fold/state/state.ts';
-import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
-import { labelsObject } from '../../../projections/views/views.ts';
-import { runInSlices, turnToRender } from '../../base/lib/long-work.ts';
-import { cutText } from '../../base/lib/text/cut-labels.ts';
-import type { Delivery } from '../../base/ports/notifier.ts';
-import type { Clock } from '../../base/ports/system.ts';
-import type { Spend } from '../../base/template/alert-texts.ts';
-import { allowanceOf, Budget } from '../../base/template/budget.ts';
-import { DEFAULTS } from '../../base/template/defaults.ts';
-import { TemplateError } from '../../base/template/errors.ts';
-import { TEMPLATE_LIMITS } from '../../base/template/limits.ts';
-import type { OnCallData } from '../../base/template/on-call-data.ts';
-import { escapeHtml } from '../../base/template/quoting.ts';
-import { routeLabelRenderer } from '../../base/template/route-labels.ts';
-import type { Allowance, GoValue, RenderContext, Zones } from '../../base/template/values.ts';
+import { runInSlices, turnToRender } from '#base/lib/long-work.ts';
+import { cutText } from '#base/lib/text/cut-labels.ts';
+import type { Delivery } from '#base/ports/notifier.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { Spend } from '#base/template/alert-texts.ts';
+import { allowanceOf, Budget } from '#base/template/budget.ts';
+import { DEFAULTS } from '#base/template/defaults.ts';
+import { TemplateError } from '#base/template/errors.ts';
+import { TEMPLATE_LIMITS } from '#base/template/limits.ts';
+import type { OnCallData } from '#base/template/on-call-data.ts';
+import { escapeHtml } from '#base/template/quoting.ts';
+import { routeLabelRenderer } from '#base/template/route-labels.ts';
+import type { Allowance, GoValue, RenderContext, Zones } from '#base/template/values.ts';
+import { isNotice } from '#commands/notifications/decisions.ts';
+import { isSilent } from '#fold/alerting/on-call/urgency.ts';
+import type { NotifiedAlert } from '#state/state.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
+import { labelsObject } from '#views/views.ts';
 import { byPriority } from './alert-priority.ts';
 import { shownAlerts } from './shown-alerts.ts';
 import {

@@ -5,23 +5,23 @@
  * its result, and nothing more is sent. The notifiers of a shadow cluster never send or probe.
  */
 
-import type { Config } from '../../../commands/config/config.ts';
-import { BUNDLE } from '../../../commands/notifications/decisions.ts';
-import { KeptConnections } from '../../base/http-client/kept-connections.ts';
-import { endTokenRequests } from '../../base/http-client/oauth2.ts';
-import type { ReusableConnection } from '../../base/http-client/reusable-connection.ts';
-import { Canceller } from '../../base/lib/cancellation.ts';
-import { runInSlices } from '../../base/lib/long-work.ts';
-import type { Interactive } from '../../base/ports/answers.ts';
-import type { Cancellation } from '../../base/ports/cancellation.ts';
+import { KeptConnections } from '#base/http-client/kept-connections.ts';
+import { endTokenRequests } from '#base/http-client/oauth2.ts';
+import type { ReusableConnection } from '#base/http-client/reusable-connection.ts';
+import { Canceller } from '#base/lib/cancellation.ts';
+import { runInSlices } from '#base/lib/long-work.ts';
+import type { Interactive } from '#base/ports/answers.ts';
+import type { Cancellation } from '#base/ports/cancellation.ts';
 import type {
   AcceptedMessage,
   Delivery,
   DeliveryResult,
   MessageStatus,
   Notifier,
-} from '../../base/ports/notifier.ts';
-import { TemplateError } from '../../base/template/errors.ts';
+} from '#base/ports/notifier.ts';
+import { TemplateError } from '#base/template/errors.ts';
+import type { Config } from '#commands/config/config.ts';
+import { BUNDLE } from '#commands/notifications/decisions.ts';
 import { BodyMemory, PREVIEW_RESERVATION } from './body-memory.ts';
 import { isOfHostedGraphite, withCurrentText, withUsersNames } from './hosted-graphite.ts';
 import type { Integration, IntegrationContext, IntegrationSchema } from './integration.ts';

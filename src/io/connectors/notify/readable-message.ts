@@ -3,9 +3,9 @@
  * from both.
  */
 
-import { blankOut, blankOutCut } from '../../base/http-client/redaction.ts';
-import { jsonValue } from '../../base/lib/text/json-values.ts';
-import type { ReadableMessage, RenderedMessage } from '../../base/ports/notifier.ts';
+import { blankOut, blankOutCut } from '#base/http-client/redaction.ts';
+import { jsonValue } from '#base/lib/text/json-values.ts';
+import type { ReadableMessage, RenderedMessage } from '#base/ports/notifier.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 
 /** A preview shows at most this many characters of each text. */

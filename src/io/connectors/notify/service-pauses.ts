@@ -3,10 +3,10 @@
  * the same for notifications.
  */
 
-import { LIMITS } from '../../../commands/limits.ts';
-import { pause } from '../../base/lib/time/within.ts';
-import type { Cancellation } from '../../base/ports/cancellation.ts';
-import type { Clock } from '../../base/ports/system.ts';
+import { pause } from '#base/lib/time/within.ts';
+import type { Cancellation } from '#base/ports/cancellation.ts';
+import type { Clock } from '#base/ports/system.ts';
+import { LIMITS } from '#commands/limits.ts';
 
 /** The longest time that a call waits for its turn. If the pause lasts longer, the call fails without a request. */
 const WAIT_MS_MAX = 30_000;

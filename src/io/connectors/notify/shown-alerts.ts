@@ -3,13 +3,13 @@
  * list is empty for a person, for a fallback, and for a receiver that only a step names, because no route leads to them.
  */
 
-import { labelPairs, type Labels } from '../../../commands/labels.ts';
-import { quotedLabelText } from '../../../commands/matchers.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import type { Delivery } from '../../base/ports/notifier.ts';
-import type { ShownAlerts } from '../../base/template/on-call-data.ts';
-import { escapeQuery } from '../../base/template/quoting.ts';
+import type { Delivery } from '#base/ports/notifier.ts';
+import type { ShownAlerts } from '#base/template/on-call-data.ts';
+import { escapeQuery } from '#base/template/quoting.ts';
+import { labelPairs, type Labels } from '#commands/labels.ts';
+import { quotedLabelText } from '#commands/matchers.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 
 /** The most characters of the filter in a URL. Pushover takes no URL of over 512. Fewer labels only show more alerts. */
 const FILTER_MAX = 300;

@@ -2,7 +2,7 @@
  * Code shared by the two Microsoft Teams integrations: fitting a card into the size limit, and classifying responses.
  */
 
-import { fits } from '../../base/lib/text/truncate.ts';
+import { fits } from '#base/lib/text/truncate.ts';
 import { cutTitle } from './fitted-fields.ts';
 import { goJson } from './go-json.ts';
 import {

@@ -6,32 +6,15 @@
  * whole group can be many times as large as its state.
  */
 
-import type { Config } from '../../../commands/config/config.ts';
-import type { Notification, NotifiedAlert } from '../../../projections/fold/state/state.ts';
-import {
-  runToCompletion,
-  sortInterruptibly,
-  type Interruptible,
-} from '../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import type { ShiftNotice } from '../../../projections/fold/state/tables/notifications.ts';
-import { byAlertLabels } from '../../../projections/views/alert-order.ts';
-import { NoDataFinder } from '../../../projections/views/census/no-data.ts';
-import {
-  silentMembersOf,
-  type SilentMembers,
-} from '../../../projections/views/census/silent-members.ts';
-import { noticeText } from '../../../projections/views/shift-notice-text.ts';
-import { labelsObject } from '../../../projections/views/views.ts';
-import { alertLink } from '../../base/lib/alert-link.ts';
-import { isOfIntake } from '../../base/lib/text/alert-places.ts';
-import { describeBreach } from '../../base/lib/text/breach-text.ts';
-import { listText, oneLine } from '../../base/lib/text/message-words.ts';
-import type { DescribedAlert } from '../../base/lib/text/problem-text.ts';
-import { quoteMeta } from '../../base/lib/text/quote-meta.ts';
-import { readerZone, timeText } from '../../base/lib/text/reader-time.ts';
-import type { Delivery } from '../../base/ports/notifier.ts';
-import { alertTexts, type Spend } from '../../base/template/alert-texts.ts';
+import { alertLink } from '#base/lib/alert-link.ts';
+import { isOfIntake } from '#base/lib/text/alert-places.ts';
+import { describeBreach } from '#base/lib/text/breach-text.ts';
+import { listText, oneLine } from '#base/lib/text/message-words.ts';
+import type { DescribedAlert } from '#base/lib/text/problem-text.ts';
+import { quoteMeta } from '#base/lib/text/quote-meta.ts';
+import { readerZone, timeText } from '#base/lib/text/reader-time.ts';
+import type { Delivery } from '#base/ports/notifier.ts';
+import { alertTexts, type Spend } from '#base/template/alert-texts.ts';
 import {
   alertOfFields,
   alertsValue,
@@ -42,10 +25,24 @@ import {
   type KeyValues,
   type TemplateAlert,
   type TemplateData,
-} from '../../base/template/data.ts';
-import type { OnCallData } from '../../base/template/on-call-data.ts';
-import { summaryValue, type SummaryTexts } from '../../base/template/summary-data.ts';
-import type { GoStruct, GoValue } from '../../base/template/values.ts';
+} from '#base/template/data.ts';
+import type { OnCallData } from '#base/template/on-call-data.ts';
+import { summaryValue, type SummaryTexts } from '#base/template/summary-data.ts';
+import type { GoStruct, GoValue } from '#base/template/values.ts';
+import type { Config } from '#commands/config/config.ts';
+import type { Notification, NotifiedAlert } from '#state/state.ts';
+import {
+  runToCompletion,
+  sortInterruptibly,
+  type Interruptible,
+} from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import type { ShiftNotice } from '#state/tables/notifications.ts';
+import { byAlertLabels } from '#views/alert-order.ts';
+import { NoDataFinder } from '#views/census/no-data.ts';
+import { silentMembersOf, type SilentMembers } from '#views/census/silent-members.ts';
+import { noticeText } from '#views/shift-notice-text.ts';
+import { labelsObject } from '#views/views.ts';
 import { withFailureCause } from './failure-causes.ts';
 
 /** The summary of a notification, which `summary/summary.ts` builds. */

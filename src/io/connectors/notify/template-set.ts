@@ -6,15 +6,15 @@
  * one in the log.
  */
 
-import type { TemplateFile } from '../../../commands/config/config.ts';
-import type { Clock } from '../../base/ports/system.ts';
-import { DEFAULT_TEMPLATES } from '../../base/template/default-texts.ts';
-import { DEFAULTS } from '../../base/template/defaults.ts';
-import { TemplateError } from '../../base/template/errors.ts';
-import { isBlank, type Definition } from '../../base/template/parse/ast.ts';
-import { SUMMARY_TEMPLATES } from '../../base/template/summary-texts.ts';
-import { callsIn } from '../../base/template/survey.ts';
-import { Templates, templatesOfFile } from '../../base/template/templates.ts';
+import type { Clock } from '#base/ports/system.ts';
+import { DEFAULT_TEMPLATES } from '#base/template/default-texts.ts';
+import { DEFAULTS } from '#base/template/defaults.ts';
+import { TemplateError } from '#base/template/errors.ts';
+import { isBlank, type Definition } from '#base/template/parse/ast.ts';
+import { SUMMARY_TEMPLATES } from '#base/template/summary-texts.ts';
+import { callsIn } from '#base/template/survey.ts';
+import { Templates, templatesOfFile } from '#base/template/templates.ts';
+import type { TemplateFile } from '#commands/config/config.ts';
 
 type Definitions = ReadonlyMap<string, Definition>;
 

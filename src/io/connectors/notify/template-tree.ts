@@ -13,7 +13,7 @@ import {
   type SchemaOptions,
   type ToJSOptions,
 } from 'yaml';
-import type { TextTree } from '../../base/schema/fields.ts';
+import type { TextTree } from '#base/schema/fields.ts';
 
 /** Longer output stays a string, unless it is JSON. */
 const YAML_LENGTH_MAX = 64 * 1024;

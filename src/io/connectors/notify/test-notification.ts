@@ -5,26 +5,19 @@
  * An integration with `send_resolved` also gets a resolved notification, so that the test leaves no incident open.
  */
 
-import {
-  integrationKey,
-  type Integration,
-  type Receiver,
-} from '../../../commands/config/config.ts';
-import { senderName } from '../../../commands/input/senders.ts';
-import { fingerprint, labelsFrom, labelsText } from '../../../commands/labels.ts';
-import { UNDELIVERED_DETAIL } from '../../../commands/notifications/delivery.ts';
-import type { Obstacle } from '../../../commands/notifications/obstacles.ts';
-import { downConnections } from '../../../projections/fold/alerting/answers/connections.ts';
-import {
-  interactiveIntegrations,
-  isInteractive,
-} from '../../../projections/fold/alerting/answers/interactive.ts';
-import { routeLabelsOf } from '../../../projections/fold/state/match/route-labels.ts';
-import type { Notification, State } from '../../../projections/fold/state/state.ts';
-import { HttpClientError } from '../../base/http-client/errors.ts';
-import type { Interactive } from '../../base/ports/answers.ts';
-import type { Delivery, DeliveryResult, Notifier } from '../../base/ports/notifier.ts';
-import type { Clock } from '../../base/ports/system.ts';
+import { HttpClientError } from '#base/http-client/errors.ts';
+import type { Interactive } from '#base/ports/answers.ts';
+import type { Delivery, DeliveryResult, Notifier } from '#base/ports/notifier.ts';
+import type { Clock } from '#base/ports/system.ts';
+import { integrationKey, type Integration, type Receiver } from '#commands/config/config.ts';
+import { senderName } from '#commands/input/senders.ts';
+import { fingerprint, labelsFrom, labelsText } from '#commands/labels.ts';
+import { UNDELIVERED_DETAIL } from '#commands/notifications/delivery.ts';
+import type { Obstacle } from '#commands/notifications/obstacles.ts';
+import { downConnections } from '#fold/alerting/answers/connections.ts';
+import { interactiveIntegrations, isInteractive } from '#fold/alerting/answers/interactive.ts';
+import { routeLabelsOf } from '#state/match/route-labels.ts';
+import type { Notification, State } from '#state/state.ts';
 
 export interface TestOptions {
   readonly receiver: string;

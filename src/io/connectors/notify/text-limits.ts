@@ -5,7 +5,7 @@
  * limit, not on the length of the string. Each truncation is recorded in `texts.adjustments`.
  */
 
-import { ELLIPSIS, fits, truncate, type TextLimit } from '../../base/lib/text/truncate.ts';
+import { ELLIPSIS, fits, truncate, type TextLimit } from '#base/lib/text/truncate.ts';
 import { alertList, alertNames } from './alert-list.ts';
 import { goJson } from './go-json.ts';
 import type { NotificationTexts } from './notification-texts.ts';

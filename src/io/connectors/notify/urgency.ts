@@ -1,8 +1,8 @@
 /** Decides whether a notification may call somebody or use the highest priority of its service. */
 
-import { isNotice } from '../../../commands/notifications/decisions.ts';
-import { isResolution, isSilent } from '../../../projections/fold/alerting/on-call/urgency.ts';
-import type { Notification } from '../../../projections/fold/state/state.ts';
+import { isNotice } from '#commands/notifications/decisions.ts';
+import { isResolution, isSilent } from '#fold/alerting/on-call/urgency.ts';
+import type { Notification } from '#state/state.ts';
 
 /**
  * A notice is not urgent. Neither is a notification that only reports resolved alerts, even if other alerts of its

@@ -2,31 +2,31 @@
  * Plans each answer to a notification: selects the alerts for its action, and words what the person is told afterwards.
  */
 
-import type { AnswerChannel } from '../../../commands/actor.ts';
-import type { Command } from '../../../commands/command.ts';
-import type { Labels } from '../../../commands/labels.ts';
-import type { Matcher } from '../../../commands/matchers.ts';
-import { matchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
-import type { StateAtTime } from '../../../projections/decisions/suppressors/suppressor.ts';
-import { silenceStatus } from '../../../projections/fold/alerting/muting/silences.ts';
-import { isInDip } from '../../../projections/fold/alerting/on-call/dips.ts';
-import { hasRule, ruleRefusal } from '../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { existing, get } from '../../../projections/fold/state/store/table.ts';
-import type { AckLink } from '../../base/lib/ack-links.ts';
-import { capitalized } from '../../base/lib/text/capitalized.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { durationText, HOUR_MS, MINUTE_MS } from '../../base/lib/time/durations.ts';
-import type { AnswerAction } from '../../base/ports/answers.ts';
-import type { Principal } from '../../base/ports/principal.ts';
-import { acknowledge, type AckTerms } from '../../service/actions/acknowledge.ts';
-import type { Refusal, SelectedAlerts } from '../../service/actions/action.ts';
-import { close, CLOSED_MAX } from '../../service/actions/close.ts';
-import { escalate } from '../../service/actions/escalate.ts';
-import { commentCommands } from '../../service/actions/note.ts';
-import { unacknowledge } from '../../service/actions/unacknowledge.ts';
-import { ackInForce } from '../../service/queries/on-call/acks.ts';
+import type { AckLink } from '#base/lib/ack-links.ts';
+import { capitalized } from '#base/lib/text/capitalized.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { durationText, HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import type { AnswerAction } from '#base/ports/answers.ts';
+import type { Principal } from '#base/ports/principal.ts';
+import type { AnswerChannel } from '#commands/actor.ts';
+import type { Command } from '#commands/command.ts';
+import type { Labels } from '#commands/labels.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { matchingSilences } from '#decisions/suppressors/silence.ts';
+import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
+import { silenceStatus } from '#fold/alerting/muting/silences.ts';
+import { isInDip } from '#fold/alerting/on-call/dips.ts';
+import { acknowledge, type AckTerms } from '#service/actions/acknowledge.ts';
+import type { Refusal, SelectedAlerts } from '#service/actions/action.ts';
+import { close, CLOSED_MAX } from '#service/actions/close.ts';
+import { escalate } from '#service/actions/escalate.ts';
+import { commentCommands } from '#service/actions/note.ts';
+import { unacknowledge } from '#service/actions/unacknowledge.ts';
+import { ackInForce } from '#service/queries/on-call/acks.ts';
+import { hasRule, ruleRefusal } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { existing, get } from '#state/store/table.ts';
 import { coverageOf, type Coverage } from './coverage.ts';
 import { endingText, HELD_RETURN, namesText, reassignedText } from './wording.ts';
 

@@ -1,17 +1,17 @@
 /** Finds out who got a notification, and whether only the people of the configuration may answer the notification. */
 
-import type { AnswerChannel } from '../../../commands/actor.ts';
+import { nameHash, type AckLink } from '#base/lib/ack-links.ts';
+import type { AnswerChannel } from '#commands/actor.ts';
 import {
   integrationOfMessage,
   interactiveIntegrations,
   isForKnownPeopleOnly,
-} from '../../../projections/fold/alerting/answers/interactive.ts';
-import { configOf, routingOf } from '../../../projections/fold/state/match/routing.ts';
-import type { Notification, State } from '../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import { nameHash, type AckLink } from '../../base/lib/ack-links.ts';
-import { RECIPIENT_HAS_LEFT } from '../../service/actions/may-act.ts';
+} from '#fold/alerting/answers/interactive.ts';
+import { RECIPIENT_HAS_LEFT } from '#service/actions/may-act.ts';
+import { configOf, routingOf } from '#state/match/routing.ts';
+import type { Notification, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 
 export interface Addressee {
   /** The person or receiver that got the notification. Acknowledgements through the link are made in this name. */

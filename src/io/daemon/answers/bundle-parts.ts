@@ -1,17 +1,14 @@
 /** Selects the alerts of a bundle that an answer is about. */
 
-import { BUNDLE } from '../../../commands/notifications/decisions.ts';
-import { problemKeyOf } from '../../../projections/fold/alerting/bundles/problems.ts';
-import {
-  escalatesIn,
-  policyOfGroup,
-} from '../../../projections/fold/alerting/on-call/directory.ts';
-import { isSilent } from '../../../projections/fold/alerting/on-call/urgency.ts';
-import type { Notification, State } from '../../../projections/fold/state/state.ts';
-import { groupByInterruptibly } from '../../../projections/fold/state/store/collections.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../projections/fold/state/store/table.ts';
-import { nameHash, type AckLink } from '../../base/lib/ack-links.ts';
+import { nameHash, type AckLink } from '#base/lib/ack-links.ts';
+import { BUNDLE } from '#commands/notifications/decisions.ts';
+import { problemKeyOf } from '#fold/alerting/bundles/problems.ts';
+import { escalatesIn, policyOfGroup } from '#fold/alerting/on-call/directory.ts';
+import { isSilent } from '#fold/alerting/on-call/urgency.ts';
+import type { Notification, State } from '#state/state.ts';
+import { groupByInterruptibly } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
 
 /** The part that has all alerts of a bundle. Another part is the fingerprint of an alert, or {@link setPart}. */
 export const ALL_ALERTS = 'all';

@@ -1,9 +1,9 @@
 /** Keeps one connection for answers open, and knows whether it is up. */
 
-import { LIMITS } from '../../../commands/limits.ts';
-import { pause } from '../../base/lib/time/within.ts';
-import type { ConnectionModules, Interactive } from '../../base/ports/answers.ts';
-import type { Clock } from '../../base/ports/system.ts';
+import { pause } from '#base/lib/time/within.ts';
+import type { ConnectionModules, Interactive } from '#base/ports/answers.ts';
+import type { Clock } from '#base/ports/system.ts';
+import { LIMITS } from '#commands/limits.ts';
 
 /** The pause before a failed connection is opened again. It doubles with each failure. */
 const PAUSE_MS = { min: 250, max: 10_000 };

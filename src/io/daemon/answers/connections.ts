@@ -3,21 +3,15 @@
  * leader records which connections are down, so that every member can show it.
  */
 
-import { LIMITS } from '../../../commands/limits.ts';
-import {
-  CONNECTIONS_MAX,
-  type ReportConnections,
-} from '../../../commands/notifications/delivery.ts';
-import type { InteractiveIntegration } from '../../../projections/fold/alerting/answers/interactive.ts';
-import {
-  obstacleKeysOf,
-  obstaclesOf,
-} from '../../../projections/fold/alerting/notifications/obstacles.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import type { Interactive } from '../../base/ports/answers.ts';
-import type { NodeHandle } from '../../base/ports/node.ts';
-import type { Notifier } from '../../base/ports/notifier.ts';
+import type { Interactive } from '#base/ports/answers.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { Notifier } from '#base/ports/notifier.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { CONNECTIONS_MAX, type ReportConnections } from '#commands/notifications/delivery.ts';
+import type { InteractiveIntegration } from '#fold/alerting/answers/interactive.ts';
+import { obstacleKeysOf, obstaclesOf } from '#fold/alerting/notifications/obstacles.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import { KeptConnection, type KeptConnectionModules } from './connection.ts';
 import { integrationsTo, integrationsWithLogin, reportObstacle } from './obstacle-reports.ts';
 

@@ -6,25 +6,18 @@
  * when its silence ends. If an edit of a check has replaced a covered alert, the link covers its successors.
  */
 
-import { canAcknowledgeInDip } from '../../../projections/fold/alerting/on-call/acks.ts';
-import { suspendedAck } from '../../../projections/fold/alerting/on-call/dips.ts';
-import {
-  escalatesIn,
-  policyOfGroup,
-} from '../../../projections/fold/alerting/on-call/directory.ts';
-import {
-  areAlike,
-  endOfHold,
-  likenessOf,
-} from '../../../projections/fold/alerting/on-call/held-alerts.ts';
-import { mutedAmong } from '../../../projections/fold/alerting/on-call/pauses.ts';
-import type { Group, State } from '../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { entries, existing, get } from '../../../projections/fold/state/store/table.ts';
-import type { Ack } from '../../../projections/fold/state/tables/on-call/acks.ts';
-import { nameHash, type AckLink } from '../../base/lib/ack-links.ts';
-import { endedBy, endingOf, type Ending } from '../../base/lib/text/endings.ts';
-import { ackInForce, firingAmong, notifiedAndTried } from '../../service/queries/on-call/acks.ts';
+import { nameHash, type AckLink } from '#base/lib/ack-links.ts';
+import { endedBy, endingOf, type Ending } from '#base/lib/text/endings.ts';
+import { canAcknowledgeInDip } from '#fold/alerting/on-call/acks.ts';
+import { suspendedAck } from '#fold/alerting/on-call/dips.ts';
+import { escalatesIn, policyOfGroup } from '#fold/alerting/on-call/directory.ts';
+import { areAlike, endOfHold, likenessOf } from '#fold/alerting/on-call/held-alerts.ts';
+import { mutedAmong } from '#fold/alerting/on-call/pauses.ts';
+import { ackInForce, firingAmong, notifiedAndTried } from '#service/queries/on-call/acks.ts';
+import type { Group, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries, existing, get } from '#state/store/table.ts';
+import type { Ack } from '#state/tables/on-call/acks.ts';
 import { addresseeOf, notificationOf, type Addressee } from './addressee.ts';
 import { alertsOfBundle } from './bundle-parts.ts';
 

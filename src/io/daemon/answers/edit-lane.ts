@@ -1,6 +1,6 @@
 /** Paces the edits that share one limit of a service. A lane runs one edit at a time. */
 
-import type { EditPace } from '../../base/ports/answers.ts';
+import type { EditPace } from '#base/ports/answers.ts';
 
 /** The longest pause after failed edits, unless the service asks for a longer one. */
 const PAUSE_MS_MAX = 5 * 60_000;

@@ -10,28 +10,28 @@
  * - A message whose button was just pressed is edited first, and otherwise the newest message.
  */
 
-import { EDITS_PER_COMMAND, type Edited } from '../../../commands/notifications/delivery.ts';
-import { matchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
+import { ackUrlOf, nameHash, tokenOf, withoutToken } from '#base/lib/ack-links.ts';
+import { buttonsOf } from '#base/lib/buttons.ts';
+import { runInSlices } from '#base/lib/long-work.ts';
+import type { Cancellation } from '#base/ports/cancellation.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { Delivery, DeliveryResult, Notifier } from '#base/ports/notifier.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import { EDITS_PER_COMMAND, type Edited } from '#commands/notifications/delivery.ts';
+import { matchingSilences } from '#decisions/suppressors/silence.ts';
 import {
   integrationOfMessage,
   interactiveIntegrations,
   type InteractiveIntegration,
-} from '../../../projections/fold/alerting/answers/interactive.ts';
-import { firingInMessage } from '../../../projections/fold/alerting/answers/messages.ts';
-import { deliveriesInterruptibly } from '../../../projections/fold/alerting/notifications/deliveries.ts';
-import { routeLabelsOf } from '../../../projections/fold/state/match/route-labels.ts';
-import type { Notification, State } from '../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../projections/fold/state/store/table.ts';
-import type { Message } from '../../../projections/fold/state/tables/on-call/answers.ts';
-import { ackUrlOf, nameHash, tokenOf, withoutToken } from '../../base/lib/ack-links.ts';
-import { buttonsOf } from '../../base/lib/buttons.ts';
-import { runInSlices } from '../../base/lib/long-work.ts';
-import type { Cancellation } from '../../base/ports/cancellation.ts';
-import type { NodeHandle } from '../../base/ports/node.ts';
-import type { Delivery, DeliveryResult, Notifier } from '../../base/ports/notifier.ts';
-import type { Clock, Logger } from '../../base/ports/system.ts';
-import { ackInForce } from '../../service/queries/on-call/acks.ts';
+} from '#fold/alerting/answers/interactive.ts';
+import { firingInMessage } from '#fold/alerting/answers/messages.ts';
+import { deliveriesInterruptibly } from '#fold/alerting/notifications/deliveries.ts';
+import { ackInForce } from '#service/queries/on-call/acks.ts';
+import { routeLabelsOf } from '#state/match/route-labels.ts';
+import type { Notification, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
+import type { Message } from '#state/tables/on-call/answers.ts';
 import { EditLane } from './edit-lane.ts';
 import { viewOf, type MessageView } from './message-view.ts';
 import { reportObstacle } from './obstacle-reports.ts';

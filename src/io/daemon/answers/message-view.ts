@@ -1,27 +1,24 @@
 /** Works out what a message with buttons must show now: who has its alerts, and whether they are over. */
 
-import type { MatchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
-import {
-  firingInMessage,
-  indexOfNotification,
-} from '../../../projections/fold/alerting/answers/messages.ts';
-import { isOver } from '../../../projections/fold/alerting/life-cycle/successors.ts';
-import { silenceStatus } from '../../../projections/fold/alerting/muting/silences.ts';
-import { dipEndOf } from '../../../projections/fold/alerting/on-call/dips.ts';
-import { hasRule } from '../../../projections/fold/state/fold-rules.ts';
-import type { Alert, State } from '../../../projections/fold/state/state.ts';
-import { addToList } from '../../../projections/fold/state/store/collections.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import type { Ack } from '../../../projections/fold/state/tables/on-call/acks.ts';
-import type { Message } from '../../../projections/fold/state/tables/on-call/answers.ts';
-import { LINK_LIFETIME_MS } from '../../base/lib/ack-links.ts';
-import { isOfIntake } from '../../base/lib/text/alert-places.ts';
-import { endedBy, endingOf, type Ending } from '../../base/lib/text/endings.ts';
-import { raisedSeverityOf } from '../../base/lib/text/intake-text.ts';
-import { COMMENT_MAX, oneLine } from '../../base/lib/text/message-words.ts';
-import type { AnswerAction } from '../../base/ports/answers.ts';
-import { ackInForce } from '../../service/queries/on-call/acks.ts';
+import { LINK_LIFETIME_MS } from '#base/lib/ack-links.ts';
+import { isOfIntake } from '#base/lib/text/alert-places.ts';
+import { endedBy, endingOf, type Ending } from '#base/lib/text/endings.ts';
+import { raisedSeverityOf } from '#base/lib/text/intake-text.ts';
+import { COMMENT_MAX, oneLine } from '#base/lib/text/message-words.ts';
+import type { AnswerAction } from '#base/ports/answers.ts';
+import type { MatchingSilences } from '#decisions/suppressors/silence.ts';
+import { firingInMessage, indexOfNotification } from '#fold/alerting/answers/messages.ts';
+import { isOver } from '#fold/alerting/life-cycle/successors.ts';
+import { silenceStatus } from '#fold/alerting/muting/silences.ts';
+import { dipEndOf } from '#fold/alerting/on-call/dips.ts';
+import { ackInForce } from '#service/queries/on-call/acks.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { Alert, State } from '#state/state.ts';
+import { addToList } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import type { Ack } from '#state/tables/on-call/acks.ts';
+import type { Message } from '#state/tables/on-call/answers.ts';
 import { stillAnnounced } from './coverage.ts';
 import { minuteText, namesText } from './wording.ts';
 

@@ -1,10 +1,10 @@
 /** Logs each channel that can no longer be reached, and the end of its obstacle. Every member logs the same lines. */
 
-import type { State } from '../../../projections/fold/state/state.ts';
-import { runInSlices } from '../../base/lib/long-work.ts';
-import type { NodeHandle } from '../../base/ports/node.ts';
-import type { Logger } from '../../base/ports/system.ts';
-import { unreachableIn } from '../../service/queries/notifications/unreachable.ts';
+import { runInSlices } from '#base/lib/long-work.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { Logger } from '#base/ports/system.ts';
+import { unreachableIn } from '#service/queries/notifications/unreachable.ts';
+import type { State } from '#state/state.ts';
 
 /** The most lines of each kind for one change. A revoked token can affect every person at once. */
 const LINES_MAX = 100;

@@ -1,18 +1,15 @@
 /** Turns what a connection, an edit or a test has learned about obstacles into commands. */
 
-import type { Command } from '../../../commands/command.ts';
-import { integrationKey, type Integration } from '../../../commands/config/config.ts';
-import type { Obstacle, ReportObstacle } from '../../../commands/notifications/obstacles.ts';
-import { missedPhone } from '../../../projections/fold/alerting/notifications/failures.ts';
-import {
-  obstacleKeysOf,
-  obstaclesOf,
-} from '../../../projections/fold/alerting/notifications/obstacles.ts';
-import { hasRule } from '../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import type { Interactive, ObstacleNews, Reply } from '../../base/ports/answers.ts';
-import type { NodeHandle } from '../../base/ports/node.ts';
+import type { Interactive, ObstacleNews, Reply } from '#base/ports/answers.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { Command } from '#commands/command.ts';
+import { integrationKey, type Integration } from '#commands/config/config.ts';
+import type { Obstacle, ReportObstacle } from '#commands/notifications/obstacles.ts';
+import { missedPhone } from '#fold/alerting/notifications/failures.ts';
+import { obstacleKeysOf, obstaclesOf } from '#fold/alerting/notifications/obstacles.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import { answerKey } from './answer.ts';
 
 type Node = Pick<NodeHandle, 'propose' | 'view'>;

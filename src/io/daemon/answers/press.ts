@@ -1,9 +1,9 @@
 /** Turns a press of a button in Slack or Telegram into an answer. */
 
-import { LIMITS } from '../../../commands/limits.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { readButton } from '../../base/lib/buttons.ts';
-import type { Press, Reply } from '../../base/ports/answers.ts';
+import { readButton } from '#base/lib/buttons.ts';
+import type { Press, Reply } from '#base/ports/answers.ts';
+import { LIMITS } from '#commands/limits.ts';
+import type { State } from '#state/state.ts';
 import { takeAnswer, TOKEN_REPLIES, type AnswerModules } from './answer.ts';
 import { appearanceOf } from './lookalikes.ts';
 import { verifyToken } from './verify.ts';

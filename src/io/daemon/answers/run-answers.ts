@@ -4,12 +4,12 @@
  * it sets no timer.
  */
 
-import { interactiveIntegrations } from '../../../projections/fold/alerting/answers/interactive.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import { pause } from '../../base/lib/time/within.ts';
-import type { NodeHandle } from '../../base/ports/node.ts';
-import type { Notifier } from '../../base/ports/notifier.ts';
-import type { Clock, Logger } from '../../base/ports/system.ts';
+import { pause } from '#base/lib/time/within.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { Notifier } from '#base/ports/notifier.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import { interactiveIntegrations } from '#fold/alerting/answers/interactive.ts';
+import { get } from '#state/store/table.ts';
 import type { AnswerModules } from './answer.ts';
 import { Connections } from './connections.ts';
 import { MessageEditor } from './editor.ts';

@@ -9,31 +9,27 @@
  * - Stopping a siren goes before reading a receipt.
  */
 
-import { LIMITS } from '../../../commands/limits.ts';
-import { EDITS_PER_COMMAND } from '../../../commands/notifications/delivery.ts';
-import { matchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
+import { sirenTagOf, tokenOf } from '#base/lib/ack-links.ts';
+import { runInSlices } from '#base/lib/long-work.ts';
+import { HOUR_MS } from '#base/lib/time/durations.ts';
+import type { Cancellation } from '#base/ports/cancellation.ts';
+import type { Notifier, SirenRequest, SirenResult } from '#base/ports/notifier.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { EDITS_PER_COMMAND } from '#commands/notifications/delivery.ts';
+import { matchingSilences } from '#decisions/suppressors/silence.ts';
 import {
   integrationOfMessage,
   isInteractive,
   type InteractiveIntegration,
-} from '../../../projections/fold/alerting/answers/interactive.ts';
-import { firingInMessage } from '../../../projections/fold/alerting/answers/messages.ts';
-import { receiverOfKey } from '../../../projections/fold/alerting/on-call/directory.ts';
-import {
-  configOf,
-  integrationsOf,
-  routingOf,
-} from '../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../projections/fold/state/store/table.ts';
-import type { Message } from '../../../projections/fold/state/tables/on-call/answers.ts';
-import { sirenTagOf, tokenOf } from '../../base/lib/ack-links.ts';
-import { runInSlices } from '../../base/lib/long-work.ts';
-import { HOUR_MS } from '../../base/lib/time/durations.ts';
-import type { Cancellation } from '../../base/ports/cancellation.ts';
-import type { Notifier, SirenRequest, SirenResult } from '../../base/ports/notifier.ts';
-import type { Clock, Logger } from '../../base/ports/system.ts';
+} from '#fold/alerting/answers/interactive.ts';
+import { firingInMessage } from '#fold/alerting/answers/messages.ts';
+import { receiverOfKey } from '#fold/alerting/on-call/directory.ts';
+import { configOf, integrationsOf, routingOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
+import type { Message } from '#state/tables/on-call/answers.ts';
 import { takeAnswer, type AnswerModules } from './answer.ts';
 import { viewOf, type Moment } from './message-view.ts';
 import { verifyToken } from './verify.ts';

@@ -5,24 +5,18 @@
  * counts the same wrong codes, and comes to the same verdict if it finds an SMS again.
  */
 
-import { ANSWERS_MAX } from '../../../projections/fold/alerting/answers/answers.ts';
-import {
-  destinationOfNumber,
-  hasDestination,
-} from '../../../projections/fold/alerting/answers/interactive.ts';
-import { linkKeyOf } from '../../../projections/fold/alerting/on-call/acks.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { addToList } from '../../../projections/fold/state/store/collections.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../projections/fold/state/store/table.ts';
-import type {
-  Message,
-  TakenAnswer,
-} from '../../../projections/fold/state/tables/on-call/answers.ts';
-import { smsCodeOf, tokenOf } from '../../base/lib/ack-links.ts';
-import { runInSlices } from '../../base/lib/long-work.ts';
-import { HOUR_MS, MINUTE_MS } from '../../base/lib/time/durations.ts';
-import type { IncomingSms, Reply } from '../../base/ports/answers.ts';
+import { smsCodeOf, tokenOf } from '#base/lib/ack-links.ts';
+import { runInSlices } from '#base/lib/long-work.ts';
+import { HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import type { IncomingSms, Reply } from '#base/ports/answers.ts';
+import { ANSWERS_MAX } from '#fold/alerting/answers/answers.ts';
+import { destinationOfNumber, hasDestination } from '#fold/alerting/answers/interactive.ts';
+import { linkKeyOf } from '#fold/alerting/on-call/acks.ts';
+import type { State } from '#state/state.ts';
+import { addToList } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
+import type { Message, TakenAnswer } from '#state/tables/on-call/answers.ts';
 import {
   answerKey,
   recordAnswer,

@@ -1,8 +1,8 @@
 /** Verifies the token that a link, a button or a call carries. */
 
-import { linkKeyOf } from '../../../projections/fold/alerting/on-call/acks.ts';
-import { LINK_LIFETIME_MS, readToken, type AckLink } from '../../base/lib/ack-links.ts';
-import type { NodeHandle } from '../../base/ports/node.ts';
+import { LINK_LIFETIME_MS, readToken, type AckLink } from '#base/lib/ack-links.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import { linkKeyOf } from '#fold/alerting/on-call/acks.ts';
 import { notificationOf } from './addressee.ts';
 import { isBundleLink } from './bundle-parts.ts';
 

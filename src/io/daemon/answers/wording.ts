@@ -1,8 +1,8 @@
 /** Words that the replies to answers and the status lines of messages share. */
 
-import type { State } from '../../../projections/fold/state/state.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import { listText } from '../../base/lib/text/message-words.ts';
+import { listText } from '#base/lib/text/message-words.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import type { Coverage } from './coverage.ts';
 
 const NAMES_SHOWN = 3;

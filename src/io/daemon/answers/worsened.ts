@@ -3,13 +3,13 @@
  * stop their escalation, because the person may have seen only the warning.
  */
 
-import type { AnswerChannel } from '../../../commands/actor.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { existing } from '../../../projections/fold/state/store/table.ts';
-import type { AckLink } from '../../base/lib/ack-links.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { isPartOfRise } from '../../service/queries/why-not/replacement.ts';
+import type { AckLink } from '#base/lib/ack-links.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import type { AnswerChannel } from '#commands/actor.ts';
+import { isPartOfRise } from '#service/queries/why-not/replacement.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { existing } from '#state/store/table.ts';
 
 /** Returns the firing `alerts` that are worse than the message of `link` says. */
 export function* worsenedAmong(

@@ -1,7 +1,7 @@
 /** Holds the addresses that this node has bound, and derives the addresses at which other machines reach it. */
 
 import { hostname } from 'node:os';
-import { addressText, parseAddress, reachableAt } from '../../base/lib/net/addresses.ts';
+import { addressText, parseAddress, reachableAt } from '#base/lib/net/addresses.ts';
 
 export class NodeAddresses {
   /** The bound addresses as HOST:PORT. Until a port is bound its address is empty, and `pickle` is absent. */

@@ -1,15 +1,12 @@
 /** Binds the carbon ports. Closes them with the daemon, and their TCP side while the node has no way to the log. */
 
-import { auditEvents } from '../../../projections/fold/state/audit.ts';
-import { shardOf } from '../../../projections/fold/state/match/ownership.ts';
-import type { NodeHandle } from '../../base/ports/node.ts';
-import type { Logger } from '../../base/ports/system.ts';
-import { listenCarbon, type CarbonListener } from '../../connectors/monitors/carbon/carbon.ts';
-import {
-  turnAwayInTrouble,
-  type FirstOpening,
-} from '../../connectors/monitors/carbon/turn-away.ts';
-import type { IngestCounters } from '../../connectors/monitors/ingest-counters.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { Logger } from '#base/ports/system.ts';
+import { listenCarbon, type CarbonListener } from '#connectors/monitors/carbon/carbon.ts';
+import { turnAwayInTrouble, type FirstOpening } from '#connectors/monitors/carbon/turn-away.ts';
+import type { IngestCounters } from '#connectors/monitors/ingest-counters.ts';
+import { auditEvents } from '#state/audit.ts';
+import { shardOf } from '#state/match/ownership.ts';
 import type { ConfigFile } from './config/config-file.ts';
 import type { DaemonOptions, HostPort } from './options.ts';
 import type { Cleanups } from './process/cleanups.ts';

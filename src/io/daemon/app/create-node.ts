@@ -1,11 +1,11 @@
 /** Opens the stored data of a cluster, and creates a node on it with the real adapters. */
 
-import { localTimeIn } from '../../base/lib/time/zone.ts';
-import type { PeerListView } from '../../base/ports/peer-list.ts';
-import type { Logger } from '../../base/ports/system.ts';
-import type { PeerAddress, Transport } from '../../base/ports/transport.ts';
-import { VERSION } from '../../base/version.ts';
-import type { Notifiers } from '../../connectors/notify/notifiers.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import type { PeerListView } from '#base/ports/peer-list.ts';
+import type { Logger } from '#base/ports/system.ts';
+import type { PeerAddress, Transport } from '#base/ports/transport.ts';
+import { VERSION } from '#base/version.ts';
+import type { Notifiers } from '#connectors/notify/notifiers.ts';
 import { Node } from '../node/node.ts';
 import { segmentBytesMaxFor } from '../node/storage/retention.ts';
 import type { NodeAddresses } from './addresses.ts';

@@ -6,15 +6,15 @@
  * for a quorum. After a disk error the process acknowledges nothing more, and exits with a dedicated code.
  */
 
-import { actorOf, type Actor } from '../../../commands/actor.ts';
-import { EXIT, type ExitCode } from '../../base/exit.ts';
-import { timeZones } from '../../base/lib/time/template-zones.ts';
-import type { NodeHandle } from '../../base/ports/node.ts';
-import type { Verdict } from '../../base/ports/peer-list.ts';
-import type { MonitorReport } from '../../base/ports/status.ts';
-import type { Logger } from '../../base/ports/system.ts';
-import { VERSION } from '../../base/version.ts';
-import { createNotifiers, type Notifiers } from '../../connectors/notify/notifiers.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { timeZones } from '#base/lib/time/template-zones.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { Verdict } from '#base/ports/peer-list.ts';
+import type { MonitorReport } from '#base/ports/status.ts';
+import type { Logger } from '#base/ports/system.ts';
+import { VERSION } from '#base/version.ts';
+import { actorOf, type Actor } from '#commands/actor.ts';
+import { createNotifiers, type Notifiers } from '#connectors/notify/notifiers.ts';
 import type { Reloaded } from '../http/modules.ts';
 import type { TcpTransport } from '../net/transport.ts';
 import type { Node } from '../node/node.ts';

@@ -1,9 +1,9 @@
 /** Writes a warning to the leader's process log for each attempt that failed or has an unknown outcome. */
 
-import { OWN_FAULT_STATUS } from '../../../commands/notifications/delivery.ts';
-import type { AppliedEntry } from '../../base/ports/node.ts';
-import type { Logger } from '../../base/ports/system.ts';
-import { REFUSED_DETAIL } from '../../connectors/notify/email/recipients.ts';
+import type { AppliedEntry } from '#base/ports/node.ts';
+import type { Logger } from '#base/ports/system.ts';
+import { OWN_FAULT_STATUS } from '#commands/notifications/delivery.ts';
+import { REFUSED_DETAIL } from '#connectors/notify/email/recipients.ts';
 
 /**
  * Warns about the failed attempts in an entry, so that operators also see them in the log of the sending node. Attempts

@@ -1,6 +1,6 @@
 /** Starts pushing metrics to Graphite, if the command line asks for it. */
 
-import { EXIT } from '../../base/exit.ts';
+import { EXIT } from '#base/exit.ts';
 import { startGraphitePush, type GraphitePushModules } from '../metrics/graphite-push.ts';
 import type { DaemonOptions } from './options.ts';
 import type { Cleanups } from './process/cleanups.ts';

@@ -3,12 +3,12 @@
  * over which people answer notifications.
  */
 
-import { localTimeIn } from '../../base/lib/time/zone.ts';
-import type { NodeHandle } from '../../base/ports/node.ts';
-import type { Notifier } from '../../base/ports/notifier.ts';
-import type { MonitorReport } from '../../base/ports/status.ts';
-import type { Logger } from '../../base/ports/system.ts';
-import { VERSION } from '../../base/version.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { Notifier } from '#base/ports/notifier.ts';
+import type { MonitorReport } from '#base/ports/status.ts';
+import type { Logger } from '#base/ports/system.ts';
+import { VERSION } from '#base/version.ts';
 import { runAnswers } from '../answers/run-answers.ts';
 import type { NodeAddresses } from './addresses.ts';
 import { bindCarbon, type CarbonModules } from './bind-carbon.ts';

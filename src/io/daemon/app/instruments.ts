@@ -3,10 +3,10 @@
  * rejected.
  */
 
-import type { StateLimitName } from '../../base/ports/node.ts';
-import type { Logger } from '../../base/ports/system.ts';
-import { REVISION, VERSION } from '../../base/version.ts';
-import { IngestCounters } from '../../connectors/monitors/ingest-counters.ts';
+import type { StateLimitName } from '#base/ports/node.ts';
+import type { Logger } from '#base/ports/system.ts';
+import { REVISION, VERSION } from '#base/version.ts';
+import { IngestCounters } from '#connectors/monitors/ingest-counters.ts';
 import { CLOSING_REASONS, REFUSAL_REASONS, REFUSING_LIMITS } from '../http/limits.ts';
 import type { ProcessMemory } from '../metrics/memory-gauges.ts';
 import { createMetrics, type Metrics } from '../metrics/metrics.ts';

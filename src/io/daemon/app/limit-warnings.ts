@@ -3,8 +3,8 @@
  * anyone. The first refusal by a limit is logged immediately, and further refusals as a total once a minute.
  */
 
-import type { StateLimitName } from '../../base/ports/node.ts';
-import type { Clock, Logger } from '../../base/ports/system.ts';
+import type { StateLimitName } from '#base/ports/node.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
 import type { OmittingLimit } from '../metrics/state-limits.ts';
 
 type Limit = StateLimitName | OmittingLimit;

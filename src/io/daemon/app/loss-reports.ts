@@ -6,9 +6,9 @@
  * build that cannot read the command.
  */
 
-import { hasRule } from '../../../projections/fold/state/fold-rules.ts';
-import type { NodeHandle } from '../../base/ports/node.ts';
-import type { Clock } from '../../base/ports/system.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { Clock } from '#base/ports/system.ts';
+import { hasRule } from '#state/fold-rules.ts';
 
 const REPORT_EVERY_MS = 60_000;
 

@@ -6,18 +6,14 @@
  */
 
 import { asyncScheduler } from 'rxjs';
-import {
-  monitorsOf,
-  needsPollers,
-  shareOf,
-} from '../../../projections/fold/state/config/placement.ts';
-import { readingConditionsOf } from '../../../projections/views/conditions/reading-conditions.ts';
-import { parseAddress } from '../../base/lib/net/addresses.ts';
-import type { NodeHandle } from '../../base/ports/node.ts';
-import type { MonitorReport } from '../../base/ports/status.ts';
-import type { Logger } from '../../base/ports/system.ts';
-import type { IngestCounters } from '../../connectors/monitors/ingest-counters.ts';
-import { Monitors } from '../../connectors/monitors/monitors.ts';
+import { parseAddress } from '#base/lib/net/addresses.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { MonitorReport } from '#base/ports/status.ts';
+import type { Logger } from '#base/ports/system.ts';
+import type { IngestCounters } from '#connectors/monitors/ingest-counters.ts';
+import { Monitors } from '#connectors/monitors/monitors.ts';
+import { monitorsOf, needsPollers, shareOf } from '#state/config/placement.ts';
+import { readingConditionsOf } from '#views/conditions/reading-conditions.ts';
 import { realClock, realRandom } from './process/system-ports.ts';
 import { senderClock } from './sender-clock.ts';
 

@@ -5,24 +5,18 @@
  * The proxy forwards all calls to the node once that exists. Until then it refuses everything, with the reason.
  */
 
-import type { Actor } from '../../../commands/actor.ts';
-import type { Admin } from '../../../commands/cluster/admin.ts';
-import type { Command } from '../../../commands/command.ts';
-import type { Observe } from '../../../commands/input/observe.ts';
-import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
-import { REDUCERS_MAX } from '../../../projections/fold/state/reducers.ts';
-import type { OnReadingsLost, Proposed } from '../../base/ports/ingest.ts';
-import type { MembershipAnswer, MembershipChange } from '../../base/ports/membership.ts';
-import type {
-  AppliedListener,
-  LogTime,
-  NodeHandle,
-  KeptView,
-  View,
-} from '../../base/ports/node.ts';
-import type { NodeStatus, RefusedPeer } from '../../base/ports/status.ts';
-import { LEADERLESS_MS, type Trouble } from '../../base/ports/troubles.ts';
-import type { FirstOpening } from '../../connectors/monitors/carbon/turn-away.ts';
+import type { OnReadingsLost, Proposed } from '#base/ports/ingest.ts';
+import type { MembershipAnswer, MembershipChange } from '#base/ports/membership.ts';
+import type { AppliedListener, LogTime, NodeHandle, KeptView, View } from '#base/ports/node.ts';
+import type { NodeStatus, RefusedPeer } from '#base/ports/status.ts';
+import { LEADERLESS_MS, type Trouble } from '#base/ports/troubles.ts';
+import type { Actor } from '#commands/actor.ts';
+import type { Admin } from '#commands/cluster/admin.ts';
+import type { Command } from '#commands/command.ts';
+import type { Observe } from '#commands/input/observe.ts';
+import type { FirstOpening } from '#connectors/monitors/carbon/turn-away.ts';
+import { INITIAL_STATE } from '#state/initial.ts';
+import { REDUCERS_MAX } from '#state/reducers.ts';
 
 /** What is known about a node that does not belong to a cluster yet. */
 export interface PendingNode {

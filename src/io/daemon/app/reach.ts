@@ -1,9 +1,9 @@
 /** Finds out whether other machines, such as a phone or a Prometheus, can reach this node. It sends no request. */
 
 import { networkInterfaces } from 'node:os';
-import { isLoopback, parseAddress, type HostPort } from '../../base/lib/net/addresses.ts';
-import { isPrivateUrl } from '../../base/lib/net/private-hosts.ts';
-import type { Reach } from '../../service/api/forms.ts';
+import { isLoopback, parseAddress, type HostPort } from '#base/lib/net/addresses.ts';
+import { isPrivateUrl } from '#base/lib/net/private-hosts.ts';
+import type { Reach } from '#service/api/forms.ts';
 
 /**
  * `externalUrl` is the URL to which the links in notifications lead. `bound` has the bound addresses as HOST:PORT, and

@@ -3,8 +3,8 @@
  * machine's own clock does not make readings late. Without a leader, the last believed clock keeps running.
  */
 
-import type { NodeHandle } from '../../base/ports/node.ts';
-import type { Clock } from '../../base/ports/system.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { Clock } from '#base/ports/system.ts';
 import { clientTime } from '../http/modules.ts';
 
 export function senderClock(node: Pick<NodeHandle, 'time'>, clock: Clock): Clock {

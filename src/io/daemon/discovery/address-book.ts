@@ -6,8 +6,8 @@
  */
 
 import { z } from 'zod';
-import { jsonValue } from '../../base/lib/text/json-values.ts';
-import type { Clock, Logger } from '../../base/ports/system.ts';
+import { jsonValue } from '#base/lib/text/json-values.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
 import type { EtcdCalls, Entry } from './etcd-calls.ts';
 import type { Activity } from './outage.ts';
 import { repeat } from './repeat.ts';

@@ -6,8 +6,8 @@
  * and a node that was removed from its cluster deletes its entry.
  */
 
-import { within } from '../../base/lib/time/within.ts';
-import type { Clock } from '../../base/ports/system.ts';
+import { within } from '#base/lib/time/within.ts';
+import type { Clock } from '#base/ports/system.ts';
 import type { Announced } from './address-book.ts';
 import type { EtcdCalls } from './etcd-calls.ts';
 import type { IdentityKey, Standing } from './identity.ts';

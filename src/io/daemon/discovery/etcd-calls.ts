@@ -7,10 +7,10 @@
  */
 
 import type { Etcd3 } from 'etcd3';
-import { AdaptiveTimeout } from '../../base/lib/net/adaptive-timeout.ts';
-import { UnusableSetting } from '../../base/lib/secret-files.ts';
-import { within } from '../../base/lib/time/within.ts';
-import type { Clock } from '../../base/ports/system.ts';
+import { AdaptiveTimeout } from '#base/lib/net/adaptive-timeout.ts';
+import { UnusableSetting } from '#base/lib/secret-files.ts';
+import { within } from '#base/lib/time/within.ts';
+import type { Clock } from '#base/ports/system.ts';
 import { openEtcdClient, type Deadline, type EtcdClient } from './etcd-client.ts';
 import { tlsReader, type EtcdTlsFiles } from './etcd-connection.ts';
 import type { EtcdSettings, Refused } from './settings.ts';

@@ -3,9 +3,9 @@
  */
 
 import type { ConnectionOptions } from 'node:tls';
-import { environmentProxies, proxyFor } from '../../base/lib/net/proxy.ts';
-import { certificatesIn, tlsOptionsFor, trustedRoots } from '../../base/lib/net/trusted-roots.ts';
-import { readSecretFile, UnusableSetting } from '../../base/lib/secret-files.ts';
+import { environmentProxies, proxyFor } from '#base/lib/net/proxy.ts';
+import { certificatesIn, tlsOptionsFor, trustedRoots } from '#base/lib/net/trusted-roots.ts';
+import { readSecretFile, UnusableSetting } from '#base/lib/secret-files.ts';
 
 /** The paths given with `--etcd-ca`, `--etcd-cert` and `--etcd-key`. */
 export interface EtcdTlsFiles {

@@ -9,8 +9,8 @@
  * each.
  */
 
-import type { Clock, Logger } from '../../base/ports/system.ts';
-import type { Trouble } from '../../base/ports/troubles.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import type { Trouble } from '#base/ports/troubles.ts';
 import { addressBook, watchBook, type Announced } from './address-book.ts';
 import { createAnnouncer } from './announcer.ts';
 import { openEtcdCalls, type AnswerLimits } from './etcd-calls.ts';

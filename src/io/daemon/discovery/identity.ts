@@ -6,11 +6,11 @@
  */
 
 import { z } from 'zod';
-import { isLaterEpoch } from '../../../log/epoch.ts';
-import { jsonValue } from '../../base/lib/text/json-values.ts';
-import { pause, unlessAborted } from '../../base/lib/time/within.ts';
-import type { Clock, Logger } from '../../base/ports/system.ts';
-import type { Trouble } from '../../base/ports/troubles.ts';
+import { jsonValue } from '#base/lib/text/json-values.ts';
+import { pause, unlessAborted } from '#base/lib/time/within.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import type { Trouble } from '#base/ports/troubles.ts';
+import { isLaterEpoch } from '#log/epoch.ts';
 import type { Announced } from './address-book.ts';
 import type { EtcdCalls } from './etcd-calls.ts';
 import { problemOf, type Activity } from './outage.ts';

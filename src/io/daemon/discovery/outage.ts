@@ -1,7 +1,7 @@
 /** Reports one trouble while etcd is unreachable or refuses this node, however many activities are affected. */
 
-import type { Clock } from '../../base/ports/system.ts';
-import type { Trouble } from '../../base/ports/troubles.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { Trouble } from '#base/ports/troubles.ts';
 
 /** An activity that sends requests to etcd from time to time. */
 export interface Activity {

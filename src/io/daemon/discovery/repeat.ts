@@ -3,7 +3,7 @@
  * finds missing. For example, one lost lease is never replaced by two new leases.
  */
 
-import type { Clock } from '../../base/ports/system.ts';
+import type { Clock } from '#base/ports/system.ts';
 
 export interface Repeating {
   /** Starts the next round now, or as soon as the running round has ended. */

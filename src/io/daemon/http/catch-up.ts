@@ -10,9 +10,9 @@
 
 import type { Context, MiddlewareHandler } from 'hono';
 import { matchedRoutes } from 'hono/route';
-import { seriesTotal } from '../../../projections/fold/sources/series/series-ids.ts';
-import { stateLimitsOf } from '../../../projections/fold/state/state-limits.ts';
-import type { NodeHandle } from '../../base/ports/node.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import { seriesTotal } from '#fold/sources/series/series-ids.ts';
+import { stateLimitsOf } from '#state/state-limits.ts';
 import { problem, refusalResponse, type RefusedProposal } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';

@@ -3,7 +3,7 @@
  * and the file may be long.
  */
 
-import type { State } from '../../../projections/fold/state/state.ts';
+import type { State } from '#state/state.ts';
 
 /**
  * Returns a function that gives the configuration of a state as `render` formats it, or the empty string if the state

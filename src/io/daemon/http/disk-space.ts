@@ -1,7 +1,7 @@
 /** Reports the size and free space of the file system that holds a node's data. */
 
 import { statfs } from 'node:fs/promises';
-import type { NodeStatusAnswer } from '../../service/api/status.ts';
+import type { NodeStatusAnswer } from '#service/api/status.ts';
 
 /** Resolves to null if the system does not report them. */
 export async function diskOf(folder: string): Promise<NodeStatusAnswer['disk']> {

@@ -1,8 +1,8 @@
 /** The variables that the middleware of the HTTP server sets in the context of each request. */
 
 import type { HttpBindings } from '@hono/node-server';
-import type { Actor } from '../../../commands/actor.ts';
-import type { Proposed } from '../../base/ports/ingest.ts';
+import type { Proposed } from '#base/ports/ingest.ts';
+import type { Actor } from '#commands/actor.ts';
 import type { Scope } from './auth/web-settings.ts';
 import type { Exchange } from './server/exchange.ts';
 import type { RequestWork } from './server/request-work.ts';

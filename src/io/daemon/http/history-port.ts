@@ -1,6 +1,6 @@
 /** The port through which the HTTP server queries the history. */
 
-import type { PreviewQuery } from '../../base/ports/preview.ts';
+import type { PreviewQuery } from '#base/ports/preview.ts';
 
 export interface HistoryQuery {
   /** The path and query of the request, without the server's prefix. */

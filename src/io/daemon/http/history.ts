@@ -6,12 +6,12 @@
  */
 
 import type { Context, MiddlewareHandler } from 'hono';
-import { rowAt } from '../../../projections/fold/state/store/paged-table.ts';
-import { TABLE_ACCESS } from '../../../projections/views/table-access.ts';
-import { hasScope } from '../../base/ports/principal.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
-import { ALERTMANAGER_PAST, API, OPERATIONS } from '../../service/api/operations.ts';
-import { WHAT_IF_BYTES_MAX } from '../../service/api/what-if-request.ts';
+import { hasScope } from '#base/ports/principal.ts';
+import { TOCSIN_API } from '#service/api/operation.ts';
+import { ALERTMANAGER_PAST, API, OPERATIONS } from '#service/api/operations.ts';
+import { WHAT_IF_BYTES_MAX } from '#service/api/what-if-request.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import { TABLE_ACCESS } from '#views/table-access.ts';
 import { bytesBody, refusedBody } from './body/request-body.ts';
 import { problem } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';

@@ -3,27 +3,27 @@
  * functions that the server needs from other adapters.
  */
 
-import type { Actor } from '../../../commands/actor.ts';
-import type { Receiver } from '../../../commands/config/config.ts';
-import type { DefinitionKind } from '../../../commands/config/definitions.ts';
-import type { Matcher } from '../../../commands/matchers.ts';
-import type { LocalTimeIn } from '../../../projections/fold/alerting/muting/muting.ts';
-import type { AppliedConfig, State } from '../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import type { CallKeys } from '../../base/ports/answers.ts';
-import type { Definitions, WrittenDefinitions } from '../../base/ports/definitions.ts';
-import type { FormField, FormKind, Providers } from '../../base/ports/forms.ts';
-import type { NodeHandle, KeptView } from '../../base/ports/node.ts';
-import type { ReadPreviewed, WrittenPreview } from '../../base/ports/preview.ts';
-import type { FetchFromProvider } from '../../base/ports/sign-in.ts';
-import type { MonitorReport } from '../../base/ports/status.ts';
-import type { Clock, Logger, Random } from '../../base/ports/system.ts';
-import type { Trouble } from '../../base/ports/troubles.ts';
-import type { StatusPage, WebApp } from '../../base/ports/ui.ts';
-import type { Reach, StartCommand } from '../../service/api/forms.ts';
-import type { MessageAnswer } from '../../service/api/notifications.ts';
-import type { ReceiverTestAnswer } from '../../service/api/receivers.ts';
-import type { HistoryReach } from '../../service/api/status.ts';
+import type { CallKeys } from '#base/ports/answers.ts';
+import type { Definitions, WrittenDefinitions } from '#base/ports/definitions.ts';
+import type { FormField, FormKind, Providers } from '#base/ports/forms.ts';
+import type { NodeHandle, KeptView } from '#base/ports/node.ts';
+import type { ReadPreviewed, WrittenPreview } from '#base/ports/preview.ts';
+import type { FetchFromProvider } from '#base/ports/sign-in.ts';
+import type { MonitorReport } from '#base/ports/status.ts';
+import type { Clock, Logger, Random } from '#base/ports/system.ts';
+import type { Trouble } from '#base/ports/troubles.ts';
+import type { StatusPage, WebApp } from '#base/ports/ui.ts';
+import type { Actor } from '#commands/actor.ts';
+import type { Receiver } from '#commands/config/config.ts';
+import type { DefinitionKind } from '#commands/config/definitions.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
+import type { Reach, StartCommand } from '#service/api/forms.ts';
+import type { MessageAnswer } from '#service/api/notifications.ts';
+import type { ReceiverTestAnswer } from '#service/api/receivers.ts';
+import type { HistoryReach } from '#service/api/status.ts';
+import type { AppliedConfig, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import type { RefusedSenders } from './auth/refused-senders.ts';
 import type { WebSettings } from './auth/web-settings.ts';
 import type { HttpCounters } from './counters.ts';

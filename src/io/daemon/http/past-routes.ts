@@ -4,8 +4,8 @@
  */
 
 import { Hono } from 'hono';
-import { actorOf } from '../../../commands/actor.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
+import { actorOf } from '#commands/actor.ts';
+import { TOCSIN_API } from '#service/api/operation.ts';
 import { alertmanagerRoutes } from './alertmanager/routes.ts';
 import { problem } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';

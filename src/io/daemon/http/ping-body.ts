@@ -6,7 +6,7 @@
 
 import { createUnzip, constants } from 'node:zlib';
 import type { Context } from 'hono';
-import { toUtf8Stream } from '../../base/lib/text/text.ts';
+import { toUtf8Stream } from '#base/lib/text/text.ts';
 import type { HttpEnv } from './env.ts';
 
 /**

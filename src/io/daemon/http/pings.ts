@@ -7,21 +7,18 @@
  */
 
 import { Hono, type Context, type MiddlewareHandler } from 'hono';
+import { keyHashOf } from '#base/lib/key-hash.ts';
 import {
   EXIT_STATUS_MAX,
   KEY_LENGTH_MIN,
   outputsOf,
   signalOf,
   type Ping,
-} from '../../../commands/input/heartbeats.ts';
-import {
-  heartbeatsOf,
-  heartbeatWithKey,
-} from '../../../projections/fold/sources/heartbeats/definitions.ts';
-import { durationReading } from '../../../projections/fold/sources/heartbeats/heartbeats.ts';
-import { ruleRefusal } from '../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { keyHashOf } from '../../base/lib/key-hash.ts';
+} from '#commands/input/heartbeats.ts';
+import { heartbeatsOf, heartbeatWithKey } from '#fold/sources/heartbeats/definitions.ts';
+import { durationReading } from '#fold/sources/heartbeats/heartbeats.ts';
+import { ruleRefusal } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
 import { isPreflight } from './auth/auth.ts';
 import { ownPages } from './auth/origins.ts';
 import { problem, refusalResponse, type RefusedProposal } from './body/responses.ts';

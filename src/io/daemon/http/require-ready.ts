@@ -4,7 +4,7 @@
  */
 
 import { createMiddleware } from 'hono/factory';
-import type { NodeHandle } from '../../base/ports/node.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
 import { problem } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';

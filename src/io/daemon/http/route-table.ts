@@ -3,8 +3,8 @@
  * here requires `admin`, and makes a test fail.
  */
 
-import { TOCSIN_API, type RouteTraits } from '../../service/api/operation.ts';
-import { OPERATIONS, routerPath } from '../../service/api/operations.ts';
+import { TOCSIN_API, type RouteTraits } from '#service/api/operation.ts';
+import { OPERATIONS, routerPath } from '#service/api/operations.ts';
 import type { Scope } from './auth/web-settings.ts';
 import { HOSTED_GRAPHITE_API, HOSTED_GRAPHITE_ROUTES } from './hosted-graphite/scopes.ts';
 

@@ -2,21 +2,21 @@
 
 import type { Context } from 'hono';
 import type { z } from 'zod';
-import type { Command } from '../../../commands/command.ts';
-import type { FoldRuleDefinition } from '../../../projections/fold/state/fold-rule-definition.ts';
-import { FOLD_RULES, type FoldRule } from '../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import type { WantedChange } from '../../base/ports/definitions.ts';
-import { refusalIfTooEarly, type Refusal } from '../../service/actions/action.ts';
+import type { WantedChange } from '#base/ports/definitions.ts';
+import type { Command } from '#commands/command.ts';
+import { refusalIfTooEarly, type Refusal } from '#service/actions/action.ts';
 import type {
   ActionInput,
   CommandsChange,
   DefinitionsChange,
   PlannedChange,
   Situation,
-} from '../../service/actions/change.ts';
-import type { Operation } from '../../service/api/operation.ts';
+} from '#service/actions/change.ts';
+import type { Operation } from '#service/api/operation.ts';
+import type { FoldRuleDefinition } from '#state/fold-rule-definition.ts';
+import { FOLD_RULES, type FoldRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import { refusalResponse, refusedAction, refusedChange } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';

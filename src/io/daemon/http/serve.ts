@@ -1,8 +1,8 @@
 /** Binds the handlers of Tocsin's own API to its operations, and applies what each operation declares. */
 
 import type { Context, Hono, MiddlewareHandler } from 'hono';
-import type { Operation } from '../../service/api/operation.ts';
-import { routerPath } from '../../service/api/operations.ts';
+import type { Operation } from '#service/api/operation.ts';
+import { routerPath } from '#service/api/operations.ts';
 import { jsonBody, refusedBody, smallJsonBody } from './body/request-body.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';

@@ -7,10 +7,10 @@
  */
 
 import { Hono } from 'hono';
-import { ACK_PATH } from '../../base/lib/ack-links.ts';
-import { LogLimiter } from '../../base/lib/log-limiter.ts';
-import { CALENDAR_PATH } from '../../service/api/calendar-links.ts';
-import { TOCSIN_API } from '../../service/api/operation.ts';
+import { ACK_PATH } from '#base/lib/ack-links.ts';
+import { LogLimiter } from '#base/lib/log-limiter.ts';
+import { CALENDAR_PATH } from '#service/api/calendar-links.ts';
+import { TOCSIN_API } from '#service/api/operation.ts';
 import { ackLinkRoutes } from './ack-link/routes.ts';
 import { alertmanagerRoutes, removedRoutes } from './alertmanager/routes.ts';
 import { Access } from './auth/auth.ts';

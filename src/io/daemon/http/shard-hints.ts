@@ -1,15 +1,15 @@
 /** Middleware with which a shard tells a client that its write belongs on another cluster. */
 
 import type { Context, MiddlewareHandler } from 'hono';
-import type { Command } from '../../../commands/command.ts';
-import type { DefinitionKind } from '../../../commands/config/definitions.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
+import type { Command } from '#commands/command.ts';
+import type { DefinitionKind } from '#commands/config/definitions.ts';
 import {
   definitionWarnings,
   forwardingShardOf,
   shardSentence,
   silenceRefusal,
-} from '../../service/queries/shards/shard-writes.ts';
+} from '#service/queries/shards/shard-writes.ts';
+import type { State } from '#state/state.ts';
 import { problem, problemIn } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';

@@ -1,17 +1,17 @@
 /** Builds the parts of the answer to `GET /tocsin/v1/status` from the status of the node. */
 
-import { lastingOffsetMs } from '../../../commands/cluster/clock-records.ts';
-import type { DeliveryView } from '../../../projections/fold/alerting/notifications/deliveries.ts';
-import { seriesTotal } from '../../../projections/fold/sources/series/series-ids.ts';
-import { FINALIZE_COMMAND } from '../../../projections/fold/state/fold-rules.ts';
-import { failureTolerance } from '../../base/lib/text/failure-tolerance.ts';
-import { mixedAccountsWarnings } from '../../base/lib/text/mixed-accounts.ts';
-import { timeOrNull, timeText } from '../../base/lib/time/time-text.ts';
-import type { MemberStatus, MonitorReport } from '../../base/ports/status.ts';
-import type { Trouble } from '../../base/ports/troubles.ts';
-import type { NodeStatusAnswer } from '../../service/api/status.ts';
-import { replacedDefinitions } from '../../service/queries/replaced-definitions.ts';
-import { senderRows } from '../../service/queries/shards/senders.ts';
+import { failureTolerance } from '#base/lib/text/failure-tolerance.ts';
+import { mixedAccountsWarnings } from '#base/lib/text/mixed-accounts.ts';
+import { timeOrNull, timeText } from '#base/lib/time/time-text.ts';
+import type { MemberStatus, MonitorReport } from '#base/ports/status.ts';
+import type { Trouble } from '#base/ports/troubles.ts';
+import { lastingOffsetMs } from '#commands/cluster/clock-records.ts';
+import type { DeliveryView } from '#fold/alerting/notifications/deliveries.ts';
+import { seriesTotal } from '#fold/sources/series/series-ids.ts';
+import type { NodeStatusAnswer } from '#service/api/status.ts';
+import { replacedDefinitions } from '#service/queries/replaced-definitions.ts';
+import { senderRows } from '#service/queries/shards/senders.ts';
+import { FINALIZE_COMMAND } from '#state/fold-rules.ts';
 import type { FailedReload, HttpModules } from './modules.ts';
 
 export function statusJson(

@@ -1,7 +1,7 @@
 /** Reads the timeline from the history thread, for a route that makes its own answer from the events. */
 
 import type { Context } from 'hono';
-import { HISTORY_PATHS } from '../../service/api/history.ts';
+import { HISTORY_PATHS } from '#service/api/history.ts';
 import type { HttpEnv } from './env.ts';
 import type { History } from './history-port.ts';
 

@@ -6,8 +6,8 @@
  */
 
 import type { Context } from 'hono';
-import type { Clock } from '../../base/ports/system.ts';
-import type { ToolLine } from '../../service/api/history.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { ToolLine } from '#service/api/history.ts';
 import { problem } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';
 import type { History, HistoryAnswer, HistoryQuery, QueryState } from './history-port.ts';

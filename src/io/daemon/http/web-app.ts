@@ -7,7 +7,7 @@
 
 import { createHash } from 'node:crypto';
 import { Hono, type Context } from 'hono';
-import type { WebFile } from '../../base/ports/ui.ts';
+import type { WebFile } from '#base/ports/ui.ts';
 import { problem } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';
 import type { HttpModules } from './modules.ts';

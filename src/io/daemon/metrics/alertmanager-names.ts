@@ -7,11 +7,11 @@
  */
 
 import { Histogram } from 'prom-client';
-import { withoutPeople, type Route } from '../../../commands/config/config.ts';
-import { subscriptionOfReceiver } from '../../../commands/config/subscriptions.ts';
-import type { Transition } from '../../../projections/fold/state/transitions.ts';
-import { isMissed } from '../../base/lib/text/failure-tolerance.ts';
-import type { NodeHandle } from '../../base/ports/node.ts';
+import { isMissed } from '#base/lib/text/failure-tolerance.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import { withoutPeople, type Route } from '#commands/config/config.ts';
+import { subscriptionOfReceiver } from '#commands/config/subscriptions.ts';
+import type { Transition } from '#state/transitions.ts';
 import { samplesBy, type MetricSet, type ReadGauges } from './metric-set.ts';
 import type { StateCounts } from './state-counts.ts';
 

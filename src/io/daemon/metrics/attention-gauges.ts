@@ -6,10 +6,10 @@
  * count.
  */
 
-import type { State } from '../../../projections/fold/state/state.ts';
-import { entries } from '../../../projections/fold/state/store/table.ts';
-import type { UnknownChecks } from '../../../projections/views/census/unknown.ts';
-import type { MonitorReport } from '../../base/ports/status.ts';
+import type { MonitorReport } from '#base/ports/status.ts';
+import type { State } from '#state/state.ts';
+import { entries } from '#state/store/table.ts';
+import type { UnknownChecks } from '#views/census/unknown.ts';
 import type { MetricSet } from './metric-set.ts';
 
 const NAMES_MAX = 100;

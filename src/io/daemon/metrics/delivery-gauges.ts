@@ -3,13 +3,10 @@
  * scrape reads them from the replicated state, so all members show the same values.
  */
 
-import {
-  deliveries,
-  type DeliveryView,
-} from '../../../projections/fold/alerting/notifications/deliveries.ts';
-import { runInSlices } from '../../base/lib/long-work.ts';
-import type { NodeHandle } from '../../base/ports/node.ts';
-import { unreachableIn } from '../../service/queries/notifications/unreachable.ts';
+import { runInSlices } from '#base/lib/long-work.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import { deliveries, type DeliveryView } from '#fold/alerting/notifications/deliveries.ts';
+import { unreachableIn } from '#service/queries/notifications/unreachable.ts';
 import type { MetricSet } from './metric-set.ts';
 
 /**

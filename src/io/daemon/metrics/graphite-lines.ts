@@ -5,7 +5,7 @@
  * these paths, so docs/reference/metrics.md documents how they are formed.
  */
 
-import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 
 /**
  * Returns one line for each sample in `exposition`, which is in the text format of Prometheus. All lines have the time

@@ -7,8 +7,8 @@
  */
 
 import net from 'node:net';
-import { lookUp } from '../../base/lib/net/look-up.ts';
-import type { Clock, Logger } from '../../base/ports/system.ts';
+import { lookUp } from '#base/lib/net/look-up.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
 import { graphiteLines, pathNode } from './graphite-lines.ts';
 import type { Metrics } from './metrics.ts';
 

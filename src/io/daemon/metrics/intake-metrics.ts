@@ -1,9 +1,9 @@
 /** Metrics of intakes: the requests that this node has received, and the open alerts. */
 
 import { Counter, Gauge, type Registry } from 'prom-client';
-import { intakesOf } from '../../../projections/fold/state/config/intakes.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
+import { intakesOf } from '#state/config/intakes.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 
 /** The results of a request whose intake is known. */
 const RESULTS = ['accepted', 'invalid', 'over-limit', 'unavailable'];

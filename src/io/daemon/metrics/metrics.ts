@@ -7,24 +7,19 @@
  */
 
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
-import { UNREADABLE_STATUS, type Outcome } from '../../../commands/notifications/delivery.ts';
-import { downConnections } from '../../../projections/fold/alerting/answers/connections.ts';
-import { deliveriesInterruptibly } from '../../../projections/fold/alerting/notifications/deliveries.ts';
-import { unmatchedChecks } from '../../../projections/fold/sources/conditions/check-census.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { failingRuleNames } from '../../../projections/views/census/rules.ts';
-import { unknownChecks, type UnknownChecks } from '../../../projections/views/census/unknown.ts';
-import { localTimeIn } from '../../base/lib/time/zone.ts';
-import type {
-  AppliedEntry,
-  NodeHandle,
-  NodeObserver,
-  StateLimitName,
-} from '../../base/ports/node.ts';
-import type { SnapshotWritten } from '../../base/ports/snapshots.ts';
-import type { TransferReason, MonitorReport } from '../../base/ports/status.ts';
-import { TROUBLE_KINDS, type Trouble } from '../../base/ports/troubles.ts';
-import { alertsReachingNobody } from '../../service/queries/alerts/reach.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import type { AppliedEntry, NodeHandle, NodeObserver, StateLimitName } from '#base/ports/node.ts';
+import type { SnapshotWritten } from '#base/ports/snapshots.ts';
+import type { TransferReason, MonitorReport } from '#base/ports/status.ts';
+import { TROUBLE_KINDS, type Trouble } from '#base/ports/troubles.ts';
+import { UNREADABLE_STATUS, type Outcome } from '#commands/notifications/delivery.ts';
+import { downConnections } from '#fold/alerting/answers/connections.ts';
+import { deliveriesInterruptibly } from '#fold/alerting/notifications/deliveries.ts';
+import { unmatchedChecks } from '#fold/sources/conditions/check-census.ts';
+import { alertsReachingNobody } from '#service/queries/alerts/reach.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { failingRuleNames } from '#views/census/rules.ts';
+import { unknownChecks, type UnknownChecks } from '#views/census/unknown.ts';
 import { alertmanagerNames, type AlertmanagerNames } from './alertmanager-names.ts';
 import {
   failingGauges,

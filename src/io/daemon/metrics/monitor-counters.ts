@@ -4,7 +4,7 @@
  */
 
 import { Counter, type Registry } from 'prom-client';
-import type { MonitorReport } from '../../base/ports/status.ts';
+import type { MonitorReport } from '#base/ports/status.ts';
 
 export function monitorCounters(read: () => readonly MonitorReport[], registers: Registry[]): void {
   new Counter({

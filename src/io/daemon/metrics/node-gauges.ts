@@ -3,10 +3,10 @@
  * state. They cost nothing between scrapes.
  */
 
-import { seriesTotal } from '../../../projections/fold/sources/series/series-ids.ts';
-import { nextTimer } from '../../../projections/fold/state/store/timers.ts';
-import type { NodeHandle } from '../../base/ports/node.ts';
-import type { FitnessReport, Role } from '../../base/ports/status.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { FitnessReport, Role } from '#base/ports/status.ts';
+import { seriesTotal } from '#fold/sources/series/series-ids.ts';
+import { nextTimer } from '#state/store/timers.ts';
 import { alertmanagerGauges } from './alertmanager-names.ts';
 import { deliveryGauges } from './delivery-gauges.ts';
 import { samplesBy, type MetricSet, type ReadGauges } from './metric-set.ts';

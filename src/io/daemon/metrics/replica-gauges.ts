@@ -3,12 +3,12 @@
  * members show the same values.
  */
 
-import { ruleIndexOf } from '../../../projections/fold/sources/prometheus/definitions.ts';
-import { isFailing } from '../../../projections/fold/sources/prometheus/replicas.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { ruleStatus } from '../../../projections/views/prometheus/views.ts';
-import { linkOf, urlsById } from '../../base/lib/replica-urls.ts';
+import { linkOf, urlsById } from '#base/lib/replica-urls.ts';
+import { ruleIndexOf } from '#fold/sources/prometheus/definitions.ts';
+import { isFailing } from '#fold/sources/prometheus/replicas.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { ruleStatus } from '#views/prometheus/views.ts';
 import type { MetricSet } from './metric-set.ts';
 
 export type FailingReplica = Readonly<Record<'monitor' | 'url', string>>;

@@ -5,27 +5,15 @@
  * state is.
  */
 
-import {
-  silenceStatus,
-  type SilenceStatus,
-} from '../../../projections/fold/alerting/muting/silences.ts';
-import { canEscalate } from '../../../projections/fold/alerting/on-call/directory.ts';
-import type {
-  Alert,
-  Notification,
-  NotificationStatus,
-  Silence,
-  State,
-} from '../../../projections/fold/state/state.ts';
-import {
-  runToCompletion,
-  type Interruptible,
-} from '../../../projections/fold/state/store/interruptible.ts';
-import type { RowPage } from '../../../projections/fold/state/store/row-page.ts';
-import { get, pagesOf, type Table } from '../../../projections/fold/state/store/table.ts';
-import { logTimeOf } from '../../../projections/fold/state/time/client-time.ts';
-import { waitingCounts } from '../../../projections/views/sources/registry.ts';
-import { isFiring } from '../../../projections/views/views.ts';
+import { silenceStatus, type SilenceStatus } from '#fold/alerting/muting/silences.ts';
+import { canEscalate } from '#fold/alerting/on-call/directory.ts';
+import type { Alert, Notification, NotificationStatus, Silence, State } from '#state/state.ts';
+import { runToCompletion, type Interruptible } from '#state/store/interruptible.ts';
+import type { RowPage } from '#state/store/row-page.ts';
+import { get, pagesOf, type Table } from '#state/store/table.ts';
+import { logTimeOf } from '#state/time/client-time.ts';
+import { waitingCounts } from '#views/sources/registry.ts';
+import { isFiring } from '#views/views.ts';
 
 export interface StateCounts {
   readonly alerts: Readonly<Record<'pending' | 'deferred' | 'firing' | 'resolved', number>>;

@@ -1,10 +1,10 @@
 /** Metrics for the limits of the state, and for the input that was rejected because of them. */
 
 import { type Counter, Gauge } from 'prom-client';
-import { DEFINITION_KINDS, DEFINITIONS_MAX } from '../../../commands/config/definitions.ts';
-import { definedOfKind } from '../../../projections/fold/state/config/lists.ts';
-import { stateLimitsOf } from '../../../projections/fold/state/state-limits.ts';
-import type { NodeHandle, StateLimitName } from '../../base/ports/node.ts';
+import type { NodeHandle, StateLimitName } from '#base/ports/node.ts';
+import { DEFINITION_KINDS, DEFINITIONS_MAX } from '#commands/config/definitions.ts';
+import { definedOfKind } from '#state/config/lists.ts';
+import { stateLimitsOf } from '#state/state-limits.ts';
 import type { MetricSet } from './metric-set.ts';
 
 const LIMITS: Readonly<Record<StateLimitName, true>> = {

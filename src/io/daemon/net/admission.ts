@@ -3,7 +3,7 @@
  * so that both sides can log it, and says what to do.
  */
 
-import { epochOf } from '../../../log/epoch.ts';
+import { epochOf } from '#log/epoch.ts';
 import type { PeerHello } from './hello.ts';
 
 /** The local node, which checks the hello. */

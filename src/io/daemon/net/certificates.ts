@@ -12,7 +12,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { connect, createSecureContext, createServer, TLSSocket, type Server } from 'node:tls';
-import type { HostPort } from '../../base/lib/net/addresses.ts';
+import type { HostPort } from '#base/lib/net/addresses.ts';
 
 /** The contents of the PEM files. */
 export interface TlsOptions {

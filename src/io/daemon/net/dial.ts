@@ -6,9 +6,9 @@
  */
 
 import { connect, type Socket } from 'node:net';
-import { parseAddress, type HostPort } from '../../base/lib/net/addresses.ts';
-import { lookUp } from '../../base/lib/net/look-up.ts';
-import type { Clock } from '../../base/ports/system.ts';
+import { parseAddress, type HostPort } from '#base/lib/net/addresses.ts';
+import { lookUp } from '#base/lib/net/look-up.ts';
+import type { Clock } from '#base/ports/system.ts';
 import {
   BlockReader,
   hasChecksum,

@@ -8,6 +8,8 @@
  */
 
 import { createHash, randomBytes } from 'node:crypto';
+import type { BootstrapRequest, JoinRequest } from '#base/ports/membership.ts';
+import { LABEL_LENGTH_MAX, LIST_NAMES_MAX } from '#base/ports/peer-list.ts';
 import {
   flag,
   list,
@@ -20,11 +22,9 @@ import {
   type Schema,
   type TypeOf,
   type Wire,
-} from '../../../commands/schema.ts';
-import { decodeCanonical, encodeCanonical } from '../../../log/codec.ts';
-import { INCARNATION_LIMIT } from '../../../log/epoch.ts';
-import type { BootstrapRequest, JoinRequest } from '../../base/ports/membership.ts';
-import { LABEL_LENGTH_MAX, LIST_NAMES_MAX } from '../../base/ports/peer-list.ts';
+} from '#commands/schema.ts';
+import { decodeCanonical, encodeCanonical } from '#log/codec.ts';
+import { INCARNATION_LIMIT } from '#log/epoch.ts';
 import { blockOf, TAG_BYTES } from './blocks.ts';
 import { KEY_ID_BYTES, PROOF_BYTES } from './secret.ts';
 

@@ -5,9 +5,9 @@
  * Unauthenticated clients can take up only a limited amount of memory.
  */
 
-import type { LogLimiter } from '../../base/lib/log-limiter.ts';
-import { reachableAt } from '../../base/lib/net/addresses.ts';
-import type { Channel, FrameProblem } from '../../base/ports/transport.ts';
+import type { LogLimiter } from '#base/lib/log-limiter.ts';
+import { reachableAt } from '#base/lib/net/addresses.ts';
+import type { Channel, FrameProblem } from '#base/ports/transport.ts';
 import type { Seen } from './admission.ts';
 import { HEADER_BYTES, plainSeals, type BlockProblem, type Seals } from './blocks.ts';
 import { frameTag, framesLevelOf, type PeerHello } from './hello.ts';

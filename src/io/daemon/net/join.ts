@@ -3,8 +3,8 @@
  * side ever rejects, and both finish within a bounded time.
  */
 
-import { reachableAt } from '../../base/lib/net/addresses.ts';
-import type { JoinRequest, JoinAnswer } from '../../base/ports/membership.ts';
+import { reachableAt } from '#base/lib/net/addresses.ts';
+import type { JoinRequest, JoinAnswer } from '#base/ports/membership.ts';
 import type { Dialled } from './dial.ts';
 import type { Hello } from './hello.ts';
 

@@ -10,8 +10,8 @@
  */
 
 import type { Socket } from 'node:net';
-import type { Clock, Random } from '../../base/ports/system.ts';
-import type { Channel } from '../../base/ports/transport.ts';
+import type { Clock, Random } from '#base/ports/system.ts';
+import type { Channel } from '#base/ports/transport.ts';
 import { BlockReader, HEADER_BYTES, type Seals } from './blocks.ts';
 import type { Dialled } from './dial.ts';
 import type { Traffic } from './traffic.ts';

@@ -9,9 +9,9 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import type { Server as TlsServer } from 'node:tls';
-import type { LogLimiter } from '../../base/lib/log-limiter.ts';
-import { boundAddress, remoteHostOf, type HostPort } from '../../base/lib/net/addresses.ts';
-import type { Clock, Logger } from '../../base/ports/system.ts';
+import type { LogLimiter } from '#base/lib/log-limiter.ts';
+import { boundAddress, remoteHostOf, type HostPort } from '#base/lib/net/addresses.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
 import { hasChecksum, type BlockProblem, type Seals } from './blocks.ts';
 import type { TlsSide } from './certificates.ts';
 import {

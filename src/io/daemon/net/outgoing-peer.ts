@@ -5,9 +5,9 @@
  * second.
  */
 
-import type { LogLimiter } from '../../base/lib/log-limiter.ts';
-import type { Clock, Logger, Random } from '../../base/ports/system.ts';
-import type { Channel } from '../../base/ports/transport.ts';
+import type { LogLimiter } from '#base/lib/log-limiter.ts';
+import type { Clock, Logger, Random } from '#base/ports/system.ts';
+import type { Channel } from '#base/ports/transport.ts';
 import type { Dialled } from './dial.ts';
 import type { Hello, PeerHello } from './hello.ts';
 import { Link, type Failure } from './link.ts';

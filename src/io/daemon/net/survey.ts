@@ -7,12 +7,12 @@
  */
 
 import { isIP } from 'node:net';
-import { addressText, parseAddress } from '../../base/lib/net/addresses.ts';
-import { lookUp } from '../../base/lib/net/look-up.ts';
-import { within } from '../../base/lib/time/within.ts';
-import type { BootstrapRequest, BootstrapVote, JoinRequest } from '../../base/ports/membership.ts';
-import type { Respondent, SurveyAnswer, SurveyResult } from '../../base/ports/peer-list.ts';
-import type { Clock } from '../../base/ports/system.ts';
+import { addressText, parseAddress } from '#base/lib/net/addresses.ts';
+import { lookUp } from '#base/lib/net/look-up.ts';
+import { within } from '#base/lib/time/within.ts';
+import type { BootstrapRequest, BootstrapVote, JoinRequest } from '#base/ports/membership.ts';
+import type { Respondent, SurveyAnswer, SurveyResult } from '#base/ports/peer-list.ts';
+import type { Clock } from '#base/ports/system.ts';
 import type { Named } from './certificates.ts';
 import type { Dialled } from './dial.ts';
 import type { Hello } from './hello.ts';

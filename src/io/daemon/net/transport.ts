@@ -10,17 +10,17 @@
  */
 
 import { setMaxListeners } from 'node:events';
-import { LogLimiter } from '../../base/lib/log-limiter.ts';
-import { addressText, parseAddress } from '../../base/lib/net/addresses.ts';
+import { LogLimiter } from '#base/lib/log-limiter.ts';
+import { addressText, parseAddress } from '#base/lib/net/addresses.ts';
 import type {
   BootstrapRequest,
   BootstrapVote,
   JoinRequest,
   JoinAnswer,
-} from '../../base/ports/membership.ts';
-import type { Respondent, SurveyResult } from '../../base/ports/peer-list.ts';
-import type { Clock, Logger, Random } from '../../base/ports/system.ts';
-import type { Channel, PeerAddress, PeerReceiver, Transport } from '../../base/ports/transport.ts';
+} from '#base/ports/membership.ts';
+import type { Respondent, SurveyResult } from '#base/ports/peer-list.ts';
+import type { Clock, Logger, Random } from '#base/ports/system.ts';
+import type { Channel, PeerAddress, PeerReceiver, Transport } from '#base/ports/transport.ts';
 import { isOutdated, refusalOf } from './admission.ts';
 import { createTlsSide, type TlsOptions, type TlsSide } from './certificates.ts';
 import { dial, type Dialled, type DialModules } from './dial.ts';

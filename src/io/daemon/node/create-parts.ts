@@ -3,7 +3,7 @@
  * later parts through `context.parts()`.
  */
 
-import { THIS_BUILD } from '../../../projections/fold/state/reducers.ts';
+import { THIS_BUILD } from '#state/reducers.ts';
 import { createAdmission } from './admission/create-parts.ts';
 import { createCluster } from './cluster/create-parts.ts';
 import { createRollout } from './cluster/create-rollout.ts';

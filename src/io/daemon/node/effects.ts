@@ -9,13 +9,13 @@
  * - Entries are folded in turns of the event loop, so even a large entry does not delay Raft heartbeats and votes.
  */
 
-import type { LogPoint } from '../../../log/entry.ts';
-import type { KeptState } from '../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import type { Entry } from '../../../raft/types.ts';
-import { Turns } from '../../base/lib/turns.ts';
-import type { Manifest } from '../../base/ports/snapshots.ts';
-import type { Clock, Logger } from '../../base/ports/system.ts';
+import { Turns } from '#base/lib/turns.ts';
+import type { Manifest } from '#base/ports/snapshots.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import type { LogPoint } from '#log/entry.ts';
+import type { Entry } from '#raft/types.ts';
+import type { KeptState } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import type { SeriesExpiry } from './admission/series-expiry.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
 import type { Membership } from './cluster/membership.ts';

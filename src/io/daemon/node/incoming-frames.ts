@@ -5,10 +5,10 @@
  * the log can be folded. No received frame can cause an exception.
  */
 
-import { MalformedCommand } from '../../../commands/schema.ts';
-import { decodeBatch } from '../../../log/codec.ts';
-import type { Message, NodeId, SnapshotPosition } from '../../../raft/types.ts';
-import type { FrameProblem } from '../../base/ports/transport.ts';
+import type { FrameProblem } from '#base/ports/transport.ts';
+import { MalformedCommand } from '#commands/schema.ts';
+import { decodeBatch } from '#log/codec.ts';
+import type { Message, NodeId, SnapshotPosition } from '#raft/types.ts';
 import type { Departures } from './cluster/departures.ts';
 import type { FitnessWatch } from './cluster/fitness-watch.ts';
 import type { MemberHealth } from './cluster/member-health.ts';

@@ -8,20 +8,20 @@
  * - Each request for a confirmation or for a transfer is answered once.
  */
 
-import type { SetReducers } from '../../../commands/cluster/membership.ts';
-import type { Command } from '../../../commands/command.ts';
-import { ENTRY_COMMANDS } from '../../../commands/entry-size.ts';
-import type { Outcome } from '../../../commands/notifications/delivery.ts';
-import type { FirstAttempts } from '../../../projections/decisions/next-commands.ts';
-import { readableCommands } from '../../../projections/decisions/readable-commands.ts';
-import type { Build } from '../../../projections/fold/state/reducers.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import type { Effect, NodeId } from '../../../raft/types.ts';
-import { Turns } from '../../base/lib/turns.ts';
-import type { Proposed } from '../../base/ports/ingest.ts';
-import type { Confirmation } from '../../base/ports/notifier.ts';
-import type { Role } from '../../base/ports/status.ts';
-import type { Clock, Logger } from '../../base/ports/system.ts';
+import { Turns } from '#base/lib/turns.ts';
+import type { Proposed } from '#base/ports/ingest.ts';
+import type { Confirmation } from '#base/ports/notifier.ts';
+import type { Role } from '#base/ports/status.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import type { SetReducers } from '#commands/cluster/membership.ts';
+import type { Command } from '#commands/command.ts';
+import { ENTRY_COMMANDS } from '#commands/entry-size.ts';
+import type { Outcome } from '#commands/notifications/delivery.ts';
+import type { FirstAttempts } from '#decisions/next-commands.ts';
+import { readableCommands } from '#decisions/readable-commands.ts';
+import type { Effect, NodeId } from '#raft/types.ts';
+import type { Build } from '#state/reducers.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import type { Announcement } from './cluster/announcement.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
 import { roleIn } from './cluster/member-status.ts';

@@ -11,35 +11,29 @@
  * and network. This file starts, ticks and stops the node. create-parts.ts creates its parts.
  */
 
-import type { Actor } from '../../../commands/actor.ts';
-import type { Admin } from '../../../commands/cluster/admin.ts';
-import { clockDetail } from '../../../commands/cluster/clock-records.ts';
-import type { Command } from '../../../commands/command.ts';
-import type { Observe } from '../../../commands/input/observe.ts';
-import { isShadowCluster, joinProblem } from '../../../log/cluster-id.ts';
-import { isLaterEpoch } from '../../../log/epoch.ts';
-import { hasPending } from '../../../projections/fold/state/time/gaps.ts';
-import type { NodeId, RaftStatus } from '../../../raft/types.ts';
-import { lagText } from '../../base/lib/text/lag-text.ts';
-import type { OnReadingsLost, Proposed } from '../../base/ports/ingest.ts';
-import type { JournalPeers } from '../../base/ports/journal-copies.ts';
+import { lagText } from '#base/lib/text/lag-text.ts';
+import type { OnReadingsLost, Proposed } from '#base/ports/ingest.ts';
+import type { JournalPeers } from '#base/ports/journal-copies.ts';
 import type {
   JoinAnswer,
   JoinRequest,
   MembershipAnswer,
   MembershipChange,
-} from '../../base/ports/membership.ts';
-import type {
-  AppliedListener,
-  LogTime,
-  NodeHandle,
-  KeptView,
-  View,
-} from '../../base/ports/node.ts';
-import type { OlderLogPeers } from '../../base/ports/older-log.ts';
-import type { NodeStatus } from '../../base/ports/status.ts';
-import type { FrameProblem, PeerReceiver } from '../../base/ports/transport.ts';
-import type { Trouble } from '../../base/ports/troubles.ts';
+} from '#base/ports/membership.ts';
+import type { AppliedListener, LogTime, NodeHandle, KeptView, View } from '#base/ports/node.ts';
+import type { OlderLogPeers } from '#base/ports/older-log.ts';
+import type { NodeStatus } from '#base/ports/status.ts';
+import type { FrameProblem, PeerReceiver } from '#base/ports/transport.ts';
+import type { Trouble } from '#base/ports/troubles.ts';
+import type { Actor } from '#commands/actor.ts';
+import type { Admin } from '#commands/cluster/admin.ts';
+import { clockDetail } from '#commands/cluster/clock-records.ts';
+import type { Command } from '#commands/command.ts';
+import type { Observe } from '#commands/input/observe.ts';
+import { isShadowCluster, joinProblem } from '#log/cluster-id.ts';
+import { isLaterEpoch } from '#log/epoch.ts';
+import type { NodeId, RaftStatus } from '#raft/types.ts';
+import { hasPending } from '#state/time/gaps.ts';
 import { memberStatuses } from './cluster/member-status.ts';
 import { ELECTION_TICKS, HEARTBEAT_TICKS } from './consensus/raft-driver.ts';
 import { createParts } from './create-parts.ts';

@@ -1,20 +1,20 @@
 /** Declares the settings of a node and the ports that it uses. */
 
-import type { ApplyConfig } from '../../../commands/config/config.ts';
-import type { Log } from '../../../log/log.ts';
-import type { LocalTimeIn } from '../../../projections/fold/alerting/muting/muting.ts';
-import type { Build } from '../../../projections/fold/state/reducers.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import type { ServeJournal } from '../../base/ports/journal-copies.ts';
-import type { NodeObserver } from '../../base/ports/node.ts';
-import type { Notifier } from '../../base/ports/notifier.ts';
-import type { OlderLogKeeper } from '../../base/ports/older-log.ts';
-import type { PeerListView } from '../../base/ports/peer-list.ts';
-import type { SnapshotStore } from '../../base/ports/snapshots.ts';
-import type { Vitals } from '../../base/ports/status.ts';
-import type { Clock, Logger, Random } from '../../base/ports/system.ts';
-import type { Transport } from '../../base/ports/transport.ts';
+import type { ServeJournal } from '#base/ports/journal-copies.ts';
+import type { NodeObserver } from '#base/ports/node.ts';
+import type { Notifier } from '#base/ports/notifier.ts';
+import type { OlderLogKeeper } from '#base/ports/older-log.ts';
+import type { PeerListView } from '#base/ports/peer-list.ts';
+import type { SnapshotStore } from '#base/ports/snapshots.ts';
+import type { Vitals } from '#base/ports/status.ts';
+import type { Clock, Logger, Random } from '#base/ports/system.ts';
+import type { Transport } from '#base/ports/transport.ts';
+import type { ApplyConfig } from '#commands/config/config.ts';
+import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
+import type { Log } from '#log/log.ts';
+import type { Build } from '#state/reducers.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import type { SilentMembersOptions } from './cluster/silent-members.ts';
 import type { UpgradeOptions } from './cluster/upgrade.ts';
 import type { HousekeepingOptions } from './storage/housekeeping.ts';

@@ -1,10 +1,10 @@
 /** Lists the parts of a node, and the context that the create-parts.ts of each folder uses to create them. */
 
-import type { Command } from '../../../commands/command.ts';
-import type { Build } from '../../../projections/fold/state/reducers.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import type { NodeId, Input } from '../../../raft/types.ts';
-import type { Proposed } from '../../base/ports/ingest.ts';
+import type { Proposed } from '#base/ports/ingest.ts';
+import type { Command } from '#commands/command.ts';
+import type { NodeId, Input } from '#raft/types.ts';
+import type { Build } from '#state/reducers.ts';
+import type { State } from '#state/state.ts';
 import type { Admission } from './admission/admission.ts';
 import type { AlertCapacity } from './admission/alert-capacity.ts';
 import type { MemoryBudget } from './admission/memory-budget.ts';

@@ -10,7 +10,7 @@
  * become candidates at the same time, and none would win.
  */
 
-import type { Clock, Random } from '../../base/ports/system.ts';
+import type { Clock, Random } from '#base/ports/system.ts';
 
 export interface TickerModules {
   readonly clock: Clock;

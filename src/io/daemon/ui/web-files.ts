@@ -8,7 +8,7 @@ import { readFile as readBytes } from 'node:fs/promises';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { gunzip, gunzipSync } from 'node:zlib';
-import type { WebApp, WebFile } from '../../base/ports/ui.ts';
+import type { WebApp, WebFile } from '#base/ports/ui.ts';
 
 const TYPES: Readonly<Record<string, string>> = {
   '.css': 'text/css; charset=utf-8',

@@ -7,10 +7,10 @@
  * is unknown.
  */
 
-import { labelsText, type Labels } from '../../../commands/labels.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { addToList } from '../../../projections/fold/state/store/collections.ts';
-import { entries, get } from '../../../projections/fold/state/store/table.ts';
+import { labelsText, type Labels } from '#commands/labels.ts';
+import type { State } from '#state/state.ts';
+import { addToList } from '#state/store/collections.ts';
+import { entries, get } from '#state/store/table.ts';
 import { contentKey, type Message, type Span } from '../messages/message.ts';
 import { labelsTextInKey } from '../recording/recorded-lookup.ts';
 import type { Replay } from '../recording/run.ts';

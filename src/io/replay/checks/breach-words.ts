@@ -1,13 +1,10 @@
 /** Describes a breach in words, for every kind of check. */
 
-import type { Condition } from '../../../commands/config/config.ts';
-import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
-import {
-  isPlain,
-  type CheckOfAlert,
-} from '../../../projections/views/conditions/check-of-alert.ts';
-import { numbersIn, numberText } from '../../base/lib/text/evaluation-text.ts';
-import { durationText } from '../../base/lib/time/durations.ts';
+import { numbersIn, numberText } from '#base/lib/text/evaluation-text.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import type { Condition } from '#commands/config/config.ts';
+import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
+import { isPlain, type CheckOfAlert } from '#views/conditions/check-of-alert.ts';
 
 export interface BreachWords {
   /** The value that breached. Null if the condition does not compare a number, or if there was no value. */

@@ -1,8 +1,8 @@
 /** Converts the transitions of pending and deferred alerts to one form, whichever source raises the alert. */
 
-import type { Check } from '../../../commands/config/config.ts';
-import { alertLabels } from '../../../projections/fold/state/match/checks.ts';
-import type { PendingChanged, Transition } from '../../../projections/fold/state/transitions.ts';
+import type { Check } from '#commands/config/config.ts';
+import { alertLabels } from '#state/match/checks.ts';
+import type { PendingChanged, Transition } from '#state/transitions.ts';
 
 /**
  * Returns the transition in the common form. Only plain checks have transitions of their own that need converting.

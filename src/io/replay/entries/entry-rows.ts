@@ -1,11 +1,11 @@
 /** Turns the entries of the log into the rows of `tocsin log`: one row for each command, or for each wanted reading. */
 
-import { COMMAND_KINDS, tagOf, type Batch } from '../../../commands/command.ts';
-import { NO_TIME, sentTimes, type Observe } from '../../../commands/input/observe.ts';
-import type { SelectedEntry, SeriesSelection } from '../../../log/by-series/select.ts';
-import { decodeBatch } from '../../../log/codec.ts';
-import { takeEncoded } from '../../../log/encoded-readings.ts';
-import { decodeConfState } from '../../../raft/confchange.ts';
+import { COMMAND_KINDS, tagOf, type Batch } from '#commands/command.ts';
+import { NO_TIME, sentTimes, type Observe } from '#commands/input/observe.ts';
+import type { SelectedEntry, SeriesSelection } from '#log/by-series/select.ts';
+import { decodeBatch } from '#log/codec.ts';
+import { takeEncoded } from '#log/encoded-readings.ts';
+import { decodeConfState } from '#raft/confchange.ts';
 import { COMMANDS } from '../recording/fold.ts';
 import type { Recording } from '../recording/recording.ts';
 import type { Decoded } from './entry-scan.ts';

@@ -3,8 +3,8 @@
  * replay it needs no state, so an unknown part ends with the last missing entry.
  */
 
-import type { SelectedEntry, SeriesSelection } from '../../../log/by-series/select.ts';
-import type { LogItem } from '../../../log/read-log.ts';
+import type { SelectedEntry, SeriesSelection } from '#log/by-series/select.ts';
+import type { LogItem } from '#log/read-log.ts';
 import { isAfter, isBefore, type Range } from '../recording/point.ts';
 import { knownUntil, type Recording } from '../recording/recording.ts';
 import { isInRange } from '../recording/run.ts';

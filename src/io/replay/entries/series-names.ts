@@ -6,12 +6,12 @@
  * Only if neither neighbouring snapshot proves the name, the log is folded from the earlier snapshot.
  */
 
-import type { SeriesOfSegment } from '../../../log/by-series/select.ts';
-import { seriesGenerationOf } from '../../../projections/fold/sources/series/series-ids.ts';
-import type { KeptState, State } from '../../../projections/fold/state/state.ts';
-import { rowAt } from '../../../projections/fold/state/store/paged-table.ts';
-import type { TableName } from '../../../projections/fold/state/tables.ts';
-import { PageHashes } from '../../storage/snapshots/root.ts';
+import { seriesGenerationOf } from '#fold/sources/series/series-ids.ts';
+import type { SeriesOfSegment } from '#log/by-series/select.ts';
+import type { KeptState, State } from '#state/state.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import type { TableName } from '#state/tables.ts';
+import { PageHashes } from '#storage/snapshots/root.ts';
 import { Fold } from '../recording/fold.ts';
 import { recordedState, type ManifestHead, type Recording } from '../recording/recording.ts';
 

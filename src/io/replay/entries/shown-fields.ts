@@ -3,12 +3,12 @@
  * listed here is never shown, and the compiler requires a list for every kind.
  */
 
-import { actorText, type Actor } from '../../../commands/actor.ts';
-import type { Command, CommandKind } from '../../../commands/command.ts';
-import type { Labels } from '../../../commands/labels.ts';
-import { matcherText, type Matcher } from '../../../commands/matchers.ts';
-import { labelsObject } from '../../../projections/views/views.ts';
-import { timeOrNull } from '../../base/lib/time/time-text.ts';
+import { timeOrNull } from '#base/lib/time/time-text.ts';
+import { actorText, type Actor } from '#commands/actor.ts';
+import type { Command, CommandKind } from '#commands/command.ts';
+import type { Labels } from '#commands/labels.ts';
+import { matcherText, type Matcher } from '#commands/matchers.ts';
+import { labelsObject } from '#views/views.ts';
 import { redactDetail } from '../export/redact/results.ts';
 
 /** The shown fields of a command, as JSON. */

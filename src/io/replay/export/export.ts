@@ -6,11 +6,11 @@
  * roots as the cluster, so `tocsin verify` accepts both as copies of one log.
  */
 
-import { decodeBatch } from '../../../log/codec.ts';
-import { GENESIS, type LogEntry } from '../../../log/entry.ts';
-import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
-import type { KeptState } from '../../../projections/fold/state/state.ts';
-import { PageHashes, rootOf } from '../../storage/snapshots/root.ts';
+import { decodeBatch } from '#log/codec.ts';
+import { GENESIS, type LogEntry } from '#log/entry.ts';
+import { INITIAL_STATE } from '#state/initial.ts';
+import type { KeptState } from '#state/state.ts';
+import { PageHashes, rootOf } from '#storage/snapshots/root.ts';
 import { firstEntryIn } from '../recording/first-entry.ts';
 import { COMMANDS, Fold } from '../recording/fold.ts';
 import { leaderAt } from '../recording/leader-at.ts';

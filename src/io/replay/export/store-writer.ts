@@ -8,18 +8,18 @@
 
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { GENESIS, type LogEntry, type LogPoint } from '../../../log/entry.ts';
-import type { Log } from '../../../log/log.ts';
-import { openLog } from '../../../log/open-log.ts';
-import { createSegment } from '../../../log/segment-file.ts';
-import { reducerVersionOf } from '../../../projections/fold/state/reducers.ts';
-import type { KeptState } from '../../../projections/fold/state/state.ts';
-import { EMPTY_CONFIG } from '../../../raft/confchange.ts';
-import type { SnapshotStore } from '../../base/ports/snapshots.ts';
-import { brotliCompressor } from '../../storage/disk/compressor.ts';
-import { nodeDigest } from '../../storage/disk/digest.ts';
-import { createRealDisk } from '../../storage/disk/real-disk.ts';
-import { openSnapshotStore } from '../../storage/snapshots/open.ts';
+import type { SnapshotStore } from '#base/ports/snapshots.ts';
+import { GENESIS, type LogEntry, type LogPoint } from '#log/entry.ts';
+import type { Log } from '#log/log.ts';
+import { openLog } from '#log/open-log.ts';
+import { createSegment } from '#log/segment-file.ts';
+import { EMPTY_CONFIG } from '#raft/confchange.ts';
+import { reducerVersionOf } from '#state/reducers.ts';
+import type { KeptState } from '#state/state.ts';
+import { brotliCompressor } from '#storage/disk/compressor.ts';
+import { nodeDigest } from '#storage/disk/digest.ts';
+import { createRealDisk } from '#storage/disk/real-disk.ts';
+import { openSnapshotStore } from '#storage/snapshots/open.ts';
 import { EXPORT_FILE, type ExportNote } from '../recording/export-note.ts';
 
 /** Entries are buffered, and appended to the log once they have this many bytes. */

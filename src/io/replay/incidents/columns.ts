@@ -1,8 +1,8 @@
 /** The columns of a list of incidents, for a terminal and for CSV. */
 
-import { secondsCell } from '../../base/lib/text/csv.ts';
-import { preciseSpanText, spanText, timeTextIn } from '../../base/lib/time/time-text.ts';
-import type { IncidentAnswer } from '../../service/api/incidents.ts';
+import { secondsCell } from '#base/lib/text/csv.ts';
+import { preciseSpanText, spanText, timeTextIn } from '#base/lib/time/time-text.ts';
+import type { IncidentAnswer } from '#service/api/incidents.ts';
 
 interface IncidentColumn {
   readonly title: string;

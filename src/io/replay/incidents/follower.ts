@@ -3,13 +3,13 @@
  * unknown part. Its memory holds the open incidents, and the incidents and pages of the last two days.
  */
 
-import { labelValue } from '../../../commands/labels.ts';
-import { DIP_MS_MAX, dipEndOf } from '../../../projections/fold/alerting/on-call/dips.ts';
-import { escalatingRoutesOf } from '../../../projections/fold/alerting/on-call/directory.ts';
-import type { Alert, AlertingState } from '../../../projections/fold/state/state.ts';
-import { entries, get } from '../../../projections/fold/state/store/table.ts';
-import { hasTemplates } from '../../../projections/fold/state/tables/alerts.ts';
-import { DAY_MS } from '../../base/lib/time/durations.ts';
+import { DAY_MS } from '#base/lib/time/durations.ts';
+import { labelValue } from '#commands/labels.ts';
+import { DIP_MS_MAX, dipEndOf } from '#fold/alerting/on-call/dips.ts';
+import { escalatingRoutesOf } from '#fold/alerting/on-call/directory.ts';
+import type { Alert, AlertingState } from '#state/state.ts';
+import { entries, get } from '#state/store/table.ts';
+import { hasTemplates } from '#state/tables/alerts.ts';
 import type { Annex } from '../journal/annexes.ts';
 import type { AlertFilter } from '../timeline/alert-filter.ts';
 import { joinsCatchAll } from '../timeline/events/on-call.ts';

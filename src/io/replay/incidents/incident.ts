@@ -1,13 +1,13 @@
 /** Defines an incident: one firing of an alert, dips included, with what people did about it. Times are epoch milliseconds. */
 
-import { labelValue, type Labels } from '../../../commands/labels.ts';
-import { PAGE_ALERT_NAME } from '../../../commands/on-call/pages.ts';
-import type { ResolvedCause } from '../../../projections/fold/state/transitions.ts';
-import type { AlertTexts } from '../../../projections/views/views.ts';
-import { alertTitle } from '../../base/lib/text/alert-title.ts';
-import { isTestSummary } from '../../base/lib/text/test-page.ts';
-import { alertTexts } from '../../base/template/alert-texts.ts';
-import type { IncidentAnswer } from '../../service/api/incidents.ts';
+import { alertTitle } from '#base/lib/text/alert-title.ts';
+import { isTestSummary } from '#base/lib/text/test-page.ts';
+import { alertTexts } from '#base/template/alert-texts.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
+import { PAGE_ALERT_NAME } from '#commands/on-call/pages.ts';
+import type { IncidentAnswer } from '#service/api/incidents.ts';
+import type { ResolvedCause } from '#state/transitions.ts';
+import type { AlertTexts } from '#views/views.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import type { SentPage } from './sent-pages.ts';
 

@@ -1,14 +1,11 @@
 /** Parses the terms of a search for incidents. The API and the command line use the same terms. */
 
-import { labelsFrom } from '../../../commands/labels.ts';
-import {
-  broadLikenessOf,
-  type Likeness,
-} from '../../../projections/fold/alerting/on-call/held-alerts.ts';
-import { REDUCERS_MAX } from '../../../projections/fold/state/reducers.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { zoneNamed } from '../../base/lib/time/zone.ts';
-import { INCIDENT_ANSWERS } from '../../service/api/incidents.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { zoneNamed } from '#base/lib/time/zone.ts';
+import { labelsFrom } from '#commands/labels.ts';
+import { broadLikenessOf, type Likeness } from '#fold/alerting/on-call/held-alerts.ts';
+import { INCIDENT_ANSWERS } from '#service/api/incidents.ts';
+import { REDUCERS_MAX } from '#state/reducers.ts';
 import { parseAlertQuery, parseStrictly, type AlertQuery } from '../timeline/alert-filter.ts';
 
 /** The default and the maximum number of incidents in one answer, and the most words of a search. */

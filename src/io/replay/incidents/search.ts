@@ -1,16 +1,13 @@
 /** Searches the incidents of a range. It keeps only the newest matching incidents, and counts the others. */
 
-import { labelPairs } from '../../../commands/labels.ts';
-import {
-  areAlike,
-  broadLikenessOf,
-} from '../../../projections/fold/alerting/on-call/held-alerts.ts';
-import { matchesAll } from '../../../projections/fold/state/match/matching.ts';
-import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
-import { ENDINGS_BY_CAUSE } from '../../base/lib/text/endings.ts';
-import { timeText } from '../../base/lib/time/time-text.ts';
-import { localTimeIn } from '../../base/lib/time/zone.ts';
-import type { FoundIncidents, IncidentAnswer } from '../../service/api/incidents.ts';
+import { ENDINGS_BY_CAUSE } from '#base/lib/text/endings.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import { labelPairs } from '#commands/labels.ts';
+import { areAlike, broadLikenessOf } from '#fold/alerting/on-call/held-alerts.ts';
+import type { FoundIncidents, IncidentAnswer } from '#service/api/incidents.ts';
+import { matchesAll } from '#state/match/matching.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 import type { Question } from '../reader/question.ts';
 import type { HistoryReader } from '../reader/reader.ts';
 import type { Recording } from '../recording/recording.ts';

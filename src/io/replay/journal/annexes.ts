@@ -3,24 +3,24 @@
  * pages, acknowledgements and firings can be read without any table, and even from the thin file of a storm.
  */
 
-import { SOURCE_KINDS } from '../../../commands/config/kinds.ts';
-import { labelValue, type Labels } from '../../../commands/labels.ts';
-import { matchingSilences } from '../../../projections/decisions/suppressors/silence.ts';
-import { valueOf } from '../../../projections/fold/alerting/alerts/values.ts';
-import { silenceStatus } from '../../../projections/fold/alerting/muting/silences.ts';
-import { policyOfGroup } from '../../../projections/fold/alerting/on-call/directory.ts';
-import type { PairedIntegration } from '../../../projections/fold/alerting/reload/pairing.ts';
-import { pairingSince } from '../../../projections/fold/alerting/reload/renames.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { isSameData } from '../../../projections/fold/state/store/collections.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import { checkOfAlert } from '../../../projections/views/conditions/check-of-alert.ts';
-import { waitingAlertOf } from '../../../projections/views/sources/registry.ts';
-import type { StateView } from '../../../projections/views/sources/source.ts';
-import { alertTexts } from '../../base/template/alert-texts.ts';
-import type { Story } from '../../service/api/stories.ts';
-import { evaluationOfAlert } from '../../service/queries/checks/evaluations.ts';
+import { alertTexts } from '#base/template/alert-texts.ts';
+import { SOURCE_KINDS } from '#commands/config/kinds.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
+import { matchingSilences } from '#decisions/suppressors/silence.ts';
+import { valueOf } from '#fold/alerting/alerts/values.ts';
+import { silenceStatus } from '#fold/alerting/muting/silences.ts';
+import { policyOfGroup } from '#fold/alerting/on-call/directory.ts';
+import type { PairedIntegration } from '#fold/alerting/reload/pairing.ts';
+import { pairingSince } from '#fold/alerting/reload/renames.ts';
+import type { Story } from '#service/api/stories.ts';
+import { evaluationOfAlert } from '#service/queries/checks/evaluations.ts';
+import type { State } from '#state/state.ts';
+import { isSameData } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import { checkOfAlert } from '#views/conditions/check-of-alert.ts';
+import { waitingAlertOf } from '#views/sources/registry.ts';
+import type { StateView } from '#views/sources/source.ts';
 import { breachWords, type BreachWords } from '../checks/breach-words.ts';
 import { zoneOfPerson } from '../messages/nights.ts';
 import { isPageOf } from '../messages/pages.ts';

@@ -4,17 +4,14 @@
  * left out costs neither an event nor a row.
  */
 
-import { fingerprint, labelValue, type Labels } from '../../../commands/labels.ts';
-import {
-  deferredCount,
-  limitReached,
-} from '../../../projections/fold/alerting/alerts/deferrals.ts';
-import { alertLabels } from '../../../projections/fold/state/match/checks.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import type { Transition } from '../../../projections/fold/state/transitions.ts';
-import { waitingAlertOf } from '../../../projections/views/sources/registry.ts';
-import type { StateView } from '../../../projections/views/sources/source.ts';
-import { HOUR_MS } from '../../base/lib/time/durations.ts';
+import { HOUR_MS } from '#base/lib/time/durations.ts';
+import { fingerprint, labelValue, type Labels } from '#commands/labels.ts';
+import { deferredCount, limitReached } from '#fold/alerting/alerts/deferrals.ts';
+import { alertLabels } from '#state/match/checks.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Transition } from '#state/transitions.ts';
+import { waitingAlertOf } from '#views/sources/registry.ts';
+import type { StateView } from '#views/sources/source.ts';
 import { WAITING_ROWS_MAX, type WaitingRows } from './waiting.ts';
 
 /** The most breaches that are recorded in one period of log time. It bounds the processor time that a flood takes. */

@@ -4,11 +4,8 @@
  * detail. A breach that reaches into another file stays, so that every recorded beginning keeps its end.
  */
 
-import { fingerprint } from '../../../commands/labels.ts';
-import {
-  sortInterruptibly,
-  type Interruptible,
-} from '../../../projections/fold/state/store/interruptible.ts';
+import { fingerprint } from '#commands/labels.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import {
   bodiesOf,

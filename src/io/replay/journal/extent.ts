@@ -3,8 +3,8 @@
  * between. The file has these counts only once a minute, so exact ends need a short scan of the log.
  */
 
-import { readingsIn } from '../../../commands/command.ts';
-import { decodeBatch } from '../../../log/codec.ts';
+import { readingsIn } from '#commands/command.ts';
+import { decodeBatch } from '#log/codec.ts';
 import { COMMANDS } from '../recording/fold.ts';
 import type { Recording } from '../recording/recording.ts';
 import { bodiesOf, visitItems, type EntryPosition } from './chunks.ts';

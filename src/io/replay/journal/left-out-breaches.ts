@@ -1,7 +1,7 @@
 /** Tells readers about the breaches that the journal has left out, and restores the start of each such breach that fired. */
 
-import { labelsText } from '../../../commands/labels.ts';
-import { countedWithCommas } from '../../base/lib/text/counted.ts';
+import { countedWithCommas } from '#base/lib/text/counted.ts';
+import { labelsText } from '#commands/labels.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import { breachEventOf } from './annexes.ts';
 import type { JournalRecord } from './records.ts';

@@ -9,17 +9,17 @@
  */
 
 import { createHmac } from 'node:crypto';
-import type { Receiver } from '../../../commands/config/config.ts';
-import { obstacleKeysOf } from '../../../projections/fold/alerting/notifications/obstacles.ts';
-import { settingsOf } from '../../../projections/fold/state/config/settings.ts';
-import type { AppliedConfig, State } from '../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { changedTable, emptyTable, get } from '../../../projections/fold/state/store/table.ts';
-import type { DefinitionRow } from '../../../projections/fold/state/tables/definitions.ts';
-import type { ObstacleRow } from '../../../projections/fold/state/tables/on-call/obstacles.ts';
-import { LINK_KEY } from '../../../projections/fold/state/tables/secrets.ts';
-import { shownDefinition } from '../../config/definitions/written.ts';
-import { redactSecrets, SECRET, withoutUrlSecrets } from '../../config/redact.ts';
+import type { Receiver } from '#commands/config/config.ts';
+import { shownDefinition } from '#config/definitions/written.ts';
+import { redactSecrets, SECRET, withoutUrlSecrets } from '#config/redact.ts';
+import { obstacleKeysOf } from '#fold/alerting/notifications/obstacles.ts';
+import { settingsOf } from '#state/config/settings.ts';
+import type { AppliedConfig, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { changedTable, emptyTable, get } from '#state/store/table.ts';
+import type { DefinitionRow } from '#state/tables/definitions.ts';
+import type { ObstacleRow } from '#state/tables/on-call/obstacles.ts';
+import { LINK_KEY } from '#state/tables/secrets.ts';
 import { maskedConfig, maskedList } from '../masked-config.ts';
 
 /** A configuration as the journal keeps it. `sourceTag` is the keyed hash of the file's text, if there is a key. */

@@ -3,9 +3,9 @@
  * configuration for each changed definition would cost the square of their number.
  */
 
-import { isSameData } from '../../../projections/fold/state/store/collections.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { isObject } from '../../base/lib/text/json-values.ts';
+import { isObject } from '#base/lib/text/json-values.ts';
+import { isSameData } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 
 export type Patch =
   | { readonly value: unknown }

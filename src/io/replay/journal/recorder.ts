@@ -5,16 +5,16 @@
  * also depends on the allowance, and on the entry at which the recorder began.
  */
 
-import { readingsIn } from '../../../commands/command.ts';
-import { fingerprint } from '../../../commands/labels.ts';
-import { STILL_SENDING } from '../../../projections/fold/alerting/alerts/missed-ticks.ts';
-import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { rowAt } from '../../../projections/fold/state/store/paged-table.ts';
-import { entries, get } from '../../../projections/fold/state/store/table.ts';
-import type { StateView } from '../../../projections/views/sources/source.ts';
-import { BLOCKING_REASONS } from '../../service/queries/why-not/blocker.ts';
+import { readingsIn } from '#commands/command.ts';
+import { fingerprint } from '#commands/labels.ts';
+import { STILL_SENDING } from '#fold/alerting/alerts/missed-ticks.ts';
+import { BLOCKING_REASONS } from '#service/queries/why-not/blocker.ts';
+import { INITIAL_STATE } from '#state/initial.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import { entries, get } from '#state/store/table.ts';
+import type { StateView } from '#views/sources/source.ts';
 import type { Folded } from '../recording/fold.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import { Timeline } from '../timeline/timeline.ts';

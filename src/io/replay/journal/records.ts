@@ -1,13 +1,9 @@
 /** Decodes the chunks of a journal file into records, and applies the rows of records to a state. */
 
-import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
-import type { AlertingState } from '../../../projections/fold/state/state.ts';
-import {
-  changedTable,
-  emptyTable,
-  type Table,
-} from '../../../projections/fold/state/store/table.ts';
-import type { WaitingAlert } from '../../../projections/views/sources/source.ts';
+import { INITIAL_STATE } from '#state/initial.ts';
+import type { AlertingState } from '#state/state.ts';
+import { changedTable, emptyTable, type Table } from '#state/store/table.ts';
+import type { WaitingAlert } from '#views/sources/source.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import type { Annex } from './annexes.ts';
 import { visitItems, type EntryPosition, type ItemVisitor } from './chunks.ts';

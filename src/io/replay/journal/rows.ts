@@ -3,13 +3,10 @@
  * is pushed again, nor a group that ticks without news.
  */
 
-import type { Alert, Group, State } from '../../../projections/fold/state/state.ts';
-import { isSameData } from '../../../projections/fold/state/store/collections.ts';
-import {
-  changedDirectories,
-  changesIn,
-} from '../../../projections/fold/state/store/table-changes.ts';
-import { get, LEVEL_SLOTS, type Table } from '../../../projections/fold/state/store/table.ts';
+import type { Alert, Group, State } from '#state/state.ts';
+import { isSameData } from '#state/store/collections.ts';
+import { changedDirectories, changesIn } from '#state/store/table-changes.ts';
+import { get, LEVEL_SLOTS, type Table } from '#state/store/table.ts';
 import { maskedDefinition } from './masks.ts';
 import type { KeyedTable } from './sections.ts';
 

@@ -1,13 +1,10 @@
 /** Follows the pending and deferred alerts for the journal, which keeps none of the tables that they are stored in. */
 
-import { fingerprint, labelValue, type Labels } from '../../../commands/labels.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { isSameData } from '../../../projections/fold/state/store/collections.ts';
-import {
-  waitingAlertOf,
-  waitingAlertsInterruptibly,
-} from '../../../projections/views/sources/registry.ts';
-import type { StateView, WaitingAlert } from '../../../projections/views/sources/source.ts';
+import { fingerprint, labelValue, type Labels } from '#commands/labels.ts';
+import type { State } from '#state/state.ts';
+import { isSameData } from '#state/store/collections.ts';
+import { waitingAlertOf, waitingAlertsInterruptibly } from '#views/sources/registry.ts';
+import type { StateView, WaitingAlert } from '#views/sources/source.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import type { RowBody } from './rows.ts';
 

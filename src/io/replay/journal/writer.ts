@@ -6,12 +6,9 @@
  */
 
 import path from 'node:path';
-import type { State } from '../../../projections/fold/state/state.ts';
-import {
-  runToCompletion,
-  type Interruptible,
-} from '../../../projections/fold/state/store/interruptible.ts';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../base/lib/time/durations.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import type { State } from '#state/state.ts';
+import { runToCompletion, type Interruptible } from '#state/store/interruptible.ts';
 import type { EncodedItem, EntryPosition, Reach } from './chunks.ts';
 import { FileWriter } from './file-writer.ts';
 import { bytesOfSections, JOURNAL_FOLDER, JOURNAL_FORMAT, listJournal } from './files.ts';

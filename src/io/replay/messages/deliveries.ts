@@ -1,6 +1,6 @@
 /** Follows each message from its first decision to its result, across the notifications that replace one another. */
 
-import type { FinalOutcome } from '../../../commands/notifications/delivery.ts';
+import type { FinalOutcome } from '#commands/notifications/delivery.ts';
 import type { Message } from './message.ts';
 
 export interface Delivery extends Message {

@@ -1,7 +1,7 @@
 /** Decides whether a notification came at night, for `noise` and what-if. */
 
-import type { Config } from '../../../commands/config/config.ts';
-import { offsetAt } from '../../base/lib/time/zone.ts';
+import { offsetAt } from '#base/lib/time/zone.ts';
+import type { Config } from '#commands/config/config.ts';
 
 const NIGHT = { from: 22, to: 7 } as const;
 

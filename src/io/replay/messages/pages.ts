@@ -1,7 +1,7 @@
 /** Defines what counts as a page, for the journal, `noise`, what-if, incidents and the review. */
 
-import { isSilent } from '../../../projections/fold/alerting/on-call/urgency.ts';
-import type { Notification } from '../../../projections/fold/state/state.ts';
+import { isSilent } from '#fold/alerting/on-call/urgency.ts';
+import type { Notification } from '#state/state.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 
 /**

@@ -5,7 +5,7 @@
  * key, and are either both repeats or both not.
  */
 
-import { addToList } from '../../../projections/fold/state/store/collections.ts';
+import { addToList } from '#state/store/collections.ts';
 import { isRepeat, type Message } from './message.ts';
 
 /** A message with its counterpart on the other side, or with null if it has none. */

@@ -3,12 +3,12 @@
  * which series an id belongs to, and when inhibiting alerts fired.
  */
 
-import type { Command } from '../../../commands/command.ts';
-import { sentTimes } from '../../../commands/input/observe.ts';
-import type { SelectedEntry } from '../../../log/by-series/select.ts';
-import type { Alert, KeptState, State } from '../../../projections/fold/state/state.ts';
-import { rowAt, rowsOf } from '../../../projections/fold/state/store/paged-table.ts';
-import { entries, get } from '../../../projections/fold/state/store/table.ts';
+import type { Command } from '#commands/command.ts';
+import { sentTimes } from '#commands/input/observe.ts';
+import type { SelectedEntry } from '#log/by-series/select.ts';
+import type { Alert, KeptState, State } from '#state/state.ts';
+import { rowAt, rowsOf } from '#state/store/paged-table.ts';
+import { entries, get } from '#state/store/table.ts';
 import { Fold } from '../recording/fold.ts';
 import { REPLAYED_KINDS, type Inputs } from './inputs.ts';
 import { Reader, type Start } from './reader.ts';

@@ -1,11 +1,11 @@
 /** Finds the recorded alerts that can inhibit the alerts of a previewed check. */
 
-import { definitionKey } from '../../../commands/config/definitions.ts';
-import type { Matcher } from '../../../commands/matchers.ts';
-import { matchesAll } from '../../../projections/fold/state/match/matching.ts';
-import { ownerOf } from '../../../projections/fold/state/match/routing.ts';
-import type { Alert } from '../../../projections/fold/state/state.ts';
-import type { PreviewQuery } from '../../base/ports/preview.ts';
+import type { PreviewQuery } from '#base/ports/preview.ts';
+import { definitionKey } from '#commands/config/definitions.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { matchesAll } from '#state/match/matching.ts';
+import { ownerOf } from '#state/match/routing.ts';
+import type { Alert } from '#state/state.ts';
 
 /**
  * Returns the source matchers of each inhibit rule that may target an alert of the check. Labels that differ between

@@ -6,10 +6,10 @@
  * reuse them.
  */
 
-import type { Command } from '../../../commands/command.ts';
-import { NO_TIME, timeOrArrival } from '../../../commands/input/observe.ts';
-import type { Labels } from '../../../commands/labels.ts';
-import { PREVIEW_LIMITS } from '../../base/ports/preview.ts';
+import { PREVIEW_LIMITS } from '#base/ports/preview.ts';
+import type { Command } from '#commands/command.ts';
+import { NO_TIME, timeOrArrival } from '#commands/input/observe.ts';
+import type { Labels } from '#commands/labels.ts';
 
 /** The kinds of recorded commands that a preview folds unchanged. */
 export const REPLAYED_KINDS: readonly Command['kind'][] = [

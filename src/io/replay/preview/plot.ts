@@ -3,20 +3,17 @@
  * compares with its thresholds.
  */
 
-import type { Condition } from '../../../commands/config/config.ts';
-import { labelValue } from '../../../commands/labels.ts';
-import {
-  compileFormula,
-  type Formula,
-} from '../../../projections/fold/sources/conditions/formula.ts';
-import { capturedIn } from '../../../projections/fold/sources/conditions/input-patterns.ts';
-import { globMatches } from '../../../projections/fold/state/match/glob.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
-import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
-import { evaluationAt, instancesOf } from '../../../projections/views/conditions/views.ts';
-import { PREVIEW_LIMITS } from '../../base/ports/preview.ts';
-import type { PreviewPlot } from '../../service/api/preview.ts';
+import { PREVIEW_LIMITS } from '#base/ports/preview.ts';
+import type { Condition } from '#commands/config/config.ts';
+import { labelValue } from '#commands/labels.ts';
+import { compileFormula, type Formula } from '#fold/sources/conditions/formula.ts';
+import { capturedIn } from '#fold/sources/conditions/input-patterns.ts';
+import type { PreviewPlot } from '#service/api/preview.ts';
+import { globMatches } from '#state/match/glob.ts';
+import type { State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
+import { evaluationAt, instancesOf } from '#views/conditions/views.ts';
 import type { Inputs } from './inputs.ts';
 import { PreviewRun, type PreviewRunOptions } from './preview-run.ts';
 

@@ -4,33 +4,25 @@
  * The fold and the decisions use the same code as a node. Every receiver accepts at once, and nothing is sent.
  */
 
-import type { Lead } from '../../../commands/cluster/leadership.ts';
-import type { Command } from '../../../commands/command.ts';
-import { definitionKey } from '../../../commands/config/definitions.ts';
-import { timesField, type Observe } from '../../../commands/input/observe.ts';
-import type { Labels } from '../../../commands/labels.ts';
-import { isNotice } from '../../../commands/notifications/decisions.ts';
-import { Projection } from '../../../projections/fold/projection.ts';
-import { expressionChecksOf } from '../../../projections/fold/sources/conditions/compiled-checks.ts';
-import {
-  seriesGenerationOf,
-  seriesIdsOf,
-} from '../../../projections/fold/sources/series/series-ids.ts';
-import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
-import { ownerOf } from '../../../projections/fold/state/match/routing.ts';
-import { REDUCERS_MAX, THIS_BUILD } from '../../../projections/fold/state/reducers.ts';
-import type {
-  Alert,
-  KeptState,
-  Notification,
-  State,
-} from '../../../projections/fold/state/state.ts';
-import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
-import { changedTable, get } from '../../../projections/fold/state/store/table.ts';
-import type { Transition } from '../../../projections/fold/state/transitions.ts';
-import { unknownCountOf } from '../../../projections/views/census/unknown.ts';
-import { localTimeIn } from '../../base/lib/time/zone.ts';
-import { PREVIEW_LIMITS, type PreviewQuery } from '../../base/ports/preview.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import { PREVIEW_LIMITS, type PreviewQuery } from '#base/ports/preview.ts';
+import type { Lead } from '#commands/cluster/leadership.ts';
+import type { Command } from '#commands/command.ts';
+import { definitionKey } from '#commands/config/definitions.ts';
+import { timesField, type Observe } from '#commands/input/observe.ts';
+import type { Labels } from '#commands/labels.ts';
+import { isNotice } from '#commands/notifications/decisions.ts';
+import { Projection } from '#fold/projection.ts';
+import { expressionChecksOf } from '#fold/sources/conditions/compiled-checks.ts';
+import { seriesGenerationOf, seriesIdsOf } from '#fold/sources/series/series-ids.ts';
+import { INITIAL_STATE } from '#state/initial.ts';
+import { ownerOf } from '#state/match/routing.ts';
+import { REDUCERS_MAX, THIS_BUILD } from '#state/reducers.ts';
+import type { Alert, KeptState, Notification, State } from '#state/state.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
+import { changedTable, get } from '#state/store/table.ts';
+import type { Transition } from '#state/transitions.ts';
+import { unknownCountOf } from '#views/census/unknown.ts';
 import type { Checkpoint } from '../recording/checkpoints.ts';
 import { delivering } from '../what-if/outcome-models.ts';
 import { VirtualLeader } from '../what-if/virtual-leader.ts';

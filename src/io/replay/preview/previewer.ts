@@ -7,14 +7,14 @@
  * The log can only be read forwards. So a preview that runs out of time starts again, on the newest part of its range.
  */
 
-import { labelPairs } from '../../../commands/labels.ts';
-import { globMatches } from '../../../projections/fold/state/match/glob.ts';
-import { warningFields } from '../../base/lib/text/form-messages.ts';
-import { MINUTE_MS } from '../../base/lib/time/durations.ts';
-import { timeText } from '../../base/lib/time/time-text.ts';
-import { patternsOf, PREVIEW_LIMITS, type PreviewQuery } from '../../base/ports/preview.ts';
-import type { Preview } from '../../service/api/preview.ts';
-import { estimateText } from '../../service/queries/checks/note-texts.ts';
+import { warningFields } from '#base/lib/text/form-messages.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { patternsOf, PREVIEW_LIMITS, type PreviewQuery } from '#base/ports/preview.ts';
+import { labelPairs } from '#commands/labels.ts';
+import type { Preview } from '#service/api/preview.ts';
+import { estimateText } from '#service/queries/checks/note-texts.ts';
+import { globMatches } from '#state/match/glob.ts';
 import type { Checkpoint } from '../recording/checkpoints.ts';
 import type { Point } from '../recording/point.ts';
 import { entryUpTo } from '../recording/range.ts';

@@ -5,9 +5,9 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { SelectedEntry, SeriesSelection } from '../../../log/by-series/select.ts';
-import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
+import type { SelectedEntry, SeriesSelection } from '#log/by-series/select.ts';
+import { INITIAL_STATE } from '#state/initial.ts';
+import type { State } from '#state/state.ts';
 import { earliestKnown } from '../recording/range.ts';
 import type { ManifestHead, Recording } from '../recording/recording.ts';
 import { snapshotTables } from '../recording/state-at.ts';

@@ -3,8 +3,8 @@
  * readings that this would take more than a few seconds.
  */
 
-import type { Model } from '../../../commands/config/definitions.ts';
-import { compileFormula } from '../../../projections/fold/sources/conditions/formula.ts';
+import type { Model } from '#commands/config/definitions.ts';
+import { compileFormula } from '#fold/sources/conditions/formula.ts';
 import type { Inputs } from './inputs.ts';
 
 /**

@@ -6,13 +6,13 @@
  * the scanner sets `isUncertain`, and the caller must fold the log instead.
  */
 
-import { tagOf, type Command } from '../../../commands/command.ts';
-import { unpackTimes } from '../../../commands/input/observe.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import type { SelectedEntry, SeriesSelection } from '../../../log/by-series/select.ts';
-import { seriesGenerationOf } from '../../../projections/fold/sources/series/series-ids.ts';
-import { rowsOf } from '../../../projections/fold/state/store/paged-table.ts';
-import type { PresentSeries, PreviewQuery } from '../../base/ports/preview.ts';
+import type { PresentSeries, PreviewQuery } from '#base/ports/preview.ts';
+import { tagOf, type Command } from '#commands/command.ts';
+import { unpackTimes } from '#commands/input/observe.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { seriesGenerationOf } from '#fold/sources/series/series-ids.ts';
+import type { SelectedEntry, SeriesSelection } from '#log/by-series/select.ts';
+import { rowsOf } from '#state/store/paged-table.ts';
 import { readEntry, type OtherCommands, type ReadingsHandler } from '../readings/entry-readings.ts';
 import type { Recording } from '../recording/recording.ts';
 import { snapshotTables } from '../recording/state-at.ts';

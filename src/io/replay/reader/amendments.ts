@@ -4,11 +4,11 @@
  * so the other files are not read.
  */
 
-import { tagOf } from '../../../commands/command.ts';
-import { fingerprint } from '../../../commands/labels.ts';
-import { decodeBatch } from '../../../log/codec.ts';
-import { isWithdrawnTime } from '../../../projections/fold/alerting/on-call/work/amendments.ts';
-import { addToList } from '../../../projections/fold/state/store/collections.ts';
+import { tagOf } from '#commands/command.ts';
+import { fingerprint } from '#commands/labels.ts';
+import { isWithdrawnTime } from '#fold/alerting/on-call/work/amendments.ts';
+import { decodeBatch } from '#log/codec.ts';
+import { addToList } from '#state/store/collections.ts';
 import { loadChunks, type JournalFile } from '../journal/files.ts';
 import { recordsIn } from '../journal/records.ts';
 import type { Stretch } from '../journal/stretches.ts';

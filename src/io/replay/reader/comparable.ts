@@ -4,11 +4,11 @@
  */
 
 import { hash } from 'node:crypto';
-import { decodeBatch } from '../../../log/codec.ts';
-import { fileCommandOf } from '../../../projections/fold/state/config/lists.ts';
-import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
-import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
-import { redactSecrets } from '../../config/redact.ts';
+import { redactSecrets } from '#config/redact.ts';
+import { decodeBatch } from '#log/codec.ts';
+import { fileCommandOf } from '#state/config/lists.ts';
+import { INITIAL_STATE } from '#state/initial.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
 import { Masks } from '../journal/masks.ts';
 import type { RecordedConfiguration } from '../recording/configurations.ts';
 import type { Revision } from '../recording/definition-history.ts';

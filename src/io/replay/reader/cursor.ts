@@ -1,6 +1,6 @@
 /** Holds how far a history reader has come. The journal and the log take turns in advancing it. */
 
-import type { Labels } from '../../../commands/labels.ts';
+import type { Labels } from '#commands/labels.ts';
 import type { Annex } from '../journal/annexes.ts';
 import type { EntryPosition } from '../journal/chunks.ts';
 import type { Stretch } from '../journal/stretches.ts';

@@ -1,9 +1,9 @@
 /** Reads stretches of a range from the files of the journal. It loads only the sections that the question needs. */
 
-import type { Labels } from '../../../commands/labels.ts';
-import type { Alert } from '../../../projections/fold/state/state.ts';
-import { entries, get } from '../../../projections/fold/state/store/table.ts';
-import type { WaitingAlert } from '../../../projections/views/sources/source.ts';
+import type { Labels } from '#commands/labels.ts';
+import type { Alert } from '#state/state.ts';
+import { entries, get } from '#state/store/table.ts';
+import type { WaitingAlert } from '#views/sources/source.ts';
 import type { Annex } from '../journal/annexes.ts';
 import { bodiesOf, type EntryPosition } from '../journal/chunks.ts';
 import {

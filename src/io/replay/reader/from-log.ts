@@ -3,11 +3,11 @@
  * a data directory of a release without a journal.
  */
 
-import { readingsIn } from '../../../commands/command.ts';
-import type { Labels } from '../../../commands/labels.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
-import { waitingAlerts } from '../../../projections/views/sources/registry.ts';
+import { readingsIn } from '#commands/command.ts';
+import type { Labels } from '#commands/labels.ts';
+import type { State } from '#state/state.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
+import { waitingAlerts } from '#views/sources/registry.ts';
 import { annexOf, type Annex } from '../journal/annexes.ts';
 import type { Stretch } from '../journal/stretches.ts';
 import type { Folded } from '../recording/fold.ts';

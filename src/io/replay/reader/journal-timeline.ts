@@ -3,10 +3,10 @@
  * parts of the range for which the journal is not enough.
  */
 
-import type { Labels } from '../../../commands/labels.ts';
-import type { Alert, AlertingState } from '../../../projections/fold/state/state.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import type { Outage } from '../../service/api/common-schemas.ts';
+import type { Labels } from '#commands/labels.ts';
+import type { Outage } from '#service/api/common-schemas.ts';
+import type { Alert, AlertingState } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import type { JournalFile } from '../journal/files.ts';
 import { isThin, type JournalTable, type Section } from '../journal/sections.ts';
 import type { Stretch } from '../journal/stretches.ts';

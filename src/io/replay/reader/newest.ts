@@ -1,6 +1,6 @@
 /** Reads a range backwards, one stretch at a time, so that the newest events cost the same in a history of any age. */
 
-import type { Outage } from '../../service/api/common-schemas.ts';
+import type { Outage } from '#service/api/common-schemas.ts';
 import type { Recording } from '../recording/recording.ts';
 import { detailText, type TimelineEvent } from '../timeline/timeline-event.ts';
 import { isUnknownPart } from '../timeline/unknown-events.ts';

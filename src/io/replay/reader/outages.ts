@@ -5,10 +5,10 @@
  * election. The `leader` event at its end records it, and even a thin file of the journal keeps that event.
  */
 
-import { GAP_MS } from '../../../projections/fold/state/time/gaps.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { spanText, timeText, timeTextIn } from '../../base/lib/time/time-text.ts';
-import type { Outage } from '../../service/api/common-schemas.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { spanText, timeText, timeTextIn } from '#base/lib/time/time-text.ts';
+import type { Outage } from '#service/api/common-schemas.ts';
+import { GAP_MS } from '#state/time/gaps.ts';
 import type { Stretch } from '../journal/stretches.ts';
 import type { BelievedClock } from '../recording/believed-clock.ts';
 import { isAfter, isBefore, type Range } from '../recording/point.ts';

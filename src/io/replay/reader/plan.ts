@@ -2,7 +2,7 @@
 
 import { stat } from 'node:fs/promises';
 import { setTimeout } from 'node:timers/promises';
-import { MINUTE_MS } from '../../base/lib/time/durations.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
 import { marksIn } from '../journal/extent.ts';
 import { listJournal, loadChunks, type Journal, type JournalFile } from '../journal/files.ts';
 import { stretchesOf, type Stretch } from '../journal/stretches.ts';

@@ -1,7 +1,7 @@
 /** Declares what a tool asks of the history reader, and which sections of the journal such a question needs. */
 
-import type { AlertingState, AppliedConfig, State } from '../../../projections/fold/state/state.ts';
-import type { WaitingAlert } from '../../../projections/views/sources/source.ts';
+import type { AlertingState, AppliedConfig, State } from '#state/state.ts';
+import type { WaitingAlert } from '#views/sources/source.ts';
 import type { EntryPosition } from '../journal/chunks.ts';
 import type { JournalFile } from '../journal/files.ts';
 import { isThin, JOURNAL_TABLES, type JournalTable, type Section } from '../journal/sections.ts';

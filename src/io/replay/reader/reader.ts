@@ -5,10 +5,10 @@
  * The cursor and both sources work in log time. What the reader gives to a tool has the times of the wall clock.
  */
 
-import type { Labels } from '../../../commands/labels.ts';
-import type { AlertingState, KeptState } from '../../../projections/fold/state/state.ts';
-import type { StateView } from '../../../projections/views/sources/source.ts';
-import type { Outage } from '../../service/api/common-schemas.ts';
+import type { Labels } from '#commands/labels.ts';
+import type { Outage } from '#service/api/common-schemas.ts';
+import type { AlertingState, KeptState } from '#state/state.ts';
+import type { StateView } from '#views/sources/source.ts';
 import type { Annex } from '../journal/annexes.ts';
 import type { EntryPosition } from '../journal/chunks.ts';
 import { damageOf, loadChunks, type DamagedFile, type JournalFile } from '../journal/files.ts';

@@ -3,7 +3,7 @@
  * where the journal has a hole.
  */
 
-import { fileCommandOf } from '../../../projections/fold/state/config/lists.ts';
+import { fileCommandOf } from '#state/config/lists.ts';
 import { damageOf, loadChunks, type JournalFile } from '../journal/files.ts';
 import type { MaskedCommand } from '../journal/masks.ts';
 import { EMPTY_STATE, recordsIn, withChanges, type JournalState } from '../journal/records.ts';

@@ -2,14 +2,14 @@
 
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
+import { DAY_MS } from '#base/lib/time/durations.ts';
 import {
   clockRecordOf,
   offsetAfter,
   RECORDED_OFFSET_MS_MIN,
   type ClockRecord,
-} from '../../../commands/cluster/clock-records.ts';
-import { auditEvents } from '../../../projections/fold/state/audit.ts';
-import { DAY_MS } from '../../base/lib/time/durations.ts';
+} from '#commands/cluster/clock-records.ts';
+import { auditEvents } from '#state/audit.ts';
 import type { EntryPosition } from '../journal/chunks.ts';
 import { JOURNAL_FOLDER, listJournal, loadChunks, type JournalFile } from '../journal/files.ts';
 import { recordsIn } from '../journal/records.ts';

@@ -1,6 +1,6 @@
 /** Shows a tool the events, entries and states of a history reader with the times of the wall clock. */
 
-import type { AlertingState } from '../../../projections/fold/state/state.ts';
+import type { AlertingState } from '#state/state.ts';
 import { KEYED_TABLES } from '../journal/sections.ts';
 import type { BelievedClock } from '../recording/believed-clock.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';

@@ -1,6 +1,6 @@
 /** Aggregates readings into the time buckets of a plot. Each bucket is `stepMs` wide. */
 
-import { MINUTE_MS } from '../../base/lib/time/durations.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
 import type { Reading } from './segment-readings.ts';
 import type { SeriesIdentity } from './series-identity.ts';
 

@@ -1,10 +1,10 @@
 /** Reads the readings in one entry of the log. Plots and previews both read the log through this file. */
 
-import type { Command } from '../../../commands/command.ts';
-import type { Observe } from '../../../commands/input/observe.ts';
-import type { SelectedEntry } from '../../../log/by-series/select.ts';
-import { decodeBatch } from '../../../log/codec.ts';
-import { takeEncoded } from '../../../log/encoded-readings.ts';
+import type { Command } from '#commands/command.ts';
+import type { Observe } from '#commands/input/observe.ts';
+import type { SelectedEntry } from '#log/by-series/select.ts';
+import { decodeBatch } from '#log/codec.ts';
+import { takeEncoded } from '#log/encoded-readings.ts';
 import { COMMANDS } from '../recording/fold.ts';
 
 /**

@@ -5,7 +5,7 @@
  * series at the time.
  */
 
-import { MINUTE_MS } from '../../base/lib/time/durations.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
 import { firstTimeIn } from '../recording/first-entry.ts';
 import type { Recording } from '../recording/recording.ts';
 import { minutesOf, PlotBuckets, type Minute, type PlotColumns } from './buckets.ts';

@@ -5,8 +5,8 @@
  * entries added since the previous query.
  */
 
-import { HOUR_MS, SECOND_MS } from '../../base/lib/time/durations.ts';
-import type { RecentQuery, RecentReadings } from '../../service/api/history.ts';
+import { HOUR_MS, SECOND_MS } from '#base/lib/time/durations.ts';
+import type { RecentQuery, RecentReadings } from '#service/api/history.ts';
 import type { Recording } from '../recording/recording.ts';
 import type { ReadingsHandler } from './entry-readings.ts';
 import { takeReadings } from './segment-readings.ts';

@@ -5,8 +5,8 @@
  * if that can be avoided. In a damaged segment, the intact readings are still read.
  */
 
-import type { SelectedEntry } from '../../../log/by-series/select.ts';
-import type { ReadSeries } from '../../../log/read-series.ts';
+import type { SelectedEntry } from '#log/by-series/select.ts';
+import type { ReadSeries } from '#log/read-series.ts';
 import type { Recording } from '../recording/recording.ts';
 import { readEntry, type ReadingsHandler } from './entry-readings.ts';
 import type { SeriesIdentity } from './series-identity.ts';

@@ -5,8 +5,8 @@
  * readings before the first snapshot that shows this series are left out.
  */
 
-import type { State } from '../../../projections/fold/state/state.ts';
-import { rowAt, rowsOf } from '../../../projections/fold/state/store/paged-table.ts';
+import type { State } from '#state/state.ts';
+import { rowAt, rowsOf } from '#state/store/paged-table.ts';
 import type { ManifestHead, Recording } from '../recording/recording.ts';
 import { snapshotTables } from '../recording/state-at.ts';
 

@@ -1,9 +1,9 @@
 /** Opens the history for a tool that can answer from the journal, and so also accepts a backup file. */
 
 import path from 'node:path';
-import { timeText } from '../../base/lib/time/time-text.ts';
-import { headOf } from '../../base/ports/snapshots.ts';
-import { isBackup } from '../../storage/disk/backup-format.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { headOf } from '#base/ports/snapshots.ts';
+import { isBackup } from '#storage/disk/backup-format.ts';
 import { openBackup } from './backup.ts';
 import { BelievedClock } from './believed-clock.ts';
 import { openRecording, shadowNotes, type OpenedRecording } from './recording.ts';

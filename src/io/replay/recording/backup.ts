@@ -7,20 +7,12 @@
 
 import { createReadStream } from 'node:fs';
 import path from 'node:path';
-import { EMPTY_CONFIG } from '../../../raft/confchange.ts';
-import type { Manifest } from '../../base/ports/snapshots.ts';
-import { BackupDamaged, readBackup, type BackupHead } from '../../storage/disk/backup-format.ts';
-import {
-  chunkList,
-  rootOfList,
-  sha256Hex,
-  SNAPSHOT_FORMAT,
-} from '../../storage/snapshots/format.ts';
-import type {
-  OpenedReadOnlySnapshots,
-  ReadOnlySnapshots,
-} from '../../storage/snapshots/read-only.ts';
-import type { ReadPage } from '../../storage/snapshots/read.ts';
+import type { Manifest } from '#base/ports/snapshots.ts';
+import { EMPTY_CONFIG } from '#raft/confchange.ts';
+import { BackupDamaged, readBackup, type BackupHead } from '#storage/disk/backup-format.ts';
+import { chunkList, rootOfList, sha256Hex, SNAPSHOT_FORMAT } from '#storage/snapshots/format.ts';
+import type { OpenedReadOnlySnapshots, ReadOnlySnapshots } from '#storage/snapshots/read-only.ts';
+import type { ReadPage } from '#storage/snapshots/read.ts';
 import { decodeHead, fileNameOf, type Journal, type JournalFile } from '../journal/files.ts';
 import { stretchesOf } from '../journal/stretches.ts';
 

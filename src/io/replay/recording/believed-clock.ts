@@ -3,13 +3,9 @@
  * time, whereas people read and give the times of the wall clock. No other file of the history tools computes an offset.
  */
 
-import {
-  offsetAfter,
-  SLEW_RATE,
-  type ClockRecord,
-} from '../../../commands/cluster/clock-records.ts';
-import type { LocalTimeIn } from '../../../projections/fold/alerting/muting/muting.ts';
-import { timeText } from '../../base/lib/time/time-text.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { offsetAfter, SLEW_RATE, type ClockRecord } from '#commands/cluster/clock-records.ts';
+import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
 import type { Point } from './point.ts';
 
 /** A clock record that applies from the log time `from` until the next correction. */

@@ -1,6 +1,6 @@
 /** Makes every scan of a recording pause for other work, and stop when its query is cancelled. */
 
-import type { ReadOnlySnapshots } from '../../storage/snapshots/read-only.ts';
+import type { ReadOnlySnapshots } from '#storage/snapshots/read-only.ts';
 import type { Recording } from './recording.ts';
 
 /** Await this often during a long computation. It lets other queries run, and throws to cancel the query. */

@@ -5,13 +5,13 @@
  * configuration is taken from the next snapshot.
  */
 
-import { actorText, type Actor } from '../../../commands/actor.ts';
-import type { ApplyConfig } from '../../../commands/config/config.ts';
-import type { Define } from '../../../commands/config/definitions.ts';
-import { decodeBatch } from '../../../log/codec.ts';
-import { fileCommandOf } from '../../../projections/fold/state/config/lists.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { PageHashes } from '../../storage/snapshots/root.ts';
+import { actorText, type Actor } from '#commands/actor.ts';
+import type { ApplyConfig } from '#commands/config/config.ts';
+import type { Define } from '#commands/config/definitions.ts';
+import { decodeBatch } from '#log/codec.ts';
+import { fileCommandOf } from '#state/config/lists.ts';
+import type { State } from '#state/state.ts';
+import { PageHashes } from '#storage/snapshots/root.ts';
 import { COMMANDS } from './fold.ts';
 import { recordedState, type Recording } from './recording.ts';
 

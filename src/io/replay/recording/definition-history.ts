@@ -6,10 +6,10 @@
  * unless missing entries make it impossible to tell that it was rejected.
  */
 
-import { Projection } from '../../../projections/fold/projection.ts';
-import { FOLD_RULES } from '../../../projections/fold/state/fold-rules.ts';
-import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
-import type { KeptState, State } from '../../../projections/fold/state/state.ts';
+import { Projection } from '#fold/projection.ts';
+import { FOLD_RULES } from '#state/fold-rules.ts';
+import { INITIAL_STATE } from '#state/initial.ts';
+import type { KeptState, State } from '#state/state.ts';
 import {
   eventsOf,
   recordedEvents,

@@ -9,10 +9,10 @@ import {
   type Definition,
   type DefinitionChange,
   type Model,
-} from '../../../commands/config/definitions.ts';
-import { definedOfKind, itemNamed } from '../../../projections/fold/state/config/lists.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
+} from '#commands/config/definitions.ts';
+import { definedOfKind, itemNamed } from '#state/config/lists.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 
 export type WithDefinitions = Pick<State, 'config' | 'definitions'>;
 

@@ -2,7 +2,7 @@
 
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { ManifestHead } from '../../base/ports/snapshots.ts';
+import type { ManifestHead } from '#base/ports/snapshots.ts';
 
 export const EXPORT_FILE = 'export.json';
 

@@ -1,9 +1,9 @@
 /** Finds the first entry in a range of a recording, and reads no further. */
 
-import type { SeriesSelection } from '../../../log/by-series/select.ts';
-import { decodeBatch } from '../../../log/codec.ts';
-import type { LogPoint } from '../../../log/entry.ts';
-import type { LogRange } from '../../../log/read-log.ts';
+import type { SeriesSelection } from '#log/by-series/select.ts';
+import { decodeBatch } from '#log/codec.ts';
+import type { LogPoint } from '#log/entry.ts';
+import type { LogRange } from '#log/read-log.ts';
 import { COMMANDS } from './fold.ts';
 import type { Recording } from './recording.ts';
 

@@ -6,13 +6,13 @@
  * no files and prints nothing.
  */
 
-import { readingsIn, type Batch } from '../../../commands/command.ts';
-import { decodeBatch } from '../../../log/codec.ts';
-import type { LogEntry } from '../../../log/entry.ts';
-import { Projection } from '../../../projections/fold/projection.ts';
-import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
-import type { KeptState, State } from '../../../projections/fold/state/state.ts';
-import type { Transition } from '../../../projections/fold/state/transitions.ts';
+import { readingsIn, type Batch } from '#commands/command.ts';
+import { Projection } from '#fold/projection.ts';
+import { decodeBatch } from '#log/codec.ts';
+import type { LogEntry } from '#log/entry.ts';
+import { INITIAL_STATE } from '#state/initial.ts';
+import type { KeptState, State } from '#state/state.ts';
+import type { Transition } from '#state/transitions.ts';
 
 /** An entry that holds commands, together with the effects of those commands. */
 export interface Folded {

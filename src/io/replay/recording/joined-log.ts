@@ -7,14 +7,14 @@
  */
 
 import path from 'node:path';
-import { isSameBytes } from '../../../log/by-series/numbers.ts';
-import type { ReadModules } from '../../../log/disk.ts';
-import type { LogEntry } from '../../../log/entry.ts';
-import { chainAfter } from '../../../log/group.ts';
-import type { LogItem, LogRange } from '../../../log/read-log.ts';
-import { brotliCompressor } from '../../storage/disk/compressor.ts';
-import { nodeDigest } from '../../storage/disk/digest.ts';
-import { createReadOnlyDisk } from '../../storage/disk/real-disk.ts';
+import { isSameBytes } from '#log/by-series/numbers.ts';
+import type { ReadModules } from '#log/disk.ts';
+import type { LogEntry } from '#log/entry.ts';
+import { chainAfter } from '#log/group.ts';
+import type { LogItem, LogRange } from '#log/read-log.ts';
+import { brotliCompressor } from '#storage/disk/compressor.ts';
+import { nodeDigest } from '#storage/disk/digest.ts';
+import { createReadOnlyDisk } from '#storage/disk/real-disk.ts';
 
 /** The log of one member, with its copies of the older log. */
 export interface MemberLog {

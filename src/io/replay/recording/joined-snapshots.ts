@@ -7,14 +7,14 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { epochOf } from '../../../log/epoch.ts';
-import type { ManifestHead } from '../../base/ports/snapshots.ts';
-import { isBackup } from '../../storage/disk/backup-format.ts';
+import type { ManifestHead } from '#base/ports/snapshots.ts';
+import { epochOf } from '#log/epoch.ts';
+import { isBackup } from '#storage/disk/backup-format.ts';
 import {
   openSnapshotsReadOnly,
   type OpenedReadOnlySnapshots,
   type ReadOnlySnapshots,
-} from '../../storage/snapshots/read-only.ts';
+} from '#storage/snapshots/read-only.ts';
 import { openBackup } from './backup.ts';
 import { directoriesIn } from './directories.ts';
 

@@ -5,7 +5,7 @@
  * It reads only a few segments, however long the term lasted.
  */
 
-import { decodeBatch } from '../../../log/codec.ts';
+import { decodeBatch } from '#log/codec.ts';
 import { firstEntryIn } from './first-entry.ts';
 import { COMMANDS } from './fold.ts';
 import type { Recording } from './recording.ts';

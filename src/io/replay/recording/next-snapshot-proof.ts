@@ -3,8 +3,8 @@
  * snapshot recorded.
  */
 
-import type { KeptState } from '../../../projections/fold/state/state.ts';
-import { PageHashes, rootOf } from '../../storage/snapshots/root.ts';
+import type { KeptState } from '#state/state.ts';
+import { PageHashes, rootOf } from '#storage/snapshots/root.ts';
 import { Fold } from './fold.ts';
 import type { Recording } from './recording.ts';
 

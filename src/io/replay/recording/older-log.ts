@@ -7,23 +7,20 @@
 
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
-import type { SeriesSelection } from '../../../log/by-series/select.ts';
-import type { ReadModules } from '../../../log/disk.ts';
-import { epochOf } from '../../../log/epoch.ts';
+import type { ManifestHead } from '#base/ports/snapshots.ts';
+import type { SeriesSelection } from '#log/by-series/select.ts';
+import type { ReadModules } from '#log/disk.ts';
+import { epochOf } from '#log/epoch.ts';
 import {
   loadEntries,
   readLog,
   type LogItem,
   type LogRange,
   type SegmentEntries,
-} from '../../../log/read-log.ts';
-import { seriesReader, type ReadSeries } from '../../../log/read-series.ts';
-import { sortSegments } from '../../../log/segment-file.ts';
-import type { ManifestHead } from '../../base/ports/snapshots.ts';
-import {
-  openSnapshotsReadOnly,
-  type ReadOnlySnapshots,
-} from '../../storage/snapshots/read-only.ts';
+} from '#log/read-log.ts';
+import { seriesReader, type ReadSeries } from '#log/read-series.ts';
+import { sortSegments } from '#log/segment-file.ts';
+import { openSnapshotsReadOnly, type ReadOnlySnapshots } from '#storage/snapshots/read-only.ts';
 import { exportNoteIn, type ExportNote } from './export-note.ts';
 import { logIn, type MemberLog } from './joined-log.ts';
 import { joinedManifests } from './joined-snapshots.ts';

@@ -6,18 +6,18 @@
  * or repeated, a time of today that is still in the future, and a day that does not exist.
  */
 
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { DAY_MS } from '../../base/lib/time/durations.ts';
-import { instantOf } from '../../base/lib/time/time-roles.ts';
-import { offsetText, timeText } from '../../base/lib/time/time-text.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { DAY_MS } from '#base/lib/time/durations.ts';
+import { instantOf } from '#base/lib/time/time-roles.ts';
+import { offsetText, timeText } from '#base/lib/time/time-text.ts';
 import {
   assumptionAbout,
   isWeekday,
   localTimeOf,
   parseTime,
   type CalendarTime,
-} from '../../base/lib/time/written-time.ts';
-import { instantsOf, offsetAt, startOfDay } from '../../base/lib/time/zone.ts';
+} from '#base/lib/time/written-time.ts';
+import { instantsOf, offsetAt, startOfDay } from '#base/lib/time/zone.ts';
 
 /** A log index or a time. Unlike a `WrittenPoint`, it needs no look-up in the log. */
 export type Point =

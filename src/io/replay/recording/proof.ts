@@ -6,12 +6,12 @@
  * first of these entries that writes such a row in the replay.
  */
 
-import { isSameData } from '../../../log/codec.ts';
-import type { KeptState, State } from '../../../projections/fold/state/state.ts';
-import { rowsOfPage } from '../../../projections/fold/state/store/page-rows.ts';
-import { pagesOf } from '../../../projections/fold/state/tables/snapshot-pages.ts';
-import { isOpenTable, redactedKey } from '../../../projections/views/table-access.ts';
-import { rootOf, type PageHashes } from '../../storage/snapshots/root.ts';
+import { isSameData } from '#log/codec.ts';
+import type { KeptState, State } from '#state/state.ts';
+import { rowsOfPage } from '#state/store/page-rows.ts';
+import { pagesOf } from '#state/tables/snapshot-pages.ts';
+import { rootOf, type PageHashes } from '#storage/snapshots/root.ts';
+import { isOpenTable, redactedKey } from '#views/table-access.ts';
 import { Fold } from './fold.ts';
 import type { ManifestHead, Recording } from './recording.ts';
 

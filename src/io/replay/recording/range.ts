@@ -4,9 +4,9 @@
  * It reads as little of the log as possible, and nothing to check a range between two times.
  */
 
-import { decodeBatch } from '../../../log/codec.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { timeText } from '../../base/lib/time/time-text.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { decodeBatch } from '#log/codec.ts';
 import { firstTimeIn } from './first-entry.ts';
 import { COMMANDS } from './fold.ts';
 import type { Point, Range } from './point.ts';

@@ -6,10 +6,10 @@
  * decision.
  */
 
-import { fingerprint, labelsFrom, type Labels } from '../../../commands/labels.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import { parseMatchers } from '../../config/matcher-text.ts';
+import { fingerprint, labelsFrom, type Labels } from '#commands/labels.ts';
+import { parseMatchers } from '#config/matcher-text.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import type { Folded } from './fold.ts';
 

@@ -7,10 +7,11 @@
 
 import { stat } from 'node:fs/promises';
 import path from 'node:path';
-import type { SeriesSelection } from '../../../log/by-series/select.ts';
-import { isShadowCluster } from '../../../log/cluster-id.ts';
-import type { ReadModules } from '../../../log/disk.ts';
-import type { LogEntry } from '../../../log/entry.ts';
+import { headOf, type ManifestHead } from '#base/ports/snapshots.ts';
+import type { SeriesSelection } from '#log/by-series/select.ts';
+import { isShadowCluster } from '#log/cluster-id.ts';
+import type { ReadModules } from '#log/disk.ts';
+import type { LogEntry } from '#log/entry.ts';
 import {
   loadEntries,
   readHardState,
@@ -18,24 +19,17 @@ import {
   type LogItem,
   type LogRange,
   type SegmentEntries,
-} from '../../../log/read-log.ts';
-import { seriesReader, type ReadSeries } from '../../../log/read-series.ts';
-import { sortSegments, segmentFileName, withFile } from '../../../log/segment-file.ts';
-import { decodeHeader, HEADER_BYTES } from '../../../log/segment-header.ts';
-import { REDUCERS_MAX } from '../../../projections/fold/state/reducers.ts';
-import type { KeptState } from '../../../projections/fold/state/state.ts';
-import type { TableName } from '../../../projections/fold/state/tables.ts';
-import {
-  stateFrom,
-  type StatePage,
-} from '../../../projections/fold/state/tables/snapshot-pages.ts';
-import { headOf, type ManifestHead } from '../../base/ports/snapshots.ts';
-import { isBackup } from '../../storage/disk/backup-format.ts';
-import {
-  openSnapshotsReadOnly,
-  type ReadOnlySnapshots,
-} from '../../storage/snapshots/read-only.ts';
-import type { PageHashes } from '../../storage/snapshots/root.ts';
+} from '#log/read-log.ts';
+import { seriesReader, type ReadSeries } from '#log/read-series.ts';
+import { sortSegments, segmentFileName, withFile } from '#log/segment-file.ts';
+import { decodeHeader, HEADER_BYTES } from '#log/segment-header.ts';
+import { REDUCERS_MAX } from '#state/reducers.ts';
+import type { KeptState } from '#state/state.ts';
+import type { TableName } from '#state/tables.ts';
+import { stateFrom, type StatePage } from '#state/tables/snapshot-pages.ts';
+import { isBackup } from '#storage/disk/backup-format.ts';
+import { openSnapshotsReadOnly, type ReadOnlySnapshots } from '#storage/snapshots/read-only.ts';
+import type { PageHashes } from '#storage/snapshots/root.ts';
 import type { Journal } from '../journal/files.ts';
 import { BelievedClock } from './believed-clock.ts';
 import { directoriesIn } from './directories.ts';

@@ -6,13 +6,13 @@
  * the recorded entries are still shown. Every unknown part of the range is reported.
  */
 
-import type { Labels } from '../../../commands/labels.ts';
-import type { LogEntry } from '../../../log/entry.ts';
-import type { LogItem } from '../../../log/read-log.ts';
-import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
-import type { Alert, KeptState, State } from '../../../projections/fold/state/state.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import { PageHashes, rootOf } from '../../storage/snapshots/root.ts';
+import type { Labels } from '#commands/labels.ts';
+import type { LogEntry } from '#log/entry.ts';
+import type { LogItem } from '#log/read-log.ts';
+import { INITIAL_STATE } from '#state/initial.ts';
+import type { Alert, KeptState, State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
+import { PageHashes, rootOf } from '#storage/snapshots/root.ts';
 import type { AlertFilter } from '../timeline/alert-filter.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import { Timeline } from '../timeline/timeline.ts';

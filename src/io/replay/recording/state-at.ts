@@ -1,11 +1,11 @@
 /** Computes the state after a given entry, by loading the nearest earlier snapshot and folding from there. */
 
-import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
-import type { KeptState } from '../../../projections/fold/state/state.ts';
-import type { TableName } from '../../../projections/fold/state/tables.ts';
-import { timeText } from '../../base/lib/time/time-text.ts';
-import type { KeptView } from '../../base/ports/node.ts';
-import { PageHashes } from '../../storage/snapshots/root.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import type { KeptView } from '#base/ports/node.ts';
+import { INITIAL_STATE } from '#state/initial.ts';
+import type { KeptState } from '#state/state.ts';
+import type { TableName } from '#state/tables.ts';
+import { PageHashes } from '#storage/snapshots/root.ts';
 import { COMMANDS } from './fold.ts';
 import { isBefore, type Point } from './point.ts';
 import { earliestKnown, entryUpTo } from './range.ts';

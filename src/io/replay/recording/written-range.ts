@@ -5,8 +5,8 @@
  * Users give the times of the wall clock. A returned range is in log time, and is valid in this log. Any other range is rejected with a hint on how to fix it.
  */
 
-import { decodeBatch } from '../../../log/codec.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { decodeBatch } from '#log/codec.ts';
 import type { EntryPosition } from '../journal/chunks.ts';
 import { marksIn } from '../journal/extent.ts';
 import { loadChunks } from '../journal/files.ts';

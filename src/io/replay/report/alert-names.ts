@@ -1,11 +1,11 @@
 /** Names the alerts of a report with the titles that their messages have. */
 
-import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
-import { groupBy } from '../../../projections/fold/state/store/collections.ts';
-import { placeLabels } from '../../base/lib/text/alert-places.ts';
-import { titleAmong } from '../../base/lib/text/alert-title.ts';
-import { countedWithCommas } from '../../base/lib/text/counted.ts';
-import { oneLine } from '../../base/lib/text/message-words.ts';
+import { placeLabels } from '#base/lib/text/alert-places.ts';
+import { titleAmong } from '#base/lib/text/alert-title.ts';
+import { countedWithCommas } from '#base/lib/text/counted.ts';
+import { oneLine } from '#base/lib/text/message-words.ts';
+import { labelPairs, labelValue, type Labels } from '#commands/labels.ts';
+import { groupBy } from '#state/store/collections.ts';
 
 /** Up to this many alerts of one name are listed individually. More are shown as a count. */
 const NAMED_MAX = 2;

@@ -1,9 +1,9 @@
 /** Collects the intervals in which each alert was pending or firing during the range. */
 
-import { fingerprint, labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
-import type { Alert } from '../../../projections/fold/state/state.ts';
-import { entries } from '../../../projections/fold/state/store/table.ts';
-import { headlineOf } from '../../base/lib/text/alert-title.ts';
+import { headlineOf } from '#base/lib/text/alert-title.ts';
+import { fingerprint, labelPairs, labelValue, type Labels } from '#commands/labels.ts';
+import type { Alert } from '#state/state.ts';
+import { entries } from '#state/store/table.ts';
 import type { Moment } from '../reader/question.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 

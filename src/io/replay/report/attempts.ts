@@ -5,7 +5,7 @@
  * get coarser.
  */
 
-import type { FinalOutcome } from '../../../commands/notifications/delivery.ts';
+import type { FinalOutcome } from '#commands/notifications/delivery.ts';
 
 /** `count` events between the times `from` and `to`, in epoch milliseconds. */
 export interface Burst {

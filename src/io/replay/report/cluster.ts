@@ -1,6 +1,6 @@
 /** The report's section on the cluster itself: its outages, its forced recoveries, and the members that came and went. */
 
-import { spanText } from '../../base/lib/time/time-text.ts';
+import { spanText } from '#base/lib/time/time-text.ts';
 import { OUTAGE_REASONS, outageMs } from '../reader/outages.ts';
 import type { Cell, Section } from './blocks.ts';
 import type { SectionContext } from './section-context.ts';

@@ -1,8 +1,8 @@
 /** Collects the alerts of checks that were deferred during the range (docs/internals/adr/0041), and what became of each. */
 
-import { fingerprint, labelsText, type Labels } from '../../../commands/labels.ts';
-import { limitReached } from '../../../projections/fold/alerting/alerts/deferrals.ts';
-import type { AlertLimit } from '../../../projections/fold/state/transitions.ts';
+import { fingerprint, labelsText, type Labels } from '#commands/labels.ts';
+import { limitReached } from '#fold/alerting/alerts/deferrals.ts';
+import type { AlertLimit } from '#state/transitions.ts';
 import { isReload, type HistoryEntry, type Moment } from '../reader/question.ts';
 import type { Span } from './alerts.ts';
 

@@ -3,7 +3,7 @@
  * so that the same file fits a phone and a sheet of paper.
  */
 
-import { html as markup, type Markup } from '../../base/template/markup.ts';
+import { html as markup, type Markup } from '#base/template/markup.ts';
 import type { Bar, Lane, LaneGroup, Mark, MarkTone } from './lanes.ts';
 import { percent } from './percent.ts';
 import type { Tick } from './times.ts';

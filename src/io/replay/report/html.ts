@@ -6,7 +6,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import { html as markup, Markup } from '../../base/template/markup.ts';
+import { html as markup, Markup } from '#base/template/markup.ts';
 import type { Block, Cell, Figure, Section, Sheet, Shares } from './blocks.ts';
 import { lanesMarkup } from './html-lanes.ts';
 import { percent } from './percent.ts';

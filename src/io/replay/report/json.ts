@@ -3,9 +3,9 @@
  * it leaves out.
  */
 
-import { actorText } from '../../../commands/actor.ts';
-import { labelsObject } from '../../../projections/views/views.ts';
-import { timeText } from '../../base/lib/time/time-text.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { actorText } from '#commands/actor.ts';
+import { labelsObject } from '#views/views.ts';
 import { omissionsOf } from './omissions.ts';
 import type { Report } from './report.ts';
 

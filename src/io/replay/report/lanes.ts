@@ -6,11 +6,11 @@
  * merged and counted.
  */
 
-import { labelValue } from '../../../commands/labels.ts';
-import type { LocalTimeIn } from '../../../projections/fold/alerting/muting/muting.ts';
-import { groupBy } from '../../../projections/fold/state/store/collections.ts';
-import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
-import { countedWithCommas } from '../../base/lib/text/counted.ts';
+import { countedWithCommas } from '#base/lib/text/counted.ts';
+import { labelValue } from '#commands/labels.ts';
+import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
+import { groupBy } from '#state/store/collections.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 import type { ReportedAlert, Span } from './alerts.ts';
 import { ReceiverAttempts, type Burst } from './attempts.ts';
 import type { ReportData } from './report-data.ts';

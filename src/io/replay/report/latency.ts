@@ -1,9 +1,9 @@
 /** The report's section on how long the first notification of each alert took, and where the time went. */
 
-import { addToList } from '../../../projections/fold/state/store/collections.ts';
-import { countedWithCommas } from '../../base/lib/text/counted.ts';
-import { spanText } from '../../base/lib/time/time-text.ts';
-import type { Stories } from '../../service/api/stories.ts';
+import { countedWithCommas } from '#base/lib/text/counted.ts';
+import { spanText } from '#base/lib/time/time-text.ts';
+import type { Stories } from '#service/api/stories.ts';
+import { addToList } from '#state/store/collections.ts';
 import { latencyParts, roundedParts, totalMsOf, type LatencyPart } from '../story/latency-parts.ts';
 import type { Cell, Section } from './blocks.ts';
 import type { ReportedNotification } from './notifications.ts';

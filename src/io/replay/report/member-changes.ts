@@ -1,6 +1,6 @@
 /** Words the audit records about members that came and went. */
 
-import { actorName } from '../../service/queries/wording/sentences.ts';
+import { actorName } from '#service/queries/wording/sentences.ts';
 import { detailText, type EventOf } from '../timeline/timeline-event.ts';
 
 export type MemberChange = Pick<EventOf<'admin'>, 'action' | 'at' | 'index' | 'subject'> & {

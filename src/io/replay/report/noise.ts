@@ -1,8 +1,8 @@
 /** The report's section on the noisiest alerts: alerts that fired repeatedly, or that caused needless notifications. */
 
-import { countedWithCommas, withCommas } from '../../base/lib/text/counted.ts';
-import { durationText } from '../../base/lib/time/durations.ts';
-import { spanText } from '../../base/lib/time/time-text.ts';
+import { countedWithCommas, withCommas } from '#base/lib/text/counted.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { spanText } from '#base/lib/time/time-text.ts';
 import type { Section } from './blocks.ts';
 import type { SectionContext } from './section-context.ts';
 

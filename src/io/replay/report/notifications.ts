@@ -5,14 +5,14 @@
  * While a receiver is down, its group makes a new decision at every tick. These decisions count as one waiting message.
  */
 
-import { BUNDLE } from '../../../commands/notifications/decisions.ts';
-import { isReceiverStatus } from '../../../commands/notifications/delivery.ts';
-import type { AlertingState } from '../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
-import { entries } from '../../../projections/fold/state/store/table.ts';
-import type { Unrecovered } from '../../service/api/stories.ts';
-import { unrecoveredIn } from '../../service/queries/wording/endings.ts';
-import { integrationName } from '../../service/queries/wording/names.ts';
+import { BUNDLE } from '#commands/notifications/decisions.ts';
+import { isReceiverStatus } from '#commands/notifications/delivery.ts';
+import type { Unrecovered } from '#service/api/stories.ts';
+import { unrecoveredIn } from '#service/queries/wording/endings.ts';
+import { integrationName } from '#service/queries/wording/names.ts';
+import type { AlertingState } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { entries } from '#state/store/table.ts';
 import { Deliveries, WAITING, type Delivery } from '../messages/deliveries.ts';
 import { isRepeat, type Message } from '../messages/message.ts';
 import { GIVEN_UP } from '../timeline/events/notifications.ts';

@@ -1,6 +1,6 @@
 /** Says what a report leaves out in every format, because one of its lists has reached its limit. */
 
-import { countedWithCommas } from '../../base/lib/text/counted.ts';
+import { countedWithCommas } from '#base/lib/text/counted.ts';
 import { leftOutSentences } from '../journal/left-out-breaches.ts';
 import type { Report } from './report.ts';
 

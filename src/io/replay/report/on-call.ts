@@ -1,6 +1,6 @@
 /** Collects the acknowledgements and escalation steps of a range, in order. */
 
-import type { Notification } from '../../../projections/fold/state/state.ts';
+import type { Notification } from '#state/state.ts';
 import { onCallText, type OnCallEvent } from '../story/escalation-trail.ts';
 
 /** A row of the report's on-call table. These fields appear unchanged in the JSON document. */

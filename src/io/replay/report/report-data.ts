@@ -5,18 +5,15 @@
  * result. Every list has a limit.
  */
 
-import { actorText } from '../../../commands/actor.ts';
-import type { ApplyConfig, TimeInterval } from '../../../commands/config/config.ts';
-import { matcherText } from '../../../commands/matchers.ts';
-import {
-  intervalHolds,
-  type LocalTimeIn,
-} from '../../../projections/fold/alerting/muting/muting.ts';
-import { silenceStatus } from '../../../projections/fold/alerting/muting/silences.ts';
-import type { AppliedConfig, AlertingState } from '../../../projections/fold/state/state.ts';
-import { entries, get } from '../../../projections/fold/state/store/table.ts';
-import { logTimeOf } from '../../../projections/fold/state/time/client-time.ts';
-import { MINUTE_MS } from '../../base/lib/time/durations.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
+import { actorText } from '#commands/actor.ts';
+import type { ApplyConfig, TimeInterval } from '#commands/config/config.ts';
+import { matcherText } from '#commands/matchers.ts';
+import { intervalHolds, type LocalTimeIn } from '#fold/alerting/muting/muting.ts';
+import { silenceStatus } from '#fold/alerting/muting/silences.ts';
+import type { AppliedConfig, AlertingState } from '#state/state.ts';
+import { entries, get } from '#state/store/table.ts';
+import { logTimeOf } from '#state/time/client-time.ts';
 import { isReload, type HistoryEntry, type Moment } from '../reader/question.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 import { ReportedAlerts, type Span } from './alerts.ts';

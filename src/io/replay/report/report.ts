@@ -6,10 +6,10 @@
  */
 
 import { createTwoFilesPatch } from 'diff';
-import type { LocalTimeIn } from '../../../projections/fold/alerting/muting/muting.ts';
-import type { Outage } from '../../service/api/common-schemas.ts';
-import type { Stories } from '../../service/api/stories.ts';
-import { PageHashes, rootOf } from '../../storage/snapshots/root.ts';
+import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
+import type { Outage } from '#service/api/common-schemas.ts';
+import type { Stories } from '#service/api/stories.ts';
+import { PageHashes, rootOf } from '#storage/snapshots/root.ts';
 import { Noise, type NoiseRow } from '../noise.ts';
 import { STORY_SECTIONS, STORY_TABLES } from '../reader/question.ts';
 import { HistoryReader } from '../reader/reader.ts';

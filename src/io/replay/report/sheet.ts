@@ -1,11 +1,11 @@
 /** Arranges the results of a report as tables and sentences, the most important first. */
 
-import { causeFrom } from '../../../commands/notifications/causes.ts';
-import { addToList } from '../../../projections/fold/state/store/collections.ts';
-import { countedWithCommas, withCommas } from '../../base/lib/text/counted.ts';
-import { evaluationLines } from '../../base/lib/text/evaluation-text.ts';
-import { spanText, timeTextIn } from '../../base/lib/time/time-text.ts';
-import { reasonWithoutRecovery } from '../../service/queries/wording/endings.ts';
+import { countedWithCommas, withCommas } from '#base/lib/text/counted.ts';
+import { evaluationLines } from '#base/lib/text/evaluation-text.ts';
+import { spanText, timeTextIn } from '#base/lib/time/time-text.ts';
+import { causeFrom } from '#commands/notifications/causes.ts';
+import { reasonWithoutRecovery } from '#service/queries/wording/endings.ts';
+import { addToList } from '#state/store/collections.ts';
 import { outageMs } from '../reader/outages.ts';
 import { withOutageInWords } from '../story/outage-lines.ts';
 import { needsCount } from '../story/story-text.ts';

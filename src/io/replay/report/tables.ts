@@ -1,6 +1,6 @@
 /** Builds the tables of a report, and the sentence that stands for a table without rows. */
 
-import { countedWithCommas, withCommas } from '../../base/lib/text/counted.ts';
+import { countedWithCommas, withCommas } from '#base/lib/text/counted.ts';
 import type { Block, Cell } from './blocks.ts';
 import type { Report } from './report.ts';
 

@@ -3,7 +3,7 @@
  * lies within one day.
  */
 
-import { timeTextIn } from '../../base/lib/time/time-text.ts';
+import { timeTextIn } from '#base/lib/time/time-text.ts';
 
 export class ReportTimes {
   /** The IANA time zone in which times are shown; null means UTC. */

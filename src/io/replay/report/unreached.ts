@@ -1,13 +1,13 @@
 /** Collects the periods in which an alert fired and reached nobody, by the rule of the banner and of `tocsin status`. */
 
-import type { LocalTimeIn } from '../../../projections/fold/alerting/muting/muting.ts';
-import type { AlertingState } from '../../../projections/fold/state/state.ts';
-import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../projections/fold/state/store/table.ts';
-import { isFiring } from '../../../projections/views/views.ts';
-import { countedWithCommas } from '../../base/lib/text/counted.ts';
-import { unreachedText } from '../../base/lib/text/failure-text.ts';
-import { findingJson, ReachFinder } from '../../service/queries/alerts/reach.ts';
+import { countedWithCommas } from '#base/lib/text/counted.ts';
+import { unreachedText } from '#base/lib/text/failure-text.ts';
+import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
+import { findingJson, ReachFinder } from '#service/queries/alerts/reach.ts';
+import type { AlertingState } from '#state/state.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
+import { isFiring } from '#views/views.ts';
 import { isReload, type HistoryEntry } from '../reader/question.ts';
 import type { AlertNames } from './alert-names.ts';
 import type { Span } from './alerts.ts';

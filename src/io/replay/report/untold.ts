@@ -1,8 +1,8 @@
 /** Collects the alerts that a receiver never heard of, because they had resolved before their first notification. */
 
-import type { AlertingState } from '../../../projections/fold/state/state.ts';
-import { countedWithCommas } from '../../base/lib/text/counted.ts';
-import { integrationName, readableReason } from '../../service/queries/wording/names.ts';
+import { countedWithCommas } from '#base/lib/text/counted.ts';
+import { integrationName, readableReason } from '#service/queries/wording/names.ts';
+import type { AlertingState } from '#state/state.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import type { AlertNames } from './alert-names.ts';
 import { ALERTS_MAX } from './alerts.ts';

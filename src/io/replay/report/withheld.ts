@@ -3,12 +3,12 @@
  * the first tick at which the cause applied to the last.
  */
 
-import { routeOfGroup } from '../../../projections/fold/state/match/routing.ts';
-import type { AlertingState } from '../../../projections/fold/state/state.ts';
-import { addToList } from '../../../projections/fold/state/store/collections.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import { ON_CALL_REASONS } from '../../service/queries/why-not/blocker.ts';
-import { causeName, integrationName } from '../../service/queries/wording/names.ts';
+import { ON_CALL_REASONS } from '#service/queries/why-not/blocker.ts';
+import { causeName, integrationName } from '#service/queries/wording/names.ts';
+import { routeOfGroup } from '#state/match/routing.ts';
+import type { AlertingState } from '#state/state.ts';
+import { addToList } from '#state/store/collections.ts';
+import { get } from '#state/store/table.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 
 type Decision = Extract<TimelineEvent, { readonly what: 'notify' | 'withhold' }>;

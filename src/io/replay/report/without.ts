@@ -6,8 +6,8 @@
  * depend on where a store begins.
  */
 
-import type { LocalTimeIn } from '../../../projections/fold/alerting/muting/muting.ts';
-import { fileCommandOf } from '../../../projections/fold/state/config/lists.ts';
+import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
+import { fileCommandOf } from '#state/config/lists.ts';
 import { earliestKnown } from '../recording/range.ts';
 import type { Recording } from '../recording/recording.ts';
 import { stateAt } from '../recording/state-at.ts';

@@ -1,7 +1,7 @@
 /** Reads the incidents, pages and flaps of both periods of a review in one pass, and gives them their latest names and teams. */
 
-import { labelValue } from '../../../commands/labels.ts';
-import type { AlertingState } from '../../../projections/fold/state/state.ts';
+import { labelValue } from '#commands/labels.ts';
+import type { AlertingState } from '#state/state.ts';
 import { answerOf, durationMsOf, isTestPage, type Incident } from '../incidents/incident.ts';
 import { readIncidents } from '../incidents/read.ts';
 import type { SentPage } from '../incidents/sent-pages.ts';

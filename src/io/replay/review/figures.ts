@@ -1,8 +1,6 @@
 /** Counts the figures of a review from incidents, pages and shifts. It reads nothing, and knows no clock. */
 
-import { groupBy } from '../../../projections/fold/state/store/collections.ts';
-import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
-import type { Outage } from '../../service/api/common-schemas.ts';
+import type { Outage } from '#service/api/common-schemas.ts';
 import type {
   AlertFigures,
   Compared,
@@ -11,7 +9,9 @@ import type {
   Review,
   ReviewPeriod,
   Totals,
-} from '../../service/api/review.ts';
+} from '#service/api/review.ts';
+import { groupBy } from '#state/store/collections.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 import type { answerOf } from '../incidents/incident.ts';
 import type { NoiseRow } from '../noise.ts';
 import type { Period } from '../shifts/served-shifts.ts';

@@ -1,8 +1,8 @@
 /** Turns the pages of people into interruptions, and finds the local hour of each interruption. */
 
-import { groupBy } from '../../../projections/fold/state/store/collections.ts';
-import { MINUTE_MS } from '../../base/lib/time/durations.ts';
-import { localTimeIn } from '../../base/lib/time/zone.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import { groupBy } from '#state/store/collections.ts';
 
 /** A page that was delivered, or that may have been delivered. */
 export interface CountedPage {

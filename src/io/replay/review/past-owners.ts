@@ -5,11 +5,11 @@
  * definition had no team, or that team no longer exists, its present team counts. So a new or renamed team finds its past.
  */
 
-import { teamOf } from '../../../projections/fold/admin/definitions/teams.ts';
-import { directoryOf } from '../../../projections/fold/alerting/on-call/directory.ts';
-import type { AlertingState } from '../../../projections/fold/state/state.ts';
-import { isSameList } from '../../../projections/fold/state/store/collections.ts';
-import { teamOfPaged } from '../../service/queries/alerts/alert-teams.ts';
+import { teamOf } from '#fold/admin/definitions/teams.ts';
+import { directoryOf } from '#fold/alerting/on-call/directory.ts';
+import { teamOfPaged } from '#service/queries/alerts/alert-teams.ts';
+import type { AlertingState } from '#state/state.ts';
+import { isSameList } from '#state/store/collections.ts';
 import type { EntryPosition } from '../journal/chunks.ts';
 import type { NameChanges } from '../shifts/name-changes.ts';
 import type { Period } from '../shifts/served-shifts.ts';

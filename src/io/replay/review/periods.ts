@@ -1,7 +1,7 @@
 /** The calendar of a review: the period before a period, the days of a period, and lengths of overlapping times. */
 
-import { DAY_MS } from '../../base/lib/time/durations.ts';
-import { offsetAt, startOfDay } from '../../base/lib/time/zone.ts';
+import { DAY_MS } from '#base/lib/time/durations.ts';
+import { offsetAt, startOfDay } from '#base/lib/time/zone.ts';
 import type { Period } from '../shifts/served-shifts.ts';
 
 /**

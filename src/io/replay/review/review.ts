@@ -3,10 +3,10 @@
  * the incidents and pages, and passes these facts to `figures.ts`.
  */
 
-import type { AlertingState } from '../../../projections/fold/state/state.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { DAY_MS, MINUTE_MS } from '../../base/lib/time/durations.ts';
-import type { Review } from '../../service/api/review.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { DAY_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import type { Review } from '#service/api/review.ts';
+import type { AlertingState } from '#state/state.ts';
 import { journalOf } from '../reader/plan.ts';
 import type { Question } from '../reader/question.ts';
 import { HistoryReader } from '../reader/reader.ts';

@@ -3,10 +3,10 @@
  * in one cell. CSV has a column for each, with plain numbers.
  */
 
-import { csvHead, csvLine } from '../../base/lib/text/csv.ts';
-import { durationText, HOUR_MS, SECOND_MS } from '../../base/lib/time/durations.ts';
-import { spanText } from '../../base/lib/time/time-text.ts';
-import { WEEKDAYS } from '../../base/lib/time/weekdays.ts';
+import { csvHead, csvLine } from '#base/lib/text/csv.ts';
+import { durationText, HOUR_MS, SECOND_MS } from '#base/lib/time/durations.ts';
+import { spanText } from '#base/lib/time/time-text.ts';
+import { WEEKDAYS } from '#base/lib/time/weekdays.ts';
 import type {
   AlertFigures,
   Compared,
@@ -14,7 +14,7 @@ import type {
   Review,
   ReviewTable,
   Totals,
-} from '../../service/api/review.ts';
+} from '#service/api/review.ts';
 
 /** The cells of a table. The first row has the titles. */
 export type Cells = readonly (readonly string[])[];

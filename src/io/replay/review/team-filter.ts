@@ -3,7 +3,7 @@
  * teams of its policies, and a page belongs to the team of the policy that sent it.
  */
 
-import { good, type Parsed } from '../../base/lib/parsed.ts';
+import { good, type Parsed } from '#base/lib/parsed.ts';
 import { journalOf } from '../reader/plan.ts';
 import type { Question } from '../reader/question.ts';
 import { HistoryReader } from '../reader/reader.ts';

@@ -3,18 +3,18 @@
  * time intervals that were in force at that instant, so no later edit changes the answer.
  */
 
-import type { Config } from '../../../commands/config/config.ts';
-import { storedIn } from '../../../projections/fold/alerting/on-call/schedules/overrides.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import type { Config } from '#commands/config/config.ts';
+import { storedIn } from '#fold/alerting/on-call/schedules/overrides.ts';
 import {
   isSameShift,
   partsOf,
   rosterOf,
   SEARCHED_PARTS_MAX,
   type Shift,
-} from '../../../projections/fold/alerting/on-call/schedules/shifts.ts';
-import type { AlertingState } from '../../../projections/fold/state/state.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { localTimeIn } from '../../base/lib/time/zone.ts';
+} from '#fold/alerting/on-call/schedules/shifts.ts';
+import type { AlertingState } from '#state/state.ts';
 import { journalOf } from '../reader/plan.ts';
 import type { Question } from '../reader/question.ts';
 import { HistoryReader } from '../reader/reader.ts';

@@ -3,16 +3,16 @@
  * say so, because that is neither a new problem nor a recovery.
  */
 
-import type { Config } from '../../../commands/config/config.ts';
-import { isShortOfRecover } from '../../../projections/fold/state/match/checks.ts';
-import type { AlertingState } from '../../../projections/fold/state/state.ts';
-import type { AlertLimit } from '../../../projections/fold/state/transitions.ts';
-import { checkOfAlert, levelsOf } from '../../../projections/views/conditions/check-of-alert.ts';
-import { timeText } from '../../base/lib/time/time-text.ts';
-import { comparedValueText, thresholdText } from '../../service/queries/checks/formula-text.ts';
-import { unrecoveredIn } from '../../service/queries/wording/endings.ts';
-import { alertsText } from '../../service/queries/wording/names.ts';
-import { actionSentence, firedSentence, worded } from '../../service/queries/wording/sentences.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import type { Config } from '#commands/config/config.ts';
+import { comparedValueText, thresholdText } from '#service/queries/checks/formula-text.ts';
+import { unrecoveredIn } from '#service/queries/wording/endings.ts';
+import { alertsText } from '#service/queries/wording/names.ts';
+import { actionSentence, firedSentence, worded } from '#service/queries/wording/sentences.ts';
+import { isShortOfRecover } from '#state/match/checks.ts';
+import type { AlertingState } from '#state/state.ts';
+import type { AlertLimit } from '#state/transitions.ts';
+import { checkOfAlert, levelsOf } from '#views/conditions/check-of-alert.ts';
 import { causeText } from '../timeline/events/alerts.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import { EDIT_KEY, type LineContent } from './story-lines.ts';

@@ -4,22 +4,16 @@
  * The input is the events of the timeline in order, each with the state after the event.
  */
 
-import { SOURCE_KINDS } from '../../../commands/config/kinds.ts';
-import { labelPairs, type Labels } from '../../../commands/labels.ts';
-import { valueOf } from '../../../projections/fold/alerting/alerts/values.ts';
-import { routesOfLabels, routingOf } from '../../../projections/fold/state/match/routing.ts';
-import type { AlertingState } from '../../../projections/fold/state/state.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import { GAP_MS } from '../../../projections/fold/state/time/gaps.ts';
-import { checkOfAlert } from '../../../projections/views/conditions/check-of-alert.ts';
-import type { WaitingAlert } from '../../../projections/views/sources/source.ts';
-import { isOfIntake } from '../../base/lib/text/alert-places.ts';
-import { timeOrNull, timeText } from '../../base/lib/time/time-text.ts';
-import { alertTexts } from '../../base/template/alert-texts.ts';
-import type { Story } from '../../service/api/stories.ts';
-import { mutedBlocker } from '../../service/queries/why-not/blocker.ts';
-import { replacementOf, type Replacement } from '../../service/queries/why-not/replacement.ts';
-import { unrecoveredIn } from '../../service/queries/wording/endings.ts';
+import { isOfIntake } from '#base/lib/text/alert-places.ts';
+import { timeOrNull, timeText } from '#base/lib/time/time-text.ts';
+import { alertTexts } from '#base/template/alert-texts.ts';
+import { SOURCE_KINDS } from '#commands/config/kinds.ts';
+import { labelPairs, type Labels } from '#commands/labels.ts';
+import { valueOf } from '#fold/alerting/alerts/values.ts';
+import type { Story } from '#service/api/stories.ts';
+import { mutedBlocker } from '#service/queries/why-not/blocker.ts';
+import { replacementOf, type Replacement } from '#service/queries/why-not/replacement.ts';
+import { unrecoveredIn } from '#service/queries/wording/endings.ts';
 import {
   mutedPhrase,
   causeName,
@@ -27,9 +21,15 @@ import {
   reasonText,
   receiverOf,
   roundedSpan,
-} from '../../service/queries/wording/names.ts';
-import { recipientWords } from '../../service/queries/wording/sentences.ts';
-import { deferredText } from '../../service/queries/wording/waiting.ts';
+} from '#service/queries/wording/names.ts';
+import { recipientWords } from '#service/queries/wording/sentences.ts';
+import { deferredText } from '#service/queries/wording/waiting.ts';
+import { routesOfLabels, routingOf } from '#state/match/routing.ts';
+import type { AlertingState } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
+import { GAP_MS } from '#state/time/gaps.ts';
+import { checkOfAlert } from '#views/conditions/check-of-alert.ts';
+import type { WaitingAlert } from '#views/sources/source.ts';
 import { breachWords, readingText } from '../checks/breach-words.ts';
 import { droppedText } from '../timeline/events/alerts.ts';
 import { joinsCatchAll } from '../timeline/events/on-call.ts';

@@ -1,15 +1,15 @@
 /** Selects the changes of definitions that belong in the history of an alert. */
 
-import { singular, SOURCE_KINDS } from '../../../commands/config/definitions.ts';
-import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
-import { fingerprint, labelValue, type Labels } from '../../../commands/labels.ts';
-import { peopleInRotations } from '../../../commands/on-call/schedules.ts';
-import { directoryOf } from '../../../projections/fold/alerting/on-call/directory.ts';
-import { hasRule } from '../../../projections/fold/state/fold-rules.ts';
-import { routesOfLabels, routingOf } from '../../../projections/fold/state/match/routing.ts';
-import type { AlertingState } from '../../../projections/fold/state/state.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import { bySuffix } from '../../service/queries/wording/sentences.ts';
+import { singular, SOURCE_KINDS } from '#commands/config/definitions.ts';
+import { INTAKE_LABEL } from '#commands/input/intakes.ts';
+import { fingerprint, labelValue, type Labels } from '#commands/labels.ts';
+import { peopleInRotations } from '#commands/on-call/schedules.ts';
+import { directoryOf } from '#fold/alerting/on-call/directory.ts';
+import { bySuffix } from '#service/queries/wording/sentences.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { routesOfLabels, routingOf } from '#state/match/routing.ts';
+import type { AlertingState } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import { actorSuffix } from '../timeline/event-fields.ts';
 import { detailText, type EventOf } from '../timeline/timeline-event.ts';
 import type { LineContent } from './story-lines.ts';

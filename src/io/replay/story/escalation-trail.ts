@@ -3,26 +3,22 @@
  * explains why a person was not reached.
  */
 
-import type { Config, Route } from '../../../commands/config/config.ts';
-import { escalatesIn } from '../../../projections/fold/alerting/on-call/directory.ts';
-import {
-  newKey,
-  newName,
-  type Pairing,
-} from '../../../projections/fold/alerting/reload/pairing.ts';
-import { routingOf } from '../../../projections/fold/state/match/routing.ts';
-import type { AlertingState } from '../../../projections/fold/state/state.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import type { Blocker } from '../../service/queries/why-not/blocker.ts';
+import type { Config, Route } from '#commands/config/config.ts';
+import { escalatesIn } from '#fold/alerting/on-call/directory.ts';
+import { newKey, newName, type Pairing } from '#fold/alerting/reload/pairing.ts';
+import type { Blocker } from '#service/queries/why-not/blocker.ts';
 import {
   reachedOf,
   unnamedBlocker,
   unreachedBlocker,
   type EscalationProgress,
   type Reached,
-} from '../../service/queries/why-not/unreached.ts';
-import { receiverOf, stepName } from '../../service/queries/wording/names.ts';
-import { ackEndSentence, noteWords, worded } from '../../service/queries/wording/sentences.ts';
+} from '#service/queries/why-not/unreached.ts';
+import { receiverOf, stepName } from '#service/queries/wording/names.ts';
+import { ackEndSentence, noteWords, worded } from '#service/queries/wording/sentences.ts';
+import { routingOf } from '#state/match/routing.ts';
+import type { AlertingState } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import {
   movedText,
   pausedText,

@@ -1,24 +1,20 @@
 /** Answers `tocsin explain` and the history API: the histories of the alerts that a query selects. */
 
-import { labelsFrom } from '../../../commands/labels.ts';
-import type { Matcher } from '../../../commands/matchers.ts';
-import { intakeOriginOf } from '../../../projections/fold/alerting/life-cycle/shared-alerts.ts';
-import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import { RETURN_MS } from '../../../projections/fold/state/time/gaps.ts';
-import { NoDataFinder } from '../../../projections/views/census/no-data.ts';
-import type { StateView } from '../../../projections/views/sources/source.ts';
-import { timeOrNull, timeText } from '../../base/lib/time/time-text.ts';
-import type { Stories, Story } from '../../service/api/stories.ts';
-import { explainedChecks } from '../../service/queries/explain/explained-checks.ts';
-import {
-  askedSeries,
-  hintOf,
-  seriesLines,
-} from '../../service/queries/explain/explained-series.ts';
-import { intakeAlertText } from '../../service/queries/explain/intakes.ts';
+import { timeOrNull, timeText } from '#base/lib/time/time-text.ts';
+import { labelsFrom } from '#commands/labels.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { intakeOriginOf } from '#fold/alerting/life-cycle/shared-alerts.ts';
+import type { Stories, Story } from '#service/api/stories.ts';
+import { explainedChecks } from '#service/queries/explain/explained-checks.ts';
+import { askedSeries, hintOf, seriesLines } from '#service/queries/explain/explained-series.ts';
+import { intakeAlertText } from '#service/queries/explain/intakes.ts';
+import { INITIAL_STATE } from '#state/initial.ts';
+import type { State } from '#state/state.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import { RETURN_MS } from '#state/time/gaps.ts';
+import { NoDataFinder } from '#views/census/no-data.ts';
+import type { StateView } from '#views/sources/source.ts';
 import { valuesOf } from '../journal/annexes.ts';
 import { STORY_SECTIONS, STORY_TABLES, type Moment, type Question } from '../reader/question.ts';
 import { HistoryReader } from '../reader/reader.ts';

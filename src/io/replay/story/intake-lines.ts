@@ -1,7 +1,7 @@
 /** Writes the lines of a history for the events of an intake that neither fire nor end the alert. */
 
-import { isWarning } from '../../base/lib/text/refusal-text.ts';
-import { effectText } from '../../service/queries/explain/intakes.ts';
+import { isWarning } from '#base/lib/text/refusal-text.ts';
+import { effectText } from '#service/queries/explain/intakes.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import type { LineContent } from './story-lines.ts';
 

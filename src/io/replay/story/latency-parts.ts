@@ -1,6 +1,6 @@
 /** Names the parts of the delay of a first notification, for `explain` and for reports. */
 
-import type { StoryLine } from '../../service/api/stories.ts';
+import type { StoryLine } from '#service/api/stories.ts';
 
 export interface LatencyPart {
   readonly name: string;

@@ -1,8 +1,8 @@
 /** Merges the lines of a history that say the same into one line, with a count and the first and last time. */
 
-import { counted } from '../../base/lib/text/counted.ts';
-import type { StoryLine } from '../../service/api/stories.ts';
-import { roundedSpan } from '../../service/queries/wording/names.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import type { StoryLine } from '#service/api/stories.ts';
+import { roundedSpan } from '#service/queries/wording/names.ts';
 
 export type Mergeable = Pick<
   StoryLine,

@@ -1,9 +1,9 @@
 /** Names the outages that may have delayed an alert in the history of that alert. */
 
-import { RETURN_MS } from '../../../projections/fold/state/time/gaps.ts';
-import { spanText } from '../../base/lib/time/time-text.ts';
-import type { Outage } from '../../service/api/common-schemas.ts';
-import type { Story, StoryLine } from '../../service/api/stories.ts';
+import { spanText } from '#base/lib/time/time-text.ts';
+import type { Outage } from '#service/api/common-schemas.ts';
+import type { Story, StoryLine } from '#service/api/stories.ts';
+import { RETURN_MS } from '#state/time/gaps.ts';
 import { outageMs, outageText } from '../reader/outages.ts';
 
 /**

@@ -1,35 +1,30 @@
 /** Tracks how far an alert has come towards one integration during one episode. */
 
-import { ACK_ENDED } from '../../../commands/notifications/decisions.ts';
-import { isReceiverStatus } from '../../../commands/notifications/delivery.ts';
-import { isUnconfirmedAlert } from '../../../projections/fold/alerting/notifications/followed.ts';
-import { isQuiet, isSilent } from '../../../projections/fold/alerting/on-call/urgency.ts';
-import {
-  configOf,
-  integrationsOf,
-  routesOfAlert,
-  routingOf,
-} from '../../../projections/fold/state/match/routing.ts';
-import type { Alert, AlertingState, Notification } from '../../../projections/fold/state/state.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { firstObstacleWords } from '../../base/lib/text/obstacle-text.ts';
-import type { Unrecovered } from '../../service/api/stories.ts';
-import { BLOCKING_REASONS, withheldBlocker } from '../../service/queries/why-not/blocker.ts';
-import { reasonWithoutRecovery, unrecoveredIn } from '../../service/queries/wording/endings.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { firstObstacleWords } from '#base/lib/text/obstacle-text.ts';
+import { ACK_ENDED } from '#commands/notifications/decisions.ts';
+import { isReceiverStatus } from '#commands/notifications/delivery.ts';
+import { isUnconfirmedAlert } from '#fold/alerting/notifications/followed.ts';
+import { isQuiet, isSilent } from '#fold/alerting/on-call/urgency.ts';
+import type { Unrecovered } from '#service/api/stories.ts';
+import { BLOCKING_REASONS, withheldBlocker } from '#service/queries/why-not/blocker.ts';
+import { reasonWithoutRecovery, unrecoveredIn } from '#service/queries/wording/endings.ts';
 import {
   integrationName,
   readableReason,
   receiverOf,
   roundedSpan,
-} from '../../service/queries/wording/names.ts';
+} from '#service/queries/wording/names.ts';
 import {
   deliverySentence,
   recipientWords,
   worded,
   type DeliveryKind,
   type Recipient,
-} from '../../service/queries/wording/sentences.ts';
+} from '#service/queries/wording/sentences.ts';
+import { configOf, integrationsOf, routesOfAlert, routingOf } from '#state/match/routing.ts';
+import type { Alert, AlertingState, Notification } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 import type { StageClock } from './stage-clock.ts';
 import { UNSHOWN_KEY, type Line, type LineContent, type StoryLines } from './story-lines.ts';

@@ -3,16 +3,11 @@
  * time, while `--why-not` matches lines by the latest name.
  */
 
-import { integrationKey, type Config } from '../../../commands/config/config.ts';
-import {
-  newKey,
-  newName,
-  NOTHING_CHANGED,
-  type Pairing,
-} from '../../../projections/fold/alerting/reload/pairing.ts';
-import { integrationsOf, routingOf } from '../../../projections/fold/state/match/routing.ts';
-import type { AlertingState } from '../../../projections/fold/state/state.ts';
-import { integrationName, receiverOf } from '../../service/queries/wording/names.ts';
+import { integrationKey, type Config } from '#commands/config/config.ts';
+import { newKey, newName, NOTHING_CHANGED, type Pairing } from '#fold/alerting/reload/pairing.ts';
+import { integrationName, receiverOf } from '#service/queries/wording/names.ts';
+import { integrationsOf, routingOf } from '#state/match/routing.ts';
+import type { AlertingState } from '#state/state.ts';
 import type { Annex } from '../journal/annexes.ts';
 import type { HistoryEntry } from '../reader/question.ts';
 import type { EscalationTrail } from './escalation-trail.ts';

@@ -1,7 +1,7 @@
 /** Measures how long an alert waits in each stage on its way to a receiver. The alert is in one stage at a time. */
 
-import { GAP_MS } from '../../../projections/fold/state/time/gaps.ts';
-import type { Latency, StoryLine } from '../../service/api/stories.ts';
+import type { Latency, StoryLine } from '#service/api/stories.ts';
+import { GAP_MS } from '#state/time/gaps.ts';
 
 /** In the stage `group`, the alert fires and no notification has been decided. The alert may be muted meanwhile. */
 export type Stage = 'for' | 'deferred' | 'group' | 'routing' | 'queue' | 'receiver';

@@ -1,17 +1,17 @@
 /** Collects the histories (stories) of the selected alerts from the events of a range, for `explain` and for reports. */
 
-import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
-import { fingerprint, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
-import { isNotice } from '../../../commands/notifications/decisions.ts';
-import { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
-import { limitReached } from '../../../projections/fold/alerting/alerts/deferrals.ts';
-import { openAlertKey } from '../../../projections/fold/state/config/intakes.ts';
-import type { AlertingState } from '../../../projections/fold/state/state.ts';
-import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import { timeText } from '../../base/lib/time/time-text.ts';
-import { localTimeIn } from '../../base/lib/time/zone.ts';
-import type { Stories, Story } from '../../service/api/stories.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import { INTAKE_LABEL } from '#commands/input/intakes.ts';
+import { fingerprint, labelsText, labelValue, type Labels } from '#commands/labels.ts';
+import { isNotice } from '#commands/notifications/decisions.ts';
+import { Suppressions } from '#decisions/suppressors/suppressions.ts';
+import { limitReached } from '#fold/alerting/alerts/deferrals.ts';
+import type { Stories, Story } from '#service/api/stories.ts';
+import { openAlertKey } from '#state/config/intakes.ts';
+import type { AlertingState } from '#state/state.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 import { breachEventOf } from '../journal/annexes.ts';
 import type { HistoryEntry, Moment } from '../reader/question.ts';
 import type { HistoryReader } from '../reader/reader.ts';

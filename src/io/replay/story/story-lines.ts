@@ -4,9 +4,9 @@
  * When there are {@link LINES_MAX} lines, lines that say the same are merged, which bounds the memory.
  */
 
-import { timeText } from '../../base/lib/time/time-text.ts';
-import type { StoryLine } from '../../service/api/stories.ts';
-import type { Blocker } from '../../service/queries/why-not/blocker.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import type { StoryLine } from '#service/api/stories.ts';
+import type { Blocker } from '#service/queries/why-not/blocker.ts';
 import { flapWords, mergeLines } from './merged-lines.ts';
 import { foldLines, TURNS } from './shorten.ts';
 import type { Delay } from './stage-clock.ts';

@@ -3,17 +3,17 @@
  * where the time went.
  */
 
-import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
-import { labelsFrom } from '../../../commands/labels.ts';
-import { alertTitle } from '../../base/lib/text/alert-title.ts';
-import { printable } from '../../base/lib/text/characters.ts';
-import { evaluationLines } from '../../base/lib/text/evaluation-text.ts';
-import { isNamedBySummary } from '../../base/lib/text/intake-text.ts';
-import { withoutStatusTag } from '../../base/lib/text/status-tag.ts';
-import { spanText, timeTextIn } from '../../base/lib/time/time-text.ts';
-import type { Stories, Story, StoryLine } from '../../service/api/stories.ts';
-import { alertName } from '../../service/queries/wording/names.ts';
-import { breachText } from '../../service/queries/wording/waiting.ts';
+import { alertTitle } from '#base/lib/text/alert-title.ts';
+import { printable } from '#base/lib/text/characters.ts';
+import { evaluationLines } from '#base/lib/text/evaluation-text.ts';
+import { isNamedBySummary } from '#base/lib/text/intake-text.ts';
+import { withoutStatusTag } from '#base/lib/text/status-tag.ts';
+import { spanText, timeTextIn } from '#base/lib/time/time-text.ts';
+import { INTAKE_LABEL } from '#commands/input/intakes.ts';
+import { labelsFrom } from '#commands/labels.ts';
+import type { Stories, Story, StoryLine } from '#service/api/stories.ts';
+import { alertName } from '#service/queries/wording/names.ts';
+import { breachText } from '#service/queries/wording/waiting.ts';
 import { replacedText } from './alert-lines.ts';
 import { latencyParts, roundedParts, totalMsOf } from './latency-parts.ts';
 import { withOutageInWords } from './outage-lines.ts';

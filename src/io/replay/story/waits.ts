@@ -5,22 +5,17 @@
  * Decisions alone do not show that. They happen only at the ticks of a group, and muting begins and ends between ticks.
  */
 
-import type { Labels } from '../../../commands/labels.ts';
-import { causeFrom } from '../../../commands/notifications/causes.ts';
-import { mutingIntervalsOf } from '../../../projections/fold/alerting/muting/muting.ts';
-import { matchesAll } from '../../../projections/fold/state/match/matching.ts';
-import {
-  configOf,
-  integrationsOf,
-  routeOfGroup,
-  routingOf,
-} from '../../../projections/fold/state/match/routing.ts';
-import type { AlertingState } from '../../../projections/fold/state/state.ts';
-import { entries, get } from '../../../projections/fold/state/store/table.ts';
-import { logTimeOf } from '../../../projections/fold/state/time/client-time.ts';
-import { MINUTE_MS } from '../../base/lib/time/durations.ts';
-import { localTimeIn } from '../../base/lib/time/zone.ts';
-import { receiverOf } from '../../service/queries/wording/names.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import type { Labels } from '#commands/labels.ts';
+import { causeFrom } from '#commands/notifications/causes.ts';
+import { mutingIntervalsOf } from '#fold/alerting/muting/muting.ts';
+import { receiverOf } from '#service/queries/wording/names.ts';
+import { matchesAll } from '#state/match/matching.ts';
+import { configOf, integrationsOf, routeOfGroup, routingOf } from '#state/match/routing.ts';
+import type { AlertingState } from '#state/state.ts';
+import { entries, get } from '#state/store/table.ts';
+import { logTimeOf } from '#state/time/client-time.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import type { Span, StageClock } from './stage-clock.ts';
 

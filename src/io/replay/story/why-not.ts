@@ -6,23 +6,23 @@
  * the log.
  */
 
-import { causeText } from '../../../commands/notifications/causes.ts';
-import type { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
-import type { AlertingState } from '../../../projections/fold/state/state.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import type { Story } from '../../service/api/stories.ts';
+import { causeText } from '#commands/notifications/causes.ts';
+import type { Suppressions } from '#decisions/suppressors/suppressions.ts';
+import type { Story } from '#service/api/stories.ts';
 import {
   blockerText,
   shortBlockerText,
   stageOf,
   type Blocker,
   type Failures,
-} from '../../service/queries/why-not/blocker.ts';
-import { groupBlocker } from '../../service/queries/why-not/first-blocker.ts';
-import type { Replacement } from '../../service/queries/why-not/replacement.ts';
-import { yieldedBlocker } from '../../service/queries/why-not/unreached.ts';
-import { alertsText, integrationName, receiverOf } from '../../service/queries/wording/names.ts';
-import { breachText } from '../../service/queries/wording/waiting.ts';
+} from '#service/queries/why-not/blocker.ts';
+import { groupBlocker } from '#service/queries/why-not/first-blocker.ts';
+import type { Replacement } from '#service/queries/why-not/replacement.ts';
+import { yieldedBlocker } from '#service/queries/why-not/unreached.ts';
+import { alertsText, integrationName, receiverOf } from '#service/queries/wording/names.ts';
+import { breachText } from '#service/queries/wording/waiting.ts';
+import type { AlertingState } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import type { EscalationTrail } from './escalation-trail.ts';
 import type { Line } from './story-lines.ts';
 

@@ -3,15 +3,15 @@
  * matching alerts as they appear, and the definition of each event decides whether the event concerns one of them.
  */
 
-import { fingerprint, labelValue, type Labels } from '../../../commands/labels.ts';
-import type { Matcher } from '../../../commands/matchers.ts';
-import { matchesAll } from '../../../projections/fold/state/match/matching.ts';
-import type { AlertingState } from '../../../projections/fold/state/state.ts';
-import { entries } from '../../../projections/fold/state/store/table.ts';
-import type { Transition } from '../../../projections/fold/state/transitions.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { normalSeriesName } from '../../base/lib/text/series-name.ts';
-import { parseMatchers } from '../../config/matcher-text.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { normalSeriesName } from '#base/lib/text/series-name.ts';
+import { fingerprint, labelValue, type Labels } from '#commands/labels.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { parseMatchers } from '#config/matcher-text.ts';
+import { matchesAll } from '#state/match/matching.ts';
+import type { AlertingState } from '#state/state.ts';
+import { entries } from '#state/store/table.ts';
+import type { Transition } from '#state/transitions.ts';
 import { labelsInKey } from '../recording/recorded-lookup.ts';
 import type { SelectedAlerts } from './event-definition.ts';
 import { definitionOf, type TimelineEvent } from './timeline-event.ts';

@@ -3,13 +3,13 @@
  * fingerprint, a title or a summary. Case is ignored.
  */
 
-import { fingerprint as fingerprintOf, labelPairs, type Labels } from '../../../commands/labels.ts';
-import { matcherText } from '../../../commands/matchers.ts';
-import { entries } from '../../../projections/fold/state/store/table.ts';
-import { placeLabels } from '../../base/lib/text/alert-places.ts';
-import { headlineOf, titleAmong } from '../../base/lib/text/alert-title.ts';
-import { quoteMeta } from '../../base/lib/text/quote-meta.ts';
-import { alertTexts } from '../../base/template/alert-texts.ts';
+import { placeLabels } from '#base/lib/text/alert-places.ts';
+import { headlineOf, titleAmong } from '#base/lib/text/alert-title.ts';
+import { quoteMeta } from '#base/lib/text/quote-meta.ts';
+import { alertTexts } from '#base/template/alert-texts.ts';
+import { fingerprint as fingerprintOf, labelPairs, type Labels } from '#commands/labels.ts';
+import { matcherText } from '#commands/matchers.ts';
+import { entries } from '#state/store/table.ts';
 import { sectionsOf, type Question } from '../reader/question.ts';
 import { HistoryReader } from '../reader/reader.ts';
 import type { Recording } from '../recording/recording.ts';

@@ -1,8 +1,8 @@
 /** Finds the events of a storm that the default table of `tocsin replay` only counts. */
 
-import { INTAKE_ID_LABEL } from '../../../commands/input/intakes.ts';
-import { fingerprint, labelValue } from '../../../commands/labels.ts';
-import { MINUTE_MS } from '../../base/lib/time/durations.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
+import { INTAKE_ID_LABEL } from '#commands/input/intakes.ts';
+import { fingerprint, labelValue } from '#commands/labels.ts';
 import type { EventKind, TimelineEvent } from './timeline-event.ts';
 
 /** A burst is the same event for many alerts of one name, within this time. */

@@ -3,7 +3,9 @@
  * instead of lines of the file.
  */
 
-import type { Condition, Config, Route, StateLimits } from '../../../commands/config/config.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import type { Condition, Config, Route, StateLimits } from '#commands/config/config.ts';
 import {
   KINDS,
   mapModel,
@@ -13,36 +15,18 @@ import {
   type DefinitionChange,
   type DefinitionKind,
   type WrittenRoute,
-} from '../../../commands/config/definitions.ts';
-import { STALE_AFTER_MS } from '../../../commands/config/expression-checks.ts';
-import { labelPairs, labelsText, labelValue, type Labels } from '../../../commands/labels.ts';
-import { matcherText } from '../../../commands/matchers.ts';
-import { teamInFile } from '../../../projections/fold/admin/definitions/teams.ts';
-import {
-  indexRules,
-  type ConfiguredRule,
-} from '../../../projections/fold/sources/prometheus/definitions.ts';
-import {
-  fileConfigOf,
-  hasItem,
-  isOfKind,
-  itemsIn,
-} from '../../../projections/fold/state/config/lists.ts';
-import { shardText } from '../../../projections/fold/state/match/ownership.ts';
-import { DEFAULT_STATE_LIMITS } from '../../../projections/fold/state/state-limits.ts';
-import type { AppliedConfig } from '../../../projections/fold/state/state.ts';
-import {
-  runToCompletion,
-  type Interruptible,
-} from '../../../projections/fold/state/store/interruptible.ts';
-import {
-  allChecks,
-  isPlain,
-  levelsOf,
-  type AnyCheck,
-} from '../../../projections/views/conditions/check-of-alert.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { durationText } from '../../base/lib/time/durations.ts';
+} from '#commands/config/definitions.ts';
+import { STALE_AFTER_MS } from '#commands/config/expression-checks.ts';
+import { labelPairs, labelsText, labelValue, type Labels } from '#commands/labels.ts';
+import { matcherText } from '#commands/matchers.ts';
+import { teamInFile } from '#fold/admin/definitions/teams.ts';
+import { indexRules, type ConfiguredRule } from '#fold/sources/prometheus/definitions.ts';
+import { fileConfigOf, hasItem, isOfKind, itemsIn } from '#state/config/lists.ts';
+import { shardText } from '#state/match/ownership.ts';
+import { DEFAULT_STATE_LIMITS } from '#state/state-limits.ts';
+import type { AppliedConfig } from '#state/state.ts';
+import { runToCompletion, type Interruptible } from '#state/store/interruptible.ts';
+import { allChecks, isPlain, levelsOf, type AnyCheck } from '#views/conditions/check-of-alert.ts';
 import { conditionText } from '../checks/breach-words.ts';
 import { policyKeys, receiverKeys, scheduleKeys } from '../file-keys.ts';
 

@@ -7,12 +7,12 @@
  */
 
 import { z } from 'zod';
-import type { Command } from '../../../commands/command.ts';
-import type { Labels } from '../../../commands/labels.ts';
-import type { Matcher } from '../../../commands/matchers.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import type { Transition } from '../../../projections/fold/state/transitions.ts';
-import { alertName } from '../../service/queries/wording/names.ts';
+import type { Command } from '#commands/command.ts';
+import type { Labels } from '#commands/labels.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { alertName } from '#service/queries/wording/names.ts';
+import type { State } from '#state/state.ts';
+import type { Transition } from '#state/transitions.ts';
 import type { LineContent } from '../story/story-lines.ts';
 import { timeField } from './event-fields.ts';
 

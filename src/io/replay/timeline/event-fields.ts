@@ -4,9 +4,9 @@
  */
 
 import { z } from 'zod';
-import { actorText, type Actor } from '../../../commands/actor.ts';
-import type { Labels } from '../../../commands/labels.ts';
-import { actorSchema, labels, optionalTime } from '../../service/api/common-schemas.ts';
+import { actorText, type Actor } from '#commands/actor.ts';
+import type { Labels } from '#commands/labels.ts';
+import { actorSchema, labels, optionalTime } from '#service/api/common-schemas.ts';
 
 /** Declares a field that has the schema `json` in JSON, but the type `Value` in memory. */
 export function storedAs<Value>(json: z.ZodType): z.ZodType<unknown, Value> {

@@ -4,10 +4,10 @@
  * Events that mark an unknown part of the log are always shown, so that a filter never hides a gap.
  */
 
-import { hasIntegrations } from '../../../commands/config/definitions.ts';
-import { labelPairs } from '../../../commands/labels.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { receiverOf } from '../../service/queries/wording/names.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { hasIntegrations } from '#commands/config/definitions.ts';
+import { labelPairs } from '#commands/labels.ts';
+import { receiverOf } from '#service/queries/wording/names.ts';
 import {
   definitionOf,
   detailText,

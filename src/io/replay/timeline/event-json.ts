@@ -1,9 +1,9 @@
 /** Converts a timeline event to JSON. All tools and the HTTP API use this form. */
 
-import { fingerprint } from '../../../commands/labels.ts';
-import { labelsObject } from '../../../projections/views/views.ts';
-import { timeText } from '../../base/lib/time/time-text.ts';
-import { alertTexts } from '../../base/template/alert-texts.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { alertTexts } from '#base/template/alert-texts.ts';
+import { fingerprint } from '#commands/labels.ts';
+import { labelsObject } from '#views/views.ts';
 import type { TimelineEvent } from './timeline-event.ts';
 
 /**

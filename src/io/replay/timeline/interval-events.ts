@@ -5,13 +5,10 @@
  * that have muted the alert are shown.
  */
 
-import type { Config } from '../../../commands/config/config.ts';
-import {
-  intervalHolds,
-  type LocalTimeIn,
-} from '../../../projections/fold/alerting/muting/muting.ts';
-import type { AlertingState } from '../../../projections/fold/state/state.ts';
-import { MINUTE_MS } from '../../base/lib/time/durations.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
+import type { Config } from '#commands/config/config.ts';
+import { intervalHolds, type LocalTimeIn } from '#fold/alerting/muting/muting.ts';
+import type { AlertingState } from '#state/state.ts';
 import type { Range } from '../recording/point.ts';
 import type { TimelineEvent } from './timeline-event.ts';
 import type { TimelineSource } from './timeline-source.ts';

@@ -7,18 +7,18 @@
  */
 
 import { z } from 'zod';
-import type { Config } from '../../../commands/config/config.ts';
-import type { EscalationPolicy } from '../../../commands/on-call/escalations.ts';
-import { ABSENCES, peopleOfOverride } from '../../../commands/on-call/overrides.ts';
-import type { OnCallSchedule } from '../../../commands/on-call/schedules.ts';
-import { directoryOf, policyOf } from '../../../projections/fold/alerting/on-call/directory.ts';
-import { namesText } from '../../../projections/fold/alerting/on-call/schedules/names-text.ts';
-import { overridesOf } from '../../../projections/fold/alerting/on-call/schedules/overrides.ts';
-import { serves } from '../../../projections/fold/alerting/on-call/urgency.ts';
-import { configOf, routingOf } from '../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import type { Escalation } from '../../../projections/fold/state/tables/groups.ts';
-import { stepName } from '../../service/queries/wording/names.ts';
+import type { Config } from '#commands/config/config.ts';
+import type { EscalationPolicy } from '#commands/on-call/escalations.ts';
+import { ABSENCES, peopleOfOverride } from '#commands/on-call/overrides.ts';
+import type { OnCallSchedule } from '#commands/on-call/schedules.ts';
+import { directoryOf, policyOf } from '#fold/alerting/on-call/directory.ts';
+import { namesText } from '#fold/alerting/on-call/schedules/names-text.ts';
+import { overridesOf } from '#fold/alerting/on-call/schedules/overrides.ts';
+import { serves } from '#fold/alerting/on-call/urgency.ts';
+import { stepName } from '#service/queries/wording/names.ts';
+import { configOf, routingOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import type { Escalation } from '#state/tables/groups.ts';
 import type { EntryContext } from './event-definition.ts';
 
 const namesField = z.array(z.string()).readonly();

@@ -1,28 +1,24 @@
 /** Words timeline events for the default table of `tocsin replay`, with the sentences of `tocsin explain`. */
 
-import { INTAKE_ID_LABEL } from '../../../commands/input/intakes.ts';
-import { labelValue, type Labels } from '../../../commands/labels.ts';
-import { isNotice } from '../../../commands/notifications/decisions.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import { labelsObject } from '../../../projections/views/views.ts';
-import { alertTitle } from '../../base/lib/text/alert-title.ts';
-import { numberText } from '../../base/lib/text/evaluation-text.ts';
-import { readableIdOf } from '../../base/lib/text/intake-text.ts';
-import { preciseSpanText } from '../../base/lib/time/time-text.ts';
-import type { KeyValues } from '../../base/template/data.ts';
-import { reasonWithoutRecovery, unrecoveredIn } from '../../service/queries/wording/endings.ts';
+import { alertTitle } from '#base/lib/text/alert-title.ts';
+import { numberText } from '#base/lib/text/evaluation-text.ts';
+import { readableIdOf } from '#base/lib/text/intake-text.ts';
+import { preciseSpanText } from '#base/lib/time/time-text.ts';
+import type { KeyValues } from '#base/template/data.ts';
+import { INTAKE_ID_LABEL } from '#commands/input/intakes.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
+import { isNotice } from '#commands/notifications/decisions.ts';
+import { reasonWithoutRecovery, unrecoveredIn } from '#service/queries/wording/endings.ts';
 import {
   causeName,
   contextText,
   groupName,
   mutedPhrase,
   readableReason,
-} from '../../service/queries/wording/names.ts';
-import {
-  deliverySentence,
-  recipientWords,
-  worded,
-} from '../../service/queries/wording/sentences.ts';
+} from '#service/queries/wording/names.ts';
+import { deliverySentence, recipientWords, worded } from '#service/queries/wording/sentences.ts';
+import { get } from '#state/store/table.ts';
+import { labelsObject } from '#views/views.ts';
 import { OUTAGE_REASONS } from '../reader/outages.ts';
 import { firingLine, resolvedLine } from '../story/alert-lines.ts';
 import { onCallText } from '../story/escalation-trail.ts';

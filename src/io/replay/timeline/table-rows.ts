@@ -5,11 +5,11 @@
  * its first row, and the outcome of a notification takes the place of the row about its decision.
  */
 
-import { SOURCE_KINDS } from '../../../commands/config/kinds.ts';
-import { peopleOfOverride } from '../../../commands/on-call/overrides.ts';
-import type { AlertingState } from '../../../projections/fold/state/state.ts';
-import { entries } from '../../../projections/fold/state/store/table.ts';
-import { HOUR_MS, MINUTE_MS } from '../../base/lib/time/durations.ts';
+import { HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import { SOURCE_KINDS } from '#commands/config/kinds.ts';
+import { peopleOfOverride } from '#commands/on-call/overrides.ts';
+import type { AlertingState } from '#state/state.ts';
+import { entries } from '#state/store/table.ts';
 import { isOnRoutes } from '../story/definitions.ts';
 import { Bursts } from './bursts.ts';
 import type { EventFilter } from './event-filter.ts';

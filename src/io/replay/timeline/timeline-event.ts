@@ -5,8 +5,8 @@
  * To add an event, define it in `events/` and list it in {@link DEFINITIONS}.
  */
 
-import type { Batch, Command, CommandKind } from '../../../commands/command.ts';
-import type { Transition } from '../../../projections/fold/state/transitions.ts';
+import type { Batch, Command, CommandKind } from '#commands/command.ts';
+import type { Transition } from '#state/transitions.ts';
 import {
   STAGES,
   type ByKind,

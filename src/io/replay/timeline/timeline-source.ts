@@ -1,7 +1,7 @@
 /** Declares what the timeline needs of its source, which is either a replay of the log or a reader of the journal. */
 
-import type { Labels } from '../../../commands/labels.ts';
-import type { Alert, AlertingState } from '../../../projections/fold/state/state.ts';
+import type { Labels } from '#commands/labels.ts';
+import type { Alert, AlertingState } from '#state/state.ts';
 import type { AlertFilter } from './alert-filter.ts';
 import type { TimelineEvent } from './timeline-event.ts';
 

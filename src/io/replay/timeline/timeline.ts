@@ -7,15 +7,15 @@
  * commands.
  */
 
-import { silenceStatus } from '../../../projections/fold/alerting/muting/silences.ts';
-import type { Silence, State } from '../../../projections/fold/state/state.ts';
+import { silenceStatus } from '#fold/alerting/muting/silences.ts';
+import type { Silence, State } from '#state/state.ts';
 import {
   runToCompletion,
   sortInterruptibly,
   type Interruptible,
-} from '../../../projections/fold/state/store/interruptible.ts';
-import { entries } from '../../../projections/fold/state/store/table.ts';
-import { logTimeOf } from '../../../projections/fold/state/time/client-time.ts';
+} from '#state/store/interruptible.ts';
+import { entries } from '#state/store/table.ts';
+import { logTimeOf } from '#state/time/client-time.ts';
 import type { Folded } from '../recording/fold.ts';
 import type { Position } from './event-definition.ts';
 import { configChangesIn } from './events/config.ts';

@@ -3,9 +3,9 @@
  * the log reaches. Wording is not compared, because a later release may word the same event differently.
  */
 
-import type { AlertingState, State } from '../../../projections/fold/state/state.ts';
-import { isSameData } from '../../../projections/fold/state/store/collections.ts';
-import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
+import type { AlertingState, State } from '#state/state.ts';
+import { isSameData } from '#state/store/collections.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
 import { marksIn } from '../journal/extent.ts';
 import {
   damageOf,

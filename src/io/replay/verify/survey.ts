@@ -5,10 +5,10 @@
  * It keeps only one hash for every {@link MARK_ENTRIES} entries, and one for each snapshot.
  */
 
-import { decodeBatch } from '../../../log/codec.ts';
-import type { LogEntry } from '../../../log/entry.ts';
-import { chainAfter } from '../../../log/group.ts';
-import { nodeDigest } from '../../storage/disk/digest.ts';
+import { decodeBatch } from '#log/codec.ts';
+import type { LogEntry } from '#log/entry.ts';
+import { chainAfter } from '#log/group.ts';
+import { nodeDigest } from '#storage/disk/digest.ts';
 import { COMMANDS } from '../recording/fold.ts';
 import type { Recording } from '../recording/recording.ts';
 

@@ -3,9 +3,9 @@
  * that only B has.
  */
 
-import type { Command } from '../../../commands/command.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import type { Transition } from '../../../projections/fold/state/transitions.ts';
+import type { Command } from '#commands/command.ts';
+import type { State } from '#state/state.ts';
+import type { Transition } from '#state/transitions.ts';
 
 /** The index and time of an entry in the recorded log. */
 export interface LogPosition {

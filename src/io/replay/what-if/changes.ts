@@ -5,15 +5,15 @@
  * beginning does not act as a reload; a configuration that applies from a given time does.
  */
 
-import type { Command } from '../../../commands/command.ts';
-import type { ApplyConfig } from '../../../commands/config/config.ts';
-import { matcherText, type Matcher } from '../../../commands/matchers.ts';
-import { silenceStatus } from '../../../projections/fold/alerting/muting/silences.ts';
-import { fileCommandOf } from '../../../projections/fold/state/config/lists.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { entries } from '../../../projections/fold/state/store/table.ts';
-import type { Transition } from '../../../projections/fold/state/transitions.ts';
-import { timeText } from '../../base/lib/time/time-text.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import type { Command } from '#commands/command.ts';
+import type { ApplyConfig } from '#commands/config/config.ts';
+import { matcherText, type Matcher } from '#commands/matchers.ts';
+import { silenceStatus } from '#fold/alerting/muting/silences.ts';
+import { fileCommandOf } from '#state/config/lists.ts';
+import type { State } from '#state/state.ts';
+import { entries } from '#state/store/table.ts';
+import type { Transition } from '#state/transitions.ts';
 import type { Addition, Change, LogPosition } from './change.ts';
 import { defineInB, defineOf, editedDefinitions, type DefinitionEdit } from './definitions.ts';
 

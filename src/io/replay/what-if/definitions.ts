@@ -5,18 +5,14 @@
  * If B cannot apply a change, the what-if fails, because a result without that change would mislead.
  */
 
-import type { Command } from '../../../commands/command.ts';
-import type { ApplyConfig } from '../../../commands/config/config.ts';
-import {
-  definitionKey,
-  type Define,
-  type DefinitionChange,
-} from '../../../commands/config/definitions.ts';
-import { wasDefined } from '../../../projections/fold/admin/definitions/define.ts';
-import { withRemaining } from '../../../projections/fold/admin/definitions/refusals.ts';
-import { fileConfigOf, isInFile } from '../../../projections/fold/state/config/lists.ts';
-import type { AppliedConfig, State } from '../../../projections/fold/state/state.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
+import type { Command } from '#commands/command.ts';
+import type { ApplyConfig } from '#commands/config/config.ts';
+import { definitionKey, type Define, type DefinitionChange } from '#commands/config/definitions.ts';
+import { wasDefined } from '#fold/admin/definitions/define.ts';
+import { withRemaining } from '#fold/admin/definitions/refusals.ts';
+import { fileConfigOf, isInFile } from '#state/config/lists.ts';
+import type { AppliedConfig, State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import { definitionsIn, type Put, type WithDefinitions } from '../recording/definitions.ts';
 import type { Sides } from './change.ts';
 

@@ -1,9 +1,9 @@
 /** Converts the result of a what-if to its JSON document. A is the record, and B is the fold with the change. */
 
-import { timeText } from '../../base/lib/time/time-text.ts';
-import { alertTexts } from '../../base/template/alert-texts.ts';
-import type { WhatIfDocument } from '../../service/api/what-if.ts';
-import { alertName, contextText } from '../../service/queries/wording/names.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { alertTexts } from '#base/template/alert-texts.ts';
+import type { WhatIfDocument } from '#service/api/what-if.ts';
+import { alertName, contextText } from '#service/queries/wording/names.ts';
 import { alertsOnlyIn } from '../messages/message.ts';
 import { requestedChangeText, type RequestedChange } from './changes.ts';
 import type { Outage } from './outcome-models.ts';

@@ -5,8 +5,8 @@
  * The same attempt always gets the same outcome.
  */
 
-import type { Outcome } from '../../../commands/notifications/delivery.ts';
-import type { Notification } from '../../../projections/fold/state/state.ts';
+import type { Outcome } from '#commands/notifications/delivery.ts';
+import type { Notification } from '#state/state.ts';
 
 /** An attempt that has begun. */
 export interface ModelledAttempt {

@@ -7,9 +7,9 @@
  * RecordedReceivers.failingUntil} gives the earliest possible time.
  */
 
-import type { Notification, State } from '../../../projections/fold/state/state.ts';
-import { entries } from '../../../projections/fold/state/store/table.ts';
-import type { Transition } from '../../../projections/fold/state/transitions.ts';
+import type { Notification, State } from '#state/state.ts';
+import { entries } from '#state/store/table.ts';
+import type { Transition } from '#state/transitions.ts';
 import {
   delivering,
   downDuring,

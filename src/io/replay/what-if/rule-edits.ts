@@ -3,10 +3,10 @@
  * files.
  */
 
-import type { Config } from '../../../commands/config/config.ts';
-import type { AlertingRule } from '../../../commands/config/rule-groups.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { parseDuration } from '../../base/lib/time/durations.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { parseDuration } from '#base/lib/time/durations.ts';
+import type { Config } from '#commands/config/config.ts';
+import type { AlertingRule } from '#commands/config/rule-groups.ts';
 
 /** Returns the edited configuration, or null if the configuration has no such rule. */
 type RuleEdit = (config: Config) => Config | null;

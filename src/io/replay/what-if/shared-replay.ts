@@ -5,7 +5,7 @@
  * and sees no readings of its own quiet series. The replay leaves out only the series that are quiet for all what-ifs.
  */
 
-import type { KeptState } from '../../../projections/fold/state/state.ts';
+import type { KeptState } from '#state/state.ts';
 import type { Folded } from '../recording/fold.ts';
 import type { ManifestHead, Recording } from '../recording/recording.ts';
 import { Replay, type Follower } from '../recording/run.ts';

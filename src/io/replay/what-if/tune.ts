@@ -3,17 +3,17 @@
  * what-ifs share the fold of the record.
  */
 
-import type { Config } from '../../../commands/config/config.ts';
-import { definitionKey } from '../../../commands/config/definitions.ts';
-import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
-import { labelValue } from '../../../commands/labels.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import { allChecks, levelsOf } from '../../../projections/views/conditions/check-of-alert.ts';
-import { alertTitle } from '../../base/lib/text/alert-title.ts';
-import { printable } from '../../base/lib/text/characters.ts';
-import { counted } from '../../base/lib/text/counted.ts';
+import { alertTitle } from '#base/lib/text/alert-title.ts';
+import { printable } from '#base/lib/text/characters.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import type { Config } from '#commands/config/config.ts';
+import { definitionKey } from '#commands/config/definitions.ts';
+import { INTAKE_LABEL } from '#commands/input/intakes.ts';
+import { labelValue } from '#commands/labels.ts';
+import type { State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { get } from '#state/store/table.ts';
+import { allChecks, levelsOf } from '#views/conditions/check-of-alert.ts';
 import { ChangeRefused } from './changes.ts';
 import { CheckCounts } from './results/check-counts.ts';
 import { deferredSentence } from './results/deferrals.ts';

@@ -16,37 +16,24 @@
  *     leader.advanceTo(end);
  */
 
-import type { Command } from '../../../commands/command.ts';
-import { splitIntoEntries } from '../../../commands/entry-size.ts';
+import { nextCronTime } from '#base/lib/time/cron.ts';
+import type { Command } from '#commands/command.ts';
+import { splitIntoEntries } from '#commands/entry-size.ts';
 import {
   interruptedDetail,
   OWN_FAULT_STATUS,
   type Attempt,
   type Outcome,
-} from '../../../commands/notifications/delivery.ts';
-import {
-  nextCommands,
-  nextWakeAt,
-  type NextOptions,
-} from '../../../projections/decisions/next-commands.ts';
-import { readableCommands } from '../../../projections/decisions/readable-commands.ts';
-import { messageOfAttempt } from '../../../projections/fold/alerting/bundles/bundles.ts';
-import type { LocalTimeIn } from '../../../projections/fold/alerting/muting/muting.ts';
-import {
-  AttemptQueue,
-  type SendLimits,
-} from '../../../projections/fold/alerting/notifications/attempt-queue.ts';
-import { hasRule } from '../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import {
-  changedTimers,
-  nextTimer,
-  someDue,
-  type Timer,
-  type Timers,
-} from '../../../projections/fold/state/store/timers.ts';
-import { openAttempts } from '../../../projections/views/views.ts';
-import { nextCronTime } from '../../base/lib/time/cron.ts';
+} from '#commands/notifications/delivery.ts';
+import { nextCommands, nextWakeAt, type NextOptions } from '#decisions/next-commands.ts';
+import { readableCommands } from '#decisions/readable-commands.ts';
+import { messageOfAttempt } from '#fold/alerting/bundles/bundles.ts';
+import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
+import { AttemptQueue, type SendLimits } from '#fold/alerting/notifications/attempt-queue.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import { changedTimers, nextTimer, someDue, type Timer, type Timers } from '#state/store/timers.ts';
+import { openAttempts } from '#views/views.ts';
 import type { ModelledAttempt, Outcomes } from './outcome-models.ts';
 
 /** The log that the leader appends to, together with its folded state. */

@@ -3,24 +3,14 @@
  * must have begun in both folds.
  */
 
-import type { Config, Route } from '../../../commands/config/config.ts';
-import {
-  expressionCheckSchema,
-  type ExpressionCheck,
-} from '../../../commands/config/expression-checks.ts';
-import {
-  parseExpression,
-  type Expression,
-} from '../../../projections/fold/sources/conditions/expression.ts';
-import { indexRules } from '../../../projections/fold/sources/prometheus/definitions.ts';
-import {
-  changedLists,
-  fileCommandOf,
-  withLists,
-} from '../../../projections/fold/state/config/lists.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import type { MergedConfig } from '../../../projections/fold/state/tables/config.ts';
-import { PageHashes } from '../../storage/snapshots/root.ts';
+import type { Config, Route } from '#commands/config/config.ts';
+import { expressionCheckSchema, type ExpressionCheck } from '#commands/config/expression-checks.ts';
+import { parseExpression, type Expression } from '#fold/sources/conditions/expression.ts';
+import { indexRules } from '#fold/sources/prometheus/definitions.ts';
+import { changedLists, fileCommandOf, withLists } from '#state/config/lists.ts';
+import type { State } from '#state/state.ts';
+import type { MergedConfig } from '#state/tables/config.ts';
+import { PageHashes } from '#storage/snapshots/root.ts';
 import { recordedState, type Recording } from '../recording/recording.ts';
 import { stateAt } from '../recording/state-at.ts';
 import { definitionEdits, applyEdits, type RequestedChange } from './changes.ts';

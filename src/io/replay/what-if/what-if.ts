@@ -7,15 +7,15 @@
  * run that leaves out quiet series can check only the decisions.
  */
 
-import type { Batch } from '../../../commands/command.ts';
-import type { LocalTimeIn } from '../../../projections/fold/alerting/muting/muting.ts';
-import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
-import type { KeptState, State } from '../../../projections/fold/state/state.ts';
-import type { Transition } from '../../../projections/fold/state/transitions.ts';
-import type { StateView } from '../../../projections/views/sources/source.ts';
-import { waitsUntil } from '../../service/queries/why-not/blocker.ts';
-import { firstBlocker, type WhyNotQuery } from '../../service/queries/why-not/first-blocker.ts';
-import { PageHashes, rootOf } from '../../storage/snapshots/root.ts';
+import type { Batch } from '#commands/command.ts';
+import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
+import { waitsUntil } from '#service/queries/why-not/blocker.ts';
+import { firstBlocker, type WhyNotQuery } from '#service/queries/why-not/first-blocker.ts';
+import { INITIAL_STATE } from '#state/initial.ts';
+import type { KeptState, State } from '#state/state.ts';
+import type { Transition } from '#state/transitions.ts';
+import { PageHashes, rootOf } from '#storage/snapshots/root.ts';
+import type { StateView } from '#views/sources/source.ts';
 import type { Span } from '../messages/message.ts';
 import type { Folded } from '../recording/fold.ts';
 import type { Recording } from '../recording/recording.ts';

@@ -1,7 +1,7 @@
 /** Acknowledges alerts. With `take`, the author also takes over the alerts that somebody else has acknowledged. */
 
-import type { Acknowledge } from '../../../commands/on-call/acks.ts';
-import type { Principal } from '../../base/ports/principal.ts';
+import type { Principal } from '#base/ports/principal.ts';
+import type { Acknowledge } from '#commands/on-call/acks.ts';
 import { commandsFor, refusalIfTooEarly, type Planned, type SelectedAlerts } from './action.ts';
 import { mayAct } from './may-act.ts';
 

@@ -3,12 +3,12 @@
  * or a refusal. It commits nothing, so the API and the answers to notifications can both use it.
  */
 
-import type { Command } from '../../../commands/command.ts';
-import { ACKS_PER_COMMAND } from '../../../commands/on-call/acks.ts';
-import type { StateAtTime } from '../../../projections/decisions/suppressors/suppressor.ts';
-import { ruleRefusal, type FoldRule } from '../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import type { Parsed } from '../../base/lib/parsed.ts';
+import type { Parsed } from '#base/lib/parsed.ts';
+import type { Command } from '#commands/command.ts';
+import { ACKS_PER_COMMAND } from '#commands/on-call/acks.ts';
+import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
+import { ruleRefusal, type FoldRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
 
 /** The alerts that a person has selected, in the state in which the action is planned. */
 export interface SelectedAlerts extends StateAtTime {

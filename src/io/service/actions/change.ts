@@ -5,11 +5,11 @@
  */
 
 import type { z } from 'zod';
-import type { Command } from '../../../commands/command.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import type { DefinitionsChanged, WantedChange } from '../../base/ports/definitions.ts';
-import type { Principal } from '../../base/ports/principal.ts';
+import type { DefinitionsChanged, WantedChange } from '#base/ports/definitions.ts';
+import type { Principal } from '#base/ports/principal.ts';
+import type { Command } from '#commands/command.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import type { AddressOf, AnswerOf } from '../api/operation-types.ts';
 import type { Refusal } from './action.ts';
 

@@ -1,11 +1,11 @@
 /** Closes the alerts of intakes, and pages by hand. Any other alert goes on firing until its source resolves it. */
 
-import type { ClosePage } from '../../../commands/on-call/pages.ts';
-import { intakeOriginOf } from '../../../projections/fold/alerting/life-cycle/shared-alerts.ts';
-import type { Alert } from '../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { existing } from '../../../projections/fold/state/store/table.ts';
-import type { Principal } from '../../base/ports/principal.ts';
+import type { Principal } from '#base/ports/principal.ts';
+import type { ClosePage } from '#commands/on-call/pages.ts';
+import { intakeOriginOf } from '#fold/alerting/life-cycle/shared-alerts.ts';
+import type { Alert } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { existing } from '#state/store/table.ts';
 import { NOT_CLOSED_LISTED_MAX, type CloseAnswer } from '../api/pages.ts';
 import { canClose, whyNotClosed } from '../queries/alerts/closing.ts';
 import { refusal, type Planned, type Refusal, type SelectedAlerts } from './action.ts';

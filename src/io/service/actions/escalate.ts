@@ -1,7 +1,7 @@
 /** Asks for the next escalation step of alerts. */
 
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import type { Principal } from '../../base/ports/principal.ts';
+import type { Principal } from '#base/ports/principal.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import { nextSteps, type NextSteps } from '../queries/on-call/next-steps.ts';
 import { commandsFor, refusal, type Planned, type SelectedAlerts } from './action.ts';
 import { mayAct } from './may-act.ts';

@@ -3,12 +3,12 @@
  * whether it comes from an API or from the answer to a notification. So a rule about who may do what belongs here.
  */
 
-import { actorText, type AnswerChannel } from '../../../commands/actor.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import type { WantedChange } from '../../base/ports/definitions.ts';
-import type { NotedIncident } from '../../base/ports/noted-incidents.ts';
-import { hasScope, type Principal } from '../../base/ports/principal.ts';
-import type { Scope } from '../../base/ports/sign-in.ts';
+import type { WantedChange } from '#base/ports/definitions.ts';
+import type { NotedIncident } from '#base/ports/noted-incidents.ts';
+import { hasScope, type Principal } from '#base/ports/principal.ts';
+import type { Scope } from '#base/ports/sign-in.ts';
+import { actorText, type AnswerChannel } from '#commands/actor.ts';
+import type { State } from '#state/state.ts';
 import { refusal, type Refusal } from './action.ts';
 import { whyNotOwner } from './ownership.ts';
 

@@ -1,12 +1,12 @@
 /** Adds a note to alerts or to past incidents, by itself or as the comment of another action. It also withdraws notes. */
 
-import type { Command } from '../../../commands/command.ts';
-import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
-import { canGetNote } from '../../../projections/fold/alerting/on-call/work/note-commands.ts';
-import { hasRule } from '../../../projections/fold/state/fold-rules.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import { withRepetitions, type NotedIncident } from '../../base/ports/noted-incidents.ts';
-import type { Principal } from '../../base/ports/principal.ts';
+import { withRepetitions, type NotedIncident } from '#base/ports/noted-incidents.ts';
+import type { Principal } from '#base/ports/principal.ts';
+import type { Command } from '#commands/command.ts';
+import { ACK_COMMENT_MAX } from '#commands/on-call/acks.ts';
+import { canGetNote } from '#fold/alerting/on-call/work/note-commands.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { get } from '#state/store/table.ts';
 import { NOTED_PER_REQUEST } from '../api/acks.ts';
 import {
   commandsFor,

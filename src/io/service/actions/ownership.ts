@@ -3,21 +3,17 @@
  * only definitions: they never limit who reads, answers, silences, overrides or pages.
  */
 
-import { actorText } from '../../../commands/actor.ts';
-import { isOwnable, KINDS, type DefinitionKind } from '../../../commands/config/kinds.ts';
-import { titleOf } from '../../../projections/fold/admin/definitions/references.ts';
-import {
-  teamOf,
-  teamsByGroup,
-  teamsOfPerson,
-} from '../../../projections/fold/admin/definitions/teams.ts';
-import { hasItem } from '../../../projections/fold/state/config/lists.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
-import { isObject } from '../../base/lib/text/json-values.ts';
-import { listText } from '../../base/lib/text/message-words.ts';
-import type { WantedChange } from '../../base/ports/definitions.ts';
-import { hasScope, type Principal } from '../../base/ports/principal.ts';
+import { isObject } from '#base/lib/text/json-values.ts';
+import { listText } from '#base/lib/text/message-words.ts';
+import type { WantedChange } from '#base/ports/definitions.ts';
+import { hasScope, type Principal } from '#base/ports/principal.ts';
+import { actorText } from '#commands/actor.ts';
+import { isOwnable, KINDS, type DefinitionKind } from '#commands/config/kinds.ts';
+import { titleOf } from '#fold/admin/definitions/references.ts';
+import { teamOf, teamsByGroup, teamsOfPerson } from '#fold/admin/definitions/teams.ts';
+import { hasItem } from '#state/config/lists.ts';
+import type { State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 
 /** The most teams of the principal that a refusal names. */
 const TEAMS_NAMED_MAX = 5;

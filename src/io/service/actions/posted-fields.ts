@@ -1,9 +1,9 @@
 /** Validates the fields that many requests share: an author, a text and a time. */
 
 import type { ZodError } from 'zod';
-import { LIMITS } from '../../../commands/limits.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { readTime } from '../../base/lib/time/alertmanager-times.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { readTime } from '#base/lib/time/alertmanager-times.ts';
+import { LIMITS } from '#commands/limits.ts';
 
 /** The latest accepted time. The default range of shifts that starts before it still ends in a four-digit year. */
 const TIME_MAX = Date.UTC(9999, 11, 1);

@@ -1,19 +1,15 @@
 /** Gives firing alerts to another escalation policy. If one alert cannot go there, no alert goes. */
 
-import { labelsText } from '../../../commands/labels.ts';
-import { Suppressions } from '../../../projections/decisions/suppressors/suppressions.ts';
-import { directoryOf } from '../../../projections/fold/alerting/on-call/directory.ts';
-import { OnCallNow } from '../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
-import {
-  canWake,
-  notifiedBy,
-  stepAfter,
-} from '../../../projections/fold/alerting/on-call/step-targets.ts';
-import { wouldLowerUrgency } from '../../../projections/fold/alerting/on-call/work/reassignments.ts';
-import { PAGE_ROUTE } from '../../../projections/fold/state/match/page-routes.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { existing } from '../../../projections/fold/state/store/table.ts';
-import type { Principal } from '../../base/ports/principal.ts';
+import type { Principal } from '#base/ports/principal.ts';
+import { labelsText } from '#commands/labels.ts';
+import { Suppressions } from '#decisions/suppressors/suppressions.ts';
+import { directoryOf } from '#fold/alerting/on-call/directory.ts';
+import { OnCallNow } from '#fold/alerting/on-call/schedules/on-call-now.ts';
+import { canWake, notifiedBy, stepAfter } from '#fold/alerting/on-call/step-targets.ts';
+import { wouldLowerUrgency } from '#fold/alerting/on-call/work/reassignments.ts';
+import { PAGE_ROUTE } from '#state/match/page-routes.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { existing } from '#state/store/table.ts';
 import type { ReassignAnswer } from '../api/acks.ts';
 import { firingAmong } from '../queries/on-call/acks.ts';
 import {

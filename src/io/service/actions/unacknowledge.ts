@@ -1,9 +1,9 @@
 /** Withdraws the acknowledgements of alerts, including the suspended acknowledgement of an alert in a dip. */
 
-import { suspendedAck } from '../../../projections/fold/alerting/on-call/dips.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import type { Principal } from '../../base/ports/principal.ts';
+import type { Principal } from '#base/ports/principal.ts';
+import { suspendedAck } from '#fold/alerting/on-call/dips.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 import { ackInForce } from '../queries/on-call/acks.ts';
 import {
   commandsFor,

@@ -1,8 +1,8 @@
 /** The API schemas for pushing readings, and for the configuration, the members and the audit log. */
 
 import { z } from 'zod';
-import type { AuditAction } from '../../../commands/cluster/audit-actions.ts';
-import { ROLES, SCOPES } from '../../../commands/cluster/roles.ts';
+import type { AuditAction } from '#commands/cluster/audit-actions.ts';
+import { ROLES, SCOPES } from '#commands/cluster/roles.ts';
 import { BACKUP_KEY_FILE, BACKUP_KEY_HEADER } from './backup-key.ts';
 import { actorSchema, optionalTime, trueOrAbsent } from './common-schemas.ts';
 import {

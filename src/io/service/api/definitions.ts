@@ -4,11 +4,7 @@
  */
 
 import { z } from 'zod';
-import {
-  DEFINITION_KINDS,
-  KINDS,
-  type DefinitionKind,
-} from '../../../commands/config/definitions.ts';
+import { DEFINITION_KINDS, KINDS, type DefinitionKind } from '#commands/config/definitions.ts';
 import { optionalTime, owningTeam, stringList, trueOrAbsent } from './common-schemas.ts';
 import { unknownSchema } from './evaluations.ts';
 import { intakeAction, intakeFormat } from './intakes.ts';

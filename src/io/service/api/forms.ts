@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { FIELD_TYPES, FORM_KINDS, type FormField, type FormKind } from '../../base/ports/forms.ts';
+import { FIELD_TYPES, FORM_KINDS, type FormField, type FormKind } from '#base/ports/forms.ts';
 import { stringList, time } from './common-schemas.ts';
 import { AT_ANY_TIME, inPath, json, type Operations } from './operation.ts';
 import { partsSchema } from './problems.ts';

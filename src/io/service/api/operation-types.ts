@@ -4,7 +4,7 @@
  */
 
 import type { z } from 'zod';
-import type { Query, QueryValue } from '../../base/lib/text/request-path.ts';
+import type { Query, QueryValue } from '#base/lib/text/request-path.ts';
 
 /** The parsed answer of an operation. An answer of JSON lines is a list. */
 export type AnswerOf<Op> = Op extends { answer: { 'application/json': infer Schema } }

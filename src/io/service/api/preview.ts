@@ -3,7 +3,7 @@
  */
 
 import { z } from 'zod';
-import { REFERRED_KINDS, type ReferredKind } from '../../../commands/config/definitions.ts';
+import { REFERRED_KINDS, type ReferredKind } from '#commands/config/definitions.ts';
 import { labels, optionalTime, stringList, time } from './common-schemas.ts';
 import { readingsSchema } from './history.ts';
 import { json, type Operations } from './operation.ts';

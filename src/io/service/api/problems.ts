@@ -9,7 +9,7 @@ import {
   type FormMessage,
   type MessageCode,
   type Warning,
-} from '../../base/ports/forms.ts';
+} from '#base/ports/forms.ts';
 
 export type { FormMessage, MessageCode, Warning };
 

@@ -1,7 +1,7 @@
 /** The API schemas for the status of a node and its cluster: `GET /tocsin/v1/status` and `GET /tocsin/v1/members`. */
 
 import { z } from 'zod';
-import { DEFINITION_KINDS } from '../../../commands/config/definitions.ts';
+import { DEFINITION_KINDS } from '#commands/config/definitions.ts';
 import { failingIntegrationSchema } from './alert-details.ts';
 import { optionalTime, stringList, trueOrAbsent } from './common-schemas.ts';
 import { AT_ANY_TIME, json, type Operations } from './operation.ts';

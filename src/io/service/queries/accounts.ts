@@ -1,26 +1,19 @@
 /** Looks up accounts, sessions and tokens. The lists of accounts and tokens leave out the hashes. */
 
-import { scopesOfStored } from '../../../commands/cluster/roles.ts';
-import { hasPerson } from '../../../projections/fold/alerting/on-call/directory.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
-import {
-  sortInterruptibly,
-  type Interruptible,
-} from '../../../projections/fold/state/store/interruptible.ts';
-import { lowerAscii } from '../../../projections/fold/state/store/lower-ascii.ts';
-import { entries, get } from '../../../projections/fold/state/store/table.ts';
-import {
-  isOfAccount,
-  type Account,
-  type Token,
-} from '../../../projections/fold/state/tables/accounts.ts';
-import type { Session } from '../../../projections/fold/state/tables/sessions.ts';
-import { worded } from '../../base/lib/text/form-messages.ts';
-import { listText } from '../../base/lib/text/message-words.ts';
-import { nameKey } from '../../base/lib/text/name-key.ts';
-import { timeText } from '../../base/lib/time/time-text.ts';
-import type { Warning } from '../../base/ports/forms.ts';
+import { worded } from '#base/lib/text/form-messages.ts';
+import { listText } from '#base/lib/text/message-words.ts';
+import { nameKey } from '#base/lib/text/name-key.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import type { Warning } from '#base/ports/forms.ts';
+import { scopesOfStored } from '#commands/cluster/roles.ts';
+import { hasPerson } from '#fold/alerting/on-call/directory.ts';
+import type { State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import { lowerAscii } from '#state/store/lower-ascii.ts';
+import { entries, get } from '#state/store/table.ts';
+import { isOfAccount, type Account, type Token } from '#state/tables/accounts.ts';
+import type { Session } from '#state/tables/sessions.ts';
 import type { AccountRow, TokenRow } from '../api/people/accounts.ts';
 
 type Accounts = Pick<State, 'accounts'>;

@@ -1,25 +1,23 @@
 /** Finds what depends on a definition: what keeps it from being deleted, and what would end with it. */
 
+import { counted } from '#base/lib/text/counted.ts';
+import { warningFields } from '#base/lib/text/form-messages.ts';
+import { listText } from '#base/lib/text/message-words.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import type { Warning } from '#base/ports/forms.ts';
 import {
   definitionKey,
   type Definition,
   type DefinitionKind,
-} from '../../../commands/config/definitions.ts';
-import { labelValue } from '../../../commands/labels.ts';
-import { ABSENCES, peopleOfOverride } from '../../../commands/on-call/overrides.ts';
-import type { StateAtTime } from '../../../projections/decisions/suppressors/suppressor.ts';
-import {
-  keysOfUse,
-  titleOf,
-  usesOf,
-} from '../../../projections/fold/admin/definitions/references.ts';
-import { overridesOf } from '../../../projections/fold/alerting/on-call/schedules/overrides.ts';
-import { absentPerson } from '../../../projections/fold/alerting/on-call/schedules/stand-ins.ts';
-import { fileConfigOf } from '../../../projections/fold/state/config/lists.ts';
-import {
-  routingWithDrafts,
-  type DraftSubscription,
-} from '../../../projections/fold/state/match/draft-subscriptions.ts';
+} from '#commands/config/definitions.ts';
+import { labelValue } from '#commands/labels.ts';
+import { ABSENCES, peopleOfOverride } from '#commands/on-call/overrides.ts';
+import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
+import { keysOfUse, titleOf, usesOf } from '#fold/admin/definitions/references.ts';
+import { overridesOf } from '#fold/alerting/on-call/schedules/overrides.ts';
+import { absentPerson } from '#fold/alerting/on-call/schedules/stand-ins.ts';
+import { fileConfigOf } from '#state/config/lists.ts';
+import { routingWithDrafts, type DraftSubscription } from '#state/match/draft-subscriptions.ts';
 import {
   allRoutes,
   configOf,
@@ -27,20 +25,12 @@ import {
   routesOfAlert,
   routingOf,
   type RouteNode,
-} from '../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
-import {
-  sortInterruptibly,
-  type Interruptible,
-} from '../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../projections/fold/state/store/table.ts';
-import { isFiring } from '../../../projections/views/views.ts';
-import { counted } from '../../base/lib/text/counted.ts';
-import { warningFields } from '../../base/lib/text/form-messages.ts';
-import { listText } from '../../base/lib/text/message-words.ts';
-import { timeText } from '../../base/lib/time/time-text.ts';
-import type { Warning } from '../../base/ports/forms.ts';
+} from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
+import { isFiring } from '#views/views.ts';
 import type { Dependents } from '../api/definitions.ts';
 import { onlyAdminWarnings } from './accounts.ts';
 import { ReachFinder } from './alerts/reach.ts';

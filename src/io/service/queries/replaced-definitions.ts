@@ -3,8 +3,8 @@
  * the file.
  */
 
-import type { State } from '../../../projections/fold/state/state.ts';
-import { timeOrNull } from '../../base/lib/time/time-text.ts';
+import { timeOrNull } from '#base/lib/time/time-text.ts';
+import type { State } from '#state/state.ts';
 import type { NodeStatusAnswer } from '../api/status.ts';
 
 /** How long the status reports them. Applying a changed file ends the report earlier. */

@@ -1,15 +1,15 @@
 /** Finds the signs by which the guided setup knows that a step has worked, such as an answered page or a pushed alert. */
 
-import type { Actor } from '../../../commands/actor.ts';
-import { labelsText, labelValue } from '../../../commands/labels.ts';
-import { PAGE_ALERT_NAME } from '../../../commands/on-call/pages.ts';
-import { matchesAll } from '../../../projections/fold/state/match/matching.ts';
-import { configOf, routingOf } from '../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { rowsOf } from '../../../projections/fold/state/store/paged-table.ts';
-import { entries } from '../../../projections/fold/state/store/table.ts';
-import { SAME_CHANNELS } from '../../../projections/fold/state/tables/audit.ts';
+import type { Actor } from '#commands/actor.ts';
+import { labelsText, labelValue } from '#commands/labels.ts';
+import { PAGE_ALERT_NAME } from '#commands/on-call/pages.ts';
+import { matchesAll } from '#state/match/matching.ts';
+import { configOf, routingOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { rowsOf } from '#state/store/paged-table.ts';
+import { entries } from '#state/store/table.ts';
+import { SAME_CHANNELS } from '#state/tables/audit.ts';
 import type { SetupSigns } from '../api/forms.ts';
 
 /** The search for a pushed alert ends after this many alerts, because every load of the web interface asks for it. */

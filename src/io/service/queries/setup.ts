@@ -5,13 +5,13 @@
  * all could notify anybody.
  */
 
-import type { Route } from '../../../commands/config/config.ts';
-import { seriesTotal } from '../../../projections/fold/sources/series/series-ids.ts';
-import { routingOf } from '../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
-import { entries } from '../../../projections/fold/state/store/table.ts';
-import type { AppliedConfig } from '../../../projections/fold/state/tables/config.ts';
+import type { Route } from '#commands/config/config.ts';
+import { seriesTotal } from '#fold/sources/series/series-ids.ts';
+import { routingOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries } from '#state/store/table.ts';
+import type { AppliedConfig } from '#state/tables/config.ts';
 import type { SetupAnswer } from '../api/forms.ts';
 
 export function* setupOf(state: State, { command }: AppliedConfig): Interruptible<SetupAnswer> {

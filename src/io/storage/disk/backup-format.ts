@@ -19,29 +19,22 @@ import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { crc32 } from 'node:zlib';
-import {
-  MalformedCommand,
-  record,
-  text,
-  time,
-  whole,
-  type TypeOf,
-} from '../../../commands/schema.ts';
+import { JOURNAL_COPY_BYTES_MAX } from '#base/ports/journal-copies.ts';
+import type { KeptView } from '#base/ports/node.ts';
+import { MalformedCommand, record, text, time, whole, type TypeOf } from '#commands/schema.ts';
 import {
   decodeCanonical,
   encodeCanonical,
   encodeCanonicalInParts,
   rowsToEncode,
-} from '../../../log/codec.ts';
-import { REDUCERS_MAX, reducerVersionOf } from '../../../projections/fold/state/reducers.ts';
+} from '#log/codec.ts';
+import { REDUCERS_MAX, reducerVersionOf } from '#state/reducers.ts';
 import {
   pagesOf,
   restoredPage,
   storedPageInterruptibly,
   type StatePage,
-} from '../../../projections/fold/state/tables/snapshot-pages.ts';
-import { JOURNAL_COPY_BYTES_MAX } from '../../base/ports/journal-copies.ts';
-import type { KeptView } from '../../base/ports/node.ts';
+} from '#state/tables/snapshot-pages.ts';
 
 const MAGIC = Buffer.from('TOCSINBK', 'latin1');
 const FORMAT = { stateOnly: 1, withJournal: 2 } as const;

@@ -14,9 +14,9 @@ import {
   constants,
   type BrotliOptions,
 } from 'node:zlib';
-import type { Compressor } from '../../../log/disk.ts';
-import { MINUTE_MS } from '../../base/lib/time/durations.ts';
-import type { Clock } from '../../base/ports/system.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { Compressor } from '#log/disk.ts';
 
 const compress = promisify(brotliCompress);
 const decompress = promisify(brotliDecompress);

@@ -2,7 +2,7 @@
 
 import { createHash, hash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
-import type { Digest } from '../../../log/disk.ts';
+import type { Digest } from '#log/disk.ts';
 
 export const nodeDigest: Digest = { crc32, sha256 };
 

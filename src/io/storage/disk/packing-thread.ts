@@ -6,8 +6,8 @@
  */
 
 import { Worker } from 'node:worker_threads';
-import type { Repacked } from '../../../log/disk.ts';
-import { plainBytesOf } from '../../../log/packed.ts';
+import type { Repacked } from '#log/disk.ts';
+import { plainBytesOf } from '#log/packed.ts';
 import { nodeDigest } from './digest.ts';
 
 const MIB = 1024 * 1024;

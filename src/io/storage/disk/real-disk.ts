@@ -9,8 +9,8 @@
 import { constants } from 'node:fs';
 import { mkdir, open, readdir, rename, rm, type FileHandle } from 'node:fs/promises';
 import path from 'node:path';
-import type { Disk, DiskFile, ReadableDisk, ReadableFile } from '../../../log/disk.ts';
-import { syncDirectory } from '../../base/lib/durable-files.ts';
+import { syncDirectory } from '#base/lib/durable-files.ts';
+import type { Disk, DiskFile, ReadableDisk, ReadableFile } from '#log/disk.ts';
 
 /** Opens a directory as a disk, and creates it durably if it is missing. */
 export async function createRealDisk(options: { readonly directory: string }): Promise<Disk> {

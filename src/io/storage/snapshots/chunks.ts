@@ -6,19 +6,19 @@
  * requested hash. All work is done in short slices, and written data is synced before the call returns.
  */
 
-import { encodeCanonicalInParts, rowsToEncode } from '../../../log/codec.ts';
-import { hasRule } from '../../../projections/fold/state/fold-rules.ts';
-import { reducerVersionOf } from '../../../projections/fold/state/reducers.ts';
-import type { KeptState } from '../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import type { EventLoopYield } from '#base/lib/event-loop-yield.ts';
+import type { Manifest } from '#base/ports/snapshots.ts';
+import { encodeCanonicalInParts, rowsToEncode } from '#log/codec.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { reducerVersionOf } from '#state/reducers.ts';
+import type { KeptState } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import {
   pagesOf,
   stateFrom,
   storedPageInterruptibly,
   type StatePage,
-} from '../../../projections/fold/state/tables/snapshot-pages.ts';
-import type { EventLoopYield } from '../../base/lib/event-loop-yield.ts';
-import type { Manifest } from '../../base/ports/snapshots.ts';
+} from '#state/tables/snapshot-pages.ts';
 import { CHUNK_KEYS, chunkKey, MANIFEST_KEYS, sha256Hex, type Chunk } from './format.ts';
 import type { KeyValues, KeyValueWrite } from './key-value.ts';
 import {

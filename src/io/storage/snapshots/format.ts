@@ -8,6 +8,7 @@
  */
 
 import { hash } from 'node:crypto';
+import type { Manifest } from '#base/ports/snapshots.ts';
 import {
   flag,
   list,
@@ -17,12 +18,11 @@ import {
   time,
   whole,
   type Schema,
-} from '../../../commands/schema.ts';
-import { decodeCanonical, encodeCanonical } from '../../../log/codec.ts';
-import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
-import { EMPTY_CONFIG } from '../../../raft/confchange.ts';
-import type { ConfigAt } from '../../../raft/types.ts';
-import type { Manifest } from '../../base/ports/snapshots.ts';
+} from '#commands/schema.ts';
+import { decodeCanonical, encodeCanonical } from '#log/codec.ts';
+import { EMPTY_CONFIG } from '#raft/confchange.ts';
+import type { ConfigAt } from '#raft/types.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 
 export const SNAPSHOT_FORMAT = 2;
 

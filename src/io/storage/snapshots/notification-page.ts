@@ -5,10 +5,10 @@
  * The result equals the result of `decodeCanonical`, provided that `share` returns an equal alert.
  */
 
-import { MalformedCommand } from '../../../commands/schema.ts';
-import { decodeCanonical } from '../../../log/codec.ts';
-import { itemEnd, tokenBytes, tokenProblem } from '../../../log/tokens.ts';
-import type { NotifiedAlert } from '../../../projections/fold/state/state.ts';
+import { MalformedCommand } from '#commands/schema.ts';
+import { decodeCanonical } from '#log/codec.ts';
+import { itemEnd, tokenBytes, tokenProblem } from '#log/tokens.ts';
+import type { NotifiedAlert } from '#state/state.ts';
 
 /** Throws {@link MalformedCommand}. */
 export function decodeNotifications(

@@ -1,6 +1,6 @@
 /** Opens the LevelDB snapshot store of a data directory. */
 
-import { realPace, type Pace } from '../../base/lib/event-loop-yield.ts';
+import { realPace, type Pace } from '#base/lib/event-loop-yield.ts';
 import { LevelKeyValues } from './leveldb/key-values.ts';
 import { openLevel, type LevelRefusalCode } from './leveldb/open.ts';
 import { openStoreIn, type OpenedSnapshotStore, type StoreOptions } from './store.ts';

@@ -7,7 +7,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { Interruptible } from '../../../projections/fold/state/store/interruptible.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 
 /** The length of each part but the last. */
 export const PART_BYTES = 1024 * 1024;

@@ -8,7 +8,7 @@
 
 import { stat } from 'node:fs/promises';
 import path from 'node:path';
-import type { Manifest } from '../../base/ports/snapshots.ts';
+import type { Manifest } from '#base/ports/snapshots.ts';
 import type { DecodedManifest, ManifestPart } from './format.ts';
 import { readNoteIn } from './leveldb/key-values.ts';
 import { readLevel, type LevelReader } from './leveldb/reader.ts';

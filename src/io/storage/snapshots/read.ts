@@ -5,11 +5,11 @@
  * here throws because of a damaged store.
  */
 
-import { MalformedCommand } from '../../../commands/schema.ts';
-import { decodeCanonical } from '../../../log/codec.ts';
-import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
-import { restoredPage } from '../../../projections/fold/state/tables/snapshot-pages.ts';
-import type { Manifest } from '../../base/ports/snapshots.ts';
+import type { Manifest } from '#base/ports/snapshots.ts';
+import { MalformedCommand } from '#commands/schema.ts';
+import { decodeCanonical } from '#log/codec.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
+import { restoredPage } from '#state/tables/snapshot-pages.ts';
 import {
   CHUNK_KEYS,
   chunkKey,

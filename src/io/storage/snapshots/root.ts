@@ -6,10 +6,10 @@
  * loaded from a snapshot.
  */
 
-import { encodeCanonical, rowsToEncode } from '../../../log/codec.ts';
-import { reducerVersionOf } from '../../../projections/fold/state/reducers.ts';
-import type { KeptState } from '../../../projections/fold/state/state.ts';
-import { pagesOf, storedPage } from '../../../projections/fold/state/tables/snapshot-pages.ts';
+import { encodeCanonical, rowsToEncode } from '#log/codec.ts';
+import { reducerVersionOf } from '#state/reducers.ts';
+import type { KeptState } from '#state/state.ts';
+import { pagesOf, storedPage } from '#state/tables/snapshot-pages.ts';
 import { chunkList, rootOfList, sha256Hex, type Chunk } from './format.ts';
 
 /** Caches hashes by page object. Pages are immutable, so a cached hash stays valid. */

@@ -6,17 +6,12 @@
  * not be loaded. A value is only ever replaced by an equal value.
  */
 
-import { labelValue, sameLabels, type Labels } from '../../../commands/labels.ts';
-import { StringInterner } from '../../../commands/string-interner.ts';
-import { decodeCanonical } from '../../../log/codec.ts';
-import type {
-  Alert,
-  Group,
-  Notification,
-  NotifiedAlert,
-} from '../../../projections/fold/state/state.ts';
-import type { RowPage } from '../../../projections/fold/state/store/row-page.ts';
-import { tableOf, type StatePage } from '../../../projections/fold/state/tables/snapshot-pages.ts';
+import { labelValue, sameLabels, type Labels } from '#commands/labels.ts';
+import { StringInterner } from '#commands/string-interner.ts';
+import { decodeCanonical } from '#log/codec.ts';
+import type { Alert, Group, Notification, NotifiedAlert } from '#state/state.ts';
+import type { RowPage } from '#state/store/row-page.ts';
+import { tableOf, type StatePage } from '#state/tables/snapshot-pages.ts';
 import type { Chunk } from './format.ts';
 import { decodeNotifications } from './notification-page.ts';
 

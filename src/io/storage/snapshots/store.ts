@@ -9,11 +9,7 @@
  * - A loaded state is byte for byte a state that was saved. Anything else is refused.
  */
 
-import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
-import { REDUCERS_MAX } from '../../../projections/fold/state/reducers.ts';
-import type { KeptState } from '../../../projections/fold/state/state.ts';
-import { UnusableSnapshot } from '../../../projections/fold/state/tables/snapshot-pages.ts';
-import { realPace, EventLoopYield, type Pace } from '../../base/lib/event-loop-yield.ts';
+import { realPace, EventLoopYield, type Pace } from '#base/lib/event-loop-yield.ts';
 import {
   headOf,
   type FoldedReadings,
@@ -27,7 +23,11 @@ import {
   type SnapshotStore,
   type SnapshotWritten,
   type ReceiveResult,
-} from '../../base/ports/snapshots.ts';
+} from '#base/ports/snapshots.ts';
+import { INITIAL_STATE } from '#state/initial.ts';
+import { REDUCERS_MAX } from '#state/reducers.ts';
+import type { KeptState } from '#state/state.ts';
+import { UnusableSnapshot } from '#state/tables/snapshot-pages.ts';
 import { putsOf, StoredChunks } from './chunks.ts';
 import {
   chunkList,

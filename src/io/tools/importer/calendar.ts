@@ -3,7 +3,7 @@
  * in epoch milliseconds, as if its zone were UTC.
  */
 
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../base/lib/time/durations.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
 import type { Hours } from './account.ts';
 
 export const WEEK_MS = 7 * DAY_MS;

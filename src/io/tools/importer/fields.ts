@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { isObject } from '../../base/lib/text/json-values.ts';
+import { isObject } from '#base/lib/text/json-values.ts';
 import type { AddNote } from './notes.ts';
 import { innermostIssue } from './source/response.ts';
 

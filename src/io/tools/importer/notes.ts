@@ -1,6 +1,6 @@
 /** A note tells the user about one thing that an import could not carry over exactly. The report is made of notes. */
 
-import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 
 /**
  * - `action`: somebody may miss a page, or get a false page, until the user has done what the note says.

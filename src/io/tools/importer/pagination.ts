@@ -4,7 +4,7 @@
  */
 
 import type { z } from 'zod';
-import { isObject } from '../../base/lib/text/json-values.ts';
+import { isObject } from '#base/lib/text/json-values.ts';
 import { parseBody } from './source/response.ts';
 import type { Query, Source } from './vendor.ts';
 

@@ -1,7 +1,7 @@
 /** Compares the alerts that a test names with the actual alerts. */
 
-import { labelValue, type Labels } from '../../../commands/labels.ts';
-import { matchesAll } from '../../../projections/fold/state/match/matching.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
+import { matchesAll } from '#state/match/matching.ts';
 import type { AlertPattern } from './pipeline-test.ts';
 
 /**

@@ -1,12 +1,12 @@
 /** Computes the notifications that a configuration would send if some alerts all began to fire at the same time. */
 
-import type { ApplyConfig } from '../../../commands/config/config.ts';
-import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
-import { fingerprint, labelValue, type Labels } from '../../../commands/labels.ts';
-import type { LocalTimeIn } from '../../../projections/fold/alerting/muting/muting.ts';
-import { intakesIn } from '../../../projections/fold/state/config/intakes.ts';
-import { routingOf } from '../../../projections/fold/state/match/routing.ts';
-import { SECOND_MS } from '../../base/lib/time/durations.ts';
+import { SECOND_MS } from '#base/lib/time/durations.ts';
+import type { ApplyConfig } from '#commands/config/config.ts';
+import { INTAKE_LABEL } from '#commands/input/intakes.ts';
+import { fingerprint, labelValue, type Labels } from '#commands/labels.ts';
+import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
+import { intakesIn } from '#state/config/intakes.ts';
+import { routingOf } from '#state/match/routing.ts';
 import { requestOfEvent } from './intake-requests.ts';
 import { runTest } from './run-test.ts';
 

@@ -5,8 +5,8 @@
  * Each difference has the expected notification, the actual notification, and the reason why they differ.
  */
 
-import { causeFrom } from '../../../commands/notifications/causes.ts';
-import { durationText } from '../../base/lib/time/durations.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { causeFrom } from '#commands/notifications/causes.ts';
 import { alertsText, isNamed, matchExactly, eachMatchesSome } from './alert-patterns.ts';
 import { pairItems } from './pairing.ts';
 import type { ExpectedNotification, ExpectedWithholding, PipelineTest } from './pipeline-test.ts';

@@ -3,10 +3,10 @@
  * current behaviour, and passes on the same configuration.
  */
 
-import type { Config } from '../../../commands/config/config.ts';
-import { labelPairs, labelValue, type Labels } from '../../../commands/labels.ts';
-import { causeFrom } from '../../../commands/notifications/causes.ts';
-import { SECOND_MS } from '../../base/lib/time/durations.ts';
+import { SECOND_MS } from '#base/lib/time/durations.ts';
+import type { Config } from '#commands/config/config.ts';
+import { labelPairs, labelValue, type Labels } from '#commands/labels.ts';
+import { causeFrom } from '#commands/notifications/causes.ts';
 import { notificationsTo } from './compare.ts';
 import { matcherLine } from './matchers-text.ts';
 import type {

@@ -1,9 +1,9 @@
 /** Finds the series of a test that have had no reading for `series_expiry`, as the leader of a cluster does. */
 
-import type { Command } from '../../../commands/command.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import { mayForget } from '../../../projections/fold/sources/series/series-forgetting.ts';
-import type { StateView } from '../../../projections/views/sources/source.ts';
+import type { Command } from '#commands/command.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { mayForget } from '#fold/sources/series/series-forgetting.ts';
+import type { StateView } from '#views/sources/source.ts';
 
 export class ExpiringSeries {
   readonly #expiryMs: number;

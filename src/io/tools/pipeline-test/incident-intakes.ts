@@ -3,12 +3,12 @@
  * annotations, because a sender's text may hold secrets and a test gets shared.
  */
 
-import type { Labels } from '../../../commands/labels.ts';
-import { intakesOf, openAlertKey } from '../../../projections/fold/state/config/intakes.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { entries, get } from '../../../projections/fold/state/store/table.ts';
-import type { Transition } from '../../../projections/fold/state/transitions.ts';
-import { SECOND_MS } from '../../base/lib/time/durations.ts';
+import { SECOND_MS } from '#base/lib/time/durations.ts';
+import type { Labels } from '#commands/labels.ts';
+import { intakesOf, openAlertKey } from '#state/config/intakes.ts';
+import type { State } from '#state/state.ts';
+import { entries, get } from '#state/store/table.ts';
+import type { Transition } from '#state/transitions.ts';
 
 export interface RecordedIntakeEvent {
   at: number;

@@ -5,16 +5,16 @@
  * that never happened.
  */
 
-import { labelsText } from '../../../commands/labels.ts';
+import { labelsText } from '#commands/labels.ts';
 import {
   expressionChecksOf,
   labelsOfLevel,
   requiredSeries,
-} from '../../../projections/fold/sources/conditions/compiled-checks.ts';
-import { traitsOf } from '../../../projections/fold/sources/steps/traits.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { rowAt } from '../../../projections/fold/state/store/paged-table.ts';
-import { instancesOf, type InstanceView } from '../../../projections/views/conditions/views.ts';
+} from '#fold/sources/conditions/compiled-checks.ts';
+import { traitsOf } from '#fold/sources/steps/traits.ts';
+import type { State } from '#state/state.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import { instancesOf, type InstanceView } from '#views/conditions/views.ts';
 
 /**
  * Adds the series of all relevant instances to `names`. `breached` has the labels, as strings, of the alerts that were

@@ -1,17 +1,17 @@
 /** Turns the inputs of a test into the commands that a node would append. */
 
-import type { Command } from '../../../commands/command.ts';
-import type { PushAlerts } from '../../../commands/input/alerts.ts';
-import { POINT_TIME_MAX, timesField, type Observe } from '../../../commands/input/observe.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import { OVERRIDE_KEEP_MS, overridePeopleFields } from '../../../commands/on-call/overrides.ts';
-import type { StateAtTime } from '../../../projections/decisions/suppressors/suppressor.ts';
-import { matchesAll } from '../../../projections/fold/state/match/matching.ts';
-import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
-import { entries } from '../../../projections/fold/state/store/table.ts';
-import { commandsFor } from '../../service/actions/action.ts';
-import { commentCommands } from '../../service/actions/note.ts';
-import { reassign } from '../../service/actions/reassign.ts';
+import type { Command } from '#commands/command.ts';
+import type { PushAlerts } from '#commands/input/alerts.ts';
+import { POINT_TIME_MAX, timesField, type Observe } from '#commands/input/observe.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { OVERRIDE_KEEP_MS, overridePeopleFields } from '#commands/on-call/overrides.ts';
+import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
+import { commandsFor } from '#service/actions/action.ts';
+import { commentCommands } from '#service/actions/note.ts';
+import { reassign } from '#service/actions/reassign.ts';
+import { matchesAll } from '#state/match/matching.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
+import { entries } from '#state/store/table.ts';
 import { matchersText } from './matchers-text.ts';
 import type {
   UserAction,

@@ -3,23 +3,23 @@
  * covers the intake's `mapping` and `labels`.
  */
 
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { isFields, Scalar, type Value } from '#base/schema/tree.ts';
 import {
   INTAKE_ID_LABEL,
   INTAKE_LABEL,
   type Intake,
   type IntakeEvent,
   type IntakeRequest,
-} from '../../../commands/input/intakes.ts';
-import { labelPairs, labelsFrom, type Labels } from '../../../commands/labels.ts';
-import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { isFields, Scalar, type Value } from '../../base/schema/tree.ts';
-import { readBody } from '../../connectors/intakes/body.ts';
+} from '#commands/input/intakes.ts';
+import { labelPairs, labelsFrom, type Labels } from '#commands/labels.ts';
+import { readBody } from '#connectors/intakes/body.ts';
 import {
   translate,
   type IntakeRoute,
   type TranslationRules,
-} from '../../connectors/intakes/translate.ts';
+} from '#connectors/intakes/translate.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
 
 export interface TranslatedBody {
   readonly request: IntakeRequest;

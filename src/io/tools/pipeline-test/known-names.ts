@@ -3,14 +3,11 @@
  * or schedules, and the file that `--config` names may lack any of them. A test that names them would be invalid.
  */
 
-import type { Config } from '../../../commands/config/config.ts';
-import { overridePeopleFields } from '../../../commands/on-call/overrides.ts';
-import { directoryOf, isPersonIn } from '../../../projections/fold/alerting/on-call/directory.ts';
-import {
-  isOverrideInEffect,
-  remainingPeople,
-} from '../../../projections/fold/alerting/on-call/schedules/schedules.ts';
-import { intakesIn } from '../../../projections/fold/state/config/intakes.ts';
+import type { Config } from '#commands/config/config.ts';
+import { overridePeopleFields } from '#commands/on-call/overrides.ts';
+import { directoryOf, isPersonIn } from '#fold/alerting/on-call/directory.ts';
+import { isOverrideInEffect, remainingPeople } from '#fold/alerting/on-call/schedules/schedules.ts';
+import { intakesIn } from '#state/config/intakes.ts';
 import type { PipelineTest } from './pipeline-test.ts';
 import { receiverNamesIn } from './read-tests.ts';
 

@@ -1,6 +1,6 @@
 /** Formats a list of matchers as one string, to compare two lists or to write a list into a test file. */
 
-import { matcherText, quotedMatcher, type Matcher } from '../../../commands/matchers.ts';
+import { matcherText, quotedMatcher, type Matcher } from '#commands/matchers.ts';
 
 /** Returns a string that is equal for the same matchers in any order. */
 export function matchersText(matchers: readonly Matcher[]): string {

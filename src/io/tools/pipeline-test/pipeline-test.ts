@@ -1,16 +1,13 @@
 /** The model of a test for `tocsin test`: the inputs with their times, and the expected results. */
 
-import type { ApplyConfig } from '../../../commands/config/config.ts';
-import type { Ping } from '../../../commands/input/heartbeats.ts';
-import type { IntakeRequest } from '../../../commands/input/intakes.ts';
-import type { Labels } from '../../../commands/labels.ts';
-import type { Matcher } from '../../../commands/matchers.ts';
-import type { CauseKind } from '../../../commands/notifications/causes.ts';
-import type {
-  NOTIFY_REASONS,
-  WITHHOLD_REASONS,
-} from '../../../commands/notifications/decisions.ts';
-import type { ConfiguredRule } from '../../../projections/fold/sources/prometheus/definitions.ts';
+import type { ApplyConfig } from '#commands/config/config.ts';
+import type { Ping } from '#commands/input/heartbeats.ts';
+import type { IntakeRequest } from '#commands/input/intakes.ts';
+import type { Labels } from '#commands/labels.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import type { CauseKind } from '#commands/notifications/causes.ts';
+import type { NOTIFY_REASONS, WITHHOLD_REASONS } from '#commands/notifications/decisions.ts';
+import type { ConfiguredRule } from '#fold/sources/prometheus/definitions.ts';
 import type { Samples } from './series-notation.ts';
 import type { Span } from './test-times.ts';
 

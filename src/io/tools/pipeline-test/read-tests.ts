@@ -6,28 +6,25 @@
  */
 
 import { dirname, resolve } from 'node:path';
-import { integrationKey, lacksChannels, type Config } from '../../../commands/config/config.ts';
-import { outputsOf } from '../../../commands/input/heartbeats.ts';
+import { normalSeriesName } from '#base/lib/text/series-name.ts';
+import { MINUTE_MS, SECOND_MS } from '#base/lib/time/durations.ts';
+import type { Path } from '#base/schema/tree.ts';
+import { integrationKey, lacksChannels, type Config } from '#commands/config/config.ts';
+import { outputsOf } from '#commands/input/heartbeats.ts';
 import {
   ABSENCE_ITEMS_MAX,
   ABSENCES,
   OVERRIDES_PER_SCHEDULE_MAX,
-} from '../../../commands/on-call/overrides.ts';
-import { MalformedCommand } from '../../../commands/schema.ts';
-import { encodeBatch } from '../../../log/codec.ts';
-import {
-  NO_CHANNEL_HINT,
-  noChannelText,
-} from '../../../projections/fold/alerting/on-call/without-channels.ts';
-import { intakesIn } from '../../../projections/fold/state/config/intakes.ts';
-import { routingOf } from '../../../projections/fold/state/match/routing.ts';
-import { normalSeriesName } from '../../base/lib/text/series-name.ts';
-import { MINUTE_MS, SECOND_MS } from '../../base/lib/time/durations.ts';
-import type { Path } from '../../base/schema/tree.ts';
-import { readConfigFile, readConfigText } from '../../config/files/file.ts';
-import { missingName } from '../../config/nearest.ts';
-import type { Problem } from '../../config/problems.ts';
-import { Reader } from '../../config/reader.ts';
+} from '#commands/on-call/overrides.ts';
+import { MalformedCommand } from '#commands/schema.ts';
+import { readConfigFile, readConfigText } from '#config/files/file.ts';
+import { missingName } from '#config/nearest.ts';
+import type { Problem } from '#config/problems.ts';
+import { Reader } from '#config/reader.ts';
+import { NO_CHANNEL_HINT, noChannelText } from '#fold/alerting/on-call/without-channels.ts';
+import { encodeBatch } from '#log/codec.ts';
+import { intakesIn } from '#state/config/intakes.ts';
+import { routingOf } from '#state/match/routing.ts';
 import { alertsCommand } from './inputs.ts';
 import { requestOfBody, requestOfEvent } from './intake-requests.ts';
 import { matchersText } from './matchers-text.ts';

@@ -3,26 +3,20 @@
  * query returns. Labels and annotations are then built from these results as a monitor builds them.
  */
 
-import type { Command } from '../../../commands/command.ts';
-import type { Config } from '../../../commands/config/config.ts';
-import type { AlertingRule, RuleGroup } from '../../../commands/config/rule-groups.ts';
-import { labelsText, type Labels } from '../../../commands/labels.ts';
-import type { Matcher } from '../../../commands/matchers.ts';
-import {
-  indexRules,
-  type ConfiguredRule,
-} from '../../../projections/fold/sources/prometheus/definitions.ts';
-import { matchesAll } from '../../../projections/fold/state/match/matching.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
-import {
-  evaluationCommands,
-  type RuleOutcome,
-} from '../../../projections/views/prometheus/changes.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { RuleAlerts } from '../../base/lib/rule-alerts.ts';
-import { timeZones } from '../../base/lib/time/template-zones.ts';
-import { missingName } from '../../config/nearest.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { RuleAlerts } from '#base/lib/rule-alerts.ts';
+import { timeZones } from '#base/lib/time/template-zones.ts';
+import type { Command } from '#commands/command.ts';
+import type { Config } from '#commands/config/config.ts';
+import type { AlertingRule, RuleGroup } from '#commands/config/rule-groups.ts';
+import { labelsText, type Labels } from '#commands/labels.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { missingName } from '#config/nearest.ts';
+import { indexRules, type ConfiguredRule } from '#fold/sources/prometheus/definitions.ts';
+import { matchesAll } from '#state/match/matching.ts';
+import type { State } from '#state/state.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
+import { evaluationCommands, type RuleOutcome } from '#views/prometheus/changes.ts';
 import type { PipelineTest, TestResult } from './pipeline-test.ts';
 import { isIn } from './test-times.ts';
 

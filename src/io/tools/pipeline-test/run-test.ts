@@ -4,29 +4,29 @@
  * The same test always gives the same run, to the millisecond. Nothing is sent, and nothing waits for real time.
  */
 
-import type { Command } from '../../../commands/command.ts';
-import type { ApplyConfig, Config } from '../../../commands/config/config.ts';
-import { fingerprint, type Labels } from '../../../commands/labels.ts';
-import { seriesExpiryMs } from '../../../projections/decisions/series-expiry.ts';
-import type { LocalTimeIn } from '../../../projections/fold/alerting/muting/muting.ts';
-import { Projection } from '../../../projections/fold/projection.ts';
-import { durationReading } from '../../../projections/fold/sources/heartbeats/heartbeats.ts';
-import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
-import { REDUCERS_MAX } from '../../../projections/fold/state/reducers.ts';
-import type { Notification, NotifiedAlert, State } from '../../../projections/fold/state/state.ts';
-import { get } from '../../../projections/fold/state/store/table.ts';
-import type { Transition } from '../../../projections/fold/state/transitions.ts';
-import type { StateView } from '../../../projections/views/sources/source.ts';
-import { pendingChangeOf } from '../../replay/checks/pending-changes.ts';
+import type { Command } from '#commands/command.ts';
+import type { ApplyConfig, Config } from '#commands/config/config.ts';
+import { fingerprint, type Labels } from '#commands/labels.ts';
+import { seriesExpiryMs } from '#decisions/series-expiry.ts';
+import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
+import { Projection } from '#fold/projection.ts';
+import { durationReading } from '#fold/sources/heartbeats/heartbeats.ts';
+import { pendingChangeOf } from '#replay/checks/pending-changes.ts';
 import {
   delivering,
   downDuring,
   type ModelledAttempt,
   type Outcomes,
-} from '../../replay/what-if/outcome-models.ts';
-import { VirtualLeader, type VirtualLog } from '../../replay/what-if/virtual-leader.ts';
-import { causeText } from '../../service/queries/why-not/blocker.ts';
-import { receiverOf } from '../../service/queries/wording/names.ts';
+} from '#replay/what-if/outcome-models.ts';
+import { VirtualLeader, type VirtualLog } from '#replay/what-if/virtual-leader.ts';
+import { causeText } from '#service/queries/why-not/blocker.ts';
+import { receiverOf } from '#service/queries/wording/names.ts';
+import { INITIAL_STATE } from '#state/initial.ts';
+import { REDUCERS_MAX } from '#state/reducers.ts';
+import type { Notification, NotifiedAlert, State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
+import type { Transition } from '#state/transitions.ts';
+import type { StateView } from '#views/sources/source.ts';
 import { ExpiringSeries } from './expiring-series.ts';
 import { ackCommands, inputsOf } from './inputs.ts';
 import type { PipelineTest } from './pipeline-test.ts';

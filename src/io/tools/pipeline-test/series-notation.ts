@@ -6,7 +6,7 @@
  * infinities count as missing readings, as they do on the carbon port.
  */
 
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
 
 /** One value for each interval, or null for an interval without a reading. */
 export type Samples = readonly (number | null)[];

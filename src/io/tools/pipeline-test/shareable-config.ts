@@ -4,11 +4,11 @@
  */
 
 import { isAlias, isMap, isSeq, parseDocument } from 'yaml';
-import type { ApplyConfig } from '../../../commands/config/config.ts';
-import { isInFile } from '../../../projections/fold/state/config/lists.ts';
-import { standardYaml } from '../../config/compose.ts';
-import { redactSecrets, SECRET } from '../../config/redact.ts';
-import { sectionsOf, type Put } from '../../replay/recording/definitions.ts';
+import type { ApplyConfig } from '#commands/config/config.ts';
+import { standardYaml } from '#config/compose.ts';
+import { redactSecrets, SECRET } from '#config/redact.ts';
+import { sectionsOf, type Put } from '#replay/recording/definitions.ts';
+import { isInFile } from '#state/config/lists.ts';
 import { shareableRules } from './shareable-rules.ts';
 
 export interface SharedFile {

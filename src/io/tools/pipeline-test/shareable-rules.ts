@@ -1,10 +1,10 @@
 /** Writes the rule groups of a recorded configuration back into Prometheus rule files. */
 
 import { isMap, isSeq, stringify, type Document } from 'yaml';
-import type { Config } from '../../../commands/config/config.ts';
-import type { RuleGroup } from '../../../commands/config/rule-groups.ts';
-import { labelPairs } from '../../../commands/labels.ts';
-import { durationText } from '../../base/lib/time/durations.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import type { Config } from '#commands/config/config.ts';
+import type { RuleGroup } from '#commands/config/rule-groups.ts';
+import { labelPairs } from '#commands/labels.ts';
 
 /**
  * Returns the rule files, whose names begin with `stem`. It also edits `rule_files` in `document` to name these files.

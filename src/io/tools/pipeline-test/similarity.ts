@@ -1,7 +1,7 @@
 /** Measures how closely the run of a generated test reproduces the recorded incident. */
 
-import { fingerprint } from '../../../commands/labels.ts';
-import { durationText } from '../../base/lib/time/durations.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { fingerprint } from '#commands/labels.ts';
 import type { Incident, RecordedAttempt } from './incident.ts';
 import { pairItems } from './pairing.ts';
 import type { PipelineTest } from './pipeline-test.ts';

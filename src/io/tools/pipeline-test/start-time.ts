@@ -1,8 +1,8 @@
 /** Parses the start time of a test, which has either a UTC offset or the name of a time zone. */
 
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { zoneNamed } from '../../base/lib/time/zone.ts';
-import { parsePoint } from '../../replay/recording/point.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { zoneNamed } from '#base/lib/time/zone.ts';
+import { parsePoint } from '#replay/recording/point.ts';
 
 /** The start of a test that gives no start time. It is a Monday. */
 export const DEFAULT_START_AT = Date.parse('2026-01-05T00:00:00Z');

@@ -3,12 +3,12 @@
  * receivers fail at the same times. The result can be written to a file and read back.
  */
 
-import { labelPairs, type Labels } from '../../../commands/labels.ts';
-import type { Matcher } from '../../../commands/matchers.ts';
-import { ABSENCES, peopleOfOverride } from '../../../commands/on-call/overrides.ts';
-import { groupBy } from '../../../projections/fold/state/store/collections.ts';
-import { compareStrings } from '../../../projections/fold/state/store/compare-strings.ts';
-import { MINUTE_MS, SECOND_MS } from '../../base/lib/time/durations.ts';
+import { MINUTE_MS, SECOND_MS } from '#base/lib/time/durations.ts';
+import { labelPairs, type Labels } from '#commands/labels.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { ABSENCES, peopleOfOverride } from '#commands/on-call/overrides.ts';
+import { groupBy } from '#state/store/collections.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 import type { Incident, Reading, RecordedAttempt } from './incident.ts';
 import { requestOfEvent } from './intake-requests.ts';
 import type {

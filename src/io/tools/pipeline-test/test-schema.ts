@@ -4,16 +4,8 @@
  */
 
 import { z } from 'zod';
-import { RUN_ID_LENGTH_MAX, signalOf } from '../../../commands/input/heartbeats.ts';
-import { INTAKE_ID_MAX } from '../../../commands/input/intakes.ts';
-import { labelsFrom, annotationsFrom } from '../../../commands/labels.ts';
-import { LIMITS } from '../../../commands/limits.ts';
-import type { CauseKind } from '../../../commands/notifications/causes.ts';
-import { NOTIFY_REASONS, WITHHOLD_REASONS } from '../../../commands/notifications/decisions.ts';
-import { ACK_COMMENT_MAX } from '../../../commands/on-call/acks.ts';
-import { PEOPLE_ON_CALL_MAX } from '../../../commands/on-call/schedules.ts';
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { parseDuration, SECOND_MS } from '../../base/lib/time/durations.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { parseDuration, SECOND_MS } from '#base/lib/time/durations.ts';
 import {
   duration,
   exclusive,
@@ -27,11 +19,19 @@ import {
   record,
   refuse,
   text,
-} from '../../base/schema/fields.ts';
-import type { Value } from '../../base/schema/tree.ts';
-import { labelFields } from '../../config/label-fields.ts';
-import { parseMatchers } from '../../config/matcher-text.ts';
-import { didYouMean } from '../../config/nearest.ts';
+} from '#base/schema/fields.ts';
+import type { Value } from '#base/schema/tree.ts';
+import { RUN_ID_LENGTH_MAX, signalOf } from '#commands/input/heartbeats.ts';
+import { INTAKE_ID_MAX } from '#commands/input/intakes.ts';
+import { labelsFrom, annotationsFrom } from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
+import type { CauseKind } from '#commands/notifications/causes.ts';
+import { NOTIFY_REASONS, WITHHOLD_REASONS } from '#commands/notifications/decisions.ts';
+import { ACK_COMMENT_MAX } from '#commands/on-call/acks.ts';
+import { PEOPLE_ON_CALL_MAX } from '#commands/on-call/schedules.ts';
+import { labelFields } from '#config/label-fields.ts';
+import { parseMatchers } from '#config/matcher-text.ts';
+import { didYouMean } from '#config/nearest.ts';
 import type { AlertPattern } from './pipeline-test.ts';
 import { parseSamples } from './series-notation.ts';
 import { parseStart } from './start-time.ts';

@@ -1,8 +1,8 @@
 /** Writes a test as YAML, formatted for people to edit. */
 
 import { Document, isMap, isScalar, isSeq, type Node } from 'yaml';
-import { labelPairs, type Labels } from '../../../commands/labels.ts';
-import { durationText } from '../../base/lib/time/durations.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { labelPairs, type Labels } from '#commands/labels.ts';
 import { matcherLine } from './matchers-text.ts';
 import type {
   ExpectedNotification,

@@ -3,8 +3,8 @@
  * `72s..75s`.
  */
 
-import { bad, good, type Parsed } from '../../base/lib/parsed.ts';
-import { durationText, parseDuration, SECOND_MS } from '../../base/lib/time/durations.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { durationText, parseDuration, SECOND_MS } from '#base/lib/time/durations.ts';
 
 /** A range of milliseconds since the start of the test. Both ends are included. */
 export interface Span {

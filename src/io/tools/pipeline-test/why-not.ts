@@ -1,18 +1,14 @@
 /** Explains in a sentence why an expected notification was not sent during a test. */
 
-import { fingerprint, type Labels } from '../../../commands/labels.ts';
-import type { Matcher } from '../../../commands/matchers.ts';
-import type { State } from '../../../projections/fold/state/state.ts';
-import { runToCompletion } from '../../../projections/fold/state/store/interruptible.ts';
-import { durationText } from '../../base/lib/time/durations.ts';
-import { explainedChecks } from '../../service/queries/explain/explained-checks.ts';
-import {
-  blockerText,
-  deliveryBlocker,
-  type Blocker,
-} from '../../service/queries/why-not/blocker.ts';
-import { firstBlocker } from '../../service/queries/why-not/first-blocker.ts';
-import { receiverOf } from '../../service/queries/wording/names.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { fingerprint, type Labels } from '#commands/labels.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { explainedChecks } from '#service/queries/explain/explained-checks.ts';
+import { blockerText, deliveryBlocker, type Blocker } from '#service/queries/why-not/blocker.ts';
+import { firstBlocker } from '#service/queries/why-not/first-blocker.ts';
+import { receiverOf } from '#service/queries/wording/names.ts';
+import type { State } from '#state/state.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
 import { alertsText, isNamed } from './alert-patterns.ts';
 import type { ExpectedNotification, PipelineTest } from './pipeline-test.ts';
 import type { Run } from './run-test.ts';

@@ -8,38 +8,38 @@
 
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
-import type { Command } from '../../../commands/command.ts';
-import { encodeBatch } from '../../../log/codec.ts';
-import { GENESIS, type LogEntry, type LogIdentity } from '../../../log/entry.ts';
-import { chainAfter } from '../../../log/group.ts';
-import type { Log } from '../../../log/log.ts';
-import { openLog } from '../../../log/open-log.ts';
-import { INITIAL_STATE } from '../../../projections/fold/state/initial.ts';
-import { reducerVersionOf } from '../../../projections/fold/state/reducers.ts';
-import type { KeptState, State } from '../../../projections/fold/state/state.ts';
-import type { Transition } from '../../../projections/fold/state/transitions.ts';
-import { EMPTY_CONFIG } from '../../../raft/confchange.ts';
-import { HOUR_MS, MINUTE_MS } from '../../base/lib/time/durations.ts';
-import type { SnapshotStore } from '../../base/ports/snapshots.ts';
-import { NodeFile } from '../../daemon/app/data/node-file.ts';
-import { WITNESS_FOLDER } from '../../daemon/app/data/storage.ts';
-import { dayBytesOf } from '../../daemon/app/journal/limits.ts';
-import { DEFAULT_RETENTION } from '../../daemon/app/options.ts';
-import { beginCluster, hex } from '../../daemon/node/storage/restore.ts';
+import { HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import type { SnapshotStore } from '#base/ports/snapshots.ts';
+import type { Command } from '#commands/command.ts';
+import { NodeFile } from '#daemon/app/data/node-file.ts';
+import { WITNESS_FOLDER } from '#daemon/app/data/storage.ts';
+import { dayBytesOf } from '#daemon/app/journal/limits.ts';
+import { DEFAULT_RETENTION } from '#daemon/app/options.ts';
+import { beginCluster, hex } from '#daemon/node/storage/restore.ts';
 import {
   droppedFrom,
   HOURLY_SLOTS,
   keptOf,
   READINGS_BETWEEN_MAX,
-} from '../../daemon/node/storage/thinning.ts';
-import { pendingEntryOf } from '../../replay/journal/recorder.ts';
-import { JournalWriter } from '../../replay/journal/writer.ts';
-import { COMMANDS, Fold, type Folded } from '../../replay/recording/fold.ts';
-import { brotliCompressor } from '../../storage/disk/compressor.ts';
-import { nodeDigest } from '../../storage/disk/digest.ts';
-import { makePrivate } from '../../storage/disk/private-files.ts';
-import { createRealDisk } from '../../storage/disk/real-disk.ts';
-import { openSnapshotStore } from '../../storage/snapshots/open.ts';
+} from '#daemon/node/storage/thinning.ts';
+import { encodeBatch } from '#log/codec.ts';
+import { GENESIS, type LogEntry, type LogIdentity } from '#log/entry.ts';
+import { chainAfter } from '#log/group.ts';
+import type { Log } from '#log/log.ts';
+import { openLog } from '#log/open-log.ts';
+import { EMPTY_CONFIG } from '#raft/confchange.ts';
+import { pendingEntryOf } from '#replay/journal/recorder.ts';
+import { JournalWriter } from '#replay/journal/writer.ts';
+import { COMMANDS, Fold, type Folded } from '#replay/recording/fold.ts';
+import { INITIAL_STATE } from '#state/initial.ts';
+import { reducerVersionOf } from '#state/reducers.ts';
+import type { KeptState, State } from '#state/state.ts';
+import type { Transition } from '#state/transitions.ts';
+import { brotliCompressor } from '#storage/disk/compressor.ts';
+import { nodeDigest } from '#storage/disk/digest.ts';
+import { makePrivate } from '#storage/disk/private-files.ts';
+import { createRealDisk } from '#storage/disk/real-disk.ts';
+import { openSnapshotStore } from '#storage/snapshots/open.ts';
 import type { StoryLog } from './story/stage.ts';
 
 /** What differs between the directories that two releases write. */

@@ -2,10 +2,10 @@
 
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { REDUCERS_MAX } from '../../../projections/fold/state/reducers.ts';
-import { SeededRandom } from '../../base/lib/seeded-random.ts';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../base/lib/time/durations.ts';
-import { READINGS_BETWEEN_MAX } from '../../daemon/node/storage/thinning.ts';
+import { SeededRandom } from '#base/lib/seeded-random.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import { READINGS_BETWEEN_MAX } from '#daemon/node/storage/thinning.ts';
+import { REDUCERS_MAX } from '#state/reducers.ts';
 import { DataWriter, type Release } from './data-writer.ts';
 import { CONFIG_FILE } from './story/company.ts';
 import type { Ledger } from './story/ledger.ts';

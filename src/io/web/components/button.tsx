@@ -4,7 +4,7 @@
  */
 
 import type { ComponentChildren } from 'preact';
-import type { AccessAnswer } from '../../service/api/administration.ts';
+import type { AccessAnswer } from '#service/api/administration.ts';
 import { missingScopeMessage } from '../core/access.ts';
 import { Icon, type IconName } from './icon.tsx';
 import { showMessage } from './messages.tsx';

@@ -1,6 +1,6 @@
 /** Links from the web interface to the manual that the node serves. */
 
-import type { DefinitionKind } from '../../service/api/definitions.ts';
+import type { DefinitionKind } from '#service/api/definitions.ts';
 import { linkTo } from '../core/router.ts';
 import './help.css';
 import { Icon } from './icon.tsx';

@@ -1,6 +1,6 @@
 /** The banner that counts the active alerts that reach nobody. */
 
-import type { ReachingNobody } from '../../service/api/status.ts';
+import type { ReachingNobody } from '#service/api/status.ts';
 import { counted } from '../core/counted.ts';
 import { linkTo } from '../core/router.ts';
 import { setup } from '../core/setup.ts';

@@ -1,7 +1,7 @@
 /** The details of the banner about alerts that reach nobody: their names, the cause, and the way out. */
 
-import { unreachedSentence } from '../../base/lib/text/failure-text.ts';
-import type { ReachingNobody } from '../../service/api/status.ts';
+import { unreachedSentence } from '#base/lib/text/failure-text.ts';
+import type { ReachingNobody } from '#service/api/status.ts';
 import { watchedLink } from '../core/attention.ts';
 import { nounOf } from '../core/nouns.ts';
 import { viewOfTab } from '../core/places.ts';

@@ -1,7 +1,7 @@
 /** Placeholders for a view that has no rows to show: an error, an empty list, or a loading notice. */
 
 import type { ComponentChildren } from 'preact';
-import type { Outage } from '../../service/api/common-schemas.ts';
+import type { Outage } from '#service/api/common-schemas.ts';
 import { counted } from '../core/counted.ts';
 import { inPageZone } from '../core/time.ts';
 import { Button } from './button.tsx';

@@ -3,8 +3,8 @@
  * are down. Without them, all views would look normal even if nothing is being sent.
  */
 
-import type { AppliedEvent } from '../../service/api/events.ts';
-import type { TroubleAnswer } from '../../service/api/status.ts';
+import type { AppliedEvent } from '#service/api/events.ts';
+import type { TroubleAnswer } from '#service/api/status.ts';
 import { applied } from '../core/live.ts';
 import { linkTo } from '../core/router.ts';
 import { Details } from './details.tsx';

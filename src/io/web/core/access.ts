@@ -4,7 +4,7 @@
  */
 
 import { signal } from '@preact/signals';
-import type { AccessAnswer } from '../../service/api/administration.ts';
+import type { AccessAnswer } from '#service/api/administration.ts';
 import { read } from './request.ts';
 
 type Scope = AccessAnswer['scopes'][number];

@@ -3,9 +3,9 @@
  * each path, parameter, body and answer.
  */
 
-import { requestPath } from '../../base/lib/text/request-path.ts';
-import type { AddressOf, AnswerOf, BodyOf, QueryOf } from '../../service/api/operation-types.ts';
-import type { Reads, Routes } from '../../service/api/routes.ts';
+import { requestPath } from '#base/lib/text/request-path.ts';
+import type { AddressOf, AnswerOf, BodyOf, QueryOf } from '#service/api/operation-types.ts';
+import type { Reads, Routes } from '#service/api/routes.ts';
 
 declare const ANSWER: unique symbol;
 

@@ -5,7 +5,7 @@
 
 import { computed, signal } from '@preact/signals';
 import { useEffect, useState } from 'preact/hooks';
-import type { NodeStatusAnswer } from '../../service/api/status.ts';
+import type { NodeStatusAnswer } from '#service/api/status.ts';
 import { counted } from './counted.ts';
 import { useData, usePolling } from './data.ts';
 import { pastPoint } from './past.ts';

@@ -9,7 +9,7 @@
  */
 
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { Changed } from '../../service/api/events.ts';
+import type { Changed } from '#service/api/events.ts';
 import type { AnswerAt, Resource, Source } from './api.ts';
 import { credentials } from './credentials.ts';
 import { onChange, type Topic } from './live.ts';

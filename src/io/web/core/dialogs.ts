@@ -1,7 +1,7 @@
 /** Says which of the dialogs that belong to no view is open. */
 
 import { signal } from '@preact/signals';
-import type { AlertAnswer } from '../../service/api/alertmanager.ts';
+import type { AlertAnswer } from '#service/api/alertmanager.ts';
 
 /** The open dialog, or null. `keys` lists the keyboard shortcuts, and `more` is the menu of the bar on a phone. */
 export const openDialog = signal<'account' | 'keys' | 'more' | 'past' | 'palette' | null>(null);

@@ -1,7 +1,7 @@
 /** Names integrations for a person. The key of an integration, such as `team/webhook[0]`, counts from zero. */
 
 import { signal } from '@preact/signals';
-import type { DirectoryAnswer } from '../../service/api/definitions.ts';
+import type { DirectoryAnswer } from '#service/api/definitions.ts';
 
 /**
  * Says which channels are phone calls. It is null until `components/account/identity.tsx` has loaded it, and on a page

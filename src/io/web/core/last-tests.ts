@@ -4,8 +4,8 @@
  */
 
 import { computed } from '@preact/signals';
-import type { DefinitionItem } from '../../service/api/definitions.ts';
-import type { ReceiverTestAnswer } from '../../service/api/receivers.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
+import type { ReceiverTestAnswer } from '#service/api/receivers.ts';
 import { persistedSignal } from './settings.ts';
 
 export interface LastTest {

@@ -6,7 +6,7 @@
  */
 
 import { computed, effect, signal } from '@preact/signals';
-import type { AppliedEvent, Changed } from '../../service/api/events.ts';
+import type { AppliedEvent, Changed } from '#service/api/events.ts';
 import { loadAccess } from './access.ts';
 import { resource, serverPath } from './api.ts';
 import { credentials } from './credentials.ts';

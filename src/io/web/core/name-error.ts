@@ -1,7 +1,7 @@
 /** The errors that the browser itself finds in the name of a definition. */
 
-import { worded } from '../../base/lib/text/form-messages.ts';
-import type { MessageCode } from '../../service/api/problems.ts';
+import { worded } from '#base/lib/text/form-messages.ts';
+import type { MessageCode } from '#service/api/problems.ts';
 import { RequestError } from './request.ts';
 
 /** Returns an error that the form shows at the name of the definition. */

@@ -1,7 +1,7 @@
 /** Says which view has the list and the editor of each kind of definition. */
 
 // Only the type is imported, because the table of kinds is too large for the first load.
-import type { DefinitionKind } from '../../../commands/config/kinds.ts';
+import type { DefinitionKind } from '#commands/config/kinds.ts';
 
 /** The view of each kind, in the order of the tabs. A tab that lists definitions has the name of their kind. */
 const VIEW_OF_KIND: Readonly<Record<DefinitionKind, string>> = {

@@ -1,7 +1,7 @@
 /** Finds receivers and people in the answer of `GET /routing`, and describes their failures. */
 
-import type { FailingIntegration } from '../../service/api/alert-details.ts';
-import type { ListedRecipient, RoutingAnswer } from '../../service/api/routing.ts';
+import type { FailingIntegration } from '#service/api/alert-details.ts';
+import type { ListedRecipient, RoutingAnswer } from '#service/api/routing.ts';
 import { channelName } from './integrations.ts';
 import { failedText } from './time.ts';
 

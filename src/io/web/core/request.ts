@@ -4,11 +4,11 @@
  */
 
 import { signal } from '@preact/signals';
-import { capitalized } from '../../base/lib/text/capitalized.ts';
-import { requestPath } from '../../base/lib/text/request-path.ts';
-import type { AnswerOf, AnyInput, InputOf } from '../../service/api/operation-types.ts';
-import type { ProblemParts } from '../../service/api/problems.ts';
-import type { Routes } from '../../service/api/routes.ts';
+import { capitalized } from '#base/lib/text/capitalized.ts';
+import { requestPath } from '#base/lib/text/request-path.ts';
+import type { AnswerOf, AnyInput, InputOf } from '#service/api/operation-types.ts';
+import type { ProblemParts } from '#service/api/problems.ts';
+import type { Routes } from '#service/api/routes.ts';
 import { serverUrl } from './address.ts';
 import { serverPath, type AnswerAt, type Source } from './api.ts';
 import { authorization, credentials, noteEndedSession, refuse } from './credentials.ts';

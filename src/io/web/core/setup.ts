@@ -1,7 +1,7 @@
 /** Tracks how far the cluster is set up, and whether the Alerts view leads to the guided setup. */
 
 import { computed, signal } from '@preact/signals';
-import type { SetupProgress, StartCommand } from '../../service/api/forms.ts';
+import type { SetupProgress, StartCommand } from '#service/api/forms.ts';
 import { pastPoint } from './past.ts';
 import { read } from './request.ts';
 import { persistedSignal } from './settings.ts';

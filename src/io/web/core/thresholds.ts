@@ -1,6 +1,6 @@
 /** Converts the thresholds of a check to horizontal lines for a plot. */
 
-import type { EvaluationAnswer, Limits } from '../../service/api/evaluations.ts';
+import type { EvaluationAnswer, Limits } from '#service/api/evaluations.ts';
 import { numberText } from './numbers.ts';
 
 export interface Line {

@@ -1,6 +1,6 @@
 /** Fetches the timeline events of a time range from the server's journal. */
 
-import type { Outage } from '../../service/api/common-schemas.ts';
+import type { Outage } from '#service/api/common-schemas.ts';
 import { resource, type QueryAt } from './api.ts';
 import { read } from './request.ts';
 

@@ -1,6 +1,6 @@
 /** The tones in which states are shown, and the tone of each severity. */
 
-import { severityOf, type Severity } from '../../service/api/severity.ts';
+import { severityOf, type Severity } from '#service/api/severity.ts';
 
 export type Tone = 'bad' | 'warn' | 'info' | 'good' | 'calm';
 

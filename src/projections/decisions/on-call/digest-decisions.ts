@@ -6,25 +6,21 @@
  * stay held, and go into another digest as soon as this one is delivered.
  */
 
-import { digestPartBytes, ENTRY_BYTES } from '../../../commands/entry-size.ts';
+import { digestPartBytes, ENTRY_BYTES } from '#commands/entry-size.ts';
 import {
   DIGEST_ALERTS_MAX,
   DIGEST_GROUPS_MAX,
   type Digest,
-} from '../../../commands/notifications/decisions.ts';
-import {
-  announcedTo,
-  selectionFor,
-  type Selection,
-} from '../../fold/alerting/on-call/announced.ts';
-import { integrationOfTimer } from '../../fold/alerting/on-call/digest-windows.ts';
-import { recipientOf } from '../../fold/alerting/on-call/directory.ts';
-import { recipientsOf } from '../../fold/alerting/on-call/fallbacks.ts';
-import { configOf } from '../../fold/state/match/routing.ts';
-import type { Group, State } from '../../fold/state/state.ts';
-import type { Interruptible } from '../../fold/state/store/interruptible.ts';
-import { existing, get } from '../../fold/state/store/table.ts';
-import { someDue } from '../../fold/state/store/timers.ts';
+} from '#commands/notifications/decisions.ts';
+import { announcedTo, selectionFor, type Selection } from '#fold/alerting/on-call/announced.ts';
+import { integrationOfTimer } from '#fold/alerting/on-call/digest-windows.ts';
+import { recipientOf } from '#fold/alerting/on-call/directory.ts';
+import { recipientsOf } from '#fold/alerting/on-call/fallbacks.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { Group, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { existing, get } from '#state/store/table.ts';
+import { someDue } from '#state/store/timers.ts';
 import type { DecideOptions } from '../decide.ts';
 import { alertsNow } from '../group-alerts.ts';
 import { Suppressions } from '../suppressors/suppressions.ts';

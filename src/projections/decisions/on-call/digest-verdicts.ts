@@ -1,15 +1,15 @@
 /** Decides, on the leader, which notifications are sent now and which are held back for a digest. */
 
-import type { Matcher } from '../../../commands/matchers.ts';
-import { COVERED, type Reason, type Verdict } from '../../../commands/notifications/decisions.ts';
-import { HELD, NO_WINDOW } from '../../fold/alerting/on-call/digest-windows.ts';
-import { recipientOf } from '../../fold/alerting/on-call/directory.ts';
-import { hasRule } from '../../fold/state/fold-rules.ts';
-import { matchesAll } from '../../fold/state/match/matching.ts';
-import { configOf } from '../../fold/state/match/routing.ts';
-import type { Group, State } from '../../fold/state/state.ts';
-import type { Interruptible } from '../../fold/state/store/interruptible.ts';
-import { get } from '../../fold/state/store/table.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { COVERED, type Reason, type Verdict } from '#commands/notifications/decisions.ts';
+import { HELD, NO_WINDOW } from '#fold/alerting/on-call/digest-windows.ts';
+import { recipientOf } from '#fold/alerting/on-call/directory.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { matchesAll } from '#state/match/matching.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { Group, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 
 /** The number of alerts to match before yielding to the event loop. */
 const ALERTS_PER_YIELD = 256;

@@ -6,30 +6,26 @@
  * unacknowledged) alert. One decision takes at most one step that notifies somebody, however late the decision is.
  */
 
-import { integrationKey, type Integration, type Route } from '../../../commands/config/config.ts';
+import { integrationKey, type Integration, type Route } from '#commands/config/config.ts';
 import {
   REACHED_MAX,
   type EscalationChange,
   type Muted,
   type Reach,
   type Reason,
-} from '../../../commands/notifications/decisions.ts';
-import type { EscalationPolicy } from '../../../commands/on-call/escalations.ts';
-import { isOccurrenceBefore } from '../../fold/alerting/on-call/acks.ts';
-import { alertsKnownTo, isNotifiedOfNewAlerts } from '../../fold/alerting/on-call/announced.ts';
+} from '#commands/notifications/decisions.ts';
+import type { EscalationPolicy } from '#commands/on-call/escalations.ts';
+import { isOccurrenceBefore } from '#fold/alerting/on-call/acks.ts';
+import { alertsKnownTo, isNotifiedOfNewAlerts } from '#fold/alerting/on-call/announced.ts';
 import {
   escalatesIn,
   policyOf,
   receiverOfKey,
   recipientOf,
-} from '../../fold/alerting/on-call/directory.ts';
-import { postponedEscalation } from '../../fold/alerting/on-call/escalations.ts';
-import {
-  mutedAmong,
-  resumesForAnyAlert,
-  resumeWithinMsOf,
-} from '../../fold/alerting/on-call/pauses.ts';
-import type { OnCallNow } from '../../fold/alerting/on-call/schedules/on-call-now.ts';
+} from '#fold/alerting/on-call/directory.ts';
+import { postponedEscalation } from '#fold/alerting/on-call/escalations.ts';
+import { mutedAmong, resumesForAnyAlert, resumeWithinMsOf } from '#fold/alerting/on-call/pauses.ts';
+import type { OnCallNow } from '#fold/alerting/on-call/schedules/on-call-now.ts';
 import {
   canWake,
   coveredName,
@@ -39,14 +35,14 @@ import {
   stepAfter,
   targetsOf,
   type StepTarget,
-} from '../../fold/alerting/on-call/step-targets.ts';
-import { hasRunQuietly, serves } from '../../fold/alerting/on-call/urgency.ts';
-import { hasRule } from '../../fold/state/fold-rules.ts';
-import { configOf } from '../../fold/state/match/routing.ts';
-import type { Group, State } from '../../fold/state/state.ts';
-import type { Interruptible } from '../../fold/state/store/interruptible.ts';
-import { get } from '../../fold/state/store/table.ts';
-import type { Escalation } from '../../fold/state/tables/groups.ts';
+} from '#fold/alerting/on-call/step-targets.ts';
+import { hasRunQuietly, serves } from '#fold/alerting/on-call/urgency.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { Group, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import type { Escalation } from '#state/tables/groups.ts';
 
 export interface EscalationPlan {
   /** How the escalation changes. Undefined if the group has no escalation, and none starts. */

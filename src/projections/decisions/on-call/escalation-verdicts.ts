@@ -9,26 +9,26 @@ import {
   type Reach,
   type Reason,
   type Verdict,
-} from '../../../commands/notifications/decisions.ts';
-import { STILL_SENDING } from '../../fold/alerting/alerts/missed-ticks.ts';
+} from '#commands/notifications/decisions.ts';
+import { STILL_SENDING } from '#fold/alerting/alerts/missed-ticks.ts';
 import {
   alertsKnownTo,
   isNotifiedOfNewAlerts,
   recordedKeys,
   selectionFor,
   type CurrentAlerts,
-} from '../../fold/alerting/on-call/announced.ts';
+} from '#fold/alerting/on-call/announced.ts';
 import {
   escalatesIn,
   receiverOfKey,
   recipientOf,
   type Recipient,
-} from '../../fold/alerting/on-call/directory.ts';
-import { configOf } from '../../fold/state/match/routing.ts';
-import type { Group, State } from '../../fold/state/state.ts';
-import type { Interruptible } from '../../fold/state/store/interruptible.ts';
-import { get } from '../../fold/state/store/table.ts';
-import { logTimeOf } from '../../fold/state/time/client-time.ts';
+} from '#fold/alerting/on-call/directory.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { Group, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import { logTimeOf } from '#state/time/client-time.ts';
 import type { EscalationPlan } from './escalation-plan.ts';
 import { keepsResolvedAlerts } from './missed-resolutions.ts';
 

@@ -3,18 +3,14 @@
  * receivers are sent.
  */
 
-import {
-  isNotifyReason,
-  type Reason,
-  type Verdict,
-} from '../../../commands/notifications/decisions.ts';
-import { STILL_SENDING } from '../../fold/alerting/alerts/missed-ticks.ts';
-import { selectionFor, type Selection } from '../../fold/alerting/on-call/announced.ts';
-import { recipientOf, type Recipient } from '../../fold/alerting/on-call/directory.ts';
-import { DEADLINE_MISSED, recipientsOf } from '../../fold/alerting/on-call/fallbacks.ts';
-import { configOf } from '../../fold/state/match/routing.ts';
-import type { Interruptible } from '../../fold/state/store/interruptible.ts';
-import { get } from '../../fold/state/store/table.ts';
+import { isNotifyReason, type Reason, type Verdict } from '#commands/notifications/decisions.ts';
+import { STILL_SENDING } from '#fold/alerting/alerts/missed-ticks.ts';
+import { selectionFor, type Selection } from '#fold/alerting/on-call/announced.ts';
+import { recipientOf, type Recipient } from '#fold/alerting/on-call/directory.ts';
+import { DEADLINE_MISSED, recipientsOf } from '#fold/alerting/on-call/fallbacks.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 import type { VerdictInput } from './escalation-verdicts.ts';
 
 export interface FallbackInput extends VerdictInput {

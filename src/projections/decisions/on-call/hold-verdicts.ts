@@ -1,17 +1,17 @@
 /** Decides, on the leader, who gets the quiet message that announces newly held alerts. */
 
-import { integrationKey } from '../../../commands/config/config.ts';
-import { COVERED, type Verdict } from '../../../commands/notifications/decisions.ts';
-import type { EscalationPolicy } from '../../../commands/on-call/escalations.ts';
-import { hasMissedTick, STILL_SENDING } from '../../fold/alerting/alerts/missed-ticks.ts';
-import { quietIntegrations } from '../../fold/alerting/notifications/notices.ts';
-import { alertsKnownTo } from '../../fold/alerting/on-call/announced.ts';
-import { escalatesIn, policyOfGroup } from '../../fold/alerting/on-call/directory.ts';
-import { endingHolds, likenessKey, likenessOf } from '../../fold/alerting/on-call/held-alerts.ts';
-import type { OnCallNow } from '../../fold/alerting/on-call/schedules/on-call-now.ts';
-import { targetsOf } from '../../fold/alerting/on-call/step-targets.ts';
-import type { Interruptible } from '../../fold/state/store/interruptible.ts';
-import { get } from '../../fold/state/store/table.ts';
+import { integrationKey } from '#commands/config/config.ts';
+import { COVERED, type Verdict } from '#commands/notifications/decisions.ts';
+import type { EscalationPolicy } from '#commands/on-call/escalations.ts';
+import { hasMissedTick, STILL_SENDING } from '#fold/alerting/alerts/missed-ticks.ts';
+import { quietIntegrations } from '#fold/alerting/notifications/notices.ts';
+import { alertsKnownTo } from '#fold/alerting/on-call/announced.ts';
+import { escalatesIn, policyOfGroup } from '#fold/alerting/on-call/directory.ts';
+import { endingHolds, likenessKey, likenessOf } from '#fold/alerting/on-call/held-alerts.ts';
+import type { OnCallNow } from '#fold/alerting/on-call/schedules/on-call-now.ts';
+import { targetsOf } from '#fold/alerting/on-call/step-targets.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 import type { VerdictInput } from './escalation-verdicts.ts';
 
 interface HoldInput extends VerdictInput {

@@ -3,11 +3,11 @@
  * record of past notifications still lists such an alert as firing, so only its start shows that it is news.
  */
 
-import { usesOnCall } from '../../fold/alerting/on-call/group-parts.ts';
-import { configOf } from '../../fold/state/match/routing.ts';
-import type { Group, State } from '../../fold/state/state.ts';
-import { get } from '../../fold/state/store/table.ts';
-import { logTimeOf } from '../../fold/state/time/client-time.ts';
+import { usesOnCall } from '#fold/alerting/on-call/group-parts.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { Group, State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
+import { logTimeOf } from '#state/time/client-time.ts';
 
 /** Returns the integrations whose last notification of the group is not delivered yet, or was refused. */
 function undeliveredKeys(state: State, { last, owed }: Group): readonly string[] {

@@ -6,7 +6,7 @@
  * sends nothing twice: see `alerting/on-call/schedules/reviews.ts`.
  */
 
-import { peopleOfOverride } from '../../../commands/on-call/overrides.ts';
+import { peopleOfOverride } from '#commands/on-call/overrides.ts';
 import {
   peopleInRotations,
   REVIEWED_PEOPLE_MAX,
@@ -15,29 +15,26 @@ import {
   type OnCallSchedule,
   type Period,
   type ScheduleReview,
-} from '../../../commands/on-call/schedules.ts';
-import type { LocalTimeIn } from '../../fold/alerting/muting/muting.ts';
-import { directoryOf } from '../../fold/alerting/on-call/directory.ts';
-import { rosterAtLogTime } from '../../fold/alerting/on-call/schedules/on-call-now.ts';
-import { isOverrideInEffect, offsetAt } from '../../fold/alerting/on-call/schedules/schedules.ts';
+} from '#commands/on-call/schedules.ts';
+import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
+import { directoryOf } from '#fold/alerting/on-call/directory.ts';
+import { rosterAtLogTime } from '#fold/alerting/on-call/schedules/on-call-now.ts';
+import { isOverrideInEffect, offsetAt } from '#fold/alerting/on-call/schedules/schedules.ts';
 import {
   partsOf,
   peopleAt,
   RANGE_DAYS_MAX,
   type Roster,
   type Shift,
-} from '../../fold/alerting/on-call/schedules/shifts.ts';
-import { wantsNotices } from '../../fold/alerting/on-call/schedules/watches.ts';
-import { hasRule } from '../../fold/state/fold-rules.ts';
-import { configOf, routingOf } from '../../fold/state/match/routing.ts';
-import type { State } from '../../fold/state/state.ts';
-import type { Interruptible } from '../../fold/state/store/interruptible.ts';
-import { existing } from '../../fold/state/store/table.ts';
-import { someDue } from '../../fold/state/store/timers.ts';
-import type {
-  OverrideChange,
-  ScheduleWatch,
-} from '../../fold/state/tables/on-call/schedule-watches.ts';
+} from '#fold/alerting/on-call/schedules/shifts.ts';
+import { wantsNotices } from '#fold/alerting/on-call/schedules/watches.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf, routingOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { existing } from '#state/store/table.ts';
+import { someDue } from '#state/store/timers.ts';
+import type { OverrideChange, ScheduleWatch } from '#state/tables/on-call/schedule-watches.ts';
 
 /** A schedule is reviewed at least this often, so that a corrected clock or new time zone rules take effect. */
 const REVIEW_MS_MAX = 6 * 3_600_000;

@@ -1,12 +1,12 @@
 /** Indexes the inhibition rules of a configuration by their source and target matchers. */
 
-import type { Config, InhibitRule } from '../../../commands/config/config.ts';
-import { hasBorrowedName } from '../../../commands/input/intakes.ts';
-import { labelValue, type Labels } from '../../../commands/labels.ts';
-import type { Matcher } from '../../../commands/matchers.ts';
-import { hasRule } from '../../fold/state/fold-rules.ts';
-import { IndexPart, MatcherIndex } from '../../fold/state/match/matcher-index.ts';
-import type { Interruptible } from '../../fold/state/store/interruptible.ts';
+import type { Config, InhibitRule } from '#commands/config/config.ts';
+import { hasBorrowedName } from '#commands/input/intakes.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { IndexPart, MatcherIndex } from '#state/match/matcher-index.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 
 /**
  * The source side of an inhibition rule: its source matchers and its `equal` labels. Rules that have the same source

@@ -7,22 +7,13 @@
  * affects a result.
  */
 
-import type { Labels } from '../../../commands/labels.ts';
-import type { Alert } from '../../fold/state/state.ts';
-import { compareStrings } from '../../fold/state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../fold/state/store/interruptible.ts';
-import { positionOf } from '../../fold/state/store/row-page.ts';
-import {
-  changedDirectories,
-  changesIn,
-  type RowChange,
-} from '../../fold/state/store/table-changes.ts';
-import {
-  changedTableInterruptibly,
-  emptyTable,
-  get,
-  type Table,
-} from '../../fold/state/store/table.ts';
+import type { Labels } from '#commands/labels.ts';
+import type { Alert } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import { positionOf } from '#state/store/row-page.ts';
+import { changedDirectories, changesIn, type RowChange } from '#state/store/table-changes.ts';
+import { changedTableInterruptibly, emptyTable, get, type Table } from '#state/store/table.ts';
 import {
   canBeEqual,
   sourceKey,

@@ -3,7 +3,7 @@
  * the lower levels of its own check.
  */
 
-import type { Labels } from '../../../commands/labels.ts';
+import type { Labels } from '#commands/labels.ts';
 import {
   activeTargetsOf,
   canBeEqual,

@@ -1,7 +1,7 @@
 /** The suppressor for time intervals. A route is muted during its mute intervals, and outside its active intervals. */
 
-import { mutingIntervalsOf } from '../../fold/alerting/muting/muting.ts';
-import { routeAt, routingOf } from '../../fold/state/match/routing.ts';
+import { mutingIntervalsOf } from '#fold/alerting/muting/muting.ts';
+import { routeAt, routingOf } from '#state/match/routing.ts';
 import type { Suppressor } from './suppressor.ts';
 
 /** The subject of each cause is the name of a time interval. */

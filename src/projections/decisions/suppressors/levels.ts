@@ -3,11 +3,11 @@
  * without an inhibition rule.
  */
 
-import { LEVELS_MAX } from '../../../commands/config/expression-checks.ts';
-import { marksOf } from '../../../commands/input/senders.ts';
-import { fingerprint, labelPairs, labelsFrom, type Labels } from '../../../commands/labels.ts';
-import type { AlertingState } from '../../fold/state/state.ts';
-import { get } from '../../fold/state/store/table.ts';
+import { LEVELS_MAX } from '#commands/config/expression-checks.ts';
+import { marksOf } from '#commands/input/senders.ts';
+import { fingerprint, labelPairs, labelsFrom, type Labels } from '#commands/labels.ts';
+import type { AlertingState } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 
 /** Returns the fingerprints of the firing alerts that are higher levels of the same instance as the alert `key`. */
 export function higherLevels(

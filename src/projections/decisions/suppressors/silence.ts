@@ -1,12 +1,12 @@
 /** The suppressor for silences. While a silence is active, it mutes the alerts that match all its matchers. */
 
-import type { Labels } from '../../../commands/labels.ts';
-import { silenceStatus } from '../../fold/alerting/muting/silences.ts';
-import { IndexPart, MatcherIndex } from '../../fold/state/match/matcher-index.ts';
-import type { Silence } from '../../fold/state/state.ts';
-import type { Interruptible } from '../../fold/state/store/interruptible.ts';
-import { entriesOf } from '../../fold/state/store/table-changes.ts';
-import type { Table } from '../../fold/state/store/table.ts';
+import type { Labels } from '#commands/labels.ts';
+import { silenceStatus } from '#fold/alerting/muting/silences.ts';
+import { IndexPart, MatcherIndex } from '#state/match/matcher-index.ts';
+import type { Silence } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entriesOf } from '#state/store/table-changes.ts';
+import type { Table } from '#state/store/table.ts';
 import type { Suppressor } from './suppressor.ts';
 
 /** The subject of each cause is the id of a silence. */

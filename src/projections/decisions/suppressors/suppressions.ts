@@ -5,9 +5,9 @@
  * names its subject, such as the id of a silence.
  */
 
-import type { Labels } from '../../../commands/labels.ts';
-import type { Cause } from '../../../commands/notifications/causes.ts';
-import type { AlertingState } from '../../fold/state/state.ts';
+import type { Labels } from '#commands/labels.ts';
+import type { Cause } from '#commands/notifications/causes.ts';
+import type { AlertingState } from '#state/state.ts';
 import { inhibitionSuppressor } from './inhibition.ts';
 import { intervalSuppressor } from './interval.ts';
 import { silenceSuppressor } from './silence.ts';

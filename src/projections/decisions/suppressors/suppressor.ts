@@ -6,10 +6,10 @@
  * differ between builds.
  */
 
-import type { Labels } from '../../../commands/labels.ts';
-import type { CauseKind } from '../../../commands/notifications/causes.ts';
-import type { LocalTimeIn } from '../../fold/alerting/muting/muting.ts';
-import type { AlertingState, State } from '../../fold/state/state.ts';
+import type { Labels } from '#commands/labels.ts';
+import type { CauseKind } from '#commands/notifications/causes.ts';
+import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
+import type { AlertingState, State } from '#state/state.ts';
 
 export interface StateAtTime<Tables = State> {
   readonly state: Tables;

@@ -6,9 +6,9 @@
  * separately from the authenticated actor. Reducer versions before 3 record nothing.
  */
 
-import { actorOf, type Actor } from '../../../commands/actor.ts';
-import { auditText } from '../../../commands/cluster/admin.ts';
-import { LIMITS } from '../../../commands/limits.ts';
+import { actorOf, type Actor } from '#commands/actor.ts';
+import { auditText } from '#commands/cluster/admin.ts';
+import { LIMITS } from '#commands/limits.ts';
 import { hasRule } from './fold-rules.ts';
 import type { AuditEvent, Facts, State } from './state.ts';
 import { rowAt } from './store/paged-table.ts';

@@ -1,7 +1,7 @@
 /** Declares what the list in `fold-rules.ts` says about each fold rule. */
 
-import type { Command } from '../../../commands/command.ts';
-import type { ApplyConfig } from '../../../commands/config/config.ts';
+import type { Command } from '#commands/command.ts';
+import type { ApplyConfig } from '#commands/config/config.ts';
 
 export interface FoldRuleDefinition {
   readonly since: number;

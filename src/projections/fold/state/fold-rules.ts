@@ -4,7 +4,7 @@
  * can decode.
  */
 
-import { withoutGroupMembers } from '../../../commands/input/intakes.ts';
+import { withoutGroupMembers } from '#commands/input/intakes.ts';
 import type { FoldRuleDefinition } from './fold-rule-definition.ts';
 import { RULES_UP_TO_8 } from './released-rules/up-to-8.ts';
 import { RULES_OF_9 } from './released-rules/version-9.ts';

@@ -5,7 +5,7 @@
  * A build refuses to fold a log whose version it does not support. `fold-rules.ts` lists the rules of each version.
  */
 
-import type { SetReducers } from '../../../commands/cluster/membership.ts';
+import type { SetReducers } from '#commands/cluster/membership.ts';
 import type { State } from './state.ts';
 import type { Transaction } from './transaction.ts';
 

@@ -1,6 +1,6 @@
 /** The limits on the size of the state, and their defaults. */
 
-import type { StateLimits } from '../../../commands/config/config.ts';
+import type { StateLimits } from '#commands/config/config.ts';
 import type { State } from './state.ts';
 
 export const DEFAULT_STATE_LIMITS: StateLimits = {

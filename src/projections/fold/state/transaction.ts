@@ -6,8 +6,8 @@
  */
 
 import { produce, setAutoFreeze, type Draft } from 'immer';
-import type { PushAlerts, RefreshAlerts } from '../../../commands/input/alerts.ts';
-import type { ForgottenBy } from '../../../commands/input/series.ts';
+import type { PushAlerts, RefreshAlerts } from '#commands/input/alerts.ts';
+import type { ForgottenBy } from '#commands/input/series.ts';
 import { offTickAt, offTickTimer } from './off-ticks.ts';
 import type { SeriesIndex } from './series-index.ts';
 import type { AppliedConfig, Facts } from './state.ts';

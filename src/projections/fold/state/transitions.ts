@@ -6,22 +6,22 @@
  * silence that reaches its scheduled end causes no transition, because nothing is folded at that time.
  */
 
-import type { Actor } from '../../../commands/actor.ts';
-import type { CredentialAction } from '../../../commands/cluster/accounts.ts';
-import type { Admin, AdminAction } from '../../../commands/cluster/admin.ts';
-import type { Command } from '../../../commands/command.ts';
-import type { Check, Config } from '../../../commands/config/config.ts';
-import type { DefinitionKind } from '../../../commands/config/definitions.ts';
-import type { Ping } from '../../../commands/input/heartbeats.ts';
-import type { IntakeFormat } from '../../../commands/input/intakes.ts';
-import type { Lost } from '../../../commands/input/losses.ts';
-import type { SetPollers } from '../../../commands/input/polls.ts';
-import type { ForgottenBy } from '../../../commands/input/series.ts';
-import type { Labels } from '../../../commands/labels.ts';
-import type { Flush, Reason } from '../../../commands/notifications/decisions.ts';
-import type { FinalOutcome, Outcome } from '../../../commands/notifications/delivery.ts';
-import type { Obstacle, ReportObstacle } from '../../../commands/notifications/obstacles.ts';
-import type { AddLateNote, WithdrawNote } from '../../../commands/on-call/amendments.ts';
+import type { Actor } from '#commands/actor.ts';
+import type { CredentialAction } from '#commands/cluster/accounts.ts';
+import type { Admin, AdminAction } from '#commands/cluster/admin.ts';
+import type { Command } from '#commands/command.ts';
+import type { Check, Config } from '#commands/config/config.ts';
+import type { DefinitionKind } from '#commands/config/definitions.ts';
+import type { Ping } from '#commands/input/heartbeats.ts';
+import type { IntakeFormat } from '#commands/input/intakes.ts';
+import type { Lost } from '#commands/input/losses.ts';
+import type { SetPollers } from '#commands/input/polls.ts';
+import type { ForgottenBy } from '#commands/input/series.ts';
+import type { Labels } from '#commands/labels.ts';
+import type { Flush, Reason } from '#commands/notifications/decisions.ts';
+import type { FinalOutcome, Outcome } from '#commands/notifications/delivery.ts';
+import type { Obstacle, ReportObstacle } from '#commands/notifications/obstacles.ts';
+import type { AddLateNote, WithdrawNote } from '#commands/on-call/amendments.ts';
 import type { Notification, Silence } from './state.ts';
 import type { ClosedBy, PageByHand } from './tables/alerts.ts';
 import type { Escalation, Pause } from './tables/groups.ts';

@@ -5,23 +5,23 @@
  * data causes no notification.
  */
 
-import { labelValue } from '../../../commands/labels.ts';
-import { instanceKey } from '../../fold/sources/conditions/instance-rows.ts';
+import { labelValue } from '#commands/labels.ts';
+import { instanceKey } from '#fold/sources/conditions/instance-rows.ts';
 import {
   NOT_READ,
   readTimeOf,
   shortestPeriodOf,
   staleAfterOf,
-} from '../../fold/sources/series/read-times.ts';
-import { NEVER, READ_AT, READ_AT_LOG_TIME } from '../../fold/sources/windows/samples.ts';
-import { checksOf } from '../../fold/state/match/checks.ts';
-import type { Alert, State } from '../../fold/state/state.ts';
-import type { Interruptible } from '../../fold/state/store/interruptible.ts';
-import { rowAt, rowsOf } from '../../fold/state/store/paged-table.ts';
-import { itemsOf } from '../../fold/state/store/sorted-list.ts';
-import { get } from '../../fold/state/store/table.ts';
-import { integrationOfSeries } from '../../fold/state/tables/failures.ts';
-import { listenedSince, listeningTime } from '../../fold/state/time/gaps.ts';
+} from '#fold/sources/series/read-times.ts';
+import { NEVER, READ_AT, READ_AT_LOG_TIME } from '#fold/sources/windows/samples.ts';
+import { checksOf } from '#state/match/checks.ts';
+import type { Alert, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { rowAt, rowsOf } from '#state/store/paged-table.ts';
+import { itemsOf } from '#state/store/sorted-list.ts';
+import { get } from '#state/store/table.ts';
+import { integrationOfSeries } from '#state/tables/failures.ts';
+import { listenedSince, listeningTime } from '#state/time/gaps.ts';
 import { checkOfAlert, isPlain } from '../conditions/check-of-alert.ts';
 
 export interface NoData {

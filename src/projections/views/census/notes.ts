@@ -1,12 +1,12 @@
 /** Finds the instances of a check whose state needs a note: their value is an estimate, or their `for` waits for a point. */
 
-import type { CompiledExpressionCheck } from '../../fold/sources/conditions/compiled-checks.ts';
-import type { Evaluation } from '../../fold/sources/conditions/evaluation.ts';
-import { FAR_MS, knownInterval } from '../../fold/sources/steps/points.ts';
-import { traitsOf } from '../../fold/sources/steps/traits.ts';
-import { newestTime, pointsAt } from '../../fold/sources/windows/layout.ts';
-import type { Samples } from '../../fold/sources/windows/samples.ts';
-import type { Instance, LevelAlert } from '../../fold/state/tables/conditions.ts';
+import type { CompiledExpressionCheck } from '#fold/sources/conditions/compiled-checks.ts';
+import type { Evaluation } from '#fold/sources/conditions/evaluation.ts';
+import { FAR_MS, knownInterval } from '#fold/sources/steps/points.ts';
+import { traitsOf } from '#fold/sources/steps/traits.ts';
+import { newestTime, pointsAt } from '#fold/sources/windows/layout.ts';
+import type { Samples } from '#fold/sources/windows/samples.ts';
+import type { Instance, LevelAlert } from '#state/tables/conditions.ts';
 
 export interface Note {
   readonly kind: 'estimate' | 'waits-for-point';

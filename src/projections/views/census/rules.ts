@@ -1,7 +1,7 @@
 /** Lists the Prometheus rules that fail. */
 
-import type { State } from '../../fold/state/state.ts';
-import type { Interruptible } from '../../fold/state/store/interruptible.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import { failingRules } from '../prometheus/views.ts';
 
 /** Returns the distinct names of the rules whose last evaluation failed. */

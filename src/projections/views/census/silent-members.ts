@@ -5,17 +5,17 @@
  * no notification.
  */
 
-import { expressionChecksOf } from '../../fold/sources/conditions/compiled-checks.ts';
-import { instanceKey } from '../../fold/sources/conditions/instance-rows.ts';
-import { rowsOfState, seriesOfInputs } from '../../fold/sources/conditions/instance-series.ts';
-import { BATCH_MS, IS_POLLED, knownInterval } from '../../fold/sources/steps/points.ts';
-import { NEVER, READ_AT, READ_AT_LOG_TIME } from '../../fold/sources/windows/samples.ts';
-import type { Glob } from '../../fold/state/match/glob.ts';
-import type { Alert, State } from '../../fold/state/state.ts';
-import type { Interruptible } from '../../fold/state/store/interruptible.ts';
-import { rowAt } from '../../fold/state/store/paged-table.ts';
-import { get } from '../../fold/state/store/table.ts';
-import { listeningTime } from '../../fold/state/time/gaps.ts';
+import { expressionChecksOf } from '#fold/sources/conditions/compiled-checks.ts';
+import { instanceKey } from '#fold/sources/conditions/instance-rows.ts';
+import { rowsOfState, seriesOfInputs } from '#fold/sources/conditions/instance-series.ts';
+import { BATCH_MS, IS_POLLED, knownInterval } from '#fold/sources/steps/points.ts';
+import { NEVER, READ_AT, READ_AT_LOG_TIME } from '#fold/sources/windows/samples.ts';
+import type { Glob } from '#state/match/glob.ts';
+import type { Alert, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import { get } from '#state/store/table.ts';
+import { listeningTime } from '#state/time/gaps.ts';
 import { checkOfAlert, isPlain } from '../conditions/check-of-alert.ts';
 
 /** The most members that are returned. Each has to fit into an SMS. */

@@ -5,20 +5,20 @@
  * breach. The status depends only on the state and the time, so all members report the same.
  */
 
-import type { CompiledExpressionCheck } from '../../fold/sources/conditions/compiled-checks.ts';
-import type { Evaluation, SeriesOfInput } from '../../fold/sources/conditions/evaluation.ts';
-import { resultOfLevel } from '../../fold/sources/conditions/levels.ts';
-import { NOT_READ, readTimeOf, staleAgeOf } from '../../fold/sources/series/read-times.ts';
-import { READ_AT_LOG_TIME } from '../../fold/sources/windows/samples.ts';
-import { hasRule } from '../../fold/state/fold-rules.ts';
-import type { CompiledCheck } from '../../fold/state/match/checks.ts';
-import type { State } from '../../fold/state/state.ts';
-import type { Interruptible } from '../../fold/state/store/interruptible.ts';
-import { rowAt } from '../../fold/state/store/paged-table.ts';
-import type { Instance, LevelAlert, NamedInstance } from '../../fold/state/tables/conditions.ts';
-import { FAILURES_SERIES } from '../../fold/state/tables/failures.ts';
-import type { CheckEdit } from '../../fold/state/tables/read-times.ts';
-import { breachOf, isDeferred, type Breach } from '../../fold/state/tables/series.ts';
+import type { CompiledExpressionCheck } from '#fold/sources/conditions/compiled-checks.ts';
+import type { Evaluation, SeriesOfInput } from '#fold/sources/conditions/evaluation.ts';
+import { resultOfLevel } from '#fold/sources/conditions/levels.ts';
+import { NOT_READ, readTimeOf, staleAgeOf } from '#fold/sources/series/read-times.ts';
+import { READ_AT_LOG_TIME } from '#fold/sources/windows/samples.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { CompiledCheck } from '#state/match/checks.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import type { Instance, LevelAlert, NamedInstance } from '#state/tables/conditions.ts';
+import { FAILURES_SERIES } from '#state/tables/failures.ts';
+import type { CheckEdit } from '#state/tables/read-times.ts';
+import { breachOf, isDeferred, type Breach } from '#state/tables/series.ts';
 
 /** The possible statuses, the most urgent first. */
 export const INSTANCE_STATUSES = [

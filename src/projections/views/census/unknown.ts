@@ -12,32 +12,32 @@ import {
   seriesCounts,
   unmatchedInputs,
   type AnyCheck,
-} from '../../fold/sources/conditions/check-census.ts';
+} from '#fold/sources/conditions/check-census.ts';
 import {
   expressionChecksOf,
   type CompiledExpressionCheck,
-} from '../../fold/sources/conditions/compiled-checks.ts';
-import { engineOf } from '../../fold/sources/conditions/engines.ts';
-import { instanceKey } from '../../fold/sources/conditions/instance-rows.ts';
+} from '#fold/sources/conditions/compiled-checks.ts';
+import { engineOf } from '#fold/sources/conditions/engines.ts';
+import { instanceKey } from '#fold/sources/conditions/instance-rows.ts';
 import {
   rowsOfState,
   seriesOfInputs,
   type SharedResults,
-} from '../../fold/sources/conditions/instance-series.ts';
-import { forCandidates } from '../../fold/sources/series/matching-series.ts';
-import { readSince, readTimeOf, staleAgeOf } from '../../fold/sources/series/read-times.ts';
-import { seriesTotal } from '../../fold/sources/series/series-ids.ts';
-import { READ_AT_LOG_TIME } from '../../fold/sources/windows/samples.ts';
-import { hasRule } from '../../fold/state/fold-rules.ts';
-import { checksOf, watchingOf, type Checks, type Watching } from '../../fold/state/match/checks.ts';
-import type { AppliedConfig, State } from '../../fold/state/state.ts';
-import type { Interruptible } from '../../fold/state/store/interruptible.ts';
-import { idAt, pagesIn, rowAt, type StorePage } from '../../fold/state/store/paged-table.ts';
-import { EMPTY_LIST, itemsOf } from '../../fold/state/store/sorted-list.ts';
-import { get } from '../../fold/state/store/table.ts';
-import { rowsVisited, visitRows } from '../../fold/state/store/visited.ts';
-import type { NamedInstance, Track } from '../../fold/state/tables/conditions.ts';
-import { listeningTime } from '../../fold/state/time/gaps.ts';
+} from '#fold/sources/conditions/instance-series.ts';
+import { forCandidates } from '#fold/sources/series/matching-series.ts';
+import { readSince, readTimeOf, staleAgeOf } from '#fold/sources/series/read-times.ts';
+import { seriesTotal } from '#fold/sources/series/series-ids.ts';
+import { READ_AT_LOG_TIME } from '#fold/sources/windows/samples.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { checksOf, watchingOf, type Checks, type Watching } from '#state/match/checks.ts';
+import type { AppliedConfig, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { idAt, pagesIn, rowAt, type StorePage } from '#state/store/paged-table.ts';
+import { EMPTY_LIST, itemsOf } from '#state/store/sorted-list.ts';
+import { get } from '#state/store/table.ts';
+import { rowsVisited, visitRows } from '#state/store/visited.ts';
+import type { NamedInstance, Track } from '#state/tables/conditions.ts';
+import { listeningTime } from '#state/time/gaps.ts';
 import { addNotes, type Notes } from './notes.ts';
 import {
   isNamedEvaluated,

@@ -3,11 +3,11 @@
  * share a name.
  */
 
-import type { Check, Config } from '../../../commands/config/config.ts';
-import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
-import { labelValue, sameLabels, withLabel, type Labels } from '../../../commands/labels.ts';
-import { namedPattern } from '../../fold/sources/conditions/input-patterns.ts';
-import { addToList } from '../../fold/state/store/collections.ts';
+import type { Check, Config } from '#commands/config/config.ts';
+import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
+import { labelValue, sameLabels, withLabel, type Labels } from '#commands/labels.ts';
+import { namedPattern } from '#fold/sources/conditions/input-patterns.ts';
+import { addToList } from '#state/store/collections.ts';
 
 export type AnyCheck = Check | ExpressionCheck;
 

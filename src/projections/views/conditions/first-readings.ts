@@ -5,22 +5,22 @@
  * the real evaluation.
  */
 
-import type { Observe } from '../../../commands/input/observe.ts';
+import type { Observe } from '#commands/input/observe.ts';
 import {
   expressionChecksOf,
   type Configured,
   type Feed,
-} from '../../fold/sources/conditions/compiled-checks.ts';
-import type { Input } from '../../fold/sources/conditions/formula.ts';
-import { StepEvaluation } from '../../fold/sources/steps/evaluation.ts';
-import { InputSeries } from '../../fold/sources/steps/input-series.ts';
-import { withPoint } from '../../fold/sources/steps/points.ts';
-import { emptyPoints } from '../../fold/sources/windows/layout.ts';
-import { pointWithoutTime } from '../../fold/sources/windows/point.ts';
-import { checksOf, checksOfSeries, inBreach } from '../../fold/state/match/checks.ts';
-import { runToCompletion } from '../../fold/state/store/interruptible.ts';
-import { rowsVisited, visitNodes } from '../../fold/state/store/visited.ts';
-import type { Instance } from '../../fold/state/tables/conditions.ts';
+} from '#fold/sources/conditions/compiled-checks.ts';
+import type { Input } from '#fold/sources/conditions/formula.ts';
+import { StepEvaluation } from '#fold/sources/steps/evaluation.ts';
+import { InputSeries } from '#fold/sources/steps/input-series.ts';
+import { withPoint } from '#fold/sources/steps/points.ts';
+import { emptyPoints } from '#fold/sources/windows/layout.ts';
+import { pointWithoutTime } from '#fold/sources/windows/point.ts';
+import { checksOf, checksOfSeries, inBreach } from '#state/match/checks.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
+import { rowsVisited, visitNodes } from '#state/store/visited.ts';
+import type { Instance } from '#state/tables/conditions.ts';
 
 /**
  * The most work for one command, counted in visited rows: a few milliseconds. With ordinary checks, a name costs less

@@ -4,16 +4,16 @@ import {
   checkWithId,
   expressionChecksOf,
   type CompiledExpressionCheck,
-} from '../../fold/sources/conditions/compiled-checks.ts';
-import { engineOf } from '../../fold/sources/conditions/engines.ts';
-import type { Evaluation, SeriesOfInput } from '../../fold/sources/conditions/evaluation.ts';
-import { seriesOfInputs, rowsOfState } from '../../fold/sources/conditions/instance-series.ts';
-import type { State } from '../../fold/state/state.ts';
-import type { Interruptible } from '../../fold/state/store/interruptible.ts';
-import { rowAt, rowsOf } from '../../fold/state/store/paged-table.ts';
-import { entries } from '../../fold/state/store/table.ts';
-import type { Instance, NamedInstance } from '../../fold/state/tables/conditions.ts';
-import { listeningTime } from '../../fold/state/time/gaps.ts';
+} from '#fold/sources/conditions/compiled-checks.ts';
+import { engineOf } from '#fold/sources/conditions/engines.ts';
+import type { Evaluation, SeriesOfInput } from '#fold/sources/conditions/evaluation.ts';
+import { seriesOfInputs, rowsOfState } from '#fold/sources/conditions/instance-series.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { rowAt, rowsOf } from '#state/store/paged-table.ts';
+import { entries } from '#state/store/table.ts';
+import type { Instance, NamedInstance } from '#state/tables/conditions.ts';
+import { listeningTime } from '#state/time/gaps.ts';
 
 export interface InstanceView {
   readonly compiled: CompiledExpressionCheck;

@@ -10,7 +10,7 @@ import {
   expressionChecksOf,
   globsOf,
   type Configured,
-} from '../../fold/sources/conditions/compiled-checks.ts';
+} from '#fold/sources/conditions/compiled-checks.ts';
 import {
   breachBytes,
   checksOf,
@@ -18,11 +18,11 @@ import {
   type Checks,
   type CompiledCheck,
   type Watchers,
-} from '../../fold/state/match/checks.ts';
-import type { State } from '../../fold/state/state.ts';
-import type { Interruptible } from '../../fold/state/store/interruptible.ts';
-import { sumOfPages, type PageSums } from '../../fold/state/store/paged-table.ts';
-import { rowsVisited } from '../../fold/state/store/visited.ts';
+} from '#state/match/checks.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { sumOfPages, type PageSums } from '#state/store/paged-table.ts';
+import { rowsVisited } from '#state/store/visited.ts';
 import { NameSums } from './name-sums.ts';
 import { largestTrackBytes, presentTrackBytes, worstTrackBytes } from './track-bytes.ts';
 

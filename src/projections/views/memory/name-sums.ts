@@ -5,17 +5,12 @@
  * cache refers to the checks of the last sum, but keeps no table alive.
  */
 
-import { forCandidates, SEARCHED_MAX } from '../../fold/sources/series/matching-series.ts';
-import type { GlobList } from '../../fold/state/match/glob-list.ts';
-import type { Glob } from '../../fold/state/match/glob.ts';
-import type { Interruptible } from '../../fold/state/store/interruptible.ts';
-import { listChanges } from '../../fold/state/store/list-changes.ts';
-import {
-  pagesIn,
-  sumOfPages,
-  type PagedTable,
-  type PageSums,
-} from '../../fold/state/store/paged-table.ts';
+import { forCandidates, SEARCHED_MAX } from '#fold/sources/series/matching-series.ts';
+import type { GlobList } from '#state/match/glob-list.ts';
+import type { Glob } from '#state/match/glob.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { listChanges } from '#state/store/list-changes.ts';
+import { pagesIn, sumOfPages, type PagedTable, type PageSums } from '#state/store/paged-table.ts';
 
 interface CheckList<Check> {
   readonly all: readonly Check[];

@@ -6,19 +6,19 @@
  * at all for a configuration that keeps all groups and timers and adds or changes no check.
  */
 
-import type { Check, Config, Route } from '../../../commands/config/config.ts';
-import type { DefinitionChange } from '../../../commands/config/definitions.ts';
-import { setsMissingTimers } from '../../fold/admin/config/config.ts';
-import { isGrouped } from '../../fold/alerting/alerts/regroup.ts';
-import type { ChangedBy } from '../../fold/sources/conditions/compiled-checks.ts';
-import { forCandidates } from '../../fold/sources/series/matching-series.ts';
-import { seriesTotal } from '../../fold/sources/series/series-ids.ts';
-import { changedLists, fileConfigOf, withLists } from '../../fold/state/config/lists.ts';
-import { breachBytes } from '../../fold/state/match/checks.ts';
-import { draftsIn, routingWithDrafts } from '../../fold/state/match/draft-subscriptions.ts';
-import { globOfCheck, patternKey, patternsProblem } from '../../fold/state/match/exclusions.ts';
-import { GlobIndex } from '../../fold/state/match/glob-index.ts';
-import type { Glob } from '../../fold/state/match/glob.ts';
+import type { Check, Config, Route } from '#commands/config/config.ts';
+import type { DefinitionChange } from '#commands/config/definitions.ts';
+import { setsMissingTimers } from '#fold/admin/config/config.ts';
+import { isGrouped } from '#fold/alerting/alerts/regroup.ts';
+import type { ChangedBy } from '#fold/sources/conditions/compiled-checks.ts';
+import { forCandidates } from '#fold/sources/series/matching-series.ts';
+import { seriesTotal } from '#fold/sources/series/series-ids.ts';
+import { changedLists, fileConfigOf, withLists } from '#state/config/lists.ts';
+import { breachBytes } from '#state/match/checks.ts';
+import { draftsIn, routingWithDrafts } from '#state/match/draft-subscriptions.ts';
+import { globOfCheck, patternKey, patternsProblem } from '#state/match/exclusions.ts';
+import { GlobIndex } from '#state/match/glob-index.ts';
+import type { Glob } from '#state/match/glob.ts';
 import {
   configOf,
   groupOf,
@@ -26,14 +26,14 @@ import {
   routesOfAlert,
   routingInterruptibly,
   type Routing,
-} from '../../fold/state/match/routing.ts';
-import { ROW_BYTES } from '../../fold/state/row-bytes.ts';
-import type { State } from '../../fold/state/state.ts';
-import { IdSet } from '../../fold/state/store/id-set.ts';
-import type { Interruptible } from '../../fold/state/store/interruptible.ts';
-import { listChanges } from '../../fold/state/store/list-changes.ts';
-import { entries, get } from '../../fold/state/store/table.ts';
-import { textHash } from '../../fold/state/store/text-hash.ts';
+} from '#state/match/routing.ts';
+import { ROW_BYTES } from '#state/row-bytes.ts';
+import type { State } from '#state/state.ts';
+import { IdSet } from '#state/store/id-set.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { listChanges } from '#state/store/list-changes.ts';
+import { entries, get } from '#state/store/table.ts';
+import { textHash } from '#state/store/text-hash.ts';
 import { NO_BREACHES, type WorstBytes } from './breach-bytes.ts';
 import { trackGrowthBy } from './track-bytes.ts';
 

@@ -4,7 +4,7 @@
  * Nothing here changes the state or reads a track. The sizes follow from the names of the series and from the checks.
  */
 
-import type { Config } from '../../../commands/config/config.ts';
+import type { Config } from '#commands/config/config.ts';
 import {
   compileExpressionChecks,
   globsOf,
@@ -12,15 +12,15 @@ import {
   type ChangedBy,
   type ExpressionChecks,
   type Feed,
-} from '../../fold/sources/conditions/compiled-checks.ts';
-import type { Formula, Input } from '../../fold/sources/conditions/formula.ts';
-import { forCandidates } from '../../fold/sources/series/matching-series.ts';
-import { emptyPoints, POINTS_MAX } from '../../fold/sources/windows/layout.ts';
-import { samplesLengthMax } from '../../fold/sources/windows/point.ts';
-import { ROW_BYTES } from '../../fold/state/row-bytes.ts';
-import type { State } from '../../fold/state/state.ts';
-import type { Interruptible } from '../../fold/state/store/interruptible.ts';
-import { listChanges } from '../../fold/state/store/list-changes.ts';
+} from '#fold/sources/conditions/compiled-checks.ts';
+import type { Formula, Input } from '#fold/sources/conditions/formula.ts';
+import { forCandidates } from '#fold/sources/series/matching-series.ts';
+import { emptyPoints, POINTS_MAX } from '#fold/sources/windows/layout.ts';
+import { samplesLengthMax } from '#fold/sources/windows/point.ts';
+import { ROW_BYTES } from '#state/row-bytes.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { listChanges } from '#state/store/list-changes.ts';
 
 /** The most numbers that one window over an expression has besides its points. */
 const STEP_WINDOW_NUMBERS =

@@ -2,9 +2,9 @@
  * Handles Prometheus rules that query `ALERTS` or `ALERTS_FOR_STATE`. Prometheus gets these series by scraping Tocsin.
  */
 
-import { ruleIndexOf } from '../../fold/sources/prometheus/definitions.ts';
-import type { State } from '../../fold/state/state.ts';
-import { RETURN_MS } from '../../fold/state/time/gaps.ts';
+import { ruleIndexOf } from '#fold/sources/prometheus/definitions.ts';
+import type { State } from '#state/state.ts';
+import { RETURN_MS } from '#state/time/gaps.ts';
 
 /**
  * `QUOTED` matches string literals and comments in a query. `QUOTED_NAME` matches one of the two series names in

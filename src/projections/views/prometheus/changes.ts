@@ -6,12 +6,12 @@
  * {@link COMMAND_LENGTH}.
  */
 
-import type { Evaluation, RuleResult } from '../../../commands/input/evaluation.ts';
-import { sameLabels, type Labels } from '../../../commands/labels.ts';
-import { isHeld, lackingReplicas, withLacking } from '../../fold/sources/prometheus/replicas.ts';
-import { hasRule } from '../../fold/state/fold-rules.ts';
-import type { State } from '../../fold/state/state.ts';
-import type { Interruptible } from '../../fold/state/store/interruptible.ts';
+import type { Evaluation, RuleResult } from '#commands/input/evaluation.ts';
+import { sameLabels, type Labels } from '#commands/labels.ts';
+import { isHeld, lackingReplicas, withLacking } from '#fold/sources/prometheus/replicas.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import { awaitsScrape } from './alerts-series.ts';
 import { groupStatus, presentSets, ruleStatus } from './views.ts';
 

@@ -1,14 +1,14 @@
 /** Read-only views of the state of Prometheus rules, for the member that evaluates them and for queries. */
 
-import type { Evaluation } from '../../../commands/input/evaluation.ts';
-import { fingerprint as fingerprintOf, type Labels } from '../../../commands/labels.ts';
-import { ruleIndexOf, type ConfiguredRule } from '../../fold/sources/prometheus/definitions.ts';
-import { finiteValue } from '../../fold/sources/prometheus/label-sets.ts';
-import { firesAtOf } from '../../fold/sources/prometheus/rule-time.ts';
-import type { State } from '../../fold/state/state.ts';
-import { itemsOf } from '../../fold/state/store/sorted-list.ts';
-import { entries, existing, get } from '../../fold/state/store/table.ts';
-import type { RuleAlert, RuleGroupRow, RuleRow } from '../../fold/state/tables/prometheus.ts';
+import type { Evaluation } from '#commands/input/evaluation.ts';
+import { fingerprint as fingerprintOf, type Labels } from '#commands/labels.ts';
+import { ruleIndexOf, type ConfiguredRule } from '#fold/sources/prometheus/definitions.ts';
+import { finiteValue } from '#fold/sources/prometheus/label-sets.ts';
+import { firesAtOf } from '#fold/sources/prometheus/rule-time.ts';
+import type { State } from '#state/state.ts';
+import { itemsOf } from '#state/store/sorted-list.ts';
+import { entries, existing, get } from '#state/store/table.ts';
+import type { RuleAlert, RuleGroupRow, RuleRow } from '#state/tables/prometheus.ts';
 
 /** Returns the row of a rule group, or undefined before its first evaluation. */
 export function groupStatus(state: State, groupId: string): RuleGroupRow | undefined {

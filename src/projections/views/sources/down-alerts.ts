@@ -3,13 +3,13 @@
  * near gap, and that alert is never pending.
  */
 
-import { labelValue, sameLabels, type Labels } from '../../../commands/labels.ts';
-import { gapLabels, SCHEDULE_GAP } from '../../fold/alerting/on-call/schedules/gap-alert.ts';
-import { heartbeatsOf } from '../../fold/sources/heartbeats/definitions.ts';
-import { SHARD_DOWN, shardDownLabels } from '../../fold/sources/senders/senders.ts';
-import type { State } from '../../fold/state/state.ts';
-import { entries, get, type Table } from '../../fold/state/store/table.ts';
-import { gapsSince } from '../../fold/state/time/gaps.ts';
+import { labelValue, sameLabels, type Labels } from '#commands/labels.ts';
+import { gapLabels, SCHEDULE_GAP } from '#fold/alerting/on-call/schedules/gap-alert.ts';
+import { heartbeatsOf } from '#fold/sources/heartbeats/definitions.ts';
+import { SHARD_DOWN, shardDownLabels } from '#fold/sources/senders/senders.ts';
+import type { State } from '#state/state.ts';
+import { entries, get, type Table } from '#state/store/table.ts';
+import { gapsSince } from '#state/time/gaps.ts';
 import { censusOfTable, NO_ALERTS, ONE_DEFERRED } from './phase-counts.ts';
 import type { AlertSource, SourceKind, WaitingAlert } from './source.ts';
 

@@ -1,24 +1,21 @@
 /** Implements `AlertSource` for expression checks, which have one alert for each level of each instance. */
 
-import type { ExpressionCheck } from '../../../commands/config/expression-checks.ts';
-import type { Labels } from '../../../commands/labels.ts';
-import {
-  expressionCheckKey,
-  labelsOfLevel,
-} from '../../fold/sources/conditions/compiled-checks.ts';
-import { instanceKey } from '../../fold/sources/conditions/instance-rows.ts';
-import { firesAtOf } from '../../fold/sources/conditions/levels.ts';
-import type { State } from '../../fold/state/state.ts';
+import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
+import type { Labels } from '#commands/labels.ts';
+import { expressionCheckKey, labelsOfLevel } from '#fold/sources/conditions/compiled-checks.ts';
+import { instanceKey } from '#fold/sources/conditions/instance-rows.ts';
+import { firesAtOf } from '#fold/sources/conditions/levels.ts';
+import type { State } from '#state/state.ts';
 import {
   comparedRows,
   pagesIn,
   rowAt,
   withPages,
   type StorePage,
-} from '../../fold/state/store/paged-table.ts';
-import { get } from '../../fold/state/store/table.ts';
-import type { Instance, LevelAlert, Track } from '../../fold/state/tables/conditions.ts';
-import { gapsSince } from '../../fold/state/time/gaps.ts';
+} from '#state/store/paged-table.ts';
+import { get } from '#state/store/table.ts';
+import type { Instance, LevelAlert, Track } from '#state/tables/conditions.ts';
+import { gapsSince } from '#state/time/gaps.ts';
 import { checkOfAlert, isPlain } from '../conditions/check-of-alert.ts';
 import { instancesOf } from '../conditions/views.ts';
 import {

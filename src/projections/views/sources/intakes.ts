@@ -1,10 +1,10 @@
 /** Implements `AlertSource` for intakes. An open alert fires or is deferred, and is never pending. */
 
-import { INTAKE_LABEL } from '../../../commands/input/intakes.ts';
-import { labelValue, sameLabels } from '../../../commands/labels.ts';
-import type { State } from '../../fold/state/state.ts';
-import { entries, pagesOf } from '../../fold/state/store/table.ts';
-import type { OpenAlert } from '../../fold/state/tables/intakes.ts';
+import { INTAKE_LABEL } from '#commands/input/intakes.ts';
+import { labelValue, sameLabels } from '#commands/labels.ts';
+import type { State } from '#state/state.ts';
+import { entries, pagesOf } from '#state/store/table.ts';
+import type { OpenAlert } from '#state/tables/intakes.ts';
 import { censusOfTable, hasWaiting, NO_ALERTS, ONE_DEFERRED, type Phased } from './phase-counts.ts';
 import type { AlertSource, WaitingAlert } from './source.ts';
 

@@ -4,11 +4,11 @@
  * The count of each page is cached, so a query reads only the pages that have changed since the last query.
  */
 
-import type { Phase } from '../../fold/alerting/life-cycle/life-cycle.ts';
-import type { State } from '../../fold/state/state.ts';
-import type { Interruptible } from '../../fold/state/store/interruptible.ts';
-import { changedDirectories, changesIn } from '../../fold/state/store/table-changes.ts';
-import { pagesOf, type Table } from '../../fold/state/store/table.ts';
+import type { Phase } from '#fold/alerting/life-cycle/life-cycle.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { changedDirectories, changesIn } from '#state/store/table-changes.ts';
+import { pagesOf, type Table } from '#state/store/table.ts';
 import type { AlertSource, RowBudget, WaitingCounts } from './source.ts';
 
 export interface Phased {

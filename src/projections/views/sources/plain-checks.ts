@@ -1,13 +1,13 @@
 /** Implements `AlertSource` for plain checks, which have one alert for each breach. */
 
-import type { Check } from '../../../commands/config/config.ts';
-import { valueOfBreach } from '../../fold/alerting/alerts/values.ts';
-import { phaseOfBreach } from '../../fold/sources/series/breaches.ts';
-import { alertLabels, checkKey, checksOf } from '../../fold/state/match/checks.ts';
-import type { State } from '../../fold/state/state.ts';
-import { pagesIn, rowAt, rowsOf } from '../../fold/state/store/paged-table.ts';
-import { breachOf, isDeferred, type Breach } from '../../fold/state/tables/series.ts';
-import { firesAt } from '../../fold/state/time/gaps.ts';
+import type { Check } from '#commands/config/config.ts';
+import { valueOfBreach } from '#fold/alerting/alerts/values.ts';
+import { phaseOfBreach } from '#fold/sources/series/breaches.ts';
+import { alertLabels, checkKey, checksOf } from '#state/match/checks.ts';
+import type { State } from '#state/state.ts';
+import { pagesIn, rowAt, rowsOf } from '#state/store/paged-table.ts';
+import { breachOf, isDeferred, type Breach } from '#state/tables/series.ts';
+import { firesAt } from '#state/time/gaps.ts';
 import { checkOfAlert, isPlain } from '../conditions/check-of-alert.ts';
 import { countPages } from './phase-counts.ts';
 import type { AlertSource, WaitingAlert } from './source.ts';

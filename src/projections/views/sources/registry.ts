@@ -5,10 +5,10 @@
  * for each kind of source.
  */
 
-import type { Labels } from '../../../commands/labels.ts';
-import { deferredCount, limitReached } from '../../fold/alerting/alerts/deferrals.ts';
-import type { State } from '../../fold/state/state.ts';
-import { runToCompletion, type Interruptible } from '../../fold/state/store/interruptible.ts';
+import type { Labels } from '#commands/labels.ts';
+import { deferredCount, limitReached } from '#fold/alerting/alerts/deferrals.ts';
+import type { State } from '#state/state.ts';
+import { runToCompletion, type Interruptible } from '#state/store/interruptible.ts';
 import { HEARTBEATS, SCHEDULE_GAPS, SENDERS } from './down-alerts.ts';
 import { EXPRESSION_CHECKS } from './expression-checks.ts';
 import { INTAKES } from './intakes.ts';

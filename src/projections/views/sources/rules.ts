@@ -2,9 +2,9 @@
  * Implements `AlertSource` for Prometheus rules. There is one alert for each label set, however many rules produce it.
  */
 
-import { fingerprint } from '../../../commands/labels.ts';
-import { entries } from '../../fold/state/store/table.ts';
-import type { LabelSet } from '../../fold/state/tables/prometheus.ts';
+import { fingerprint } from '#commands/labels.ts';
+import { entries } from '#state/store/table.ts';
+import type { LabelSet } from '#state/tables/prometheus.ts';
 import { waitingSet, waitingSets, type WaitingSet } from '../prometheus/views.ts';
 import { censusOfTable, type Phased } from './phase-counts.ts';
 import type { AlertSource, WaitingAlert } from './source.ts';

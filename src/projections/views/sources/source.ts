@@ -3,10 +3,10 @@
  * rows, and answers from these rows.
  */
 
-import type { Labels } from '../../../commands/labels.ts';
-import type { SourceAlert } from '../../fold/alerting/life-cycle/life-cycle.ts';
-import type { State } from '../../fold/state/state.ts';
-import type { Interruptible } from '../../fold/state/store/interruptible.ts';
+import type { Labels } from '#commands/labels.ts';
+import type { SourceAlert } from '#fold/alerting/life-cycle/life-cycle.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 
 export type SourceKind = SourceAlert['kind'];
 

@@ -6,7 +6,7 @@
  */
 
 import { X509Certificate } from 'node:crypto';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 
 /** The trusted certificates by their subject. */
 export type Authorities = ReadonlyMap<string, readonly X509Certificate[]>;

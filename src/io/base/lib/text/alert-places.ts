@@ -1,14 +1,9 @@
 /** Chooses the labels that say where an alert fires, such as its host, and that tell alerts of one name apart. */
 
-import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
-import {
-  labelPairs,
-  labelsFromList,
-  labelValue,
-  type Labels,
-} from '../../../../commands/labels.ts';
-import { isOfIntake } from '../../../../projections/fold/alerting/alerts/machines.ts';
-import { integrationOfSeries } from '../../../../projections/fold/state/tables/failures.ts';
+import { INTAKE_ID_LABEL, INTAKE_LABEL } from '#commands/input/intakes.ts';
+import { labelPairs, labelsFromList, labelValue, type Labels } from '#commands/labels.ts';
+import { isOfIntake } from '#fold/alerting/alerts/machines.ts';
+import { integrationOfSeries } from '#state/tables/failures.ts';
 import { oneLine } from './message-words.ts';
 
 export { isOfIntake };

@@ -1,7 +1,7 @@
 /** Names one alert with its place. Messages, the page of a link, the browser, `explain` and reports all use this title. */
 
-import { labelValue, type Labels } from '../../../../commands/labels.ts';
-import { PAGE_ALERT_NAME } from '../../../../commands/on-call/pages.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
+import { PAGE_ALERT_NAME } from '#commands/on-call/pages.ts';
 import type { KeyValues } from '../../template/data.ts';
 import { CONTEXT_LABELS, nameWithPlace, placeLabels, placeText } from './alert-places.ts';
 import { intakeHeadline } from './intake-text.ts';

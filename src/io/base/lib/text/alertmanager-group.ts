@@ -4,7 +4,7 @@
  * alerts, which is the detail `firing` or a part of the description.
  */
 
-import { labelsFrom, labelValue, type Labels } from '../../../../commands/labels.ts';
+import { labelsFrom, labelValue, type Labels } from '#commands/labels.ts';
 import type { KeyValues } from '../../template/data.ts';
 import { nameWithPlace, placeLabels, placeTexts } from './alert-places.ts';
 import { counted } from './counted.ts';

@@ -3,14 +3,10 @@
  * list of alerts and the default messages show this sentence when the check has no `summary`.
  */
 
-import type { Condition, Config } from '../../../../commands/config/config.ts';
-import { labelPairs, labelValue, type Labels } from '../../../../commands/labels.ts';
-import { inBreach } from '../../../../projections/fold/state/match/checks.ts';
-import {
-  checkOfAlert,
-  isPlain,
-  levelsOf,
-} from '../../../../projections/views/conditions/check-of-alert.ts';
+import type { Condition, Config } from '#commands/config/config.ts';
+import { labelPairs, labelValue, type Labels } from '#commands/labels.ts';
+import { inBreach } from '#state/match/checks.ts';
+import { checkOfAlert, isPlain, levelsOf } from '#views/conditions/check-of-alert.ts';
 import { durationText } from '../time/durations.ts';
 import { numberText } from './evaluation-text.ts';
 

@@ -7,9 +7,9 @@
  */
 
 import { createHash } from 'node:crypto';
-import { byCodePoint, labelPairs, type Labels } from '../../../../commands/labels.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import type { Matcher } from '../../../../commands/matchers.ts';
+import { byCodePoint, labelPairs, type Labels } from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
+import type { Matcher } from '#commands/matchers.ts';
 
 /** The name of the label or annotation that replaces the pairs that were dropped. */
 const LEFT_OUT = 'tocsin_left_out';

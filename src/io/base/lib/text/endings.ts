@@ -1,7 +1,7 @@
 /** Classifies how an alert has ended, and has the words for each ending. All messages, views and tools use this file. */
 
-import type { Alert } from '../../../../projections/fold/state/state.ts';
-import type { ResolvedCause } from '../../../../projections/fold/state/transitions.ts';
+import type { Alert } from '#state/state.ts';
+import type { ResolvedCause } from '#state/transitions.ts';
 
 /** `resolved` means that the alert has recovered. `unknown` means that the state no longer has the alert. */
 export type Ending = 'resolved' | 'unknown' | NonNullable<Alert['unrecovered']>;

@@ -3,15 +3,11 @@
  * tool, and its id is often a hash. So the sender's summary takes the place of the name.
  */
 
-import {
-  hasBorrowedName,
-  INTAKE_ID_LABEL,
-  INTAKE_LABEL,
-} from '../../../../commands/input/intakes.ts';
-import { labelValue, type Labels } from '../../../../commands/labels.ts';
-import { hostInDescription } from '../../../../projections/fold/alerting/alerts/machines.ts';
-import type { Alert, State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
+import { hasBorrowedName, INTAKE_ID_LABEL, INTAKE_LABEL } from '#commands/input/intakes.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
+import { hostInDescription } from '#fold/alerting/alerts/machines.ts';
+import type { Alert, State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import type { KeyValues } from '../../template/data.ts';
 import { isOfIntake, placeLabels, placeText } from './alert-places.ts';
 import { groupInWords } from './alertmanager-group.ts';

@@ -1,12 +1,12 @@
 /** Words the reasons why an integration delivers nothing. */
 
-import { channelTraits } from '../../../../commands/config/channel-traits.ts';
-import type { Integration } from '../../../../commands/config/config.ts';
-import type { Obstacle } from '../../../../commands/notifications/obstacles.ts';
-import { obstaclesOf } from '../../../../projections/fold/alerting/notifications/obstacles.ts';
-import { recipientOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import { settingsOf } from '../../../../projections/fold/state/config/settings.ts';
-import type { AlertingState } from '../../../../projections/fold/state/state.ts';
+import { channelTraits } from '#commands/config/channel-traits.ts';
+import type { Integration } from '#commands/config/config.ts';
+import type { Obstacle } from '#commands/notifications/obstacles.ts';
+import { obstaclesOf } from '#fold/alerting/notifications/obstacles.ts';
+import { recipientOf } from '#fold/alerting/on-call/directory.ts';
+import { settingsOf } from '#state/config/settings.ts';
+import type { AlertingState } from '#state/state.ts';
 
 /** Says what is wrong with an integration that has an obstacle, and how to fix it. */
 export function obstacleWords(

@@ -6,7 +6,7 @@
  * rewritten to E.164 before it is stored.
  */
 
-import { phoneNumber } from '../../../../projections/fold/alerting/reload/phone-number.ts';
+import { phoneNumber } from '#fold/alerting/reload/phone-number.ts';
 
 /** Matches the full-width digits and both sets of Arabic digits. The last four bits of each code are its value. */
 const OTHER_DIGITS = /[\uFF10-\uFF19\u0660-\u0669\u06F0-\u06F9]/g;

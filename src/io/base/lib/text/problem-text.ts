@@ -1,11 +1,11 @@
 /** Says what is wrong according to one alert. The alerts of heartbeats and intakes, and a page by hand, have their own wording. */
 
-import type { Heartbeat } from '../../../../commands/input/heartbeats.ts';
-import { labelValue, sameLabels } from '../../../../commands/labels.ts';
-import { dueAtOf } from '../../../../projections/fold/sources/heartbeats/deadlines.ts';
-import { heartbeatsOf } from '../../../../projections/fold/sources/heartbeats/definitions.ts';
-import type { NotifiedAlert, State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
+import type { Heartbeat } from '#commands/input/heartbeats.ts';
+import { labelValue, sameLabels } from '#commands/labels.ts';
+import { dueAtOf } from '#fold/sources/heartbeats/deadlines.ts';
+import { heartbeatsOf } from '#fold/sources/heartbeats/definitions.ts';
+import type { NotifiedAlert, State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
 import type { KeyValues } from '../../template/data.ts';
 import { isOfIntake } from './alert-places.ts';

@@ -1,8 +1,8 @@
 /** Words the times of a message, in the time zone of its reader. */
 
-import { peopleInRotations } from '../../../../commands/on-call/schedules.ts';
-import { policyOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import type { Notification, State } from '../../../../projections/fold/state/state.ts';
+import { peopleInRotations } from '#commands/on-call/schedules.ts';
+import { policyOf } from '#fold/alerting/on-call/directory.ts';
+import type { Notification, State } from '#state/state.ts';
 import { MINUTE_MS } from '../time/durations.ts';
 import { offsetAt } from '../time/zone.ts';
 import { counted } from './counted.ts';

@@ -6,9 +6,9 @@
  * rejected, because Graphite would silently keep one of the two.
  */
 
-import { normalizeDots } from '../../../../commands/input/series-path.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
+import { normalizeDots } from '#commands/input/series-path.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 
 /** Returns the name without redundant dots and with its tags sorted by key, or null if the name is invalid. */
 export function normalSeriesName(name: string): string | null {

@@ -11,7 +11,7 @@
  */
 
 import { Cron as Calendar } from 'croner';
-import type { Cron } from '../../../../commands/input/heartbeats.ts';
+import type { Cron } from '#commands/input/heartbeats.ts';
 import { DAY_MS, HOUR_MS, SECOND_MS, YEAR_MS } from './durations.ts';
 import { findZone, type Zone } from './zone-database.ts';
 import { instantsOf, offsetAt } from './zone.ts';

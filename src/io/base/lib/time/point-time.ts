@@ -5,7 +5,7 @@
  * future means that the sender's clock is wrong, so such a point is never late.
  */
 
-import { NO_TIME } from '../../../../commands/input/observe.ts';
+import { NO_TIME } from '#commands/input/observe.ts';
 
 /** The latest time that the log can hold, in epoch seconds: the year 10889. */
 const TIME_SECONDS_MAX = 281_474_976_710;

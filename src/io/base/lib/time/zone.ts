@@ -9,10 +9,7 @@
  * makes a decision.
  */
 
-import type {
-  LocalTime,
-  LocalTimeIn,
-} from '../../../../projections/fold/alerting/muting/muting.ts';
+import type { LocalTime, LocalTimeIn } from '#fold/alerting/muting/muting.ts';
 import { DAY_MS } from './durations.ts';
 import { findZone, isZoneName, nodeZoneName, type Zone } from './zone-database.ts';
 

@@ -4,13 +4,8 @@
  * allowance. Pure.
  */
 
-import { LIMITS } from '../../../../commands/limits.ts';
-import {
-  compileRegexp,
-  regexpFault,
-  workOf,
-  writtenOutSize,
-} from '../../../../projections/fold/state/match/regexps.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { compileRegexp, regexpFault, workOf, writtenOutSize } from '#state/match/regexps.ts';
 import type { GoRun } from '../values.ts';
 
 /** The cost in template steps of running one instruction of a compiled regular expression. */

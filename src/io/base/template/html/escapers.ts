@@ -6,7 +6,7 @@
  * is replaced by `ZgotmplZ`, a string that users can search for.
  */
 
-import { lowerAscii } from '../../../../projections/fold/state/store/lower-ascii.ts';
+import { lowerAscii } from '#state/store/lower-ascii.ts';
 import { bytesOf } from '../bytes.ts';
 import { jsonText } from '../functions/json.ts';
 import { sprint } from '../functions/printf.ts';

@@ -5,7 +5,7 @@
  * Each scan consumes text or changes the context, so tokenizing always terminates.
  */
 
-import { lowerAscii } from '../../../../projections/fold/state/store/lower-ascii.ts';
+import { lowerAscii } from '#state/store/lower-ascii.ts';
 import { attributeKind } from './attributes.ts';
 import {
   CONTENT_OF,

@@ -4,7 +4,7 @@
  * results of queries.
  */
 
-import { byCodePoint, labelPairs, type Labels } from '../../../../commands/labels.ts';
+import { byCodePoint, labelPairs, type Labels } from '#commands/labels.ts';
 import { floatText } from '../floats.ts';
 import { mapOf, numberOf, stringFunction } from '../functions/functions.ts';
 import { RULE_FUNCTIONS } from '../functions/rule-functions.ts';

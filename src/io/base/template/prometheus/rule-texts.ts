@@ -5,7 +5,7 @@
  * calls `query` and the result is not yet known, expansion stops; the caller then fetches the result and expands again.
  */
 
-import type { Labels } from '../../../../commands/labels.ts';
+import type { Labels } from '#commands/labels.ts';
 import type { Budget } from '../budget.ts';
 import { TemplateError } from '../errors.ts';
 import { programOf, renderProgram } from '../executor.ts';

@@ -3,7 +3,7 @@
  * app/vmalert. Pure.
  */
 
-import type { AlertingRule } from '../../../../commands/config/rule-groups.ts';
+import type { AlertingRule } from '#commands/config/rule-groups.ts';
 import { numberOf, stringFunction } from '../functions/functions.ts';
 import { secondsOf, timeOf } from '../functions/rule-functions.ts';
 import type { FunctionSet } from '../operands.ts';

@@ -1,19 +1,19 @@
 /** `tocsin oncall away`, `absences` and `back` enter, list and end absences. `leave` replaces a person for good. */
 
-import { EXIT } from '../../../base/exit.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { timeText, timeTextIn } from '../../../base/lib/time/time-text.ts';
+import { EXIT } from '#base/exit.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { timeText, timeTextIn } from '#base/lib/time/time-text.ts';
 import {
   ABSENCE_OPERATIONS,
   type PostedAway,
   type ResultingCalendar,
-} from '../../../service/api/people/absences.ts';
+} from '#service/api/people/absences.ts';
 import {
   SCHEDULE_OPERATIONS,
   type ListedAbsence,
   type OnCallAnswer,
-} from '../../../service/api/schedules.ts';
-import { unknownName } from '../../../service/queries/on-call/schedules.ts';
+} from '#service/api/schedules.ts';
+import { unknownName } from '#service/queries/on-call/schedules.ts';
 import { ask, type NodeFlags, type NodeResponse } from '../../shared/ask-node.ts';
 import type { Terminals } from '../../shared/command-io.ts';
 import { Output } from '../../shared/render-output.ts';

@@ -2,15 +2,15 @@
 
 import { Argument, Command } from 'commander';
 import { z } from 'zod';
-import { ROLES, type Role } from '../../../../commands/cluster/roles.ts';
-import { EXIT, type ExitCode } from '../../../base/exit.ts';
-import { PASSWORD_CHARACTERS_MIN } from '../../../base/lib/text/password-length.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { PASSWORD_CHARACTERS_MIN } from '#base/lib/text/password-length.ts';
+import { ROLES, type Role } from '#commands/cluster/roles.ts';
 import {
   ACCOUNT_OPERATIONS,
   type AccountRow,
   type ChangedAccount,
-} from '../../../service/api/people/accounts.ts';
-import { SCHEDULE_OPERATIONS } from '../../../service/api/schedules.ts';
+} from '#service/api/people/accounts.ts';
+import { SCHEDULE_OPERATIONS } from '#service/api/schedules.ts';
 import { ask, printFailure, type NodeFlags, type NodeResponse } from '../../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands } from '../../shared/client.ts';
 import type { CommandIo, Terminals } from '../../shared/command-io.ts';

@@ -1,9 +1,9 @@
 /** `tocsin invite` prints the link with which a person chooses the password of their account. */
 
 import { Command, Option } from 'commander';
-import { ROLES, type Role } from '../../../../commands/cluster/roles.ts';
-import { EXIT, type ExitCode } from '../../../base/exit.ts';
-import { ACCOUNT_OPERATIONS, type InvitationAnswer } from '../../../service/api/people/accounts.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { ROLES, type Role } from '#commands/cluster/roles.ts';
+import { ACCOUNT_OPERATIONS, type InvitationAnswer } from '#service/api/people/accounts.ts';
 import { ask, printFailure, type NodeFlags } from '../../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, withNodeOptions } from '../../shared/client.ts';
 import type { CommandIo, Terminals } from '../../shared/command-io.ts';

@@ -1,8 +1,8 @@
 /** Reads passwords from a hidden prompt or from stdin. Arguments would show in the process list and the shell's history. */
 
 import { createInterface } from 'node:readline';
-import { EXIT } from '../../../base/exit.ts';
-import { secretIn, UnusableSetting } from '../../../base/lib/secret-files.ts';
+import { EXIT } from '#base/exit.ts';
+import { secretIn, UnusableSetting } from '#base/lib/secret-files.ts';
 import type { NodeResponse } from '../../shared/ask-node.ts';
 import type { Terminals } from '../../shared/command-io.ts';
 

@@ -1,9 +1,9 @@
 /** `tocsin session` shows who is signed in, and ends the sessions of a user on every member. */
 
 import { Command } from 'commander';
-import { EXIT, type ExitCode } from '../../../base/exit.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { SESSION_OPERATIONS, type SignedInUser } from '../../../service/api/people/sessions.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { SESSION_OPERATIONS, type SignedInUser } from '#service/api/people/sessions.ts';
 import { ask, askAndPrint, printFailure, type NodeFlags } from '../../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands } from '../../shared/client.ts';
 import type { CommandIo, Terminals } from '../../shared/command-io.ts';

@@ -1,10 +1,10 @@
 /** `tocsin token` makes, lists and revokes the tokens with which Prometheus and scripts use the API. */
 
 import { Command, InvalidArgumentError } from 'commander';
-import { actorText } from '../../../../commands/actor.ts';
-import { SCOPES } from '../../../../commands/cluster/roles.ts';
-import { EXIT, type ExitCode } from '../../../base/exit.ts';
-import { TOKEN_OPERATIONS, type TokenRow } from '../../../service/api/people/accounts.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import { actorText } from '#commands/actor.ts';
+import { SCOPES } from '#commands/cluster/roles.ts';
+import { TOKEN_OPERATIONS, type TokenRow } from '#service/api/people/accounts.ts';
 import { ask, askAndPrint, printFailure, type NodeFlags } from '../../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands } from '../../shared/client.ts';
 import type { CommandIo, Terminals } from '../../shared/command-io.ts';

@@ -6,10 +6,10 @@
  * in the hint say.
  */
 
-import { INPUTS_MAX } from '../../../../commands/config/expression-checks.ts';
-import { compileFormula } from '../../../../projections/fold/sources/conditions/formula.ts';
-import { globProblem } from '../../../../projections/fold/state/match/glob.ts';
-import { scalarText, isFields, type Fields } from '../../../base/schema/tree.ts';
+import { scalarText, isFields, type Fields } from '#base/schema/tree.ts';
+import { INPUTS_MAX } from '#commands/config/expression-checks.ts';
+import { compileFormula } from '#fold/sources/conditions/formula.ts';
+import { globProblem } from '#state/match/glob.ts';
 import { ProducedPaths } from '../../sharding/series-paths.ts';
 import { itemsOf, patternsOf } from '../../sharding/written.ts';
 import { asOperand, expressionOf, type Translating } from './functions.ts';

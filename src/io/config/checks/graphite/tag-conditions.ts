@@ -6,7 +6,7 @@
  * translation exists, the result is null.
  */
 
-import { parseGlob, partMatches } from '../../../../projections/fold/state/match/glob.ts';
+import { parseGlob, partMatches } from '#state/match/glob.ts';
 
 export interface Selection {
   readonly pattern: string;

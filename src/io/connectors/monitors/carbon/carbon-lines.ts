@@ -6,13 +6,13 @@
  * keeps its own timestamp, and is dropped if it arrives too late (docs/internals/adr/0014).
  */
 
-import type { Shard } from '../../../../commands/config/config.ts';
-import { CARBON } from '../../../../commands/input/observe.ts';
-import { foreignText, owns } from '../../../../projections/fold/state/match/ownership.ts';
-import { normalSeriesName } from '../../../base/lib/text/series-name.ts';
-import { hasMarkAt } from '../../../base/lib/text/text.ts';
-import { lateBeforeSeconds, NOW_SECONDS, pointSeconds } from '../../../base/lib/time/point-time.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import { normalSeriesName } from '#base/lib/text/series-name.ts';
+import { hasMarkAt } from '#base/lib/text/text.ts';
+import { lateBeforeSeconds, NOW_SECONDS, pointSeconds } from '#base/lib/time/point-time.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { Shard } from '#commands/config/config.ts';
+import { CARBON } from '#commands/input/observe.ts';
+import { foreignText, owns } from '#state/match/ownership.ts';
 import type { DropReason, IngestCounters } from '../ingest-counters.ts';
 import type { ReadingBatch } from '../reading-batch.ts';
 import { readDecimal, type Cursor } from './decimal.ts';

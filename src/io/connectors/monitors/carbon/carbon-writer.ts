@@ -6,7 +6,7 @@
  */
 
 import net, { type Socket } from 'node:net';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
 import type { Reading } from '../polling.ts';
 
 export interface CarbonWriterOptions {

@@ -12,11 +12,11 @@
 import dgram, { type Socket as UdpSocket } from 'node:dgram';
 import { once } from 'node:events';
 import net, { type Server, type Socket } from 'node:net';
-import type { MetricPrefix, Shard } from '../../../../commands/config/config.ts';
-import { CARBON } from '../../../../commands/input/observe.ts';
-import { toUtf8Stream } from '../../../base/lib/text/text.ts';
-import type { Ingest } from '../../../base/ports/ingest.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
+import { toUtf8Stream } from '#base/lib/text/text.ts';
+import type { Ingest } from '#base/ports/ingest.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import type { MetricPrefix, Shard } from '#commands/config/config.ts';
+import { CARBON } from '#commands/input/observe.ts';
 import type { IngestCounters } from '../ingest-counters.ts';
 import { ReadingBatch } from '../reading-batch.ts';
 import { CarbonLines, type CarbonLinesModules, type CarbonLinesOptions } from './carbon-lines.ts';

@@ -6,8 +6,8 @@
  * pass through here, so a known series costs nothing extra.
  */
 
-import type { MetricPrefix } from '../../../../commands/config/config.ts';
-import { keyHashOf } from '../../../base/lib/key-hash.ts';
+import { keyHashOf } from '#base/lib/key-hash.ts';
+import type { MetricPrefix } from '#commands/config/config.ts';
 
 /** How many characters of a sample are redacted and kept. A log line shows fewer. */
 const SEARCHED_LENGTH = 256;

@@ -7,7 +7,7 @@
  * others. Each call returns quickly, and the memory of all senders together is bounded.
  */
 
-import { CARBON } from '../../../../commands/input/observe.ts';
+import { CARBON } from '#commands/input/observe.ts';
 import type { DropReason, IngestCounters } from '../ingest-counters.ts';
 import { LINE_BYTES_MAX, type CarbonLines } from './carbon-lines.ts';
 import { unpickle, type Pickled } from './pickle.ts';

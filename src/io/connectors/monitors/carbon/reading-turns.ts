@@ -13,7 +13,7 @@
  * - Until the node can evaluate readings, all bytes are held, within the same limits.
  */
 
-import type { Clock } from '../../../base/ports/system.ts';
+import type { Clock } from '#base/ports/system.ts';
 
 /** Parses bytes, and returns the number of slow lines among them. See `CarbonLines.read`. */
 export type ReadLines = (bytes: Buffer) => number;

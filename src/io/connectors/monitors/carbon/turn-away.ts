@@ -7,9 +7,9 @@
  * datagrams would not notice a closed port.
  */
 
-import { LogLimiter } from '../../../base/lib/log-limiter.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
-import type { Trouble, TroubleKind } from '../../../base/ports/troubles.ts';
+import { LogLimiter } from '#base/lib/log-limiter.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import type { Trouble, TroubleKind } from '#base/ports/troubles.ts';
 import type { CarbonListener } from './carbon.ts';
 
 /** The ports of a member of several start closed, because the cluster may refuse the member, or be far ahead of it. */

@@ -1,6 +1,6 @@
 /** Finds the reason in an error response of Graphite, which is a line of text, an HTML page or a Python traceback. */
 
-import { blankOutCut, printable } from '../../../base/http-client/redaction.ts';
+import { blankOutCut, printable } from '#base/http-client/redaction.ts';
 
 /** How much of a body is searched. A traceback has a few kilobytes. */
 const SEARCHED_BYTES_MAX = 64 * 1024;

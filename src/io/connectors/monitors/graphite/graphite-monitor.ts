@@ -14,17 +14,14 @@
 
 import { map, type Observable } from 'rxjs';
 import type { z } from 'zod';
-import type { Monitor } from '../../../../commands/config/config.ts';
-import {
-  expressionChecksOf,
-  type Feed,
-} from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import { asOnePart } from '../../../../projections/fold/state/match/one-part.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { secretsOfUrl } from '../../../base/http-client/url-secrets.ts';
-import { monitorSeriesName } from '../../../base/lib/text/series-name.ts';
-import { fromMsOf, graphiteFrom, longestBucketMs } from '../../../base/lib/time/graphite-spans.ts';
+import { secretsOfUrl } from '#base/http-client/url-secrets.ts';
+import { monitorSeriesName } from '#base/lib/text/series-name.ts';
+import { fromMsOf, graphiteFrom, longestBucketMs } from '#base/lib/time/graphite-spans.ts';
+import type { Monitor } from '#commands/config/config.ts';
+import { expressionChecksOf, type Feed } from '#fold/sources/conditions/compiled-checks.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { asOnePart } from '#state/match/one-part.ts';
+import type { State } from '#state/state.ts';
 import { sendPoll, type PollResponse, type HttpPoll } from '../http-poll.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
 import { abortable, failureWith, polling, type PollResult } from '../polling.ts';

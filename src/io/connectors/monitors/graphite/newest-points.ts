@@ -8,9 +8,9 @@
  * Series do not affect each other. Memory is bounded by the size of the responses, even if series come and go.
  */
 
-import type { Condition } from '../../../../commands/config/config.ts';
-import { monitorSeriesName } from '../../../base/lib/text/series-name.ts';
-import { lateBeforeSeconds } from '../../../base/lib/time/point-time.ts';
+import { monitorSeriesName } from '#base/lib/text/series-name.ts';
+import { lateBeforeSeconds } from '#base/lib/time/point-time.ts';
+import type { Condition } from '#commands/config/config.ts';
 import type { DropReason } from '../ingest-counters.ts';
 import type { Fault, Reading } from '../polling.ts';
 import { READINGS_MAX } from '../reading-batch.ts';

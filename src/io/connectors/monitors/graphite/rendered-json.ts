@@ -4,7 +4,7 @@
  */
 
 import { isUtf8 } from 'node:buffer';
-import { toUtf8 } from '../../../base/lib/text/text.ts';
+import { toUtf8 } from '#base/lib/text/text.ts';
 
 /** A point as received. `value` may be any JSON value, and `seconds` is NaN if the time is invalid. */
 export interface RawPoint {

@@ -6,8 +6,8 @@
  * is notified (docs/internals/adr/0014). This is not done if the revised point would end a breach that the newest point shows.
  */
 
-import type { Condition } from '../../../../commands/config/config.ts';
-import { inBreach } from '../../../../projections/fold/state/match/checks.ts';
+import type { Condition } from '#commands/config/config.ts';
+import { inBreach } from '#state/match/checks.ts';
 
 export interface GoodPoint {
   readonly value: number;

@@ -1,10 +1,10 @@
 /** The settings of a `graphite` monitor, in the file and as they are stored. */
 
 import { z } from 'zod';
-import { LIMITS } from '../../../../commands/limits.ts';
-import { SECOND_MS } from '../../../base/lib/time/durations.ts';
-import { duration, fields, flag, list, maybe, name, url } from '../../../base/schema/fields.ts';
-import { httpConfig, storedHttpConfig } from '../../../base/schema/http-config.ts';
+import { SECOND_MS } from '#base/lib/time/durations.ts';
+import { duration, fields, flag, list, maybe, name, url } from '#base/schema/fields.ts';
+import { httpConfig, storedHttpConfig } from '#base/schema/http-config.ts';
+import { LIMITS } from '#commands/limits.ts';
 import type { MonitorSchema } from '../monitor-type.ts';
 import { warnOfExpressions, warnOfFrom, warnOfQuery } from './warnings.ts';
 

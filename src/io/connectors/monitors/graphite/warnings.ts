@@ -1,8 +1,8 @@
 /** Warns of settings that are valid but have no effect, in Graphite monitors and in the checks on their targets. */
 
-import { globMatches, parseGlob } from '../../../../projections/fold/state/match/glob.ts';
-import { durationText } from '../../../base/lib/time/durations.ts';
-import { fromMsOf } from '../../../base/lib/time/graphite-spans.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { fromMsOf } from '#base/lib/time/graphite-spans.ts';
+import { globMatches, parseGlob } from '#state/match/glob.ts';
 import type { CheckedSeries, Report } from '../monitor-type.ts';
 
 /** Warns of parameters in the URL that the monitor replaces. */

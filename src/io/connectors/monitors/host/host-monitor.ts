@@ -10,7 +10,7 @@
 import { statfs } from 'node:fs/promises';
 import os from 'node:os';
 import { from, type Observable } from 'rxjs';
-import type { Monitor } from '../../../../commands/config/config.ts';
+import type { Monitor } from '#commands/config/config.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
 import { failureWith, polling, type PollResult, type Reading } from '../polling.ts';
 import { hostSchema, storedSettings } from './schema.ts';

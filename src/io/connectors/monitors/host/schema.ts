@@ -1,8 +1,8 @@
 /** The settings of a `host` monitor, in the file and as they are stored. */
 
 import { z } from 'zod';
-import { SECOND_MS } from '../../../base/lib/time/durations.ts';
-import { duration, fields, flag, maybe } from '../../../base/schema/fields.ts';
+import { SECOND_MS } from '#base/lib/time/durations.ts';
+import { duration, fields, flag, maybe } from '#base/schema/fields.ts';
 import type { MonitorSchema } from '../monitor-type.ts';
 
 const hostFields = fields({ interval: maybe(duration), demo: maybe(flag) });

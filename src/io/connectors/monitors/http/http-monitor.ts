@@ -9,8 +9,8 @@
  */
 
 import type { Observable } from 'rxjs';
-import type { Monitor } from '../../../../commands/config/config.ts';
-import type { ServerCertificates } from '../../../base/http-client/connection.ts';
+import type { ServerCertificates } from '#base/http-client/connection.ts';
+import type { Monitor } from '#commands/config/config.ts';
 import { certDaysReadings } from '../cert-days.ts';
 import { sendPoll, type PollResponse } from '../http-poll.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';

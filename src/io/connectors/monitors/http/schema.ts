@@ -1,19 +1,10 @@
 /** The settings of an `http` monitor, in the file and as they are stored. */
 
 import { z } from 'zod';
-import { bad, good } from '../../../base/lib/parsed.ts';
-import { SECOND_MS } from '../../../base/lib/time/durations.ts';
-import {
-  duration,
-  fields,
-  leaf,
-  list,
-  listOr,
-  maybe,
-  url,
-  whole,
-} from '../../../base/schema/fields.ts';
-import { httpConfig, storedHttpConfig } from '../../../base/schema/http-config.ts';
+import { bad, good } from '#base/lib/parsed.ts';
+import { SECOND_MS } from '#base/lib/time/durations.ts';
+import { duration, fields, leaf, list, listOr, maybe, url, whole } from '#base/schema/fields.ts';
+import { httpConfig, storedHttpConfig } from '#base/schema/http-config.ts';
 import type { MonitorSchema } from '../monitor-type.ts';
 
 const method = leaf((text) =>

@@ -3,21 +3,21 @@
  * expands the templates, which may run further queries.
  */
 
-import type { AlertingRule, RuleGroup } from '../../../../commands/config/rule-groups.ts';
-import type { Labels } from '../../../../commands/labels.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import type { RuleOutcome } from '../../../../projections/views/prometheus/changes.ts';
-import { RuleAlerts } from '../../../base/lib/rule-alerts.ts';
-import { timeZones } from '../../../base/lib/time/template-zones.ts';
-import { runInTurns } from '../../../base/lib/turns.ts';
-import type { Clock } from '../../../base/ports/system.ts';
-import { TEMPLATE_LIMITS } from '../../../base/template/limits.ts';
+import { RuleAlerts } from '#base/lib/rule-alerts.ts';
+import { timeZones } from '#base/lib/time/template-zones.ts';
+import { runInTurns } from '#base/lib/turns.ts';
+import type { Clock } from '#base/ports/system.ts';
+import { TEMPLATE_LIMITS } from '#base/template/limits.ts';
 import {
   answerOf,
   queryLink,
   type QueryAnswer,
   type Sample,
-} from '../../../base/template/prometheus/functions.ts';
+} from '#base/template/prometheus/functions.ts';
+import type { AlertingRule, RuleGroup } from '#commands/config/rule-groups.ts';
+import type { Labels } from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
+import type { RuleOutcome } from '#views/prometheus/changes.ts';
 import type { QueryResult } from './replica.ts';
 
 export interface RuleEvaluation {

@@ -6,15 +6,12 @@
  * responses still count if they arrive before the next evaluation.
  */
 
-import type { AlertingRule } from '../../../../commands/config/rule-groups.ts';
-import type { ReplicaStatus } from '../../../../commands/input/evaluation.ts';
-import type {
-  GroupOutcome,
-  RuleOutcome,
-} from '../../../../projections/views/prometheus/changes.ts';
-import { SECOND_MS } from '../../../base/lib/time/durations.ts';
-import { runInTurns } from '../../../base/lib/turns.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import { SECOND_MS } from '#base/lib/time/durations.ts';
+import { runInTurns } from '#base/lib/turns.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { AlertingRule } from '#commands/config/rule-groups.ts';
+import type { ReplicaStatus } from '#commands/input/evaluation.ts';
+import type { GroupOutcome, RuleOutcome } from '#views/prometheus/changes.ts';
 import { evaluateRule, type RuleEvaluation } from './evaluate-rule.ts';
 import { mergedOutcome, type Reply } from './merge.ts';
 import type { QueryResult, Replica } from './replica.ts';

@@ -2,12 +2,12 @@
  * Merges the replicas' replies for a Prometheus rule into one outcome, which has every alert that any replica returned.
  */
 
-import { RULE_ALERTS_MAX, type ReplicaStatus } from '../../../../commands/input/evaluation.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import { withLacking } from '../../../../projections/fold/sources/prometheus/replicas.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import type { RuleAlert, RuleOutcome } from '../../../../projections/views/prometheus/changes.ts';
-import { cutText } from '../../../base/lib/text/cut-labels.ts';
+import { cutText } from '#base/lib/text/cut-labels.ts';
+import { RULE_ALERTS_MAX, type ReplicaStatus } from '#commands/input/evaluation.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { withLacking } from '#fold/sources/prometheus/replicas.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { RuleAlert, RuleOutcome } from '#views/prometheus/changes.ts';
 import type { RuleResult, ReplicaResult } from './evaluate-rule.ts';
 
 /** The reply of one replica for one rule. */

@@ -9,25 +9,17 @@
  */
 
 import { merge, Observable } from 'rxjs';
-import type { Monitor } from '../../../../commands/config/config.ts';
-import type { RuleGroup } from '../../../../commands/config/rule-groups.ts';
-import type { ReplicaStatus } from '../../../../commands/input/evaluation.ts';
-import { isFailing } from '../../../../projections/fold/sources/prometheus/replicas.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import type {
-  GroupOutcome,
-  RuleOutcome,
-} from '../../../../projections/views/prometheus/changes.ts';
-import {
-  activeSets,
-  alertOfRule,
-  groupStatus,
-  ruleStatus,
-} from '../../../../projections/views/prometheus/views.ts';
-import { pause } from '../../../base/lib/time/within.ts';
-import { runInTurns } from '../../../base/lib/turns.ts';
+import { pause } from '#base/lib/time/within.ts';
+import { runInTurns } from '#base/lib/turns.ts';
+import type { Monitor } from '#commands/config/config.ts';
+import type { RuleGroup } from '#commands/config/rule-groups.ts';
+import type { ReplicaStatus } from '#commands/input/evaluation.ts';
+import { isFailing } from '#fold/sources/prometheus/replicas.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { GroupOutcome, RuleOutcome } from '#views/prometheus/changes.ts';
+import { activeSets, alertOfRule, groupStatus, ruleStatus } from '#views/prometheus/views.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
 import type { PollResult } from '../polling.ts';
 import { GroupEvaluator } from './evaluate.ts';

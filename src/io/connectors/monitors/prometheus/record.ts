@@ -5,16 +5,16 @@
  * capacity.
  */
 
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { runInTurns } from '#base/lib/turns.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import {
   evaluationCommands,
   type GroupOutcome,
   type RuleAlert,
   type RuleOutcome,
-} from '../../../../projections/views/prometheus/changes.ts';
-import { activeSets, groupStatus } from '../../../../projections/views/prometheus/views.ts';
-import { runInTurns } from '../../../base/lib/turns.ts';
+} from '#views/prometheus/changes.ts';
+import { activeSets, groupStatus } from '#views/prometheus/views.ts';
 import type { MonitorContext } from '../monitor-type.ts';
 
 /** How often to try to record one evaluation. If all attempts fail, the next evaluation makes up for it. */

@@ -5,11 +5,11 @@
  * marks as incomplete is an error, unless the group allows partial responses.
  */
 
-import type { RuleGroup } from '../../../../commands/config/rule-groups.ts';
-import { linkOf, pathOf, urlsById } from '../../../base/lib/replica-urls.ts';
-import { MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import { runInTurns } from '../../../base/lib/turns.ts';
-import type { Sample } from '../../../base/template/prometheus/functions.ts';
+import { linkOf, pathOf, urlsById } from '#base/lib/replica-urls.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
+import { runInTurns } from '#base/lib/turns.ts';
+import type { Sample } from '#base/template/prometheus/functions.ts';
+import type { RuleGroup } from '#commands/config/rule-groups.ts';
 import { sendPoll, type PollResponse, type HttpPoll } from '../http-poll.ts';
 import type { MonitorContext } from '../monitor-type.ts';
 import { readResponse } from './response.ts';

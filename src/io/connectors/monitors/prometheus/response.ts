@@ -5,12 +5,12 @@
  * One invalid sample makes the whole response invalid, because dropping just that sample would resolve its alert.
  */
 
-import { RULE_ALERTS_MAX } from '../../../../commands/input/evaluation.ts';
-import { labelsFromList } from '../../../../commands/labels.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { jsonObject } from '../../../base/lib/text/json-values.ts';
-import { floatText } from '../../../base/template/floats.ts';
-import type { Histogram, Sample } from '../../../base/template/prometheus/functions.ts';
+import { jsonObject } from '#base/lib/text/json-values.ts';
+import { floatText } from '#base/template/floats.ts';
+import type { Histogram, Sample } from '#base/template/prometheus/functions.ts';
+import { RULE_ALERTS_MAX } from '#commands/input/evaluation.ts';
+import { labelsFromList } from '#commands/labels.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 
 export type QueryResponse =
   | {

@@ -6,8 +6,8 @@
  * after a restart.
  */
 
-import type { RuleGroup } from '../../../../commands/config/rule-groups.ts';
-import { MINUTE_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
+import { MINUTE_MS, SECOND_MS } from '#base/lib/time/durations.ts';
+import type { RuleGroup } from '#commands/config/rule-groups.ts';
 
 /** A group's slots: the times that are `offsetMs` after a multiple of `intervalMs`. */
 export interface Slots {

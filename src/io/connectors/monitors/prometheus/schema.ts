@@ -1,10 +1,7 @@
 /** The settings of a `prometheus` monitor, in the file and as they are stored. */
 
 import { z } from 'zod';
-import { REPLICAS_MAX } from '../../../../commands/input/evaluation.ts';
-import { labelsFrom } from '../../../../commands/labels.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import { MINUTE_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
+import { MINUTE_MS, SECOND_MS } from '#base/lib/time/durations.ts';
 import {
   duration,
   fields,
@@ -15,8 +12,11 @@ import {
   pairs,
   text,
   url,
-} from '../../../base/schema/fields.ts';
-import { httpConfig, storedHttpConfig } from '../../../base/schema/http-config.ts';
+} from '#base/schema/fields.ts';
+import { httpConfig, storedHttpConfig } from '#base/schema/http-config.ts';
+import { REPLICAS_MAX } from '#commands/input/evaluation.ts';
+import { labelsFrom } from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
 import type { MonitorSchema, Report } from '../monitor-type.ts';
 
 const prometheusFields = fields({

@@ -1,10 +1,10 @@
 /** The settings of a `tcp` monitor, in the file and as they are stored. */
 
 import { z } from 'zod';
-import { bad, good } from '../../../base/lib/parsed.ts';
-import { SECOND_MS } from '../../../base/lib/time/durations.ts';
-import { duration, fields, flag, leaf, maybe } from '../../../base/schema/fields.ts';
-import { tlsConfig } from '../../../base/schema/http-config.ts';
+import { bad, good } from '#base/lib/parsed.ts';
+import { SECOND_MS } from '#base/lib/time/durations.ts';
+import { duration, fields, flag, leaf, maybe } from '#base/schema/fields.ts';
+import { tlsConfig } from '#base/schema/http-config.ts';
 import type { MonitorSchema } from '../monitor-type.ts';
 
 const ADDRESS = /^(?:\[([\da-f:.]+(?:%[\w.-]+)?)\]|([\p{L}\p{N}_.-]{1,253})):(\d{1,5})$/iu;

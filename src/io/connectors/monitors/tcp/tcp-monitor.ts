@@ -11,17 +11,13 @@
 import type { Socket } from 'node:net';
 import type { Observable } from 'rxjs';
 import type { z } from 'zod';
-import type { Monitor } from '../../../../commands/config/config.ts';
-import {
-  connectTcp,
-  handshake,
-  type ServerCertificates,
-} from '../../../base/http-client/connection.ts';
-import { problemOf } from '../../../base/http-client/errors.ts';
-import { readTls } from '../../../base/http-client/settings.ts';
-import { tlsOptionsFor } from '../../../base/lib/net/trusted-roots.ts';
-import { unlessAborted } from '../../../base/lib/time/within.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import { connectTcp, handshake, type ServerCertificates } from '#base/http-client/connection.ts';
+import { problemOf } from '#base/http-client/errors.ts';
+import { readTls } from '#base/http-client/settings.ts';
+import { tlsOptionsFor } from '#base/lib/net/trusted-roots.ts';
+import { unlessAborted } from '#base/lib/time/within.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { Monitor } from '#commands/config/config.ts';
 import { certDaysReadings } from '../cert-days.ts';
 import type { MonitorContext, MonitorType } from '../monitor-type.ts';
 import {

@@ -2,7 +2,7 @@
  * Sends notifications to a Discord webhook. Discord does not deduplicate messages, so a possible duplicate is marked.
  */
 
-import { inRunes } from '../../../base/lib/text/truncate.ts';
+import { inRunes } from '#base/lib/text/truncate.ts';
 import { cutTitle, unlessBlank } from '../fitted-fields.ts';
 import { unlessEmpty } from '../go-json.ts';
 import {

@@ -5,8 +5,8 @@
  * once. As in Alertmanager, a rejected mail is retried, because the cause is usually a setting of the server.
  */
 
-import { readTls } from '../../../base/http-client/settings.ts';
-import { TemplateError } from '../../../base/template/errors.ts';
+import { readTls } from '#base/http-client/settings.ts';
+import { TemplateError } from '#base/template/errors.ts';
 import { readSecret, UnsendableText, UnusableSetting } from '../http-settings.ts';
 import type { Integration } from '../integration.ts';
 import { composeMail, readableMail, type EmailSettings } from './mail.ts';

@@ -6,7 +6,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { Delivery, RenderedMessage } from '../../../base/ports/notifier.ts';
+import type { Delivery, RenderedMessage } from '#base/ports/notifier.ts';
 import { UnsendableText } from '../http-settings.ts';
 import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';

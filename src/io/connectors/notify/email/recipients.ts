@@ -8,9 +8,9 @@
  * Message-ID.
  */
 
-import { TemporaryValues } from '../../../base/lib/temporary-values.ts';
-import type { DeliveryResult } from '../../../base/ports/notifier.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import { TemporaryValues } from '#base/lib/temporary-values.ts';
+import type { DeliveryResult } from '#base/ports/notifier.ts';
+import type { Clock } from '#base/ports/system.ts';
 import type { Refusal, SessionResult } from './smtp.ts';
 
 /** In the detail of an outcome, this precedes the addresses that will not get the mail. */

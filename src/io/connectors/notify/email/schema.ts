@@ -1,6 +1,6 @@
 /** The settings of `email_configs`, as Alertmanager 0.34 has them. */
 
-import { bad, good } from '../../../base/lib/parsed.ts';
+import { bad, good } from '#base/lib/parsed.ts';
 import {
   fields,
   flag,
@@ -10,9 +10,9 @@ import {
   refuse,
   secret,
   templated,
-} from '../../../base/schema/fields.ts';
-import { tlsConfig } from '../../../base/schema/http-config.ts';
-import { addKey, requireHereOrGlobal } from '../../../base/schema/missing-keys.ts';
+} from '#base/schema/fields.ts';
+import { tlsConfig } from '#base/schema/http-config.ts';
+import { addKey, requireHereOrGlobal } from '#base/schema/missing-keys.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const threading = fields({ enabled: maybe(flag), thread_by_date: plainText });

@@ -12,15 +12,15 @@
 import { Readable } from 'node:stream';
 import type { ConnectionOptions } from 'node:tls';
 import type SMTPConnection from 'nodemailer/lib/smtp-connection';
-import { connectTcp } from '../../../base/http-client/connection.ts';
-import { HttpClientError, problemOf } from '../../../base/http-client/errors.ts';
-import { blankOut, printable } from '../../../base/http-client/redaction.ts';
-import { Canceller } from '../../../base/lib/cancellation.ts';
-import { AdaptiveTimeout } from '../../../base/lib/net/adaptive-timeout.ts';
-import { tlsOptionsFor, type TlsSettings } from '../../../base/lib/net/trusted-roots.ts';
-import type { Cancellation } from '../../../base/ports/cancellation.ts';
-import type { Confirmation, DeliveryResult } from '../../../base/ports/notifier.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import { connectTcp } from '#base/http-client/connection.ts';
+import { HttpClientError, problemOf } from '#base/http-client/errors.ts';
+import { blankOut, printable } from '#base/http-client/redaction.ts';
+import { Canceller } from '#base/lib/cancellation.ts';
+import { AdaptiveTimeout } from '#base/lib/net/adaptive-timeout.ts';
+import { tlsOptionsFor, type TlsSettings } from '#base/lib/net/trusted-roots.ts';
+import type { Cancellation } from '#base/ports/cancellation.ts';
+import type { Confirmation, DeliveryResult } from '#base/ports/notifier.ts';
+import type { Clock } from '#base/ports/system.ts';
 import type { Mail } from './mail.ts';
 import { loadNodemailer } from './nodemailer.ts';
 

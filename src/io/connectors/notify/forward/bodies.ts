@@ -5,12 +5,12 @@
  * a body is built, so a retry never sends an `endsAt` that has already passed.
  */
 
-import { withMark, withSender, withVia } from '../../../../commands/input/senders.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { labelsObject } from '../../../../projections/views/views.ts';
-import { alertLink } from '../../../base/lib/alert-link.ts';
-import type { ForwardedAlert, Forwarding } from '../../../base/ports/notifier.ts';
-import { alertTexts } from '../../../base/template/alert-texts.ts';
+import { alertLink } from '#base/lib/alert-link.ts';
+import type { ForwardedAlert, Forwarding } from '#base/ports/notifier.ts';
+import { alertTexts } from '#base/template/alert-texts.ts';
+import { withMark, withSender, withVia } from '#commands/input/senders.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { labelsObject } from '#views/views.ts';
 
 /** The maximum number of characters in a body, unless a single alert is larger. Reverse proxies usually allow 1 MiB. */
 const BODY_LENGTH_MAX = 300_000;

@@ -5,11 +5,11 @@
  * for test notifications and previews.
  */
 
-import { senderName } from '../../../../commands/input/senders.ts';
-import { LEASE_MS_MAX } from '../../../../projections/fold/alerting/notifications/forwards.ts';
-import { runInSlices } from '../../../base/lib/long-work.ts';
-import type { Cancellation } from '../../../base/ports/cancellation.ts';
-import type { Delivery, DeliveryResult, Forwarding } from '../../../base/ports/notifier.ts';
+import { runInSlices } from '#base/lib/long-work.ts';
+import type { Cancellation } from '#base/ports/cancellation.ts';
+import type { Delivery, DeliveryResult, Forwarding } from '#base/ports/notifier.ts';
+import { senderName } from '#commands/input/senders.ts';
+import { LEASE_MS_MAX } from '#fold/alerting/notifications/forwards.ts';
 import { canConnect } from '../http-integration.ts';
 import type { Integration, IntegrationContext } from '../integration.ts';
 import { alertsInWords, renderedMessage } from '../readable-message.ts';

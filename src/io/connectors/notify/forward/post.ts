@@ -5,8 +5,8 @@
  * others. The result is `rejected` only if a URL rejected the body because of its alerts, or if every URL rejected it.
  */
 
-import type { Cancellation } from '../../../base/ports/cancellation.ts';
-import type { DeliveryResult, Posting } from '../../../base/ports/notifier.ts';
+import type { Cancellation } from '#base/ports/cancellation.ts';
+import type { DeliveryResult, Posting } from '#base/ports/notifier.ts';
 import {
   attemptOverHttp,
   classifyByStatus,

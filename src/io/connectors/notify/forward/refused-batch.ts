@@ -6,9 +6,9 @@
  * number of alerts.
  */
 
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { cutText } from '../../../base/lib/text/cut-labels.ts';
-import type { DeliveryResult } from '../../../base/ports/notifier.ts';
+import { cutText } from '#base/lib/text/cut-labels.ts';
+import type { DeliveryResult } from '#base/ports/notifier.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import {
   encodeAlert,
   linkToSender,

@@ -1,8 +1,8 @@
 /** The settings of `forward_configs`, which Alertmanager does not have. */
 
-import { FORWARD } from '../../../../projections/fold/alerting/notifications/forwards.ts';
-import { list, maybe, refuse, url } from '../../../base/schema/fields.ts';
-import { addKey } from '../../../base/schema/missing-keys.ts';
+import { list, maybe, refuse, url } from '#base/schema/fields.ts';
+import { addKey } from '#base/schema/missing-keys.ts';
+import { FORWARD } from '#fold/alerting/notifications/forwards.ts';
 import { integrationSchema } from '../integration-schema.ts';
 
 /** The maximum number of URLs. All of them can then be tried within the shortest lease of a forwarded alert. */

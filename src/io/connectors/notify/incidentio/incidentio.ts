@@ -3,8 +3,8 @@
  * identifies an incident by the group key.
  */
 
-import { runInSlices } from '../../../base/lib/long-work.ts';
-import { inUnits } from '../../../base/lib/text/truncate.ts';
+import { runInSlices } from '#base/lib/long-work.ts';
+import { inUnits } from '#base/lib/text/truncate.ts';
 import { goMap } from '../go-json.ts';
 import { bearerHeader, classifyByStatus, httpIntegration, readUrl } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';

@@ -9,8 +9,8 @@ import {
   templated,
   url,
   whole,
-} from '../../../base/schema/fields.ts';
-import { requireKey } from '../../../base/schema/missing-keys.ts';
+} from '#base/schema/fields.ts';
+import { requireKey } from '#base/schema/missing-keys.ts';
 import { integrationSchema, plainText, isGiven } from '../integration-schema.ts';
 
 export const incidentioSchema = integrationSchema({

@@ -1,6 +1,6 @@
 /** A client for the parts of Jira's REST API that the integration uses. */
 
-import { jsonObject } from '../../../base/lib/text/json-values.ts';
+import { jsonObject } from '#base/lib/text/json-values.ts';
 import { goJson } from '../go-json.ts';
 import {
   classifyByStatus,

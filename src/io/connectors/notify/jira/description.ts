@@ -2,8 +2,8 @@
  * Builds the description of a Jira issue: plain text for version 2 of the API, and a structured document for version 3.
  */
 
-import { jsonObject } from '../../../base/lib/text/json-values.ts';
-import { inUnits, type TextLimit } from '../../../base/lib/text/truncate.ts';
+import { jsonObject } from '#base/lib/text/json-values.ts';
+import { inUnits, type TextLimit } from '#base/lib/text/truncate.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { cutAsAlertmanager, cutMessage } from '../text-limits.ts';
 

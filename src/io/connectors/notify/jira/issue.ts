@@ -1,7 +1,7 @@
 /** Renders the fields of a Jira issue from the templates in the settings. */
 
-import { inUnits } from '../../../base/lib/text/truncate.ts';
-import type { Delivery } from '../../../base/ports/notifier.ts';
+import { inUnits } from '#base/lib/text/truncate.ts';
+import type { Delivery } from '#base/ports/notifier.ts';
 import { cutTitle, onOneLine, unlessBlank } from '../fitted-fields.ts';
 import { incidentKey } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';

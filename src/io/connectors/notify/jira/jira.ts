@@ -7,8 +7,8 @@
  * the integration waits before it creates an issue.
  */
 
-import { MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import type { Delivery } from '../../../base/ports/notifier.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
+import type { Delivery } from '#base/ports/notifier.ts';
 import { goJson } from '../go-json.ts';
 import { httpDialogue, readUrl, type ResponseOutcome } from '../http-integration.ts';
 import type { NotificationTexts } from '../notification-texts.ts';

@@ -1,6 +1,6 @@
 /** The settings of `jira_configs`, as Alertmanager 0.34 has them. */
 
-import { bad, good } from '../../../base/lib/parsed.ts';
+import { bad, good } from '#base/lib/parsed.ts';
 import {
   duration,
   fields,
@@ -13,8 +13,8 @@ import {
   textTrees,
   url,
   valueOr,
-} from '../../../base/schema/fields.ts';
-import { addKey, requireHereOrGlobal } from '../../../base/schema/missing-keys.ts';
+} from '#base/schema/fields.ts';
+import { addKey, requireHereOrGlobal } from '#base/schema/missing-keys.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const apiType = leaf((value) =>

@@ -3,8 +3,8 @@
  * marked.
  */
 
-import type { Notification } from '../../../../projections/fold/state/state.ts';
-import { inRunes } from '../../../base/lib/text/truncate.ts';
+import { inRunes } from '#base/lib/text/truncate.ts';
+import type { Notification } from '#state/state.ts';
 import { unlessEmpty } from '../go-json.ts';
 import { classifyByStatus, httpIntegration, jsonMessage, readUrl } from '../http-integration.ts';
 import { markedText } from '../incident.ts';

@@ -1,8 +1,8 @@
 /** The settings of `mattermost_configs`, as Alertmanager 0.34 has them. */
 
-import { bad, good } from '../../../base/lib/parsed.ts';
-import { exclusive, fields, flag, maps, maybe } from '../../../base/schema/fields.ts';
-import { requireHereOrGlobal } from '../../../base/schema/missing-keys.ts';
+import { bad, good } from '#base/lib/parsed.ts';
+import { exclusive, fields, flag, maps, maybe } from '#base/schema/fields.ts';
+import { requireHereOrGlobal } from '#base/schema/missing-keys.ts';
 import {
   attachmentField,
   integrationSchema,

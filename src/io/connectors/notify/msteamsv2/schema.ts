@@ -1,6 +1,6 @@
 /** The settings of `msteamsv2_configs`, as Alertmanager 0.34 has them. */
 
-import { good } from '../../../base/lib/parsed.ts';
+import { good } from '#base/lib/parsed.ts';
 import {
   checkWebhookUrl,
   integrationSchema,

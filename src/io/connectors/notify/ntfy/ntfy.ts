@@ -3,8 +3,8 @@
  * possible duplicate is marked.
  */
 
-import { jsonObject } from '../../../base/lib/text/json-values.ts';
-import { fits } from '../../../base/lib/text/truncate.ts';
+import { jsonObject } from '#base/lib/text/json-values.ts';
+import { fits } from '#base/lib/text/truncate.ts';
 import { cutTitle, onOneLine, unlessBlank } from '../fitted-fields.ts';
 import { goJson, unlessEmpty } from '../go-json.ts';
 import {

@@ -1,8 +1,8 @@
 /** The settings of `ntfy_configs`, which Alertmanager does not have. */
 
-import { exclusive, maybe, refuse, secret, url } from '../../../base/schema/fields.ts';
-import { requireKey } from '../../../base/schema/missing-keys.ts';
-import { PUBLIC_URLS } from '../../../base/schema/providers.ts';
+import { exclusive, maybe, refuse, secret, url } from '#base/schema/fields.ts';
+import { requireKey } from '#base/schema/missing-keys.ts';
+import { PUBLIC_URLS } from '#base/schema/providers.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 export const TOPIC = /^[\w-]{1,64}$/;

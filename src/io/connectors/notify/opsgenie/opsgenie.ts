@@ -5,10 +5,10 @@
  * safe to repeat.
  */
 
-import { clusterHeaderOf } from '../../../base/lib/cluster-header.ts';
-import { valueLengthFor } from '../../../base/lib/text/cut-labels.ts';
-import { inRunes, inUnits } from '../../../base/lib/text/truncate.ts';
-import type { Delivery } from '../../../base/ports/notifier.ts';
+import { clusterHeaderOf } from '#base/lib/cluster-header.ts';
+import { valueLengthFor } from '#base/lib/text/cut-labels.ts';
+import { inRunes, inUnits } from '#base/lib/text/truncate.ts';
+import type { Delivery } from '#base/ports/notifier.ts';
 import { cutTitle, unlessBlank, wordOf } from '../fitted-fields.ts';
 import { goMap, unlessEmpty } from '../go-json.ts';
 import {

@@ -1,6 +1,6 @@
 /** The settings of `opsgenie_configs`, as Alertmanager 0.34 has them. */
 
-import { bad, good } from '../../../base/lib/parsed.ts';
+import { bad, good } from '#base/lib/parsed.ts';
 import {
   exclusive,
   fields,
@@ -12,8 +12,8 @@ import {
   secret,
   templated,
   url,
-} from '../../../base/schema/fields.ts';
-import { addKey, requireHereOrGlobal } from '../../../base/schema/missing-keys.ts';
+} from '#base/schema/fields.ts';
+import { addKey, requireHereOrGlobal } from '#base/schema/missing-keys.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const TYPES = ['team', 'teams', 'user', 'escalation', 'schedule'];

@@ -4,9 +4,9 @@
  * PagerDuty merges all events with the same incident key, so any attempt is safe to repeat.
  */
 
-import { clusterHeaderOf } from '../../../base/lib/cluster-header.ts';
-import { inRunes } from '../../../base/lib/text/truncate.ts';
-import type { Delivery } from '../../../base/ports/notifier.ts';
+import { clusterHeaderOf } from '#base/lib/cluster-header.ts';
+import { inRunes } from '#base/lib/text/truncate.ts';
+import type { Delivery } from '#base/ports/notifier.ts';
 import { alertList } from '../alert-list.ts';
 import { cutTitle, unlessBlank, wordOf } from '../fitted-fields.ts';
 import { goJson, unlessEmpty } from '../go-json.ts';

@@ -1,6 +1,6 @@
 /** The settings of `pagerduty_configs`, as Alertmanager 0.34 has them. */
 
-import { good } from '../../../base/lib/parsed.ts';
+import { good } from '#base/lib/parsed.ts';
 import {
   exclusive,
   fields,
@@ -10,8 +10,8 @@ import {
   secret,
   textTrees,
   url,
-} from '../../../base/schema/fields.ts';
-import { addKey } from '../../../base/schema/missing-keys.ts';
+} from '#base/schema/fields.ts';
+import { addKey } from '#base/schema/missing-keys.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const image = fields({ src: template, alt: template, href: template });

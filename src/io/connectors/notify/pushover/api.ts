@@ -1,7 +1,7 @@
 /** What all requests to Pushover share: their URLs, and the meaning of a response. */
 
-import { jsonObject } from '../../../base/lib/text/json-values.ts';
-import { PUBLIC_URLS } from '../../../base/schema/providers.ts';
+import { jsonObject } from '#base/lib/text/json-values.ts';
+import { PUBLIC_URLS } from '#base/schema/providers.ts';
 import { classifyByStatus, type HttpAnswer, type ResponseOutcome } from '../http-integration.ts';
 import type { PushoverSettings } from './schema.ts';
 

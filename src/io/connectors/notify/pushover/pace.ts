@@ -3,8 +3,8 @@
  * Pushover blocks the IP address of a client that exceeds them.
  */
 
-import type { Cancellation } from '../../../base/ports/cancellation.ts';
-import type { DeliveryResult } from '../../../base/ports/notifier.ts';
+import type { Cancellation } from '#base/ports/cancellation.ts';
+import type { DeliveryResult } from '#base/ports/notifier.ts';
 import type { Integration } from '../integration.ts';
 
 const CONCURRENT_MAX = 2;

@@ -3,9 +3,9 @@
  * messages, so a possible duplicate is marked.
  */
 
-import { jsonObject } from '../../../base/lib/text/json-values.ts';
-import { inRunes } from '../../../base/lib/text/truncate.ts';
-import type { Delivery } from '../../../base/ports/notifier.ts';
+import { jsonObject } from '#base/lib/text/json-values.ts';
+import { inRunes } from '#base/lib/text/truncate.ts';
+import type { Delivery } from '#base/ports/notifier.ts';
 import { cutTitle } from '../fitted-fields.ts';
 import { httpIntegration, type HttpAnswer, type ResponseOutcome } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';

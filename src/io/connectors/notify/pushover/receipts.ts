@@ -1,8 +1,8 @@
 /** Uses Pushover's receipts API, to stop a message with emergency priority or to learn that it was acknowledged. */
 
-import { jsonObject } from '../../../base/lib/text/json-values.ts';
-import type { Cancellation } from '../../../base/ports/cancellation.ts';
-import type { SirenRequest, SirenResult } from '../../../base/ports/notifier.ts';
+import { jsonObject } from '#base/lib/text/json-values.ts';
+import type { Cancellation } from '#base/ports/cancellation.ts';
+import type { SirenRequest, SirenResult } from '#base/ports/notifier.ts';
 import { attemptOverHttp, type HttpMessage } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';
 import type { IntegrationContext } from '../integration.ts';

@@ -1,16 +1,8 @@
 /** The settings of `pushover_configs`, as Alertmanager 0.34 has them, with `api_url` and the keys for answers. */
 
-import {
-  exclusive,
-  flag,
-  goDuration,
-  maybe,
-  refuse,
-  secret,
-  url,
-} from '../../../base/schema/fields.ts';
-import { requireKey } from '../../../base/schema/missing-keys.ts';
-import { providerHint } from '../../../base/schema/providers.ts';
+import { exclusive, flag, goDuration, maybe, refuse, secret, url } from '#base/schema/fields.ts';
+import { requireKey } from '#base/schema/missing-keys.ts';
+import { providerHint } from '#base/schema/providers.ts';
 import {
   answerKeys,
   checkAnswerKeys,

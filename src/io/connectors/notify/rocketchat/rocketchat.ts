@@ -3,9 +3,9 @@
  * duplicate is marked.
  */
 
-import { jsonObject } from '../../../base/lib/text/json-values.ts';
-import { inRunes, inUnits } from '../../../base/lib/text/truncate.ts';
-import type { Delivery } from '../../../base/ports/notifier.ts';
+import { jsonObject } from '#base/lib/text/json-values.ts';
+import { inRunes, inUnits } from '#base/lib/text/truncate.ts';
+import type { Delivery } from '#base/ports/notifier.ts';
 import { classifyCutOff } from '../cut-off-answer.ts';
 import { cutTitle } from '../fitted-fields.ts';
 import { unlessEmpty } from '../go-json.ts';

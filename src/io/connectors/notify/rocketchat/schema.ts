@@ -1,17 +1,8 @@
 /** The settings of `rocketchat_configs`, as Alertmanager 0.35 has them. */
 
-import { bad, good } from '../../../base/lib/parsed.ts';
-import {
-  exclusive,
-  fields,
-  flag,
-  maps,
-  maybe,
-  refuse,
-  secret,
-  url,
-} from '../../../base/schema/fields.ts';
-import { requireHereOrGlobal } from '../../../base/schema/missing-keys.ts';
+import { bad, good } from '#base/lib/parsed.ts';
+import { exclusive, fields, flag, maps, maybe, refuse, secret, url } from '#base/schema/fields.ts';
+import { requireHereOrGlobal } from '#base/schema/missing-keys.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const field = fields({ title: template, value: template, short: maybe(flag) });

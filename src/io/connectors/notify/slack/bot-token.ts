@@ -1,8 +1,8 @@
 /** Tries the bot token of a Slack app. A socket has a token of its own, so it stays open when the bot token is revoked. */
 
-import { pause } from '../../../base/lib/time/within.ts';
-import type { ConnectionModules } from '../../../base/ports/answers.ts';
-import type { Cancellation } from '../../../base/ports/cancellation.ts';
+import { pause } from '#base/lib/time/within.ts';
+import type { ConnectionModules } from '#base/ports/answers.ts';
+import type { Cancellation } from '#base/ports/cancellation.ts';
 import { callService } from '../chat-buttons.ts';
 import { readUrl } from '../http-integration.ts';
 import { readSecret } from '../http-settings.ts';

@@ -1,6 +1,6 @@
 /** Builds the buttons and the status line of an interactive Slack message, and reads the press of such a button. */
 
-import type { Interaction, Press } from '../../../base/ports/answers.ts';
+import type { Interaction, Press } from '#base/ports/answers.ts';
 import { fieldsOf, statusLine, textOf, type Fields } from '../chat-buttons.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import type { SlackSettings } from './schema.ts';

@@ -1,6 +1,6 @@
 /** Finds the obstacle behind an error of Slack's API or of an incoming webhook. */
 
-import type { Obstacle } from '../../../../commands/notifications/obstacles.ts';
+import type { Obstacle } from '#commands/notifications/obstacles.ts';
 
 const ERRORS: readonly (readonly [Obstacle, readonly string[]])[] = [
   [

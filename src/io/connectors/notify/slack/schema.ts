@@ -1,7 +1,6 @@
 /** The settings of `slack_configs`, as Alertmanager 0.35 has them, and the keys for buttons. */
 
-import { LIMITS } from '../../../../commands/limits.ts';
-import { bad, good } from '../../../base/lib/parsed.ts';
+import { bad, good } from '#base/lib/parsed.ts';
 import {
   exclusive,
   fields,
@@ -13,10 +12,11 @@ import {
   secret,
   text,
   url,
-} from '../../../base/schema/fields.ts';
-import type { GlobalSettings } from '../../../base/schema/global.ts';
-import type { HttpConfig } from '../../../base/schema/http-config.ts';
-import { addKey, requireHereOrGlobal } from '../../../base/schema/missing-keys.ts';
+} from '#base/schema/fields.ts';
+import type { GlobalSettings } from '#base/schema/global.ts';
+import type { HttpConfig } from '#base/schema/http-config.ts';
+import { addKey, requireHereOrGlobal } from '#base/schema/missing-keys.ts';
+import { LIMITS } from '#commands/limits.ts';
 import {
   answerKeys,
   attachmentField,

@@ -11,10 +11,10 @@
  * With `interactive`, a message has buttons and a status line. An edit of such a message never posts a new one.
  */
 
-import { isOfIntake } from '../../../base/lib/text/alert-places.ts';
-import { jsonObject } from '../../../base/lib/text/json-values.ts';
-import { inRunes, type TextLimit } from '../../../base/lib/text/truncate.ts';
-import type { Delivery } from '../../../base/ports/notifier.ts';
+import { isOfIntake } from '#base/lib/text/alert-places.ts';
+import { jsonObject } from '#base/lib/text/json-values.ts';
+import { inRunes, type TextLimit } from '#base/lib/text/truncate.ts';
+import type { Delivery } from '#base/ports/notifier.ts';
 import { secretsOfInteraction } from '../chat-buttons.ts';
 import { classifyCutOff } from '../cut-off-answer.ts';
 import { cutTitle } from '../fitted-fields.ts';

@@ -6,12 +6,12 @@
  * in a message that only the person who pressed can see.
  */
 
-import type { Route } from '../../../base/http-client/connection.ts';
-import { problemOf } from '../../../base/http-client/errors.ts';
-import { readHttpSettings } from '../../../base/http-client/settings.ts';
-import { Canceller } from '../../../base/lib/cancellation.ts';
-import type { ConnectionModules, Interactive } from '../../../base/ports/answers.ts';
-import type { Cancellation } from '../../../base/ports/cancellation.ts';
+import type { Route } from '#base/http-client/connection.ts';
+import { problemOf } from '#base/http-client/errors.ts';
+import { readHttpSettings } from '#base/http-client/settings.ts';
+import { Canceller } from '#base/lib/cancellation.ts';
+import type { ConnectionModules, Interactive } from '#base/ports/answers.ts';
+import type { Cancellation } from '#base/ports/cancellation.ts';
 import { callService, HAND_IN_MS_MAX, handIn, textOf, type Fields } from '../chat-buttons.ts';
 import { readUrl } from '../http-integration.ts';
 import { readSecret, UnusableSetting } from '../http-settings.ts';

@@ -4,11 +4,11 @@
  */
 
 import type { Socket } from 'node:net';
-import { connect, type Route } from '../../../base/http-client/connection.ts';
-import { HttpClientError } from '../../../base/http-client/errors.ts';
-import { jsonObject } from '../../../base/lib/text/json-values.ts';
-import type { Cancellation } from '../../../base/ports/cancellation.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import { connect, type Route } from '#base/http-client/connection.ts';
+import { HttpClientError } from '#base/http-client/errors.ts';
+import { jsonObject } from '#base/lib/text/json-values.ts';
+import type { Cancellation } from '#base/ports/cancellation.ts';
+import type { Clock } from '#base/ports/system.ts';
 import type { Fields } from '../chat-buttons.ts';
 
 /** A larger frame ends the socket. A press repeats its message, which is far smaller than this. */

@@ -5,8 +5,8 @@
 
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { turnToRender } from '../../../base/lib/long-work.ts';
-import { readSecretFile, UnusableSetting } from '../../../base/lib/secret-files.ts';
+import { turnToRender } from '#base/lib/long-work.ts';
+import { readSecretFile, UnusableSetting } from '#base/lib/secret-files.ts';
 import type { SnsSettings } from './schema.ts';
 
 /** Returns the settings with those defaults filled in. Throws {@link UnusableSetting} if no region is set anywhere. */

@@ -8,14 +8,14 @@
  */
 
 import type * as providers from '@aws-sdk/credential-providers';
-import { HttpClientError } from '../../../base/http-client/errors.ts';
-import { printable } from '../../../base/http-client/redaction.ts';
-import { Canceller } from '../../../base/lib/cancellation.ts';
-import { UnusableSetting } from '../../../base/lib/secret-files.ts';
-import { TemporaryValues } from '../../../base/lib/temporary-values.ts';
-import { unlessAborted } from '../../../base/lib/time/within.ts';
-import type { Cancellation } from '../../../base/ports/cancellation.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import { HttpClientError } from '#base/http-client/errors.ts';
+import { printable } from '#base/http-client/redaction.ts';
+import { Canceller } from '#base/lib/cancellation.ts';
+import { UnusableSetting } from '#base/lib/secret-files.ts';
+import { TemporaryValues } from '#base/lib/temporary-values.ts';
+import { unlessAborted } from '#base/lib/time/within.ts';
+import type { Cancellation } from '#base/ports/cancellation.ts';
+import type { Clock } from '#base/ports/system.ts';
 import type { SnsSettings } from './schema.ts';
 import { sdkRequests } from './sdk-requests.ts';
 import type { AwsCredentials } from './sigv4.ts';

@@ -6,8 +6,8 @@
  */
 
 import { createHash } from 'node:crypto';
-import { fits, inBytes, withDots } from '../../../base/lib/text/truncate.ts';
-import type { Delivery } from '../../../base/ports/notifier.ts';
+import { fits, inBytes, withDots } from '#base/lib/text/truncate.ts';
+import type { Delivery } from '#base/ports/notifier.ts';
 import { cutTitle, onOneLine, unlessBlank } from '../fitted-fields.ts';
 import { incidentKey, markedText } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';

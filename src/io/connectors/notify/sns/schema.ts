@@ -1,15 +1,7 @@
 /** The settings of `sns_configs`, as Alertmanager 0.34 has them. */
 
-import {
-  fields,
-  flag,
-  maybe,
-  record,
-  refuse,
-  secret,
-  templated,
-} from '../../../base/schema/fields.ts';
-import { addKey } from '../../../base/schema/missing-keys.ts';
+import { fields, flag, maybe, record, refuse, secret, templated } from '#base/schema/fields.ts';
+import { addKey } from '#base/schema/missing-keys.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const sigv4 = fields({

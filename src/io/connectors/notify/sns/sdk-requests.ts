@@ -3,13 +3,13 @@
  * connections. They use the receiver's proxy and TLS settings, but not its headers.
  */
 
-import { HttpClientError } from '../../../base/http-client/errors.ts';
-import { exchange } from '../../../base/http-client/exchange.ts';
-import { blankOut } from '../../../base/http-client/redaction.ts';
-import { readHttpSettings } from '../../../base/http-client/settings.ts';
-import type { Cancellation } from '../../../base/ports/cancellation.ts';
-import type { Clock } from '../../../base/ports/system.ts';
-import type { HttpConfig } from '../../../base/schema/http-config.ts';
+import { HttpClientError } from '#base/http-client/errors.ts';
+import { exchange } from '#base/http-client/exchange.ts';
+import { blankOut } from '#base/http-client/redaction.ts';
+import { readHttpSettings } from '#base/http-client/settings.ts';
+import type { Cancellation } from '#base/ports/cancellation.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { HttpConfig } from '#base/schema/http-config.ts';
 
 interface SdkRequest {
   readonly method: string;

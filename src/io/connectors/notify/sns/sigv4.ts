@@ -1,7 +1,7 @@
 /** Signs a request to AWS with Signature Version 4. */
 
 import { createHash, createHmac } from 'node:crypto';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 
 export interface AwsCredentials {
   readonly accessKey: string;

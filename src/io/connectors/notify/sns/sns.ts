@@ -4,9 +4,9 @@
  * Only a FIFO topic drops a duplicate, and only within five minutes. So a possible duplicate is marked.
  */
 
-import { problemOf } from '../../../base/http-client/errors.ts';
-import { UnusableSetting } from '../../../base/lib/secret-files.ts';
-import { unlessAborted } from '../../../base/lib/time/within.ts';
+import { problemOf } from '#base/http-client/errors.ts';
+import { UnusableSetting } from '#base/lib/secret-files.ts';
+import { unlessAborted } from '#base/lib/time/within.ts';
 import { httpDialogue, classifyByStatus, type ResponseOutcome } from '../http-integration.ts';
 import type { Integration } from '../integration.ts';
 import type { NotificationTexts } from '../notification-texts.ts';

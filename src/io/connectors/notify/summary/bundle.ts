@@ -3,7 +3,10 @@
  * channel wants its texts. The other alerts are only counted.
  */
 
-import { senderSummaryOf } from '../../../../projections/fold/alerting/alerts/machines.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { isNamedBySummary } from '#base/lib/text/intake-text.ts';
+import { oneLine, sentence } from '#base/lib/text/message-words.ts';
+import { senderSummaryOf } from '#fold/alerting/alerts/machines.ts';
 import {
   environmentText,
   hasSpaceFor,
@@ -11,18 +14,15 @@ import {
   statePrefixOf,
   tellingLabelsOf,
   type Medium,
-} from '../../../../projections/fold/alerting/bundles/problems.ts';
-import { isSilent } from '../../../../projections/fold/alerting/on-call/urgency.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+} from '#fold/alerting/bundles/problems.ts';
+import { isSilent } from '#fold/alerting/on-call/urgency.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import {
   BUNDLED_STATES,
   type BundledSet,
   type BundledState,
   type OnCallContext,
-} from '../../../../projections/fold/state/tables/notifications.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { isNamedBySummary } from '../../../base/lib/text/intake-text.ts';
-import { oneLine, sentence } from '../../../base/lib/text/message-words.ts';
+} from '#state/tables/notifications.ts';
 import type { Summary } from '../template-data.ts';
 import { codeLine, fitsLongSms, fitsShortSms } from '../twilio/sms.ts';
 import { noteLinesOf, withLongestNote } from './notes.ts';

@@ -1,10 +1,10 @@
 /** Words the sentence of a shift notice that tells the incoming person which alerts somebody has acknowledged. */
 
-import { escalatesTo } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import type { NotifiedAlert } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
-import type { ShiftNotice } from '../../../../projections/fold/state/tables/notifications.ts';
+import { escalatesTo } from '#fold/alerting/on-call/directory.ts';
+import type { NotifiedAlert } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
+import type { ShiftNotice } from '#state/tables/notifications.ts';
 import { listingOf, Phrases } from './phrases.ts';
 import { inReadingOrder, type Summarized } from './sections.ts';
 

@@ -1,11 +1,11 @@
 /** Finds the note that a message shows, and words it at the length for which the message has space. */
 
-import { isNotice } from '../../../../commands/notifications/decisions.ts';
-import { notesOf } from '../../../../projections/fold/alerting/on-call/work/notes.ts';
-import type { NotifiedAlert } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import type { Note } from '../../../../projections/fold/state/tables/on-call/notes.ts';
-import { oneLine } from '../../../base/lib/text/message-words.ts';
+import { oneLine } from '#base/lib/text/message-words.ts';
+import { isNotice } from '#commands/notifications/decisions.ts';
+import { notesOf } from '#fold/alerting/on-call/work/notes.ts';
+import type { NotifiedAlert } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Note } from '#state/tables/on-call/notes.ts';
 import { listingOf, type Phrases } from './phrases.ts';
 import type { Summarized } from './sections.ts';
 

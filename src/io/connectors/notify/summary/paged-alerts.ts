@@ -3,9 +3,9 @@
  * route, so the notification itself need not name it.
  */
 
-import { escalatingRoutesOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import type { Notification, State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
+import { escalatingRoutesOf } from '#fold/alerting/on-call/directory.ts';
+import type { Notification, State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 
 /** Routing an alert takes time, so only this many firing alerts and this many resolved alerts are examined. */
 const EXAMINED_MAX = 100;

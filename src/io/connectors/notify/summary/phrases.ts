@@ -1,10 +1,5 @@
 /** Names lists of alerts in words, such as `HostDown on node-1, node-2 and 10 more (critical): no answer to ping`. */
 
-import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
-import { labelPairs, labelValue, type Labels } from '../../../../commands/labels.ts';
-import { PAGE_ALERT_NAME } from '../../../../commands/on-call/pages.ts';
-import type { NotifiedAlert } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
 import {
   CONTEXT_LABELS,
   isOfIntake,
@@ -12,16 +7,21 @@ import {
   placeLabels,
   placeText,
   placeTexts,
-} from '../../../base/lib/text/alert-places.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
+} from '#base/lib/text/alert-places.ts';
+import { counted } from '#base/lib/text/counted.ts';
 import {
   descriptionInOneLine,
   isNamedBySummary,
   readableIdOf,
-} from '../../../base/lib/text/intake-text.ts';
-import { listText, oneLine } from '../../../base/lib/text/message-words.ts';
-import { PROBLEM_MAX, problemOf, type Problem } from '../../../base/lib/text/problem-text.ts';
-import { readerZone } from '../../../base/lib/text/reader-time.ts';
+} from '#base/lib/text/intake-text.ts';
+import { listText, oneLine } from '#base/lib/text/message-words.ts';
+import { PROBLEM_MAX, problemOf, type Problem } from '#base/lib/text/problem-text.ts';
+import { readerZone } from '#base/lib/text/reader-time.ts';
+import { INTAKE_ID_LABEL, INTAKE_LABEL } from '#commands/input/intakes.ts';
+import { labelPairs, labelValue, type Labels } from '#commands/labels.ts';
+import { PAGE_ALERT_NAME } from '#commands/on-call/pages.ts';
+import type { NotifiedAlert } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import type { Summarized } from './sections.ts';
 import { severityOf } from './severity.ts';
 

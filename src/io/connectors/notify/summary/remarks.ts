@@ -1,7 +1,7 @@
 /** Finds what people have said about the alerts of a page, for webhooks and for templates that use no summary. */
 
-import { runToCompletion } from '../../../../projections/fold/state/store/interruptible.ts';
-import type { OnCallData } from '../../../base/template/on-call-data.ts';
+import type { OnCallData } from '#base/template/on-call-data.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
 import { newestNoteOf } from './notes.ts';
 import type { Summarized } from './sections.ts';
 import { reassignerOf } from './story.ts';

@@ -1,13 +1,9 @@
 /** Finds the alerts of which a message says that they have returned. */
 
-import type {
-  Notification,
-  NotifiedAlert,
-  State,
-} from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get, pagesOf } from '../../../../projections/fold/state/store/table.ts';
-import { logTimeOf } from '../../../../projections/fold/state/time/client-time.ts';
+import type { Notification, NotifiedAlert, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get, pagesOf } from '#state/store/table.ts';
+import { logTimeOf } from '#state/time/client-time.ts';
 
 /**
  * The search for a reader's earlier messages visits every stored notification. If the state has more notifications than

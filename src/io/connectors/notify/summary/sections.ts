@@ -1,27 +1,18 @@
 /** Sorts the alerts of a notification by what they mean to its reader: what is news, what is known, and what is over. */
 
-import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
-import { labelValue, type Labels } from '../../../../commands/labels.ts';
-import { isNotice } from '../../../../commands/notifications/decisions.ts';
-import {
-  configOf,
-  groupOf,
-  routeOfGroup,
-  routesOfAlert,
-  routingOf,
-} from '../../../../projections/fold/state/match/routing.ts';
-import type { NotifiedAlert } from '../../../../projections/fold/state/state.ts';
-import { addToList } from '../../../../projections/fold/state/store/collections.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import {
-  sortInterruptibly,
-  type Interruptible,
-} from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { logTimeOf } from '../../../../projections/fold/state/time/client-time.ts';
-import { endingOf, type Ending } from '../../../base/lib/text/endings.ts';
-import { isNamedBySummary } from '../../../base/lib/text/intake-text.ts';
-import type { Delivery } from '../../../base/ports/notifier.ts';
+import { endingOf, type Ending } from '#base/lib/text/endings.ts';
+import { isNamedBySummary } from '#base/lib/text/intake-text.ts';
+import type { Delivery } from '#base/ports/notifier.ts';
+import { INTAKE_ID_LABEL, INTAKE_LABEL } from '#commands/input/intakes.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
+import { isNotice } from '#commands/notifications/decisions.ts';
+import { configOf, groupOf, routeOfGroup, routesOfAlert, routingOf } from '#state/match/routing.ts';
+import type { NotifiedAlert } from '#state/state.ts';
+import { addToList } from '#state/store/collections.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import { logTimeOf } from '#state/time/client-time.ts';
 import { returnsAmong } from './returns.ts';
 import {
   fingerprintAt,

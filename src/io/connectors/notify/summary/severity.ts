@@ -1,14 +1,8 @@
 /** Orders severities, and finds the alerts that continue a resolved alert with another severity. */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import {
-  fingerprint,
-  labelPairs,
-  labelsFrom,
-  labelValue,
-  type Labels,
-} from '../../../../commands/labels.ts';
-import { checkOfAlert, levelsOf } from '../../../../projections/views/conditions/check-of-alert.ts';
+import type { Config } from '#commands/config/config.ts';
+import { fingerprint, labelPairs, labelsFrom, labelValue, type Labels } from '#commands/labels.ts';
+import { checkOfAlert, levelsOf } from '#views/conditions/check-of-alert.ts';
 
 /** The usual values of the label `severity`, from the lowest to the highest. */
 const SEVERITIES = (

@@ -3,22 +3,18 @@
  * alerts that are over. Every channel tells this same story, at its own length.
  */
 
-import { ACK_ENDED, isAckNotice, isNotice } from '../../../../commands/notifications/decisions.ts';
-import {
-  configOf,
-  routeOfGroup,
-  routingOf,
-} from '../../../../projections/fold/state/match/routing.ts';
-import type { Notification, NotifiedAlert } from '../../../../projections/fold/state/state.ts';
-import { groupByInterruptibly } from '../../../../projections/fold/state/store/collections.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { ENDING_WORDS, endedBy, UNRECOVERED_ENDINGS } from '../../../base/lib/text/endings.ts';
-import { severityBeforeRise } from '../../../base/lib/text/intake-text.ts';
-import { COMMENT_MAX, listText, oneLine } from '../../../base/lib/text/message-words.ts';
-import type { DescribedAlert } from '../../../base/lib/text/problem-text.ts';
-import { timeText } from '../../../base/lib/text/reader-time.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { ENDING_WORDS, endedBy, UNRECOVERED_ENDINGS } from '#base/lib/text/endings.ts';
+import { severityBeforeRise } from '#base/lib/text/intake-text.ts';
+import { COMMENT_MAX, listText, oneLine } from '#base/lib/text/message-words.ts';
+import type { DescribedAlert } from '#base/lib/text/problem-text.ts';
+import { timeText } from '#base/lib/text/reader-time.ts';
+import { ACK_ENDED, isAckNotice, isNotice } from '#commands/notifications/decisions.ts';
+import { configOf, routeOfGroup, routingOf } from '#state/match/routing.ts';
+import type { Notification, NotifiedAlert } from '#state/state.ts';
+import { groupByInterruptibly } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 import { noteLinesOf, type NoteLines } from './notes.ts';
 import { listingOf, Phrases, type Extent, type Listing } from './phrases.ts';
 import { sectionsOf, type Downgrade, type Sections, type Summarized } from './sections.ts';

@@ -1,16 +1,16 @@
 /** Builds the summary of a notification, which the default texts of all channels that people read are made of. */
 
-import { channelTraits } from '../../../../commands/config/channel-traits.ts';
-import { labelValue } from '../../../../commands/labels.ts';
-import { isNotice } from '../../../../commands/notifications/decisions.ts';
-import { sendsMessages } from '../../../../projections/fold/alerting/notifications/notices.ts';
-import type { Notification, State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { FAILURES_ALERT_NAME } from '../../../../projections/fold/state/tables/failures.ts';
-import { isOfIntake } from '../../../base/lib/text/alert-places.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { oneLine, sentence } from '../../../base/lib/text/message-words.ts';
-import { PROBLEM_MAX } from '../../../base/lib/text/problem-text.ts';
+import { isOfIntake } from '#base/lib/text/alert-places.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { oneLine, sentence } from '#base/lib/text/message-words.ts';
+import { PROBLEM_MAX } from '#base/lib/text/problem-text.ts';
+import { channelTraits } from '#commands/config/channel-traits.ts';
+import { labelValue } from '#commands/labels.ts';
+import { isNotice } from '#commands/notifications/decisions.ts';
+import { sendsMessages } from '#fold/alerting/notifications/notices.ts';
+import type { Notification, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { FAILURES_ALERT_NAME } from '#state/tables/failures.ts';
 import type { Summary } from '../template-data.ts';
 import { codeLine, fitsShortSms } from '../twilio/sms.ts';
 import { bundleSummaryOf } from './bundle.ts';

@@ -1,7 +1,7 @@
 /** What sending and polling share: the URL of a method of the Bot API, the chat, and the meaning of a response. */
 
-import type { Receipt } from '../../../../commands/notifications/delivery.ts';
-import type { Obstacle } from '../../../../commands/notifications/obstacles.ts';
+import type { Receipt } from '#commands/notifications/delivery.ts';
+import type { Obstacle } from '#commands/notifications/obstacles.ts';
 import { fieldsOf, textOf, type Fields } from '../chat-buttons.ts';
 import { readUrl } from '../http-integration.ts';
 import { readSecret, UnusableSetting } from '../http-settings.ts';

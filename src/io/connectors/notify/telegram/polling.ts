@@ -6,19 +6,19 @@
  * press that may not have been committed.
  */
 
-import { problemOf } from '../../../base/http-client/errors.ts';
-import { Canceller } from '../../../base/lib/cancellation.ts';
-import { fits, inUnits, truncate } from '../../../base/lib/text/truncate.ts';
-import { pause } from '../../../base/lib/time/within.ts';
+import { problemOf } from '#base/http-client/errors.ts';
+import { Canceller } from '#base/lib/cancellation.ts';
+import { fits, inUnits, truncate } from '#base/lib/text/truncate.ts';
+import { pause } from '#base/lib/time/within.ts';
 import type {
   ConnectionModules,
   Interactive,
   ObstacleNews,
   Press,
   Reply,
-} from '../../../base/ports/answers.ts';
-import type { Cancellation } from '../../../base/ports/cancellation.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+} from '#base/ports/answers.ts';
+import type { Cancellation } from '#base/ports/cancellation.ts';
+import type { Clock } from '#base/ports/system.ts';
 import {
   callService,
   fieldsOf,

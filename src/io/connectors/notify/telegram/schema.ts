@@ -1,17 +1,8 @@
 /** The settings of `telegram_configs`, as Alertmanager 0.35 has them, and the key for buttons. */
 
-import { bad, good } from '../../../base/lib/parsed.ts';
-import {
-  exclusive,
-  flag,
-  integer,
-  leaf,
-  maybe,
-  refuse,
-  secret,
-  url,
-} from '../../../base/schema/fields.ts';
-import { requireHereOrGlobal, requireKey } from '../../../base/schema/missing-keys.ts';
+import { bad, good } from '#base/lib/parsed.ts';
+import { exclusive, flag, integer, leaf, maybe, refuse, secret, url } from '#base/schema/fields.ts';
+import { requireHereOrGlobal, requireKey } from '#base/schema/missing-keys.ts';
 import {
   answerKeys,
   buttonHints,

@@ -7,10 +7,10 @@
  * With `interactive`, a message has buttons and ends with a status line. An edit replaces both its text and its buttons.
  */
 
-import { jsonObject } from '../../../base/lib/text/json-values.ts';
-import { fits, inRunes, inUnits } from '../../../base/lib/text/truncate.ts';
-import type { Button } from '../../../base/ports/answers.ts';
-import type { Delivery } from '../../../base/ports/notifier.ts';
+import { jsonObject } from '#base/lib/text/json-values.ts';
+import { fits, inRunes, inUnits } from '#base/lib/text/truncate.ts';
+import type { Button } from '#base/ports/answers.ts';
+import type { Delivery } from '#base/ports/notifier.ts';
 import { retryAfterInBody, secretsOfInteraction, statusLine } from '../chat-buttons.ts';
 import { classifyCutOff } from '../cut-off-answer.ts';
 import { unlessBlank } from '../fitted-fields.ts';

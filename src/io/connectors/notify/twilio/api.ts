@@ -1,10 +1,10 @@
 /** What all requests to Twilio's API share: the URL, the credentials, and the handling of the response. */
 
-import { phoneNumber } from '../../../../projections/fold/alerting/reload/phone-number.ts';
-import { basicAuthorization } from '../../../base/http-client/connection.ts';
-import { jsonObject } from '../../../base/lib/text/json-values.ts';
-import type { Cancellation } from '../../../base/ports/cancellation.ts';
-import type { DeliveryResult } from '../../../base/ports/notifier.ts';
+import { basicAuthorization } from '#base/http-client/connection.ts';
+import { jsonObject } from '#base/lib/text/json-values.ts';
+import type { Cancellation } from '#base/ports/cancellation.ts';
+import type { DeliveryResult } from '#base/ports/notifier.ts';
+import { phoneNumber } from '#fold/alerting/reload/phone-number.ts';
 import type { Fields } from '../chat-buttons.ts';
 import {
   attemptOverHttp,

@@ -1,6 +1,6 @@
 /** Says what Twilio's error codes mean, and which of them would come again for every message to the same number. */
 
-import type { Obstacle } from '../../../../commands/notifications/obstacles.ts';
+import type { Obstacle } from '#commands/notifications/obstacles.ts';
 
 const CODES = new Map<unknown, readonly [meaning: string, obstacle?: Obstacle]>([
   // Twilio refuses the request with these codes.

@@ -1,7 +1,7 @@
 /** Reads what a sending number does with incoming messages. Without a webhook, Twilio may drop them unlisted. */
 
-import { phoneNumber } from '../../../../projections/fold/alerting/reload/phone-number.ts';
-import type { Cancellation } from '../../../base/ports/cancellation.ts';
+import type { Cancellation } from '#base/ports/cancellation.ts';
+import { phoneNumber } from '#fold/alerting/reload/phone-number.ts';
 import { fieldsOf, textOf } from '../chat-buttons.ts';
 import type { IntegrationContext } from '../integration.ts';
 import { callTwilio } from './api.ts';

@@ -1,10 +1,10 @@
 /** Offers keys in a call, and reads the signed request with which Twilio reports a pressed key. */
 
 import { createHmac, timingSafeEqual } from 'node:crypto';
-import { keyUrlOf } from '../../../base/lib/ack-links.ts';
-import { isPrivateUrl } from '../../../base/lib/net/private-hosts.ts';
-import type { CallKeys, KeyRequest, PressedKey } from '../../../base/ports/answers.ts';
-import type { Delivery } from '../../../base/ports/notifier.ts';
+import { keyUrlOf } from '#base/lib/ack-links.ts';
+import { isPrivateUrl } from '#base/lib/net/private-hosts.ts';
+import type { CallKeys, KeyRequest, PressedKey } from '#base/ports/answers.ts';
+import type { Delivery } from '#base/ports/notifier.ts';
 import { loginOf } from './api.ts';
 import type { TwilioSettings } from './schema.ts';
 import { spoken, twiml, type KeyOffer } from './speech.ts';

@@ -1,6 +1,6 @@
 /** Handles the words on which Twilio itself acts. Twilio also replies to these words, so Tocsin does not. */
 
-import type { ConnectionModules, IncomingSms, Reply } from '../../../base/ports/answers.ts';
+import type { ConnectionModules, IncomingSms, Reply } from '#base/ports/answers.ts';
 
 const OPT_OUT = ['stop', 'stopall', 'unsubscribe', 'cancel', 'end', 'quit', 'revoke', 'optout'];
 const OPT_IN = ['start', 'unstop', 'yes'];

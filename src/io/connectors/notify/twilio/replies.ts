@@ -6,12 +6,12 @@
  * tells which replies were taken before.
  */
 
-import { LIMITS } from '../../../../commands/limits.ts';
-import { Canceller } from '../../../base/lib/cancellation.ts';
-import { HOUR_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import { pause } from '../../../base/lib/time/within.ts';
-import type { ConnectionModules, IncomingSms } from '../../../base/ports/answers.ts';
-import type { Cancellation } from '../../../base/ports/cancellation.ts';
+import { Canceller } from '#base/lib/cancellation.ts';
+import { HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import { pause } from '#base/lib/time/within.ts';
+import type { ConnectionModules, IncomingSms } from '#base/ports/answers.ts';
+import type { Cancellation } from '#base/ports/cancellation.ts';
+import { LIMITS } from '#commands/limits.ts';
 import { fieldsOf, textOf, type Fields } from '../chat-buttons.ts';
 import type { IntegrationContext } from '../integration.ts';
 import { callTwilio, senderOf, VALIDITY_SECONDS, type TwilioResponse } from './api.ts';

@@ -1,15 +1,10 @@
 /** The settings of `twilio_configs`, which Alertmanager does not have. */
 
-import { phoneNumber } from '../../../../projections/fold/alerting/reload/phone-number.ts';
-import { bad, good } from '../../../base/lib/parsed.ts';
-import { exclusive, leaf, maybe, refuse, secret, url } from '../../../base/schema/fields.ts';
-import { addKey, type Advice } from '../../../base/schema/missing-keys.ts';
-import {
-  isSmsSender,
-  providerHint,
-  PUBLIC_URLS,
-  twilioSid,
-} from '../../../base/schema/providers.ts';
+import { bad, good } from '#base/lib/parsed.ts';
+import { exclusive, leaf, maybe, refuse, secret, url } from '#base/schema/fields.ts';
+import { addKey, type Advice } from '#base/schema/missing-keys.ts';
+import { isSmsSender, providerHint, PUBLIC_URLS, twilioSid } from '#base/schema/providers.ts';
+import { phoneNumber } from '#fold/alerting/reload/phone-number.ts';
 import {
   answerKeys,
   checkAnswerKeys,

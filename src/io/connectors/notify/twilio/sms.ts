@@ -3,9 +3,9 @@
  * any other character is used.
  */
 
-import { BUNDLE } from '../../../../commands/notifications/decisions.ts';
-import { isGsm, plainSms } from '../../../../projections/fold/alerting/bundles/sms-alphabet.ts';
-import { fits, withDots, type TextLimit } from '../../../base/lib/text/truncate.ts';
+import { fits, withDots, type TextLimit } from '#base/lib/text/truncate.ts';
+import { BUNDLE } from '#commands/notifications/decisions.ts';
+import { isGsm, plainSms } from '#fold/alerting/bundles/sms-alphabet.ts';
 import { cutTitle } from '../fitted-fields.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { cutMessage } from '../text-limits.ts';

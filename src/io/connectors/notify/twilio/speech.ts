@@ -3,9 +3,9 @@
  * to report a pressed key.
  */
 
-import { ACK_PATH } from '../../../base/lib/ack-links.ts';
-import type { TextLimit } from '../../../base/lib/text/truncate.ts';
-import { html } from '../../../base/template/markup.ts';
+import { ACK_PATH } from '#base/lib/ack-links.ts';
+import type { TextLimit } from '#base/lib/text/truncate.ts';
+import { html } from '#base/template/markup.ts';
 import { cutTitle, unlessBlank } from '../fitted-fields.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 

@@ -1,6 +1,6 @@
 /** Interprets the status that Twilio reports for an SMS or a call. */
 
-import type { MessageStatus } from '../../../base/ports/notifier.ts';
+import type { MessageStatus } from '#base/ports/notifier.ts';
 import { meaningOfCode, obstacleOfCode } from './error-codes.ts';
 
 /**

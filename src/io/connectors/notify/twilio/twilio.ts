@@ -7,14 +7,14 @@
  * With `interactive`, an SMS ends with a code to reply with, and a call waits for a key.
  */
 
-import { isAnswerable } from '../../../../projections/fold/alerting/answers/messages.ts';
-import { phoneNumber } from '../../../../projections/fold/alerting/reload/phone-number.ts';
-import { buttonsOf } from '../../../base/lib/buttons.ts';
-import { jsonObject } from '../../../base/lib/text/json-values.ts';
-import { pastedNumber } from '../../../base/lib/text/pasted-number.ts';
-import type { Interactive } from '../../../base/ports/answers.ts';
-import type { Cancellation } from '../../../base/ports/cancellation.ts';
-import type { AcceptedMessage, Delivery, MessageStatus } from '../../../base/ports/notifier.ts';
+import { buttonsOf } from '#base/lib/buttons.ts';
+import { jsonObject } from '#base/lib/text/json-values.ts';
+import { pastedNumber } from '#base/lib/text/pasted-number.ts';
+import type { Interactive } from '#base/ports/answers.ts';
+import type { Cancellation } from '#base/ports/cancellation.ts';
+import type { AcceptedMessage, Delivery, MessageStatus } from '#base/ports/notifier.ts';
+import { isAnswerable } from '#fold/alerting/answers/messages.ts';
+import { phoneNumber } from '#fold/alerting/reload/phone-number.ts';
 import { unlessBlank } from '../fitted-fields.ts';
 import {
   httpIntegration,

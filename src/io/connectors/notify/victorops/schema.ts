@@ -1,16 +1,8 @@
 /** The settings of `victorops_configs`, as Alertmanager 0.34 has them. */
 
-import { bad, good } from '../../../base/lib/parsed.ts';
-import {
-  exclusive,
-  maybe,
-  record,
-  refuse,
-  secret,
-  templated,
-  url,
-} from '../../../base/schema/fields.ts';
-import { addKey, requireHereOrGlobal } from '../../../base/schema/missing-keys.ts';
+import { bad, good } from '#base/lib/parsed.ts';
+import { exclusive, maybe, record, refuse, secret, templated, url } from '#base/schema/fields.ts';
+import { addKey, requireHereOrGlobal } from '#base/schema/missing-keys.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const RESERVED = [

@@ -3,8 +3,8 @@
  * to repeat.
  */
 
-import { jsonObject } from '../../../base/lib/text/json-values.ts';
-import { inRunes, inUnits } from '../../../base/lib/text/truncate.ts';
+import { jsonObject } from '#base/lib/text/json-values.ts';
+import { inRunes, inUnits } from '#base/lib/text/truncate.ts';
 import { cutTitle } from '../fitted-fields.ts';
 import { goMap } from '../go-json.ts';
 import {

@@ -1,8 +1,8 @@
 /** The settings of `webex_configs`, as Alertmanager 0.34 has them. */
 
-import { good } from '../../../base/lib/parsed.ts';
-import { maybe, refuse, url } from '../../../base/schema/fields.ts';
-import { addKey } from '../../../base/schema/missing-keys.ts';
+import { good } from '#base/lib/parsed.ts';
+import { maybe, refuse, url } from '#base/schema/fields.ts';
+import { addKey } from '#base/schema/missing-keys.ts';
 import { integrationSchema, isGiven, template } from '../integration-schema.ts';
 
 export const webexSchema = integrationSchema({

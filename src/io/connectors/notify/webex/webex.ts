@@ -1,6 +1,6 @@
 /** Sends notifications to a Webex room. Webex does not deduplicate messages, so a possible duplicate is marked. */
 
-import { inBytes } from '../../../base/lib/text/truncate.ts';
+import { inBytes } from '#base/lib/text/truncate.ts';
 import { unlessBlank } from '../fitted-fields.ts';
 import { unlessEmpty } from '../go-json.ts';
 import { classifyByStatus, httpIntegration, jsonMessage, readUrl } from '../http-integration.ts';

@@ -5,11 +5,11 @@
  * Firing alerts are sent last, so the last body says `alerting` as long as any alert of the group fires.
  */
 
-import { labelPairs, labelValue } from '../../../../commands/labels.ts';
-import type { NotifiedAlert } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { alertTexts } from '../../../base/template/alert-texts.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { alertTexts } from '#base/template/alert-texts.ts';
+import { labelPairs, labelValue } from '#commands/labels.ts';
+import type { NotifiedAlert } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import { byPriority } from '../alert-priority.ts';
 
 /**

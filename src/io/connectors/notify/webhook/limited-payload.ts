@@ -5,10 +5,10 @@
  * firing over resolved alerts. `truncatedAlerts` is the number of alerts left out.
  */
 
-import type { Labels } from '../../../../commands/labels.ts';
-import type { Notification, NotifiedAlert } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { cutText, valueLengthFor } from '../../../base/lib/text/cut-labels.ts';
+import { cutText, valueLengthFor } from '#base/lib/text/cut-labels.ts';
+import type { Labels } from '#commands/labels.ts';
+import type { Notification, NotifiedAlert } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import { byPriority } from '../alert-priority.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { alertData, templateDataInterruptibly } from '../template-data.ts';

@@ -5,10 +5,10 @@
  * an unknown `endsAt`.
  */
 
-import type { Notification, NotifiedAlert } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import type { TemplateAlert } from '../../../base/template/data.ts';
-import type { OnCallData } from '../../../base/template/on-call-data.ts';
+import type { TemplateAlert } from '#base/template/data.ts';
+import type { OnCallData } from '#base/template/on-call-data.ts';
+import type { Notification, NotifiedAlert } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import type { BodyReservation } from '../body-memory.ts';
 import { goJsonWithList, goMap, goTime } from '../go-json.ts';
 import { alertData, templateDataInterruptibly, type GroupData } from '../template-data.ts';

@@ -6,8 +6,7 @@
  */
 
 import { z } from 'zod';
-import { LIMITS } from '../../../../commands/limits.ts';
-import { good } from '../../../base/lib/parsed.ts';
+import { good } from '#base/lib/parsed.ts';
 import {
   exclusive,
   fields,
@@ -22,9 +21,10 @@ import {
   textTree,
   whole,
   type TextTree,
-} from '../../../base/schema/fields.ts';
-import { httpConfig, type HttpConfig } from '../../../base/schema/http-config.ts';
-import { requireKey } from '../../../base/schema/missing-keys.ts';
+} from '#base/schema/fields.ts';
+import { httpConfig, type HttpConfig } from '#base/schema/http-config.ts';
+import { requireKey } from '#base/schema/missing-keys.ts';
+import { LIMITS } from '#commands/limits.ts';
 import type { IntegrationSchema } from '../integration.ts';
 
 /** The settings as the log stores them. */

@@ -6,9 +6,9 @@
  * fewer alerts, until only one alert is left.
  */
 
-import { WEBHOOK_PAYLOAD } from '../../../base/lib/channel-texts.ts';
-import { clusterHeaderOf } from '../../../base/lib/cluster-header.ts';
-import { runInSlices } from '../../../base/lib/long-work.ts';
+import { WEBHOOK_PAYLOAD } from '#base/lib/channel-texts.ts';
+import { clusterHeaderOf } from '#base/lib/cluster-header.ts';
+import { runInSlices } from '#base/lib/long-work.ts';
 import { goJson } from '../go-json.ts';
 import {
   httpIntegration,

@@ -1,8 +1,8 @@
 /** The settings of `wechat_configs`, as Alertmanager 0.34 has them. */
 
-import { bad, good } from '../../../base/lib/parsed.ts';
-import { exclusive, leaf, maybe, secret, url } from '../../../base/schema/fields.ts';
-import { requireHereOrGlobal } from '../../../base/schema/missing-keys.ts';
+import { bad, good } from '#base/lib/parsed.ts';
+import { exclusive, leaf, maybe, secret, url } from '#base/schema/fields.ts';
+import { requireHereOrGlobal } from '#base/schema/missing-keys.ts';
 import { integrationSchema, isGiven, plainText, template } from '../integration-schema.ts';
 
 const messageType = leaf((value) =>

@@ -5,11 +5,11 @@
  * Each request needs an access token. A process fetches one and reuses it until it expires or is rejected.
  */
 
-import { TemporaryValues } from '../../../base/lib/temporary-values.ts';
-import { jsonObject } from '../../../base/lib/text/json-values.ts';
-import { inBytes } from '../../../base/lib/text/truncate.ts';
-import type { Delivery } from '../../../base/ports/notifier.ts';
-import { escapeMarkdown } from '../../../base/template/summary-data.ts';
+import { TemporaryValues } from '#base/lib/temporary-values.ts';
+import { jsonObject } from '#base/lib/text/json-values.ts';
+import { inBytes } from '#base/lib/text/truncate.ts';
+import type { Delivery } from '#base/ports/notifier.ts';
+import { escapeMarkdown } from '#base/template/summary-data.ts';
 import { classifyCutOff } from '../cut-off-answer.ts';
 import { unlessBlank } from '../fitted-fields.ts';
 import { goJson, unlessEmpty } from '../go-json.ts';

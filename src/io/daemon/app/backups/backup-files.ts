@@ -8,9 +8,9 @@
 import { createReadStream } from 'node:fs';
 import { mkdir, open, readdir, rename, rm, stat, statfs } from 'node:fs/promises';
 import path from 'node:path';
-import { syncDirectory } from '../../../base/lib/durable-files.ts';
-import { unlessMissing } from '../../../base/lib/missing-files.ts';
-import { readBackup } from '../../../storage/disk/backup-format.ts';
+import { syncDirectory } from '#base/lib/durable-files.ts';
+import { unlessMissing } from '#base/lib/missing-files.ts';
+import { readBackup } from '#storage/disk/backup-format.ts';
 import { diskSpaceOf } from '../journal/limits.ts';
 import type { BackupOwner, BackupReport, WriteOrder } from './protocol.ts';
 

@@ -9,8 +9,8 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { pipeline } from 'node:stream/promises';
 import { fileURLToPath } from 'node:url';
-import { jsonValue } from '../../../base/lib/text/json-values.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import { jsonValue } from '#base/lib/text/json-values.ts';
+import type { Clock } from '#base/ports/system.ts';
 import type { BackupOrder, BackupReport } from './protocol.ts';
 
 /** A process that has made no progress for this long is killed, and its order fails. */

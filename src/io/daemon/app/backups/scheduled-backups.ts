@@ -6,10 +6,10 @@
  */
 
 import { setImmediate } from 'node:timers/promises';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import type { NodeHandle } from '../../../base/ports/node.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
-import type { Trouble } from '../../../base/ports/troubles.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import type { Trouble } from '#base/ports/troubles.ts';
 import type { HttpModules } from '../../http/modules.ts';
 import { nextSlice } from '../../http/tocsin/backup.ts';
 import type { BackupProcess } from './backup-process.ts';

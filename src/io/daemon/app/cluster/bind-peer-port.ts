@@ -1,6 +1,6 @@
 /** Opens the peer port with its certificates and its secret, which may change while the node runs. */
 
-import type { Clock, Logger, Random } from '../../../base/ports/system.ts';
+import type { Clock, Logger, Random } from '#base/ports/system.ts';
 import { createTransport, type TcpTransport } from '../../net/transport.ts';
 import { FRAMES_LEVEL } from '../../node/consensus/wire.ts';
 import type { NodeFacts } from '../data/node-file.ts';

@@ -6,11 +6,11 @@
  * either side.
  */
 
-import { newClusterId } from '../../../../log/cluster-id.ts';
-import { LogLimiter } from '../../../base/lib/log-limiter.ts';
-import { pause } from '../../../base/lib/time/within.ts';
-import type { JoinRequest } from '../../../base/ports/membership.ts';
-import type { Clock, Logger, Random } from '../../../base/ports/system.ts';
+import { LogLimiter } from '#base/lib/log-limiter.ts';
+import { pause } from '#base/lib/time/within.ts';
+import type { JoinRequest } from '#base/ports/membership.ts';
+import type { Clock, Logger, Random } from '#base/ports/system.ts';
+import { newClusterId } from '#log/cluster-id.ts';
 import type { EtcdDiscovery } from '../../discovery/etcd-discovery.ts';
 import { isRemovalRefusal } from '../../node/cluster/isolation.ts';
 import type { Node } from '../../node/node.ts';

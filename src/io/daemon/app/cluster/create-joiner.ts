@@ -1,13 +1,9 @@
 /** Creates the parts that find a cluster for this node and follow its list of peers. */
 
-import { emptyClusterId } from '../../../../log/cluster-id.ts';
-import type { JoinRequest } from '../../../base/ports/membership.ts';
-import {
-  LABEL_LENGTH_MAX,
-  type PeerListNetwork,
-  type Verdict,
-} from '../../../base/ports/peer-list.ts';
-import type { Logger } from '../../../base/ports/system.ts';
+import type { JoinRequest } from '#base/ports/membership.ts';
+import { LABEL_LENGTH_MAX, type PeerListNetwork, type Verdict } from '#base/ports/peer-list.ts';
+import type { Logger } from '#base/ports/system.ts';
+import { emptyClusterId } from '#log/cluster-id.ts';
 import type { EtcdDiscovery } from '../../discovery/etcd-discovery.ts';
 import { resolveAll } from '../../net/survey.ts';
 import type { TcpTransport } from '../../net/transport.ts';

@@ -1,7 +1,7 @@
 /** Opens discovery through etcd, if the command line asks for it. */
 
-import { EXIT } from '../../../base/exit.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
+import { EXIT } from '#base/exit.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
 import { openEtcdDiscovery, type EtcdDiscovery } from '../../discovery/etcd-discovery.ts';
 import type { DaemonOptions } from '../options.ts';
 import type { Cleanups } from '../process/cleanups.ts';

@@ -1,7 +1,7 @@
 /** Checks that the peer port requires authentication, and words the error or warning if it does not. */
 
-import { isLoopback } from '../../../base/lib/net/addresses.ts';
-import type { LogFields } from '../../../base/ports/system.ts';
+import { isLoopback } from '#base/lib/net/addresses.ts';
+import type { LogFields } from '#base/ports/system.ts';
 import type { DaemonOptions } from '../options.ts';
 
 type PeerPort = Pick<DaemonOptions, 'clusterSecretFile' | 'peer' | 'peerInsecure' | 'peerTls'>;

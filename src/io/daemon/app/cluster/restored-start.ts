@@ -9,12 +9,12 @@
  * Each node can be found before it looks for the others, so of two nodes at least one sees the other.
  */
 
-import { EXIT } from '../../../base/exit.ts';
-import { LogLimiter } from '../../../base/lib/log-limiter.ts';
-import { pause } from '../../../base/lib/time/within.ts';
-import type { JoinRequest } from '../../../base/ports/membership.ts';
-import type { PeerListNetwork, SurveyResult } from '../../../base/ports/peer-list.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
+import { EXIT } from '#base/exit.ts';
+import { LogLimiter } from '#base/lib/log-limiter.ts';
+import { pause } from '#base/lib/time/within.ts';
+import type { JoinRequest } from '#base/ports/membership.ts';
+import type { PeerListNetwork, SurveyResult } from '#base/ports/peer-list.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
 import type { EtcdDiscovery } from '../../discovery/etcd-discovery.ts';
 import { StartupError } from '../process/startup-error.ts';
 

@@ -6,9 +6,9 @@
 
 import { readFile, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { decodeText } from '../../../base/lib/text/text.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
-import { sharedGroupOf } from '../../../storage/disk/private-files.ts';
+import { decodeText } from '#base/lib/text/text.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import { sharedGroupOf } from '#storage/disk/private-files.ts';
 import type { FailedReload } from '../../http/modules.ts';
 import { parseSecrets, SECRETS_MAX } from '../../net/secret.ts';
 import { StartupError } from '../process/startup-error.ts';

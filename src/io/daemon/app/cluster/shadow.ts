@@ -1,6 +1,6 @@
 /** Keeps shadow nodes, which send no notifications, out of normal clusters, and normal nodes out of shadow clusters. */
 
-import { isShadowCluster } from '../../../../log/cluster-id.ts';
+import { isShadowCluster } from '#log/cluster-id.ts';
 import type { DaemonOptions } from '../options.ts';
 import { StartupError } from '../process/startup-error.ts';
 

@@ -1,7 +1,7 @@
 /** Reads the PEM files that the command line names for the peer port. */
 
 import { readFile } from 'node:fs/promises';
-import { textProblemLine, toUtf8 } from '../../../base/lib/text/text.ts';
+import { textProblemLine, toUtf8 } from '#base/lib/text/text.ts';
 import type { ClientTls, TlsOptions } from '../../net/certificates.ts';
 import { StartupError } from '../process/startup-error.ts';
 

@@ -8,7 +8,7 @@
  */
 
 import { stat } from 'node:fs/promises';
-import type { Clock } from '../../../base/ports/system.ts';
+import type { Clock } from '#base/ports/system.ts';
 
 /** The file is polled, because file watching can miss a change behind a symbolic link or on a network disk. */
 export const POLL_MS = 2_000;

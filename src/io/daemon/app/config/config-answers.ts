@@ -1,12 +1,12 @@
 /** Answers the requests that the configuration thread receives. */
 
-import type { WrittenDefinitions } from '../../../base/ports/definitions.ts';
-import type { GlobalSettings } from '../../../base/schema/global.ts';
-import { alertmanagerConfig } from '../../../config/alertmanager-text.ts';
-import { writtenDefinitions } from '../../../config/definitions/written.ts';
-import { globalIn } from '../../../config/read.ts';
-import { redactSecrets } from '../../../config/redact.ts';
-import type { Environment } from '../../../config/secrets-of-environment.ts';
+import type { WrittenDefinitions } from '#base/ports/definitions.ts';
+import type { GlobalSettings } from '#base/schema/global.ts';
+import { alertmanagerConfig } from '#config/alertmanager-text.ts';
+import { writtenDefinitions } from '#config/definitions/written.ts';
+import { globalIn } from '#config/read.ts';
+import { redactSecrets } from '#config/redact.ts';
+import type { Environment } from '#config/secrets-of-environment.ts';
 import { inParts, type ConfigInParts } from './config-parts.ts';
 import {
   readConfiguration,

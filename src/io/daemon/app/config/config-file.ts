@@ -6,33 +6,30 @@
  * applied once the cluster switches to that version.
  */
 
-import type { Actor } from '../../../../commands/actor.ts';
-import type { ApplyConfig, Config, MetricPrefix } from '../../../../commands/config/config.ts';
-import { encodeConfig, keepEncoded } from '../../../../log/codec.ts';
-import { REPLACED_NAMED_MAX } from '../../../../projections/fold/admin/definitions/claims.ts';
-import { storedIn } from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { replacementWarnings } from '../../../../projections/views/replacement-warnings.ts';
-import { detailOf } from '../../../base/lib/text/form-messages.ts';
-import { runInTurns } from '../../../base/lib/turns.ts';
-import type { AppliedEntry, NodeHandle } from '../../../base/ports/node.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
-import { GLOBAL_DEFAULTS, type GlobalSettings } from '../../../base/schema/global.ts';
-import { jsonOf } from '../../../config/files/json.ts';
-import { missingRuleWarnings, ruleFilePaths } from '../../../config/rule-files/rule-files.ts';
-import { isOtherServerWarning } from '../../../config/warnings/other-servers.ts';
-import { removedPeopleWarnings } from '../../../service/queries/accounts.ts';
-import {
-  lostCoverWarnings,
-  shiftWhileAwayWarnings,
-} from '../../../service/queries/on-call/absences.ts';
-import { lostPolicyWarnings } from '../../../service/queries/on-call/lost-policies.ts';
-import { movedShiftWarnings } from '../../../service/queries/on-call/moved-shifts.ts';
-import { movedStepWarnings } from '../../../service/queries/on-call/moved-steps.ts';
-import { newOwnBackupWarnings } from '../../../service/queries/on-call/own-backups.ts';
-import { quietedAlertWarnings } from '../../../service/queries/on-call/quieted-alerts.ts';
+import { detailOf } from '#base/lib/text/form-messages.ts';
+import { runInTurns } from '#base/lib/turns.ts';
+import type { AppliedEntry, NodeHandle } from '#base/ports/node.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import { GLOBAL_DEFAULTS, type GlobalSettings } from '#base/schema/global.ts';
+import type { Actor } from '#commands/actor.ts';
+import type { ApplyConfig, Config, MetricPrefix } from '#commands/config/config.ts';
+import { jsonOf } from '#config/files/json.ts';
+import { missingRuleWarnings, ruleFilePaths } from '#config/rule-files/rule-files.ts';
+import { isOtherServerWarning } from '#config/warnings/other-servers.ts';
+import { REPLACED_NAMED_MAX } from '#fold/admin/definitions/claims.ts';
+import { storedIn } from '#fold/alerting/on-call/schedules/overrides.ts';
+import { encodeConfig, keepEncoded } from '#log/codec.ts';
+import { removedPeopleWarnings } from '#service/queries/accounts.ts';
+import { lostCoverWarnings, shiftWhileAwayWarnings } from '#service/queries/on-call/absences.ts';
+import { lostPolicyWarnings } from '#service/queries/on-call/lost-policies.ts';
+import { movedShiftWarnings } from '#service/queries/on-call/moved-shifts.ts';
+import { movedStepWarnings } from '#service/queries/on-call/moved-steps.ts';
+import { newOwnBackupWarnings } from '#service/queries/on-call/own-backups.ts';
+import { quietedAlertWarnings } from '#service/queries/on-call/quieted-alerts.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import { replacementWarnings } from '#views/replacement-warnings.ts';
 import type { FailedReload, Reloaded } from '../../http/modules.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import type { NodeConfiguration } from '../../node/options.ts';

@@ -7,9 +7,9 @@
  */
 
 import { deserialize, serialize } from 'node:v8';
-import type { ApplyConfig, Config, Route } from '../../../../commands/config/config.ts';
-import { encodeConfig, keepEncoded, type EncodedConfig } from '../../../../log/codec.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import type { ApplyConfig, Config, Route } from '#commands/config/config.ts';
+import { encodeConfig, keepEncoded, type EncodedConfig } from '#log/codec.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 
 /** Deserializing this many items takes about two milliseconds. */
 const ITEMS_PER_PART = 256;

@@ -7,7 +7,7 @@
  */
 
 import { Worker } from 'node:worker_threads';
-import type { Clock } from '../../../base/ports/system.ts';
+import type { Clock } from '#base/ports/system.ts';
 import {
   answerTo,
   type Answers,

@@ -5,18 +5,18 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { ApplyConfig } from '../../../../commands/config/config.ts';
-import { labelPairs, labelsFrom } from '../../../../commands/labels.ts';
-import { encodeBatch } from '../../../../log/codec.ts';
-import { withoutRule } from '../../../../projections/decisions/readable-commands.ts';
-import { fileCommandOf } from '../../../../projections/fold/state/config/lists.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { GlobalSettings } from '../../../base/schema/global.ts';
-import type { MaskedSecret } from '../../../config/definitions/masks.ts';
-import { readConfigFile } from '../../../config/files/file.ts';
-import { problemText } from '../../../config/problems.ts';
-import type { Environment } from '../../../config/secrets-of-environment.ts';
+import type { GlobalSettings } from '#base/schema/global.ts';
+import type { ApplyConfig } from '#commands/config/config.ts';
+import { labelPairs, labelsFrom } from '#commands/labels.ts';
+import type { MaskedSecret } from '#config/definitions/masks.ts';
+import { readConfigFile } from '#config/files/file.ts';
+import { problemText } from '#config/problems.ts';
+import type { Environment } from '#config/secrets-of-environment.ts';
+import { withoutRule } from '#decisions/readable-commands.ts';
+import { encodeBatch } from '#log/codec.ts';
+import { fileCommandOf } from '#state/config/lists.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
 import { earlierForms, heldBackBy, withoutIgnored } from './versioned-settings.ts';
 
 export interface ConfigurationOptions {

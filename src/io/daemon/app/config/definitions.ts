@@ -7,39 +7,9 @@
  * this node's state, so the node must be the leader or have caught up with the leader.
  */
 
-import type { Receiver } from '../../../../commands/config/config.ts';
-import {
-  definitionKey,
-  hasIntegrations,
-  ON_CALL_KINDS,
-  singular,
-  type Define,
-  type DefinitionChange,
-} from '../../../../commands/config/definitions.ts';
-import { wasDefined } from '../../../../projections/fold/admin/definitions/define.ts';
-import {
-  definitionsIn,
-  refusalOfDefine,
-} from '../../../../projections/fold/admin/definitions/refusals.ts';
-import { linkKeyOf } from '../../../../projections/fold/alerting/on-call/acks.ts';
-import {
-  changedLists,
-  fileConfigOf,
-  isInFile,
-  withLists,
-} from '../../../../projections/fold/state/config/lists.ts';
-import { hasRule, ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
-import { draftsIn } from '../../../../projections/fold/state/match/draft-subscriptions.ts';
-import { configOf } from '../../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import {
-  runToCompletion,
-  type Interruptible,
-} from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { isPrivateUrl } from '../../../base/lib/net/private-hosts.ts';
-import { TOO_LARGE_FOR_DRY_RUN } from '../../../base/lib/text/unknown-consequences.ts';
-import { runInTurns } from '../../../base/lib/turns.ts';
+import { isPrivateUrl } from '#base/lib/net/private-hosts.ts';
+import { TOO_LARGE_FOR_DRY_RUN } from '#base/lib/text/unknown-consequences.ts';
+import { runInTurns } from '#base/lib/turns.ts';
 import type {
   Declined,
   Definitions,
@@ -47,12 +17,21 @@ import type {
   Plan,
   ValidatedDraft,
   WantedChange,
-} from '../../../base/ports/definitions.ts';
-import { NO_PROVIDERS, type Providers, type Warning } from '../../../base/ports/forms.ts';
-import type { NodeHandle } from '../../../base/ports/node.ts';
-import type { Principal } from '../../../base/ports/principal.ts';
-import type { Clock, Random } from '../../../base/ports/system.ts';
-import type { GlobalSettings } from '../../../base/schema/global.ts';
+} from '#base/ports/definitions.ts';
+import { NO_PROVIDERS, type Providers, type Warning } from '#base/ports/forms.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { Principal } from '#base/ports/principal.ts';
+import type { Clock, Random } from '#base/ports/system.ts';
+import type { GlobalSettings } from '#base/schema/global.ts';
+import type { Receiver } from '#commands/config/config.ts';
+import {
+  definitionKey,
+  hasIntegrations,
+  ON_CALL_KINDS,
+  singular,
+  type Define,
+  type DefinitionChange,
+} from '#commands/config/definitions.ts';
 import {
   comingOf,
   readDefinition,
@@ -60,23 +39,33 @@ import {
   warningPartsOf,
   type DefinitionContext,
   type ReadDefinition,
-} from '../../../config/definitions/read.ts';
-import { withStoredSecrets } from '../../../config/definitions/secrets.ts';
-import { withHashedKey } from '../../../config/definitions/stored-keys.ts';
-import { faultOfJson } from '../../../config/definitions/tree.ts';
-import { jsonOf } from '../../../config/files/json.ts';
-import { pathText } from '../../../config/problems.ts';
-import { providersIn } from '../../../config/providers.ts';
-import { checkTemplateFiles, type ReceiverText } from '../../../config/sections/templates.ts';
-import { otherTeamWarnings } from '../../../config/warnings/other-teams.ts';
-import { yieldWarnings } from '../../../config/warnings/yielding.ts';
-import { mayAct } from '../../../service/actions/may-act.ts';
-import { removedPeopleWarnings } from '../../../service/queries/accounts.ts';
-import { countTakenOverAlerts } from '../../../service/queries/notifications/taken-over-alerts.ts';
-import { lostPolicyWarnings } from '../../../service/queries/on-call/lost-policies.ts';
-import { movedStepWarnings } from '../../../service/queries/on-call/moved-steps.ts';
-import { quietedAlertWarnings } from '../../../service/queries/on-call/quieted-alerts.ts';
-import { returnedAlertWarnings } from '../../../service/queries/on-call/returned-alerts.ts';
+} from '#config/definitions/read.ts';
+import { withStoredSecrets } from '#config/definitions/secrets.ts';
+import { withHashedKey } from '#config/definitions/stored-keys.ts';
+import { faultOfJson } from '#config/definitions/tree.ts';
+import { jsonOf } from '#config/files/json.ts';
+import { pathText } from '#config/problems.ts';
+import { providersIn } from '#config/providers.ts';
+import { checkTemplateFiles, type ReceiverText } from '#config/sections/templates.ts';
+import { otherTeamWarnings } from '#config/warnings/other-teams.ts';
+import { yieldWarnings } from '#config/warnings/yielding.ts';
+import { wasDefined } from '#fold/admin/definitions/define.ts';
+import { definitionsIn, refusalOfDefine } from '#fold/admin/definitions/refusals.ts';
+import { linkKeyOf } from '#fold/alerting/on-call/acks.ts';
+import { mayAct } from '#service/actions/may-act.ts';
+import { removedPeopleWarnings } from '#service/queries/accounts.ts';
+import { countTakenOverAlerts } from '#service/queries/notifications/taken-over-alerts.ts';
+import { lostPolicyWarnings } from '#service/queries/on-call/lost-policies.ts';
+import { movedStepWarnings } from '#service/queries/on-call/moved-steps.ts';
+import { quietedAlertWarnings } from '#service/queries/on-call/quieted-alerts.ts';
+import { returnedAlertWarnings } from '#service/queries/on-call/returned-alerts.ts';
+import { changedLists, fileConfigOf, isInFile, withLists } from '#state/config/lists.ts';
+import { hasRule, ruleRefusal } from '#state/fold-rules.ts';
+import { draftsIn } from '#state/match/draft-subscriptions.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import { runToCompletion, type Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 import type { WebSettings } from '../../http/auth/web-settings.ts';
 import { stateAfter } from './dry-run.ts';
 import { refusedByFold } from './fold-refusals.ts';

@@ -1,24 +1,18 @@
 /** Folds a `define` command into a copy of the state, so that a dry run can say what the change does to firing alerts. */
 
-import type { Define, Model } from '../../../../commands/config/definitions.ts';
-import { Projection } from '../../../../projections/fold/projection.ts';
-import {
-  compileCheck,
-  globsOf,
-} from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
-import { forCandidates } from '../../../../projections/fold/sources/series/matching-series.ts';
-import {
-  seriesIdsOf,
-  seriesTotal,
-} from '../../../../projections/fold/sources/series/series-ids.ts';
-import { itemNamed } from '../../../../projections/fold/state/config/lists.ts';
-import { GlobIndex } from '../../../../projections/fold/state/match/glob-index.ts';
-import { parseGlob, type Glob } from '../../../../projections/fold/state/match/glob.ts';
-import { configOf } from '../../../../projections/fold/state/match/routing.ts';
-import { THIS_BUILD } from '../../../../projections/fold/state/reducers.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import type { KeptView } from '../../../base/ports/node.ts';
+import type { KeptView } from '#base/ports/node.ts';
+import type { Define, Model } from '#commands/config/definitions.ts';
+import { Projection } from '#fold/projection.ts';
+import { compileCheck, globsOf } from '#fold/sources/conditions/compiled-checks.ts';
+import { forCandidates } from '#fold/sources/series/matching-series.ts';
+import { seriesIdsOf, seriesTotal } from '#fold/sources/series/series-ids.ts';
+import { itemNamed } from '#state/config/lists.ts';
+import { GlobIndex } from '#state/match/glob-index.ts';
+import { parseGlob, type Glob } from '#state/match/glob.ts';
+import { configOf } from '#state/match/routing.ts';
+import { THIS_BUILD } from '#state/reducers.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 
 /** The most rows that a dry run may copy: one for each alert, and one for each series that a changed check matches. */
 const ROWS_MAX = 50_000;

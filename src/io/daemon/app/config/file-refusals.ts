@@ -3,15 +3,15 @@
  * the node that read the file has the details.
  */
 
-import type { ApplyConfig } from '../../../../commands/config/config.ts';
-import { definitionKey, singular } from '../../../../commands/config/definitions.ts';
-import { withRemaining } from '../../../../projections/fold/admin/definitions/refusals.ts';
-import { definedRecipients, isInFile } from '../../../../projections/fold/state/config/lists.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { readDefinition } from '../../../config/definitions/read.ts';
-import { problemText } from '../../../config/problems.ts';
+import type { ApplyConfig } from '#commands/config/config.ts';
+import { definitionKey, singular } from '#commands/config/definitions.ts';
+import { readDefinition } from '#config/definitions/read.ts';
+import { problemText } from '#config/problems.ts';
+import { withRemaining } from '#fold/admin/definitions/refusals.ts';
+import { definedRecipients, isInFile } from '#state/config/lists.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 import type { ReadDetails } from './configuration.ts';
 
 /**

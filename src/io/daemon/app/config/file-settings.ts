@@ -3,12 +3,12 @@
  * the model does not keep `global`. So the text of the file is parsed again.
  */
 
-import type { ApplyConfig } from '../../../../commands/config/config.ts';
-import type { FoldRule } from '../../../../projections/fold/state/fold-rules.ts';
-import { FAILURES_ALERT_NAME } from '../../../../projections/fold/state/tables/failures.ts';
-import { PROVIDER_FIELDS } from '../../../base/schema/providers.ts';
-import { isFields, type Fields } from '../../../base/schema/tree.ts';
-import { Reader } from '../../../config/reader.ts';
+import { PROVIDER_FIELDS } from '#base/schema/providers.ts';
+import { isFields, type Fields } from '#base/schema/tree.ts';
+import type { ApplyConfig } from '#commands/config/config.ts';
+import { Reader } from '#config/reader.ts';
+import type { FoldRule } from '#state/fold-rules.ts';
+import { FAILURES_ALERT_NAME } from '#state/tables/failures.ts';
 
 interface FileSetting {
   /** A cheap test that is true for every file that has the setting. It spares most files the parsing. */

@@ -1,16 +1,13 @@
 /** Adds the parts for a form to the fold's reason for refusing a definition. The fold itself knows no forms. */
 
-import { singular } from '../../../../commands/config/definitions.ts';
-import {
-  kindOfNamesake,
-  titleOf,
-} from '../../../../projections/fold/admin/definitions/references.ts';
-import type { DefinitionRefusal } from '../../../../projections/fold/admin/definitions/refusals.ts';
-import { fileConfigOf } from '../../../../projections/fold/state/config/lists.ts';
-import { configOf } from '../../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { worded, type InForm } from '../../../base/lib/text/form-messages.ts';
-import type { DefinitionsChanged, WantedChange } from '../../../base/ports/definitions.ts';
+import { worded, type InForm } from '#base/lib/text/form-messages.ts';
+import type { DefinitionsChanged, WantedChange } from '#base/ports/definitions.ts';
+import { singular } from '#commands/config/definitions.ts';
+import { kindOfNamesake, titleOf } from '#fold/admin/definitions/references.ts';
+import type { DefinitionRefusal } from '#fold/admin/definitions/refusals.ts';
+import { fileConfigOf } from '#state/config/lists.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
 
 export function refusedByFold(
   refusal: DefinitionRefusal,

@@ -5,17 +5,17 @@
  * Soon after such a change or an election, the leader appends a new version of each receiver that the change affects.
  */
 
-import { actorOf } from '../../../../commands/actor.ts';
-import { definitionKey } from '../../../../commands/config/definitions.ts';
-import type { DefinitionName } from '../../../../projections/fold/admin/definitions/references.ts';
-import { definedRecipients } from '../../../../projections/fold/state/config/lists.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { runInTurns } from '../../../base/lib/turns.ts';
-import type { Definitions, WantedChange } from '../../../base/ports/definitions.ts';
-import type { NodeHandle } from '../../../base/ports/node.ts';
-import type { Logger } from '../../../base/ports/system.ts';
-import type { GlobalSettings } from '../../../base/schema/global.ts';
+import { runInTurns } from '#base/lib/turns.ts';
+import type { Definitions, WantedChange } from '#base/ports/definitions.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { Logger } from '#base/ports/system.ts';
+import type { GlobalSettings } from '#base/schema/global.ts';
+import { actorOf } from '#commands/actor.ts';
+import { definitionKey } from '#commands/config/definitions.ts';
+import type { DefinitionName } from '#fold/admin/definitions/references.ts';
+import { definedRecipients } from '#state/config/lists.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import { settingsInForce } from '../../http/auth/missing-flag.ts';
 import { OPEN } from '../../http/auth/web-settings.ts';
 import type { DaemonOptions } from '../options.ts';

@@ -1,7 +1,7 @@
 /** Warns if the path of `--external-url` does not lead to the routes, so that the links in notifications get 404. */
 
 import { unescape } from 'node:querystring';
-import type { Logger } from '../../../base/ports/system.ts';
+import type { Logger } from '#base/ports/system.ts';
 import type { DaemonOptions } from '../options.ts';
 import { withFlagNames } from '../process/flag-names.ts';
 

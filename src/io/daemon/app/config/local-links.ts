@@ -3,12 +3,12 @@
  * escalation goes on.
  */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import { isInteractive } from '../../../../projections/fold/alerting/answers/interactive.ts';
-import { directoryOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import type { NodeHandle } from '../../../base/ports/node.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
-import type { Reach } from '../../../service/api/forms.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import type { Config } from '#commands/config/config.ts';
+import { isInteractive } from '#fold/alerting/answers/interactive.ts';
+import { directoryOf } from '#fold/alerting/on-call/directory.ts';
+import type { Reach } from '#service/api/forms.ts';
 
 const CHECK_EVERY_MS = 1_000;
 

@@ -3,13 +3,13 @@
  * different files, and either file can change while the node runs.
  */
 
-import type { Config, Receiver } from '../../../../commands/config/config.ts';
-import { detailOf, worded } from '../../../base/lib/text/form-messages.ts';
-import type { Warning } from '../../../base/ports/forms.ts';
-import type { NodeHandle } from '../../../base/ports/node.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
-import { whyGroupNeverArrives } from '../../../config/web-sign-in.ts';
-import { responderHint } from '../../../config/web.ts';
+import { detailOf, worded } from '#base/lib/text/form-messages.ts';
+import type { Warning } from '#base/ports/forms.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import type { Config, Receiver } from '#commands/config/config.ts';
+import { whyGroupNeverArrives } from '#config/web-sign-in.ts';
+import { responderHint } from '#config/web.ts';
 import { accessWarnings } from '../../http/accounts/warnings.ts';
 import type { WebSettings } from '../../http/auth/web-settings.ts';
 import { clientTime } from '../../http/modules.ts';

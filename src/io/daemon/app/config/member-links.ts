@@ -3,10 +3,10 @@
  * them, and stop working while that member is down.
  */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import { directoryOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import type { NodeHandle } from '../../../base/ports/node.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import type { Config } from '#commands/config/config.ts';
+import { directoryOf } from '#fold/alerting/on-call/directory.ts';
 import type { DaemonOptions } from '../options.ts';
 
 const CHECK_EVERY_MS = 1_000;

@@ -1,21 +1,17 @@
 /** Warns when a new configuration file moves topics of ntfy to another server, to which no phone listens yet. */
 
-import type { Integration, Receiver } from '../../../../commands/config/config.ts';
-import { definitionKey } from '../../../../commands/config/definitions.ts';
-import { settingsOf } from '../../../../projections/fold/state/config/settings.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { addToList } from '../../../../projections/fold/state/store/collections.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { linkOf } from '../../../base/lib/replica-urls.ts';
-import { listText } from '../../../base/lib/text/message-words.ts';
-import {
-  PUBLIC_URLS,
-  withProvider,
-  type ProviderSettings,
-} from '../../../base/schema/providers.ts';
-import { isFields, scalarText } from '../../../base/schema/tree.ts';
-import { treeOf } from '../../../config/definitions/tree.ts';
+import { linkOf } from '#base/lib/replica-urls.ts';
+import { listText } from '#base/lib/text/message-words.ts';
+import { PUBLIC_URLS, withProvider, type ProviderSettings } from '#base/schema/providers.ts';
+import { isFields, scalarText } from '#base/schema/tree.ts';
+import type { Integration, Receiver } from '#commands/config/config.ts';
+import { definitionKey } from '#commands/config/definitions.ts';
+import { treeOf } from '#config/definitions/tree.ts';
+import { settingsOf } from '#state/config/settings.ts';
+import type { State } from '#state/state.ts';
+import { addToList } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 
 /** The most people and receivers that one warning names. */
 const NAMED_MAX = 100;

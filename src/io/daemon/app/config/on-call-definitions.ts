@@ -3,33 +3,27 @@
  * the clock and the time zones.
  */
 
-import type { DefinitionChange } from '../../../../commands/config/definitions.ts';
-import { ABSENCES, peopleOfOverride } from '../../../../commands/on-call/overrides.ts';
-import { titleOf } from '../../../../projections/fold/admin/definitions/references.ts';
-import {
-  overridesOf,
-  storedIn,
-} from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
-import { newName, pairingOf } from '../../../../projections/fold/alerting/reload/pairing.ts';
-import { changedLists, withLists } from '../../../../projections/fold/state/config/lists.ts';
-import { configOf } from '../../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { partsOf, worded } from '../../../base/lib/text/form-messages.ts';
-import { runInTurns } from '../../../base/lib/turns.ts';
-import type { Warning } from '../../../base/ports/forms.ts';
-import type { Clock } from '../../../base/ports/system.ts';
-import { warningPartsOf } from '../../../config/definitions/read.ts';
-import { warnOfGaps } from '../../../config/schedule-gaps.ts';
-import { warnOfRotations } from '../../../config/warnings/rotations.ts';
-import {
-  lostCoverWarnings,
-  shiftWhileAwayWarnings,
-} from '../../../service/queries/on-call/absences.ts';
-import { movedShiftWarnings } from '../../../service/queries/on-call/moved-shifts.ts';
-import { newOwnBackupWarnings } from '../../../service/queries/on-call/own-backups.ts';
-import { withReplacedPeople } from '../../../service/queries/on-call/resulting-shifts.ts';
-import { invitationWarningsOf } from '../../../service/queries/on-call/unopened-invitations.ts';
+import { partsOf, worded } from '#base/lib/text/form-messages.ts';
+import { runInTurns } from '#base/lib/turns.ts';
+import type { Warning } from '#base/ports/forms.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { DefinitionChange } from '#commands/config/definitions.ts';
+import { ABSENCES, peopleOfOverride } from '#commands/on-call/overrides.ts';
+import { warningPartsOf } from '#config/definitions/read.ts';
+import { warnOfGaps } from '#config/schedule-gaps.ts';
+import { warnOfRotations } from '#config/warnings/rotations.ts';
+import { titleOf } from '#fold/admin/definitions/references.ts';
+import { overridesOf, storedIn } from '#fold/alerting/on-call/schedules/overrides.ts';
+import { newName, pairingOf } from '#fold/alerting/reload/pairing.ts';
+import { lostCoverWarnings, shiftWhileAwayWarnings } from '#service/queries/on-call/absences.ts';
+import { movedShiftWarnings } from '#service/queries/on-call/moved-shifts.ts';
+import { newOwnBackupWarnings } from '#service/queries/on-call/own-backups.ts';
+import { withReplacedPeople } from '#service/queries/on-call/resulting-shifts.ts';
+import { invitationWarningsOf } from '#service/queries/on-call/unopened-invitations.ts';
+import { changedLists, withLists } from '#state/config/lists.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 
 /**
  * Returns why a person cannot be deleted, if an override that has not ended puts that person on call. Otherwise returns

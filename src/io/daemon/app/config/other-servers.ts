@@ -1,14 +1,14 @@
 /** Finds the channels of the API that send to a public service, although a configuration file names another server. */
 
-import { definitionKey, singular } from '../../../../commands/config/definitions.ts';
-import { definedRecipients } from '../../../../projections/fold/state/config/lists.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { PUBLIC_URLS, type ProviderSettings } from '../../../base/schema/providers.ts';
-import type { Fields, Value } from '../../../base/schema/tree.ts';
-import { treeOf } from '../../../config/definitions/tree.ts';
-import { otherServerWarning } from '../../../config/warnings/other-servers.ts';
+import { PUBLIC_URLS, type ProviderSettings } from '#base/schema/providers.ts';
+import type { Fields, Value } from '#base/schema/tree.ts';
+import { definitionKey, singular } from '#commands/config/definitions.ts';
+import { treeOf } from '#config/definitions/tree.ts';
+import { otherServerWarning } from '#config/warnings/other-servers.ts';
+import { definedRecipients } from '#state/config/lists.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 
 /** The most warnings about the definitions of the API. Further channels are named once these are corrected. */
 const WARNINGS_MAX = 100;

@@ -6,8 +6,8 @@
  * waiting signals cause one reload.
  */
 
-import { pause } from '../../../base/lib/time/within.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
+import { pause } from '#base/lib/time/within.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
 
 const READY_CHECK_MS = 50;
 

@@ -1,10 +1,10 @@
 /** Warns about current and future on-call overrides whose schedule or person is missing from the configuration. */
 
-import { ABSENCES, peopleOfOverride } from '../../../../commands/on-call/overrides.ts';
-import { directoryOf, hasPerson } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import { namesText } from '../../../../projections/fold/alerting/on-call/schedules/names-text.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { entries } from '../../../../projections/fold/state/store/table.ts';
+import { ABSENCES, peopleOfOverride } from '#commands/on-call/overrides.ts';
+import { directoryOf, hasPerson } from '#fold/alerting/on-call/directory.ts';
+import { namesText } from '#fold/alerting/on-call/schedules/names-text.ts';
+import type { State } from '#state/state.ts';
+import { entries } from '#state/store/table.ts';
 
 /** The most overrides that get a separate warning. One further warning counts the rest. */
 const NAMED_MAX = 20;

@@ -1,13 +1,13 @@
 /** Warns of the tokens that lose a team. A rename through the API updates stored tokens, but not the web configuration file. */
 
-import type { DefinitionChange } from '../../../../commands/config/definitions.ts';
-import { titleOf } from '../../../../projections/fold/admin/definitions/references.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { worded } from '../../../base/lib/text/form-messages.ts';
-import { listText } from '../../../base/lib/text/message-words.ts';
-import type { FormMessage } from '../../../base/ports/forms.ts';
-import { tokenRows } from '../../../service/queries/accounts.ts';
+import { worded } from '#base/lib/text/form-messages.ts';
+import { listText } from '#base/lib/text/message-words.ts';
+import type { FormMessage } from '#base/ports/forms.ts';
+import type { DefinitionChange } from '#commands/config/definitions.ts';
+import { titleOf } from '#fold/admin/definitions/references.ts';
+import { tokenRows } from '#service/queries/accounts.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import type { WebSettings } from '../../http/auth/web-settings.ts';
 
 /** The most tokens that one warning names. */

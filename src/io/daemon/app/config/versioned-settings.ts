@@ -6,20 +6,20 @@
  * earlier release ignored the setting, a file that has it keeps working without it.
  */
 
-import type { ApplyConfig } from '../../../../commands/config/config.ts';
-import type { DefinitionChange } from '../../../../commands/config/definitions.ts';
-import { withoutRule } from '../../../../projections/decisions/readable-commands.ts';
-import { changedLists, withLists } from '../../../../projections/fold/state/config/lists.ts';
-import type { FoldRuleDefinition } from '../../../../projections/fold/state/fold-rule-definition.ts';
+import type { ApplyConfig } from '#commands/config/config.ts';
+import type { DefinitionChange } from '#commands/config/definitions.ts';
+import { withoutRule } from '#decisions/readable-commands.ts';
+import { changedLists, withLists } from '#state/config/lists.ts';
+import type { FoldRuleDefinition } from '#state/fold-rule-definition.ts';
 import {
   FINALIZE_COMMAND,
   hasRule,
   ruleRefusal,
   FOLD_RULES,
   type FoldRule,
-} from '../../../../projections/fold/state/fold-rules.ts';
-import { REDUCERS_MAX } from '../../../../projections/fold/state/reducers.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
+} from '#state/fold-rules.ts';
+import { REDUCERS_MAX } from '#state/reducers.ts';
+import type { State } from '#state/state.ts';
 import { hasFileSetting } from './file-settings.ts';
 
 interface Setting extends FoldRuleDefinition {

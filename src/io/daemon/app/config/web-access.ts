@@ -9,17 +9,17 @@
 
 import { constants, createHash } from 'node:crypto';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
-import { readConfigText } from '../../../config/files/file.ts';
-import { problemText } from '../../../config/problems.ts';
-import { proxyGrantWarnings } from '../../../config/web-sign-in.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import { readConfigText } from '#config/files/file.ts';
+import { problemText } from '#config/problems.ts';
+import { proxyGrantWarnings } from '#config/web-sign-in.ts';
 import {
   readWebFile,
   type WebOidc,
   type WebSource,
   type WebTls,
   type WebToken,
-} from '../../../config/web.ts';
+} from '#config/web.ts';
 import {
   requiresAuthentication,
   type TlsSettings,

@@ -8,12 +8,8 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import protobuf from 'protobufjs/light.js';
-import { unlessMissing } from '../../../base/lib/missing-files.ts';
-import type {
-  ImportedNotification,
-  ImportedSilence,
-  ImportRequest,
-} from '../../../service/api/import.ts';
+import { unlessMissing } from '#base/lib/missing-files.ts';
+import type { ImportedNotification, ImportedSilence, ImportRequest } from '#service/api/import.ts';
 
 const timestamp = {
   fields: { seconds: { type: 'int64', id: 1 }, nanos: { type: 'int32', id: 2 } },

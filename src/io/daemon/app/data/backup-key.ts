@@ -5,9 +5,9 @@
 
 import { randomBytes } from 'node:crypto';
 import path from 'node:path';
-import { replaceFile } from '../../../base/lib/durable-files.ts';
-import { ADMIN_KEY_PREFIX } from '../../../base/lib/net/key-proof.ts';
-import { BACKUP_KEY_FILE } from '../../../service/api/backup-key.ts';
+import { replaceFile } from '#base/lib/durable-files.ts';
+import { ADMIN_KEY_PREFIX } from '#base/lib/net/key-proof.ts';
+import { BACKUP_KEY_FILE } from '#service/api/backup-key.ts';
 import type { BackupKey } from '../../http/modules.ts';
 
 /** Rejects with the file system's error if the key cannot be written. */

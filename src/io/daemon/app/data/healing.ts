@@ -7,10 +7,10 @@
 
 import { mkdir, rename } from 'node:fs/promises';
 import path from 'node:path';
-import { LogDamaged } from '../../../../log/damage.ts';
-import { unlessMissing } from '../../../base/lib/missing-files.ts';
-import type { Logger } from '../../../base/ports/system.ts';
-import { SnapshotWriteFailed } from '../../../storage/snapshots/store.ts';
+import { unlessMissing } from '#base/lib/missing-files.ts';
+import type { Logger } from '#base/ports/system.ts';
+import { LogDamaged } from '#log/damage.ts';
+import { SnapshotWriteFailed } from '#storage/snapshots/store.ts';
 import type { DaemonOptions, Remedy } from '../options.ts';
 import { MustRejoin } from '../process/startup-error.ts';
 import { NodeFile, type NodeFilePaths } from './node-file.ts';

@@ -7,9 +7,9 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import { runToCompletion } from '../../../../projections/fold/state/store/interruptible.ts';
-import { proposeInTurn } from '../../../base/lib/proposals.ts';
+import { proposeInTurn } from '#base/lib/proposals.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
 import { clientTime } from '../../http/modules.ts';
 import { importCommands } from '../../http/tocsin/import.ts';
 import { carryOver, type CarryOverModules } from '../merge/carry-over.ts';

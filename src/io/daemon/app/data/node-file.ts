@@ -12,10 +12,10 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
-import type { LogIdentity } from '../../../../log/entry.ts';
-import { replaceJsonFile } from '../../../base/lib/durable-files.ts';
-import { jsonValue } from '../../../base/lib/text/json-values.ts';
-import type { PeerAddress } from '../../../base/ports/transport.ts';
+import { replaceJsonFile } from '#base/lib/durable-files.ts';
+import { jsonValue } from '#base/lib/text/json-values.ts';
+import type { PeerAddress } from '#base/ports/transport.ts';
+import type { LogIdentity } from '#log/entry.ts';
 import { isEarlierStart } from '../../node/storage/latest-start.ts';
 
 const FILE = 'node.json';

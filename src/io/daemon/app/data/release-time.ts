@@ -5,7 +5,7 @@
  * Releases that do not know this key of `node.json` remove it when they start, which also resets the time.
  */
 
-import { REDUCERS_MAX } from '../../../../projections/fold/state/reducers.ts';
+import { REDUCERS_MAX } from '#state/reducers.ts';
 import type { NodeFile } from './node-file.ts';
 
 /**

@@ -7,23 +7,20 @@
 
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
-import { nextEpoch } from '../../../../log/epoch.ts';
-import { openLog } from '../../../../log/open-log.ts';
-import { createSegment } from '../../../../log/segment-file.ts';
-import type { KeptState } from '../../../../projections/fold/state/state.ts';
-import { runToCompletion } from '../../../../projections/fold/state/store/interruptible.ts';
-import {
-  stateFrom,
-  type StatePage,
-} from '../../../../projections/fold/state/tables/snapshot-pages.ts';
-import { EMPTY_CONFIG, encodeConfState } from '../../../../raft/confchange.ts';
-import type { AccountRow, TokenRow } from '../../../service/api/people/accounts.ts';
-import { accountRows, tokenRows } from '../../../service/queries/accounts.ts';
-import { BackupDamaged, type BackupHead } from '../../../storage/disk/backup-format.ts';
-import { brotliCompressor } from '../../../storage/disk/compressor.ts';
-import { nodeDigest } from '../../../storage/disk/digest.ts';
-import { createRealDisk } from '../../../storage/disk/real-disk.ts';
-import { openSnapshotStore } from '../../../storage/snapshots/open.ts';
+import { nextEpoch } from '#log/epoch.ts';
+import { openLog } from '#log/open-log.ts';
+import { createSegment } from '#log/segment-file.ts';
+import { EMPTY_CONFIG, encodeConfState } from '#raft/confchange.ts';
+import type { AccountRow, TokenRow } from '#service/api/people/accounts.ts';
+import { accountRows, tokenRows } from '#service/queries/accounts.ts';
+import type { KeptState } from '#state/state.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
+import { stateFrom, type StatePage } from '#state/tables/snapshot-pages.ts';
+import { BackupDamaged, type BackupHead } from '#storage/disk/backup-format.ts';
+import { brotliCompressor } from '#storage/disk/compressor.ts';
+import { nodeDigest } from '#storage/disk/digest.ts';
+import { createRealDisk } from '#storage/disk/real-disk.ts';
+import { openSnapshotStore } from '#storage/snapshots/open.ts';
 import { toLogEntry } from '../../node/consensus/entries.ts';
 import { NodeFile } from './node-file.ts';
 import { WITNESS_FOLDER } from './storage.ts';

@@ -7,11 +7,11 @@
  * and is kept in `node.json` for the audit and the metric.
  */
 
-import { actorOf } from '../../../../commands/actor.ts';
-import { isLaterEpoch } from '../../../../log/epoch.ts';
-import { EXIT } from '../../../base/exit.ts';
-import { pause } from '../../../base/lib/time/within.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
+import { EXIT } from '#base/exit.ts';
+import { pause } from '#base/lib/time/within.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import { actorOf } from '#commands/actor.ts';
+import { isLaterEpoch } from '#log/epoch.ts';
 import type { Node } from '../../node/node.ts';
 import { recordOf } from '../../node/proposals/admin-records.ts';
 import type { ClusterJoiner } from '../cluster/cluster-joiner.ts';

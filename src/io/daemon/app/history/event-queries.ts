@@ -1,28 +1,28 @@
 /** Answers the queries that read the journal: the timeline, and the history of an alert. */
 
-import { countsAsFailing } from '../../../../projections/fold/alerting/notifications/deliveries.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { timeOrNull, timeText } from '../../../base/lib/time/time-text.ts';
-import { marksIn } from '../../../replay/journal/extent.ts';
-import { loadChunks } from '../../../replay/journal/files.ts';
-import { newestIn, type Newest } from '../../../replay/reader/newest.ts';
-import { journalOf, stretchesIn, type ListedJournal } from '../../../replay/reader/plan.ts';
-import { sectionsOf, type Question } from '../../../replay/reader/question.ts';
-import { HistoryReader } from '../../../replay/reader/reader.ts';
-import type { Range } from '../../../replay/recording/point.ts';
-import { earliestKnown } from '../../../replay/recording/range.ts';
-import type { Recording } from '../../../replay/recording/recording.ts';
-import { explain } from '../../../replay/story/explain.ts';
-import { AlertFilter, parseAlertOrSeries } from '../../../replay/timeline/alert-filter.ts';
-import { parseEventKinds } from '../../../replay/timeline/event-filter.ts';
-import { eventJson } from '../../../replay/timeline/event-json.ts';
+import { timeOrNull, timeText } from '#base/lib/time/time-text.ts';
+import { countsAsFailing } from '#fold/alerting/notifications/deliveries.ts';
+import { marksIn } from '#replay/journal/extent.ts';
+import { loadChunks } from '#replay/journal/files.ts';
+import { newestIn, type Newest } from '#replay/reader/newest.ts';
+import { journalOf, stretchesIn, type ListedJournal } from '#replay/reader/plan.ts';
+import { sectionsOf, type Question } from '#replay/reader/question.ts';
+import { HistoryReader } from '#replay/reader/reader.ts';
+import type { Range } from '#replay/recording/point.ts';
+import { earliestKnown } from '#replay/recording/range.ts';
+import type { Recording } from '#replay/recording/recording.ts';
+import { explain } from '#replay/story/explain.ts';
+import { AlertFilter, parseAlertOrSeries } from '#replay/timeline/alert-filter.ts';
+import { parseEventKinds } from '#replay/timeline/event-filter.ts';
+import { eventJson } from '#replay/timeline/event-json.ts';
 import {
   detailText,
   EVENT_KINDS,
   textsOfEvent,
   type TimelineEvent,
-} from '../../../replay/timeline/timeline-event.ts';
-import { isUnknownPart } from '../../../replay/timeline/unknown-events.ts';
+} from '#replay/timeline/timeline-event.ts';
+import { isUnknownPart } from '#replay/timeline/unknown-events.ts';
+import { get } from '#state/store/table.ts';
 import { refused, type QueryContext } from './past.ts';
 
 /** The default and the maximum number of events in one answer. */

@@ -8,7 +8,7 @@
  */
 
 import { Worker } from 'node:worker_threads';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
 import type { History, HistoryAnswer, HistoryQuery, QueryState } from '../../http/history-port.ts';
 import { LANE_WIDTHS, laneOf, type Lane } from './lanes.ts';
 import type { FromThread, HistorySettings, Present, ToThread } from './protocol.ts';

@@ -1,10 +1,10 @@
 /** Answers `GET /history/incidents` from the journal. */
 
-import { csvBody, csvHead, csvLine } from '../../../base/lib/text/csv.ts';
-import { incidentColumns } from '../../../replay/incidents/columns.ts';
-import { parseSearchTerms } from '../../../replay/incidents/search-terms.ts';
-import { searchIncidents } from '../../../replay/incidents/search.ts';
-import type { Recording } from '../../../replay/recording/recording.ts';
+import { csvBody, csvHead, csvLine } from '#base/lib/text/csv.ts';
+import { incidentColumns } from '#replay/incidents/columns.ts';
+import { parseSearchTerms } from '#replay/incidents/search-terms.ts';
+import { searchIncidents } from '#replay/incidents/search.ts';
+import type { Recording } from '#replay/recording/recording.ts';
 import type { Work } from './event-queries.ts';
 import { refused } from './past.ts';
 

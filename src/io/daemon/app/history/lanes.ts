@@ -3,8 +3,8 @@
  * view or a plot.
  */
 
-import { NOTED_INCIDENTS_PATH } from '../../../base/ports/noted-incidents.ts';
-import { HISTORY_PATHS, RECENT_READINGS_PATH } from '../../../service/api/history.ts';
+import { NOTED_INCIDENTS_PATH } from '#base/ports/noted-incidents.ts';
+import { HISTORY_PATHS, RECENT_READINGS_PATH } from '#service/api/history.ts';
 import type { HistoryQuery } from '../../http/history-port.ts';
 
 /** How many queries of each lane run at once. Each fold holds a whole state in memory, so few folds may run. */

@@ -1,20 +1,20 @@
 /** Finds the incidents that get a note, or lose a note. It looks back only as far as these incidents lie. */
 
-import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
-import { DAY_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
+import { DAY_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
 import {
   AMENDED_INCIDENTS_MAX,
   withRepetitions,
   type NotedIncident,
   type WantedIncidents,
-} from '../../../base/ports/noted-incidents.ts';
-import { readIncidents } from '../../../replay/incidents/read.ts';
-import type { Question } from '../../../replay/reader/question.ts';
-import { BelievedClock } from '../../../replay/recording/believed-clock.ts';
-import type { Point } from '../../../replay/recording/point.ts';
-import type { Recording } from '../../../replay/recording/recording.ts';
-import { AlertFilter } from '../../../replay/timeline/alert-filter.ts';
+} from '#base/ports/noted-incidents.ts';
+import { readIncidents } from '#replay/incidents/read.ts';
+import type { Question } from '#replay/reader/question.ts';
+import { BelievedClock } from '#replay/recording/believed-clock.ts';
+import type { Point } from '#replay/recording/point.ts';
+import type { Recording } from '#replay/recording/recording.ts';
+import { AlertFilter } from '#replay/timeline/alert-filter.ts';
+import { matchesAll } from '#state/match/matching.ts';
 import type { Work } from './event-queries.ts';
 
 /** Each try looks back this far. */

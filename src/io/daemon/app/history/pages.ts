@@ -1,10 +1,10 @@
 /** Answers `GET /history/pages` from the journal. */
 
-import { labelPairs } from '../../../../commands/labels.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
-import { pagesIn } from '../../../replay/journal/pages-in.ts';
-import type { Recording } from '../../../replay/recording/recording.ts';
-import type { RecordedPages } from '../../../service/api/history.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { labelPairs } from '#commands/labels.ts';
+import { pagesIn } from '#replay/journal/pages-in.ts';
+import type { Recording } from '#replay/recording/recording.ts';
+import type { RecordedPages } from '#service/api/history.ts';
 import type { Work } from './event-queries.ts';
 import { refused } from './past.ts';
 

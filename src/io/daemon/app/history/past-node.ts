@@ -1,11 +1,11 @@
 /** A read-only substitute for a node that shows one earlier state, so that the normal HTTP routes can serve it. */
 
-import type { Observe } from '../../../../commands/input/observe.ts';
-import { INITIAL_STATE } from '../../../../projections/fold/state/initial.ts';
-import type { OnReadingsLost, Proposed } from '../../../base/ports/ingest.ts';
-import type { MembershipAnswer } from '../../../base/ports/membership.ts';
-import type { NodeHandle, KeptView, View } from '../../../base/ports/node.ts';
-import type { NodeStatus } from '../../../base/ports/status.ts';
+import type { OnReadingsLost, Proposed } from '#base/ports/ingest.ts';
+import type { MembershipAnswer } from '#base/ports/membership.ts';
+import type { NodeHandle, KeptView, View } from '#base/ports/node.ts';
+import type { NodeStatus } from '#base/ports/status.ts';
+import type { Observe } from '#commands/input/observe.ts';
+import { INITIAL_STATE } from '#state/initial.ts';
 import type { Present } from './protocol.ts';
 
 const REFUSED = 'past state is read-only';

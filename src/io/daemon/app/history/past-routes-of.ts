@@ -1,7 +1,7 @@
 /** Creates the HTTP routes for an earlier state. They parse requests as the node does, and change nothing. */
 
 import type { Hono } from 'hono';
-import { NO_PROVIDERS } from '../../../base/ports/forms.ts';
+import { NO_PROVIDERS } from '#base/ports/forms.ts';
 import type { HttpEnv } from '../../http/env.ts';
 import type { HttpModules } from '../../http/modules.ts';
 import { pastRoutes } from '../../http/past-routes.ts';

@@ -6,17 +6,17 @@
  */
 
 import type { Hono } from 'hono';
-import { lastingOffsetMs } from '../../../../commands/cluster/clock-records.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
-import type { LogTime, KeptView } from '../../../base/ports/node.ts';
-import { withTimes } from '../../../replay/reader/times.ts';
-import { withCheckpoints, type Checkpoint } from '../../../replay/recording/checkpoints.ts';
-import { parsePoint, type Point } from '../../../replay/recording/point.ts';
-import { earliestKnown } from '../../../replay/recording/range.ts';
-import { limitedTo, openRecording, type Recording } from '../../../replay/recording/recording.ts';
-import { stateAt } from '../../../replay/recording/state-at.ts';
-import { pointIn } from '../../../replay/recording/written-range.ts';
-import { unknownText } from '../../../replay/timeline/unknown-events.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import type { LogTime, KeptView } from '#base/ports/node.ts';
+import { lastingOffsetMs } from '#commands/cluster/clock-records.ts';
+import { withTimes } from '#replay/reader/times.ts';
+import { withCheckpoints, type Checkpoint } from '#replay/recording/checkpoints.ts';
+import { parsePoint, type Point } from '#replay/recording/point.ts';
+import { earliestKnown } from '#replay/recording/range.ts';
+import { limitedTo, openRecording, type Recording } from '#replay/recording/recording.ts';
+import { stateAt } from '#replay/recording/state-at.ts';
+import { pointIn } from '#replay/recording/written-range.ts';
+import { unknownText } from '#replay/timeline/unknown-events.ts';
 import type { HttpEnv } from '../../http/env.ts';
 import { PastNode } from './past-node.ts';
 import { behindOf, type Present } from './protocol.ts';

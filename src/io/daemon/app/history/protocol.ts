@@ -1,8 +1,8 @@
 /** Declares the messages between the node and its history thread. */
 
-import type { ManifestHead } from '../../../base/ports/snapshots.ts';
-import type { NodeStatus } from '../../../base/ports/status.ts';
-import type { EntryPosition } from '../../../replay/journal/chunks.ts';
+import type { ManifestHead } from '#base/ports/snapshots.ts';
+import type { NodeStatus } from '#base/ports/status.ts';
+import type { EntryPosition } from '#replay/journal/chunks.ts';
 import type { HistoryQuery } from '../../http/history-port.ts';
 
 /** The path of the background query that fills a hole of the journal. No HTTP route leads to it. */

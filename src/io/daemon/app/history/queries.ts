@@ -5,27 +5,27 @@
  * Entries beyond the node's applied index at the time of the query are not shown.
  */
 
-import type { Parsed } from '../../../base/lib/parsed.ts';
-import { HOUR_MS, MINUTE_MS, parseDuration } from '../../../base/lib/time/durations.ts';
-import { NOTED_INCIDENTS_PATH } from '../../../base/ports/noted-incidents.ts';
-import { Previewer } from '../../../replay/preview/previewer.ts';
-import { withTimes } from '../../../replay/reader/times.ts';
-import { readingsOf, type ReadingsOptions } from '../../../replay/readings/readings.ts';
-import { RecentReader } from '../../../replay/readings/recent.ts';
-import { identityOf } from '../../../replay/readings/series-identity.ts';
-import { withCheckpoints } from '../../../replay/recording/checkpoints.ts';
-import type { Point, Range } from '../../../replay/recording/point.ts';
-import { entryUpTo } from '../../../replay/recording/range.ts';
-import { limitedTo, type Recording } from '../../../replay/recording/recording.ts';
-import { touches } from '../../../replay/recording/unknown.ts';
-import { parseRange, rangeIn, type WrittenRange } from '../../../replay/recording/written-range.ts';
-import { unknownText } from '../../../replay/timeline/unknown-events.ts';
+import type { Parsed } from '#base/lib/parsed.ts';
+import { HOUR_MS, MINUTE_MS, parseDuration } from '#base/lib/time/durations.ts';
+import { NOTED_INCIDENTS_PATH } from '#base/ports/noted-incidents.ts';
+import { Previewer } from '#replay/preview/previewer.ts';
+import { withTimes } from '#replay/reader/times.ts';
+import { readingsOf, type ReadingsOptions } from '#replay/readings/readings.ts';
+import { RecentReader } from '#replay/readings/recent.ts';
+import { identityOf } from '#replay/readings/series-identity.ts';
+import { withCheckpoints } from '#replay/recording/checkpoints.ts';
+import type { Point, Range } from '#replay/recording/point.ts';
+import { entryUpTo } from '#replay/recording/range.ts';
+import { limitedTo, type Recording } from '#replay/recording/recording.ts';
+import { touches } from '#replay/recording/unknown.ts';
+import { parseRange, rangeIn, type WrittenRange } from '#replay/recording/written-range.ts';
+import { unknownText } from '#replay/timeline/unknown-events.ts';
 import {
   HISTORY_PATHS,
   RECENT_READINGS_PATH,
   type ReadingsAnswer,
   type RecentQuery,
-} from '../../../service/api/history.ts';
+} from '#service/api/history.ts';
 import type { HistoryQuery } from '../../http/history-port.ts';
 import { story, timeline, type Work } from './event-queries.ts';
 import { incidents } from './incidents.ts';

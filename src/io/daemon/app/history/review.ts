@@ -1,13 +1,13 @@
 /** Answers `GET /history/review` from the journal. */
 
-import type { Parsed } from '../../../base/lib/parsed.ts';
-import { csvBody } from '../../../base/lib/text/csv.ts';
-import { zoneNamed } from '../../../base/lib/time/zone.ts';
-import type { Recording } from '../../../replay/recording/recording.ts';
-import { parseRange, rangeIn } from '../../../replay/recording/written-range.ts';
-import { readReview } from '../../../replay/review/review.ts';
-import { csvLines } from '../../../replay/review/tables.ts';
-import { REVIEW_TABLES } from '../../../service/api/review.ts';
+import type { Parsed } from '#base/lib/parsed.ts';
+import { csvBody } from '#base/lib/text/csv.ts';
+import { zoneNamed } from '#base/lib/time/zone.ts';
+import type { Recording } from '#replay/recording/recording.ts';
+import { parseRange, rangeIn } from '#replay/recording/written-range.ts';
+import { readReview } from '#replay/review/review.ts';
+import { csvLines } from '#replay/review/tables.ts';
+import { REVIEW_TABLES } from '#service/api/review.ts';
 import type { Work } from './event-queries.ts';
 import { refused } from './past.ts';
 

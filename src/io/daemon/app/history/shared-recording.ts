@@ -3,8 +3,8 @@
  * reading a few minutes of it.
  */
 
-import type { ManifestHead } from '../../../base/ports/snapshots.ts';
-import { openRecording, type OpenedRecording } from '../../../replay/recording/recording.ts';
+import type { ManifestHead } from '#base/ports/snapshots.ts';
+import { openRecording, type OpenedRecording } from '#replay/recording/recording.ts';
 
 /** A recording is reopened after this time. While it is open it sees new entries, but not that segments were closed. */
 const REOPEN_MS = 60_000;

@@ -1,10 +1,10 @@
 /** Answers `GET /history/shifts` from the journal. */
 
-import { timeText } from '../../../base/lib/time/time-text.ts';
-import type { Recording } from '../../../replay/recording/recording.ts';
-import { servedShifts } from '../../../replay/shifts/served-shifts.ts';
-import type { ServedShiftsAnswer } from '../../../service/api/schedules.ts';
-import { shiftJson } from '../../../service/queries/on-call/schedules.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import type { Recording } from '#replay/recording/recording.ts';
+import { servedShifts } from '#replay/shifts/served-shifts.ts';
+import type { ServedShiftsAnswer } from '#service/api/schedules.ts';
+import { shiftJson } from '#service/queries/on-call/schedules.ts';
 import type { Work } from './event-queries.ts';
 import { refused } from './past.ts';
 

@@ -1,23 +1,23 @@
 /** Puts the journal into a backup, and restores it from a backup. Damage to the journal only causes warnings. */
 
 import path from 'node:path';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import { syncDirectory } from '../../../base/lib/durable-files.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
-import type { KeptView, View } from '../../../base/ports/node.ts';
+import { syncDirectory } from '#base/lib/durable-files.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import type { KeptView, View } from '#base/ports/node.ts';
 import {
   closedCopy,
   JOURNAL_FOLDER,
   listJournal,
   type JournalFile,
-} from '../../../replay/journal/files.ts';
-import { stretchesOf } from '../../../replay/journal/stretches.ts';
+} from '#replay/journal/files.ts';
+import { stretchesOf } from '#replay/journal/stretches.ts';
+import { hasRule } from '#state/fold-rules.ts';
 import {
   backupOf,
   backupWithJournal,
   type BackupPart,
   type JournalPart,
-} from '../../../storage/disk/backup-format.ts';
+} from '#storage/disk/backup-format.ts';
 import { storeCopy, type CopiedJournal } from './copies.ts';
 
 /** How long a backup waits for the newest records. This is below the default `--timeout` of `tocsin backup`. */

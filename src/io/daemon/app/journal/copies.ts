@@ -3,16 +3,16 @@
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
-import { isLaterEpoch } from '../../../../log/epoch.ts';
-import { replaceFile } from '../../../base/lib/durable-files.ts';
+import { replaceFile } from '#base/lib/durable-files.ts';
+import { isLaterEpoch } from '#log/epoch.ts';
 import {
   decodeHead,
   fileNameOf,
   JOURNAL_FOLDER,
   loadChunks,
   type Head,
-} from '../../../replay/journal/files.ts';
-import { DETAILS } from '../../../replay/journal/sections.ts';
+} from '#replay/journal/files.ts';
+import { DETAILS } from '#replay/journal/sections.ts';
 
 /** The journal of a running node, from which files are copied. */
 export interface CopiedJournal {

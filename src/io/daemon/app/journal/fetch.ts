@@ -4,9 +4,9 @@ import {
   JOURNAL_COPY_BYTES_MAX,
   type JournalPeers,
   type JournalPiece,
-} from '../../../base/ports/journal-copies.ts';
-import type { Logger } from '../../../base/ports/system.ts';
-import type { Stretch } from '../../../replay/journal/stretches.ts';
+} from '#base/ports/journal-copies.ts';
+import type { Logger } from '#base/ports/system.ts';
+import type { Stretch } from '#replay/journal/stretches.ts';
 import { storeCopy } from './copies.ts';
 import { checkFreeSpace } from './limits.ts';
 

@@ -2,11 +2,11 @@
 
 import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { isLaterEpoch } from '../../../../log/epoch.ts';
-import type { Log } from '../../../../log/log.ts';
-import { replaceFile, syncDirectory } from '../../../base/lib/durable-files.ts';
-import { DAY_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
+import { replaceFile, syncDirectory } from '#base/lib/durable-files.ts';
+import { DAY_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import { isLaterEpoch } from '#log/epoch.ts';
+import type { Log } from '#log/log.ts';
 import {
   closedCopy,
   decodeHead,
@@ -18,8 +18,8 @@ import {
   type DamagedFile,
   type Journal,
   type JournalFile,
-} from '../../../replay/journal/files.ts';
-import type { Detail } from '../../../replay/journal/sections.ts';
+} from '#replay/journal/files.ts';
+import type { Detail } from '#replay/journal/sections.ts';
 
 /** The checksums of a file that has not been modified are verified this often, for this many bytes in one survey. */
 const SCRUB = { everyMs: DAY_MS, bytesMax: 16 * 1024 * 1024 } as const;

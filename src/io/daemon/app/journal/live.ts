@@ -3,12 +3,12 @@
  * fails, recording pauses, and the repair later fills the hole.
  */
 
-import { EventLoopYield, realPace } from '../../../base/lib/event-loop-yield.ts';
-import type { FoldedEntry, FoldFollower, View } from '../../../base/ports/node.ts';
-import type { Clock } from '../../../base/ports/system.ts';
-import type { EntryPosition } from '../../../replay/journal/chunks.ts';
-import { pendingEntryOf, type PendingEntry } from '../../../replay/journal/recorder.ts';
-import { JournalWriter, type WriterOptions } from '../../../replay/journal/writer.ts';
+import { EventLoopYield, realPace } from '#base/lib/event-loop-yield.ts';
+import type { FoldedEntry, FoldFollower, View } from '#base/ports/node.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { EntryPosition } from '#replay/journal/chunks.ts';
+import { pendingEntryOf, type PendingEntry } from '#replay/journal/recorder.ts';
+import { JournalWriter, type WriterOptions } from '#replay/journal/writer.ts';
 import { BackgroundPace } from '../../node/storage/background-pace.ts';
 import { checkFreeSpace } from './limits.ts';
 

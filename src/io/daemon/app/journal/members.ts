@@ -1,8 +1,8 @@
 /** Connects the journal of a node to the other members: it serves them, fetches from them, and delays readiness. */
 
-import { MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import type { JournalPeers } from '../../../base/ports/journal-copies.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
+import type { JournalPeers } from '#base/ports/journal-copies.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
 import type { NodeModules } from '../../node/options.ts';
 import { fetchHole } from './fetch.ts';
 import { journalBytesOf } from './limits.ts';

@@ -4,20 +4,20 @@
  */
 
 import path from 'node:path';
-import { decodeBatch } from '../../../../log/codec.ts';
-import type { Log } from '../../../../log/log.ts';
-import { readLog } from '../../../../log/read-log.ts';
-import { realPace } from '../../../base/lib/event-loop-yield.ts';
-import { LogLimiter } from '../../../base/lib/log-limiter.ts';
-import { DAY_MS } from '../../../base/lib/time/durations.ts';
-import { within } from '../../../base/lib/time/within.ts';
-import type { FoldFollower, NodeHandle } from '../../../base/ports/node.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
-import type { EntryPosition } from '../../../replay/journal/chunks.ts';
-import { stretchesOf, type Stretch } from '../../../replay/journal/stretches.ts';
-import { brotliCompressor } from '../../../storage/disk/compressor.ts';
-import { nodeDigest } from '../../../storage/disk/digest.ts';
-import { createReadOnlyDisk } from '../../../storage/disk/real-disk.ts';
+import { realPace } from '#base/lib/event-loop-yield.ts';
+import { LogLimiter } from '#base/lib/log-limiter.ts';
+import { DAY_MS } from '#base/lib/time/durations.ts';
+import { within } from '#base/lib/time/within.ts';
+import type { FoldFollower, NodeHandle } from '#base/ports/node.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import { decodeBatch } from '#log/codec.ts';
+import type { Log } from '#log/log.ts';
+import { readLog } from '#log/read-log.ts';
+import type { EntryPosition } from '#replay/journal/chunks.ts';
+import { stretchesOf, type Stretch } from '#replay/journal/stretches.ts';
+import { brotliCompressor } from '#storage/disk/compressor.ts';
+import { nodeDigest } from '#storage/disk/digest.ts';
+import { createReadOnlyDisk } from '#storage/disk/real-disk.ts';
 import type { History } from '../../http/history-port.ts';
 import { entryTypeOf } from '../../node/consensus/entries.ts';
 import type { ConfigThread } from '../config/config-thread.ts';

@@ -1,16 +1,16 @@
 /** Fills a hole of the journal by folding the local log. This runs in the history thread. */
 
-import type { LogItem } from '../../../../log/read-log.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { DAY_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import type { EntryPosition } from '../../../replay/journal/chunks.ts';
-import { pendingEntryOf } from '../../../replay/journal/recorder.ts';
-import { JournalWriter, type WriterStart } from '../../../replay/journal/writer.ts';
-import { withCheckpoints, type Checkpoint } from '../../../replay/recording/checkpoints.ts';
-import type { Folded } from '../../../replay/recording/fold.ts';
-import { leaderAt } from '../../../replay/recording/leader-at.ts';
-import { openRecording, type Recording } from '../../../replay/recording/recording.ts';
-import { Replay } from '../../../replay/recording/run.ts';
+import { DAY_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import type { LogItem } from '#log/read-log.ts';
+import type { EntryPosition } from '#replay/journal/chunks.ts';
+import { pendingEntryOf } from '#replay/journal/recorder.ts';
+import { JournalWriter, type WriterStart } from '#replay/journal/writer.ts';
+import { withCheckpoints, type Checkpoint } from '#replay/recording/checkpoints.ts';
+import type { Folded } from '#replay/recording/fold.ts';
+import { leaderAt } from '#replay/recording/leader-at.ts';
+import { openRecording, type Recording } from '#replay/recording/recording.ts';
+import { Replay } from '#replay/recording/run.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import { checkFreeSpace } from './limits.ts';
 import type { RebuildOrder } from './repair.ts';
 

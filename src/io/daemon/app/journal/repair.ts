@@ -5,11 +5,11 @@
 
 import { rm } from 'node:fs/promises';
 import path from 'node:path';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import { marksIn } from '../../../replay/journal/extent.ts';
-import { loadChunks, type DamagedFile, type JournalFile } from '../../../replay/journal/files.ts';
-import { isThin } from '../../../replay/journal/sections.ts';
-import { stretchesOf, type Stretch } from '../../../replay/journal/stretches.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import { marksIn } from '#replay/journal/extent.ts';
+import { loadChunks, type DamagedFile, type JournalFile } from '#replay/journal/files.ts';
+import { isThin } from '#replay/journal/sections.ts';
+import { stretchesOf, type Stretch } from '#replay/journal/stretches.ts';
 import { rewrite, type FolderModules, type JournalFolder } from './folder.ts';
 import { checkFreeSpace, dayBytesOf, journalBytesOf } from './limits.ts';
 import type { LiveRecorder } from './live.ts';

@@ -5,17 +5,11 @@
  */
 
 import { rm } from 'node:fs/promises';
-import { EventLoopYield, realPace } from '../../../base/lib/event-loop-yield.ts';
-import { DAY_MS } from '../../../base/lib/time/durations.ts';
-import { copyWithoutUnfiredBreaches } from '../../../replay/journal/drop-breaches.ts';
-import { bytesOfSections, closedCopy, type JournalFile } from '../../../replay/journal/files.ts';
-import {
-  DETAILS,
-  isKept,
-  isOfIncidents,
-  isThin,
-  type Detail,
-} from '../../../replay/journal/sections.ts';
+import { EventLoopYield, realPace } from '#base/lib/event-loop-yield.ts';
+import { DAY_MS } from '#base/lib/time/durations.ts';
+import { copyWithoutUnfiredBreaches } from '#replay/journal/drop-breaches.ts';
+import { bytesOfSections, closedCopy, type JournalFile } from '#replay/journal/files.ts';
+import { DETAILS, isKept, isOfIncidents, isThin, type Detail } from '#replay/journal/sections.ts';
 import { replace, rewrite } from './folder.ts';
 import { dayBytesOfJournal } from './limits.ts';
 

@@ -4,10 +4,10 @@ import {
   JOURNAL_PIECE_BYTES,
   type JournalPiece,
   type JournalRequest,
-} from '../../../base/ports/journal-copies.ts';
-import type { Clock } from '../../../base/ports/system.ts';
-import { closedCopy, listJournal, type JournalFile } from '../../../replay/journal/files.ts';
-import { stretchesOf } from '../../../replay/journal/stretches.ts';
+} from '#base/ports/journal-copies.ts';
+import type { Clock } from '#base/ports/system.ts';
+import { closedCopy, listJournal, type JournalFile } from '#replay/journal/files.ts';
+import { stretchesOf } from '#replay/journal/stretches.ts';
 import type { CopiedJournal } from './copies.ts';
 
 /** A transfer is forgotten once its member has not asked for this long. */

@@ -1,7 +1,7 @@
 /** Turns the status of the journal and of the older log into their part of `GET /tocsin/v1/status`. */
 
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
-import { HOLES_MAX, type HistoryRange, type HistoryReach } from '../../../service/api/status.ts';
+import { timeOrNull } from '#base/lib/time/time-text.ts';
+import { HOLES_MAX, type HistoryRange, type HistoryReach } from '#service/api/status.ts';
 import type { OlderLog } from '../older-log/older-log.ts';
 import type { JournalStatus } from './node-journal.ts';
 import type { EntryRange } from './repair.ts';

@@ -6,33 +6,33 @@
  * leaves no trace in its table, so the audit is used as evidence of the removal.
  */
 
-import type { Actor } from '../../../../commands/actor.ts';
-import { auditText } from '../../../../commands/cluster/admin.ts';
+import type { Actor } from '#commands/actor.ts';
+import { auditText } from '#commands/cluster/admin.ts';
 import {
   DEFINITION_KINDS,
   definitionKey,
   KINDS,
   type DefinitionChange,
   type Model,
-} from '../../../../commands/config/definitions.ts';
-import { labelsText } from '../../../../commands/labels.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import type { Acknowledge } from '../../../../commands/on-call/acks.ts';
-import { ABSENCES, type SetOverride } from '../../../../commands/on-call/overrides.ts';
-import type { CreateCalendarLink } from '../../../../commands/on-call/schedules.ts';
-import { keysOfUse } from '../../../../projections/fold/admin/definitions/references.ts';
-import { overridesOf } from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
-import { auditEvents, oldestAudited } from '../../../../projections/fold/state/audit.ts';
-import { definedIn } from '../../../../projections/fold/state/config/lists.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import type { DefinitionRow } from '../../../../projections/fold/state/tables/definitions.ts';
-import type { Ack } from '../../../../projections/fold/state/tables/on-call/acks.ts';
-import type { CalendarLink } from '../../../../projections/fold/state/tables/on-call/calendar-links.ts';
-import type { Override } from '../../../../projections/fold/state/tables/on-call/overrides.ts';
-import { logTimeOf } from '../../../../projections/fold/state/time/client-time.ts';
-import { withHashedKey } from '../../../config/definitions/stored-keys.ts';
+} from '#commands/config/definitions.ts';
+import { labelsText } from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
+import type { Acknowledge } from '#commands/on-call/acks.ts';
+import { ABSENCES, type SetOverride } from '#commands/on-call/overrides.ts';
+import type { CreateCalendarLink } from '#commands/on-call/schedules.ts';
+import { withHashedKey } from '#config/definitions/stored-keys.ts';
+import { keysOfUse } from '#fold/admin/definitions/references.ts';
+import { overridesOf } from '#fold/alerting/on-call/schedules/overrides.ts';
+import { auditEvents, oldestAudited } from '#state/audit.ts';
+import { definedIn } from '#state/config/lists.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
+import type { DefinitionRow } from '#state/tables/definitions.ts';
+import type { Ack } from '#state/tables/on-call/acks.ts';
+import type { CalendarLink } from '#state/tables/on-call/calendar-links.ts';
+import type { Override } from '#state/tables/on-call/overrides.ts';
+import { logTimeOf } from '#state/time/client-time.ts';
 import type { Carried, MergeStates } from './carried-rows.ts';
 
 type OldDefinition = readonly [key: string, row: DefinitionRow, model: Model];

@@ -5,20 +5,20 @@
  * audit no longer reaches back to the creation of the row, the row counts as revoked.
  */
 
-import type { Actor } from '../../../../commands/actor.ts';
-import type { CredentialAction, CredentialCommand } from '../../../../commands/cluster/accounts.ts';
-import { ROLES } from '../../../../commands/cluster/roles.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import { isSameData } from '../../../../log/codec.ts';
-import { isLaterEpoch } from '../../../../log/epoch.ts';
-import { hasPerson } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import { auditEvents, oldestAudited } from '../../../../projections/fold/state/audit.ts';
-import { routingOf } from '../../../../projections/fold/state/match/routing.ts';
-import type { AuditEvent, State } from '../../../../projections/fold/state/state.ts';
-import { groupBy } from '../../../../projections/fold/state/store/collections.ts';
-import { rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
-import type { Account, Token } from '../../../../projections/fold/state/tables/accounts.ts';
+import type { Actor } from '#commands/actor.ts';
+import type { CredentialAction, CredentialCommand } from '#commands/cluster/accounts.ts';
+import { ROLES } from '#commands/cluster/roles.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { hasPerson } from '#fold/alerting/on-call/directory.ts';
+import { isSameData } from '#log/codec.ts';
+import { isLaterEpoch } from '#log/epoch.ts';
+import { auditEvents, oldestAudited } from '#state/audit.ts';
+import { routingOf } from '#state/match/routing.ts';
+import type { AuditEvent, State } from '#state/state.ts';
+import { groupBy } from '#state/store/collections.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import { entries, get } from '#state/store/table.ts';
+import type { Account, Token } from '#state/tables/accounts.ts';
 import type { Carried, MergeStates } from './carried-rows.ts';
 
 export interface CredentialStates extends MergeStates {

@@ -4,13 +4,13 @@
  * closed it.
  */
 
-import type { IntakeEvent, IntakeRequest } from '../../../../commands/input/intakes.ts';
-import { fingerprint, labelsText } from '../../../../commands/labels.ts';
-import { RESOLVED_KEEP_MS } from '../../../../projections/fold/alerting/alerts/alerts.ts';
-import { intakesOf, openAlertKey } from '../../../../projections/fold/state/config/intakes.ts';
-import type { Alert, State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import type { OpenAlert } from '../../../../projections/fold/state/tables/intakes.ts';
+import type { IntakeEvent, IntakeRequest } from '#commands/input/intakes.ts';
+import { fingerprint, labelsText } from '#commands/labels.ts';
+import { RESOLVED_KEEP_MS } from '#fold/alerting/alerts/alerts.ts';
+import { intakesOf, openAlertKey } from '#state/config/intakes.ts';
+import type { Alert, State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
+import type { OpenAlert } from '#state/tables/intakes.ts';
 import { mayBeRemoved } from './carried-changes.ts';
 import { mayBeForgotten, type Carried, type MergeStates } from './carried-rows.ts';
 

@@ -6,23 +6,23 @@
  * forgets such rows after a while. So a row that it lacks is carried only if it is too recent to have been forgotten.
  */
 
-import type { Actor } from '../../../../commands/actor.ts';
-import type { Command } from '../../../../commands/command.ts';
-import type { PushedAlert } from '../../../../commands/input/alerts.ts';
-import { labelValue } from '../../../../commands/labels.ts';
-import type { Imported } from '../../../../commands/notifications/imported.ts';
-import type { OpenPage } from '../../../../commands/on-call/pages.ts';
-import { RESOLVED_KEEP_MS } from '../../../../projections/fold/alerting/alerts/alerts.ts';
-import { EXPIRED_KEEP_MS } from '../../../../projections/fold/alerting/muting/silences.ts';
-import { IMPORTED_NOTIFICATION_ID } from '../../../../projections/fold/alerting/notifications/imported.ts';
-import { labelHash } from '../../../../projections/fold/alerting/notifications/label-hash.ts';
-import { certainlyNotified } from '../../../../projections/fold/alerting/notifications/uncertain-deliveries.ts';
-import { auditEvents } from '../../../../projections/fold/state/audit.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import type { Alert, Group, Silence, State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { logTimeOf } from '../../../../projections/fold/state/time/client-time.ts';
+import type { Actor } from '#commands/actor.ts';
+import type { Command } from '#commands/command.ts';
+import type { PushedAlert } from '#commands/input/alerts.ts';
+import { labelValue } from '#commands/labels.ts';
+import type { Imported } from '#commands/notifications/imported.ts';
+import type { OpenPage } from '#commands/on-call/pages.ts';
+import { RESOLVED_KEEP_MS } from '#fold/alerting/alerts/alerts.ts';
+import { EXPIRED_KEEP_MS } from '#fold/alerting/muting/silences.ts';
+import { IMPORTED_NOTIFICATION_ID } from '#fold/alerting/notifications/imported.ts';
+import { labelHash } from '#fold/alerting/notifications/label-hash.ts';
+import { certainlyNotified } from '#fold/alerting/notifications/uncertain-deliveries.ts';
+import { auditEvents } from '#state/audit.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { Alert, Group, Silence, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import { logTimeOf } from '#state/time/client-time.ts';
 
 /** The two states of a merge: the node's old state, and the state of the present cluster that it has joined. */
 export interface MergeStates {

@@ -8,40 +8,31 @@
 
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { actorOf, type Actor } from '../../../../commands/actor.ts';
-import { ACCOUNTS_MAX, TOKENS_MAX } from '../../../../commands/cluster/accounts.ts';
-import { auditText } from '../../../../commands/cluster/admin.ts';
-import type { Command } from '../../../../commands/command.ts';
-import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '../../../../commands/entry-size.ts';
-import type { PushedAlert } from '../../../../commands/input/alerts.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import { ABSENCES, OVERRIDES_PER_SCHEDULE_MAX } from '../../../../commands/on-call/overrides.ts';
-import { CALENDAR_LINKS_MAX } from '../../../../commands/on-call/schedules.ts';
-import { epochOf } from '../../../../log/epoch.ts';
-import { readableCommands } from '../../../../projections/decisions/readable-commands.ts';
-import { wasDefined } from '../../../../projections/fold/admin/definitions/define.ts';
-import {
-  definitionsIn,
-  refusalOfDefine,
-} from '../../../../projections/fold/admin/definitions/refusals.ts';
-import {
-  hasRoomFor,
-  overridesOf,
-} from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
-import {
-  peopleNamedBy,
-  refusalIfNoChannel,
-} from '../../../../projections/fold/alerting/on-call/without-channels.ts';
-import { auditEvents } from '../../../../projections/fold/state/audit.ts';
-import { intakesOf } from '../../../../projections/fold/state/config/intakes.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
-import { runInTurns } from '../../../base/lib/turns.ts';
-import type { Proposed } from '../../../base/ports/ingest.ts';
-import type { NodeHandle } from '../../../base/ports/node.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
+import { runInTurns } from '#base/lib/turns.ts';
+import type { Proposed } from '#base/ports/ingest.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import { actorOf, type Actor } from '#commands/actor.ts';
+import { ACCOUNTS_MAX, TOKENS_MAX } from '#commands/cluster/accounts.ts';
+import { auditText } from '#commands/cluster/admin.ts';
+import type { Command } from '#commands/command.ts';
+import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '#commands/entry-size.ts';
+import type { PushedAlert } from '#commands/input/alerts.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { ABSENCES, OVERRIDES_PER_SCHEDULE_MAX } from '#commands/on-call/overrides.ts';
+import { CALENDAR_LINKS_MAX } from '#commands/on-call/schedules.ts';
+import { readableCommands } from '#decisions/readable-commands.ts';
+import { wasDefined } from '#fold/admin/definitions/define.ts';
+import { definitionsIn, refusalOfDefine } from '#fold/admin/definitions/refusals.ts';
+import { hasRoomFor, overridesOf } from '#fold/alerting/on-call/schedules/overrides.ts';
+import { peopleNamedBy, refusalIfNoChannel } from '#fold/alerting/on-call/without-channels.ts';
+import { epochOf } from '#log/epoch.ts';
+import { auditEvents } from '#state/audit.ts';
+import { intakesOf } from '#state/config/intakes.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
 import { clientTime } from '../../http/modules.ts';
 import {
   carriedAck,
@@ -152,8 +143,8 @@ export async function carryOver(merge: Merge, modules: CarryOverModules): Promis
  */
 async function readOldState(folder: string): Promise<OldState | string | null> {
   // Load these modules on demand, because few processes ever merge.
-  const { openRecording } = await import('../../../replay/recording/recording.ts');
-  const { stateAt } = await import('../../../replay/recording/state-at.ts');
+  const { openRecording } = await import('#replay/recording/recording.ts');
+  const { stateAt } = await import('#replay/recording/state-at.ts');
   const opened = await openRecording(folder);
   if (!opened.ok) return opened.message;
   try {

@@ -9,9 +9,9 @@
 import { mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
-import { replaceJsonFile, syncDirectory } from '../../../base/lib/durable-files.ts';
-import { unlessMissing } from '../../../base/lib/missing-files.ts';
-import { OLDER_LOG_FOLDER } from '../../../replay/recording/older-log.ts';
+import { replaceJsonFile, syncDirectory } from '#base/lib/durable-files.ts';
+import { unlessMissing } from '#base/lib/missing-files.ts';
+import { OLDER_LOG_FOLDER } from '#replay/recording/older-log.ts';
 
 const FOLDER = 'merged';
 const RECORD = 'merge.json';

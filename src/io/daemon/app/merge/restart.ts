@@ -1,9 +1,9 @@
 /** Begins a merge: records it on disk, and prepares the daemon to restart within the same process. */
 
-import { isShadowCluster } from '../../../../log/cluster-id.ts';
-import { parseAddress } from '../../../base/lib/net/addresses.ts';
-import type { MergeVerdict } from '../../../base/ports/peer-list.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
+import { parseAddress } from '#base/lib/net/addresses.ts';
+import type { MergeVerdict } from '#base/ports/peer-list.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import { isShadowCluster } from '#log/cluster-id.ts';
 import type { NodeAddresses } from '../addresses.ts';
 import type { Storage } from '../data/storage.ts';
 import type { DaemonOptions, HostPort } from '../options.ts';

@@ -10,15 +10,15 @@ import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
 import { z } from 'zod';
-import { isLaterEpoch } from '../../../../log/epoch.ts';
-import { replaceJsonFile, syncDirectory } from '../../../base/lib/durable-files.ts';
-import { unlessMissing } from '../../../base/lib/missing-files.ts';
-import { HOUR_MS } from '../../../base/lib/time/durations.ts';
-import type { ManifestHead } from '../../../base/ports/snapshots.ts';
-import type { Logger } from '../../../base/ports/system.ts';
-import { VERSION } from '../../../base/version.ts';
-import { EXPORT_FILE, type ExportNote } from '../../../replay/recording/export-note.ts';
-import { copiesIn, copyFolderName, OLDER_LOG_FOLDER } from '../../../replay/recording/older-log.ts';
+import { replaceJsonFile, syncDirectory } from '#base/lib/durable-files.ts';
+import { unlessMissing } from '#base/lib/missing-files.ts';
+import { HOUR_MS } from '#base/lib/time/durations.ts';
+import type { ManifestHead } from '#base/ports/snapshots.ts';
+import type { Logger } from '#base/ports/system.ts';
+import { VERSION } from '#base/version.ts';
+import { isLaterEpoch } from '#log/epoch.ts';
+import { EXPORT_FILE, type ExportNote } from '#replay/recording/export-note.ts';
+import { copiesIn, copyFolderName, OLDER_LOG_FOLDER } from '#replay/recording/older-log.ts';
 import type { StoredSegment } from './segment.ts';
 
 /** A copy covers about this much log time. It covers more if one segment does. */

@@ -7,10 +7,10 @@
 
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { decodeCanonical } from '../../../../log/codec.ts';
-import type { OlderLogPeers } from '../../../base/ports/older-log.ts';
-import { headOf, type ManifestHead, type SnapshotStore } from '../../../base/ports/snapshots.ts';
-import { openSnapshotStore } from '../../../storage/snapshots/open.ts';
+import type { OlderLogPeers } from '#base/ports/older-log.ts';
+import { headOf, type ManifestHead, type SnapshotStore } from '#base/ports/snapshots.ts';
+import { decodeCanonical } from '#log/codec.ts';
+import { openSnapshotStore } from '#storage/snapshots/open.ts';
 import { download } from '../journal/fetch.ts';
 import { belongsTo, type Copies } from './copies.ts';
 import { HASHES_MAX, planSchema, type Plan, type Query } from './queries.ts';

@@ -7,9 +7,9 @@
 
 import { link, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { lastIndexes } from '../../../../log/closed-segment.ts';
-import type { FormerSegment } from '../../../../log/former-segments.ts';
-import { openSnapshotStore } from '../../../storage/snapshots/open.ts';
+import { lastIndexes } from '#log/closed-segment.ts';
+import type { FormerSegment } from '#log/former-segments.ts';
+import { openSnapshotStore } from '#storage/snapshots/open.ts';
 import { COPY_MS, type Copies, type Copy } from './copies.ts';
 import { SEGMENTS_MAX } from './queries.ts';
 import type { FormerOrder, StoredSegment } from './segment.ts';

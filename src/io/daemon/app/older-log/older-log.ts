@@ -7,19 +7,19 @@
  */
 
 import { performance } from 'node:perf_hooks';
-import { LogLimiter } from '../../../base/lib/log-limiter.ts';
-import { DAY_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
-import { pause, unlessAborted } from '../../../base/lib/time/within.ts';
+import { LogLimiter } from '#base/lib/log-limiter.ts';
+import { DAY_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import { timeOrNull } from '#base/lib/time/time-text.ts';
+import { pause, unlessAborted } from '#base/lib/time/within.ts';
 import type {
   OlderLogKeeper,
   OlderLogLimits,
   OlderLogPeers,
   OlderLogPiece,
   OlderLogRequest,
-} from '../../../base/ports/older-log.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
-import type { HistoryRange, OlderLogReach } from '../../../service/api/status.ts';
+} from '#base/ports/older-log.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import type { HistoryRange, OlderLogReach } from '#service/api/status.ts';
 import { hex } from '../../node/storage/restore.ts';
 import type { diskSpaceOf } from '../journal/limits.ts';
 import { Copies, type Copy } from './copies.ts';

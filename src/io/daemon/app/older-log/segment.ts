@@ -8,29 +8,29 @@
 
 import { readFile, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { startsBySeries } from '../../../../log/by-series/file.ts';
-import { unpackSegment } from '../../../../log/by-series/unpack.ts';
-import { entriesOf, pointAt, type LoadedSegment } from '../../../../log/closed-segment.ts';
-import { decodeBatch } from '../../../../log/codec.ts';
-import type { ReadModules } from '../../../../log/disk.ts';
-import type { LogEntry } from '../../../../log/entry.ts';
-import { committedUpTo } from '../../../../log/former-segments.ts';
-import { encodeGroup } from '../../../../log/group.ts';
-import { applyMask } from '../../../../log/mask.ts';
-import { isPacked, pack } from '../../../../log/packed.ts';
-import { nameOf } from '../../../../log/segment-file.ts';
+import { replaceFile } from '#base/lib/durable-files.ts';
+import { startsBySeries } from '#log/by-series/file.ts';
+import { unpackSegment } from '#log/by-series/unpack.ts';
+import { entriesOf, pointAt, type LoadedSegment } from '#log/closed-segment.ts';
+import { decodeBatch } from '#log/codec.ts';
+import type { ReadModules } from '#log/disk.ts';
+import type { LogEntry } from '#log/entry.ts';
+import { committedUpTo } from '#log/former-segments.ts';
+import { encodeGroup } from '#log/group.ts';
+import { applyMask } from '#log/mask.ts';
+import { isPacked, pack } from '#log/packed.ts';
+import { nameOf } from '#log/segment-file.ts';
 import {
   decodeHeader,
   encodeHeader,
   HEADER_BYTES,
   type SegmentHeader,
-} from '../../../../log/segment-header.ts';
-import { scanSegment, tailBefore } from '../../../../log/segment.ts';
-import { replaceFile } from '../../../base/lib/durable-files.ts';
-import type { Checkpoint } from '../../../replay/recording/checkpoints.ts';
-import { COMMANDS } from '../../../replay/recording/fold.ts';
-import { brotliCompressor } from '../../../storage/disk/compressor.ts';
-import { nodeDigest } from '../../../storage/disk/digest.ts';
+} from '#log/segment-header.ts';
+import { scanSegment, tailBefore } from '#log/segment.ts';
+import type { Checkpoint } from '#replay/recording/checkpoints.ts';
+import { COMMANDS } from '#replay/recording/fold.ts';
+import { brotliCompressor } from '#storage/disk/compressor.ts';
+import { nodeDigest } from '#storage/disk/digest.ts';
 import { bytesOfHex, hex } from '../../node/storage/restore.ts';
 
 /** The most entries in a group of a segment that is written anew. The thread can pause only between groups. */

@@ -5,16 +5,16 @@
 
 import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { encodeWire } from '../../../../log/codec.ts';
-import type { Log } from '../../../../log/log.ts';
-import { segmentFileName, sortSegments } from '../../../../log/segment-file.ts';
-import { HOUR_MS } from '../../../base/lib/time/durations.ts';
-import { JOURNAL_PIECE_BYTES } from '../../../base/ports/journal-copies.ts';
-import type { OlderLogPiece, OlderLogRequest } from '../../../base/ports/older-log.ts';
-import type { SnapshotStore } from '../../../base/ports/snapshots.ts';
-import type { Clock } from '../../../base/ports/system.ts';
-import { readLevel } from '../../../storage/snapshots/leveldb/reader.ts';
-import { readChunk, readManifestBytes } from '../../../storage/snapshots/read.ts';
+import { HOUR_MS } from '#base/lib/time/durations.ts';
+import { JOURNAL_PIECE_BYTES } from '#base/ports/journal-copies.ts';
+import type { OlderLogPiece, OlderLogRequest } from '#base/ports/older-log.ts';
+import type { SnapshotStore } from '#base/ports/snapshots.ts';
+import type { Clock } from '#base/ports/system.ts';
+import { encodeWire } from '#log/codec.ts';
+import type { Log } from '#log/log.ts';
+import { segmentFileName, sortSegments } from '#log/segment-file.ts';
+import { readLevel } from '#storage/snapshots/leveldb/reader.ts';
+import { readChunk, readManifestBytes } from '#storage/snapshots/read.ts';
 import { firstOfSlots } from '../../node/storage/thinning.ts';
 import { COPY_MS, type Copies, type Copy } from './copies.ts';
 import { querySchema, SEGMENTS_MAX, type Plan, type Query } from './queries.ts';

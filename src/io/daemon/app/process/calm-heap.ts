@@ -8,7 +8,7 @@
 
 import { performance } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
-import type { Clock } from '../../../base/ports/system.ts';
+import type { Clock } from '#base/ports/system.ts';
 import type { Heap } from './heap.ts';
 
 const MIB = 1024 * 1024;

@@ -1,6 +1,6 @@
 /** Collects cleanup functions, and runs them in reverse order when the daemon ends. */
 
-import type { Logger } from '../../../base/ports/system.ts';
+import type { Logger } from '#base/ports/system.ts';
 
 interface Cleanup {
   readonly name: string;

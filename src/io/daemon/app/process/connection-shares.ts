@@ -3,7 +3,7 @@
  * because a node that cannot open its log has to exit.
  */
 
-import { CARBON_CONNECTIONS_MAX } from '../../../connectors/monitors/carbon/carbon.ts';
+import { CARBON_CONNECTIONS_MAX } from '#connectors/monitors/carbon/carbon.ts';
 import { HTTP_LIMITS, type ConnectionLimits } from '../../http/limits.ts';
 import type { DaemonOptions } from '../options.ts';
 import { descriptorLimit } from './descriptors.ts';

@@ -1,12 +1,12 @@
 /** Turns a fatal error into the daemon's exit code, and into a message that names the location and the fix. */
 
 import path from 'node:path';
-import { LogFailed } from '../../../../log/damage.ts';
-import { UnsupportedReducerVersion } from '../../../../projections/fold/state/reducers.ts';
-import { CommittedConflict } from '../../../../raft/follower.ts';
-import { EXIT, type ExitCode } from '../../../base/exit.ts';
-import type { Logger } from '../../../base/ports/system.ts';
-import { SnapshotWriteFailed } from '../../../storage/snapshots/store.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
+import type { Logger } from '#base/ports/system.ts';
+import { LogFailed } from '#log/damage.ts';
+import { CommittedConflict } from '#raft/follower.ts';
+import { UnsupportedReducerVersion } from '#state/reducers.ts';
+import { SnapshotWriteFailed } from '#storage/snapshots/store.ts';
 import { StateDiffers } from '../../node/storage/roots.ts';
 import type { HostPort } from '../options.ts';
 import { MustRejoin, StartupError } from './startup-error.ts';

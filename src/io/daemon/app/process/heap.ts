@@ -14,8 +14,8 @@
 
 import { PerformanceObserver, constants } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
-import type { HeapMoment, HeapUse } from '../../../base/ports/status.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import type { HeapMoment, HeapUse } from '#base/ports/status.ts';
+import type { Clock } from '#base/ports/system.ts';
 import { anonymousBytes } from './memory-limit.ts';
 import { memoryShares } from './memory-shares.ts';
 

@@ -8,7 +8,7 @@
 import { readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import path from 'node:path';
-import type { Clock } from '../../../base/ports/system.ts';
+import type { Clock } from '#base/ports/system.ts';
 
 /** Reads a file. Returns an empty string if it cannot be read. */
 type ReadText = (file: string) => string;

@@ -1,6 +1,6 @@
 /** Creates the thread that packs closed segments by series. Under a memory limit, it runs only if memory is free. */
 
-import { PackingThread } from '../../../storage/disk/packing-thread.ts';
+import { PackingThread } from '#storage/disk/packing-thread.ts';
 import { anonymousBytes } from './memory-limit.ts';
 import { memoryShares } from './memory-shares.ts';
 

@@ -1,7 +1,7 @@
 /** Reconstructs the command with which the user started this process, so that the setup can show how to restart it. */
 
 import path from 'node:path';
-import type { StartCommand } from '../../../service/api/forms.ts';
+import type { StartCommand } from '#service/api/forms.ts';
 
 /** The variable in which `tocsin demo` passes its own command to the node, as a JSON list of words. */
 export const DEMO_COMMAND = 'DEMO_OF_TOCSIN';

@@ -1,6 +1,6 @@
 /** The error for a daemon that cannot start. Its message is written for the operator. */
 
-import { EXIT, type ExitCode } from '../../../base/exit.ts';
+import { EXIT, type ExitCode } from '#base/exit.ts';
 
 export class StartupError extends Error {
   readonly exit: ExitCode;

@@ -7,8 +7,8 @@
 
 import { randomUUID } from 'node:crypto';
 import { pino, stdTimeFunctions } from 'pino';
-import { escapedLines } from '../../../base/lib/text/characters.ts';
-import type { Clock, Logger, Random } from '../../../base/ports/system.ts';
+import { escapedLines } from '#base/lib/text/characters.ts';
+import type { Clock, Logger, Random } from '#base/ports/system.ts';
 
 export const realClock: Clock = {
   now: () => Date.now(),

@@ -4,16 +4,16 @@
  */
 
 import { posix } from 'node:path';
-import { integrationKey, type Config } from '../../../../commands/config/config.ts';
-import type { AppliedConfig } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { runInTurns } from '../../../base/lib/turns.ts';
-import type { NodeHandle } from '../../../base/ports/node.ts';
-import type { Clock } from '../../../base/ports/system.ts';
-import type { Trouble } from '../../../base/ports/troubles.ts';
-import { withFilesIn } from '../../../base/schema/http-config.ts';
-import type { Path } from '../../../base/schema/tree.ts';
-import { flawOfFile, namesFiles } from '../../../config/files/named-files.ts';
+import { runInTurns } from '#base/lib/turns.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { Trouble } from '#base/ports/troubles.ts';
+import { withFilesIn } from '#base/schema/http-config.ts';
+import type { Path } from '#base/schema/tree.ts';
+import { integrationKey, type Config } from '#commands/config/config.ts';
+import { flawOfFile, namesFiles } from '#config/files/named-files.ts';
+import type { AppliedConfig } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 
 /** Each round reads at most `files` files, one after the other. Further files wait for the next rounds. */
 const ROUND = { files: 100, everyMs: 10_000 } as const;

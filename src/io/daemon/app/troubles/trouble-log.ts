@@ -1,9 +1,9 @@
 /** Writes each trouble to the log: when it begins, at growing intervals while it lasts, and when it ends. */
 
-import { MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
-import type { Trouble, TroubleKind } from '../../../base/ports/troubles.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import type { Trouble, TroubleKind } from '#base/ports/troubles.ts';
 
 const CHECK_EVERY_MS = 1_000;
 

@@ -1,32 +1,28 @@
 /** Serves the routes with which an admin invites a person, changes a role, and ends an account. */
 
 import type { Context } from 'hono';
-import { ACCOUNTS_MAX } from '../../../../commands/cluster/accounts.ts';
-import type { Role } from '../../../../commands/cluster/roles.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import { hasPerson } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { keyHashOf } from '../../../base/lib/key-hash.ts';
-import { warningFields } from '../../../base/lib/text/form-messages.ts';
-import { nameKey } from '../../../base/lib/text/name-key.ts';
-import { DAY_MS } from '../../../base/lib/time/durations.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
-import type { Warning } from '../../../base/ports/forms.ts';
+import { keyHashOf } from '#base/lib/key-hash.ts';
+import { warningFields } from '#base/lib/text/form-messages.ts';
+import { nameKey } from '#base/lib/text/name-key.ts';
+import { DAY_MS } from '#base/lib/time/durations.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import type { Warning } from '#base/ports/forms.ts';
+import { ACCOUNTS_MAX } from '#commands/cluster/accounts.ts';
+import type { Role } from '#commands/cluster/roles.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { hasPerson } from '#fold/alerting/on-call/directory.ts';
 import {
   postedInvitationSchema,
   putAccountSchema,
   type ChangedAccount,
   type InvitationAnswer,
-} from '../../../service/api/people/accounts.ts';
-import {
-  lastAdminWarnings,
-  tokensMadeBy,
-  voidedLinkWarnings,
-} from '../../../service/queries/accounts.ts';
-import { peopleOf, unknownPerson } from '../../../service/queries/on-call/schedules.ts';
+} from '#service/api/people/accounts.ts';
+import { lastAdminWarnings, tokensMadeBy, voidedLinkWarnings } from '#service/queries/accounts.ts';
+import { peopleOf, unknownPerson } from '#service/queries/on-call/schedules.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 import type { WebSettings } from '../auth/web-settings.ts';
 import { problem, refusalResponse, refusedChange } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';

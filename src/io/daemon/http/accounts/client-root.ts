@@ -5,7 +5,7 @@
 
 import type { TLSSocket } from 'node:tls';
 import type { Context } from 'hono';
-import type { NodeHandle } from '../../../base/ports/node.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
 import { hostOf } from '../auth/origins.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpOptions } from '../modules.ts';

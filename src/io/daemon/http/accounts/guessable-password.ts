@@ -3,7 +3,7 @@
  * passwords are patterns. So this counts the pieces of a password, and needs no large list.
  */
 
-import { nameKey } from '../../../base/lib/text/name-key.ts';
+import { nameKey } from '#base/lib/text/name-key.ts';
 
 /** A password needs this many pieces. A piece is a common word, a year, a run, a repetition, or else a single character. */
 const PIECES_MIN = 8;

@@ -4,27 +4,27 @@
  */
 
 import type { Context } from 'hono';
-import { actorOf } from '../../../../commands/actor.ts';
-import type { SetPassword } from '../../../../commands/cluster/accounts.ts';
-import type { Command } from '../../../../commands/command.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { isOfAccount, type Account } from '../../../../projections/fold/state/tables/accounts.ts';
-import { keyHashOf } from '../../../base/lib/key-hash.ts';
-import { passwordProblem } from '../../../base/lib/text/password-length.ts';
+import { keyHashOf } from '#base/lib/key-hash.ts';
+import { passwordProblem } from '#base/lib/text/password-length.ts';
+import { actorOf } from '#commands/actor.ts';
+import type { SetPassword } from '#commands/cluster/accounts.ts';
+import type { Command } from '#commands/command.ts';
 import {
   checkedInvitationSchema,
   postedSignInSchema,
   putPasswordSchema,
   redeemedInvitationSchema,
   type SignedInAnswer,
-} from '../../../service/api/people/accounts.ts';
+} from '#service/api/people/accounts.ts';
 import {
   accountRow,
   hasExpired,
   personOf,
   personWithInvitation,
   sessionsWhere,
-} from '../../../service/queries/accounts.ts';
+} from '#service/queries/accounts.ts';
+import { get } from '#state/store/table.ts';
+import { isOfAccount, type Account } from '#state/tables/accounts.ts';
 import { accountUser } from '../auth/stored-credentials.ts';
 import { problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';

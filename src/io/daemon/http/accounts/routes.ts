@@ -1,10 +1,10 @@
 /** Binds the routes of accounts and tokens, and decides who may make credentials. */
 
 import type { Context } from 'hono';
-import { ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
-import type { Operation } from '../../../service/api/operation.ts';
-import { API } from '../../../service/api/operations.ts';
-import { accountRows, tokenRows } from '../../../service/queries/accounts.ts';
+import type { Operation } from '#service/api/operation.ts';
+import { API } from '#service/api/operations.ts';
+import { accountRows, tokenRows } from '#service/queries/accounts.ts';
+import { ruleRefusal } from '#state/fold-rules.ts';
 import { hasKey, isFromHere, KEY_ACTOR, offerKey } from '../auth/local-key.ts';
 import { requiresAuthentication } from '../auth/web-settings.ts';
 import { jsonList, problem } from '../body/responses.ts';

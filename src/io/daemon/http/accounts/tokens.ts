@@ -1,14 +1,14 @@
 /** Serves the routes with which an admin makes and revokes tokens. */
 
 import type { Context } from 'hono';
-import { TOKENS_MAX } from '../../../../commands/cluster/accounts.ts';
-import { storedScopes } from '../../../../commands/cluster/roles.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { keyHashOf } from '../../../base/lib/key-hash.ts';
-import { good } from '../../../base/lib/parsed.ts';
-import { readInstant } from '../../../service/actions/posted-fields.ts';
-import { postedTokenSchema, type CreatedToken } from '../../../service/api/people/accounts.ts';
-import { tokenRow } from '../../../service/queries/accounts.ts';
+import { keyHashOf } from '#base/lib/key-hash.ts';
+import { good } from '#base/lib/parsed.ts';
+import { TOKENS_MAX } from '#commands/cluster/accounts.ts';
+import { storedScopes } from '#commands/cluster/roles.ts';
+import { readInstant } from '#service/actions/posted-fields.ts';
+import { postedTokenSchema, type CreatedToken } from '#service/api/people/accounts.ts';
+import { tokenRow } from '#service/queries/accounts.ts';
+import { get } from '#state/store/table.ts';
 import { KEY_ACTOR } from '../auth/local-key.ts';
 import { TOKEN_PREFIX } from '../auth/stored-credentials.ts';
 import { badRequest, problem, refusalResponse } from '../body/responses.ts';

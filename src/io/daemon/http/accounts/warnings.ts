@@ -1,10 +1,10 @@
 /** Words the warnings about accounts and tokens that the status and the log of a member show. */
 
-import { FINALIZE_COMMAND, hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { DAY_MS } from '../../../base/lib/time/durations.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
-import { expiringTokens, hasAdminAccount } from '../../../service/queries/accounts.ts';
+import { DAY_MS } from '#base/lib/time/durations.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { expiringTokens, hasAdminAccount } from '#service/queries/accounts.ts';
+import { FINALIZE_COMMAND, hasRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
 import { requiresAuthentication, type WebSettings } from '../auth/web-settings.ts';
 
 /** A token gets a warning for this long before its expiry, and for this long afterwards. */

@@ -6,24 +6,18 @@
  * acknowledge until the same time of the next day.
  */
 
-import { ackTimeoutMsOf } from '../../../../projections/fold/alerting/on-call/acks.ts';
-import { keepsReturning } from '../../../../projections/fold/alerting/on-call/dips.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { existing, get } from '../../../../projections/fold/state/store/table.ts';
-import type { Ack } from '../../../../projections/fold/state/tables/on-call/acks.ts';
-import { bad } from '../../../base/lib/parsed.ts';
-import { MORNING } from '../../../base/lib/text/morning.ts';
-import {
-  DAY_MS,
-  durationText,
-  HOUR_MS,
-  MINUTE_MS,
-  SECOND_MS,
-} from '../../../base/lib/time/durations.ts';
-import { instantsOf, offsetAt } from '../../../base/lib/time/zone.ts';
-import { html, type Markup } from '../../../base/template/markup.ts';
-import type { AckTerms } from '../../../service/actions/acknowledge.ts';
-import { readInstant } from '../../../service/actions/posted-fields.ts';
+import { bad } from '#base/lib/parsed.ts';
+import { MORNING } from '#base/lib/text/morning.ts';
+import { DAY_MS, durationText, HOUR_MS, MINUTE_MS, SECOND_MS } from '#base/lib/time/durations.ts';
+import { instantsOf, offsetAt } from '#base/lib/time/zone.ts';
+import { html, type Markup } from '#base/template/markup.ts';
+import { ackTimeoutMsOf } from '#fold/alerting/on-call/acks.ts';
+import { keepsReturning } from '#fold/alerting/on-call/dips.ts';
+import type { AckTerms } from '#service/actions/acknowledge.ts';
+import { readInstant } from '#service/actions/posted-fields.ts';
+import type { State } from '#state/state.ts';
+import { existing, get } from '#state/store/table.ts';
+import type { Ack } from '#state/tables/on-call/acks.ts';
 import type { Query } from '../alertmanager/query.ts';
 import { readTerms } from '../tocsin/acks.ts';
 

@@ -1,23 +1,14 @@
 /** Renders what the page of a link says about its alerts: their texts, links, notes and acknowledgements. */
 
-import { labelValue } from '../../../../commands/labels.ts';
-import {
-  NOTES_PER_ALERT,
-  notesOf,
-} from '../../../../projections/fold/alerting/on-call/work/notes.ts';
-import type { Alert, State } from '../../../../projections/fold/state/state.ts';
-import { existing, get } from '../../../../projections/fold/state/store/table.ts';
-import type { Ack } from '../../../../projections/fold/state/tables/on-call/acks.ts';
-import type { Note } from '../../../../projections/fold/state/tables/on-call/notes.ts';
-import { logTimeOf } from '../../../../projections/fold/state/time/client-time.ts';
-import { labelsObject } from '../../../../projections/views/views.ts';
-import { isOfIntake, placeLabels } from '../../../base/lib/text/alert-places.ts';
-import { titleAmong } from '../../../base/lib/text/alert-title.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { shortened } from '../../../base/lib/text/truncate.ts';
-import { durationText, MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import { html, type Markup } from '../../../base/template/markup.ts';
-import { problemOfAlert } from '../../../service/queries/alerts/alert-details.ts';
+import { isOfIntake, placeLabels } from '#base/lib/text/alert-places.ts';
+import { titleAmong } from '#base/lib/text/alert-title.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { shortened } from '#base/lib/text/truncate.ts';
+import { durationText, MINUTE_MS } from '#base/lib/time/durations.ts';
+import { html, type Markup } from '#base/template/markup.ts';
+import { labelValue } from '#commands/labels.ts';
+import { NOTES_PER_ALERT, notesOf } from '#fold/alerting/on-call/work/notes.ts';
+import { problemOfAlert } from '#service/queries/alerts/alert-details.ts';
 import {
   ackSentence,
   firedSentence,
@@ -25,7 +16,13 @@ import {
   pageSentence,
   reassignedSentence,
   silenceSentence,
-} from '../../../service/queries/wording/sentences.ts';
+} from '#service/queries/wording/sentences.ts';
+import type { Alert, State } from '#state/state.ts';
+import { existing, get } from '#state/store/table.ts';
+import type { Ack } from '#state/tables/on-call/acks.ts';
+import type { Note } from '#state/tables/on-call/notes.ts';
+import { logTimeOf } from '#state/time/client-time.ts';
+import { labelsObject } from '#views/views.ts';
 import { readerTimeText, type ReaderClock } from './ack-form.ts';
 
 /** Older notes are folded away. A comment such as "Yours" must not hide the warning that came before it. */

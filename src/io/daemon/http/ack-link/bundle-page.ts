@@ -4,19 +4,16 @@
  * has the other actions.
  */
 
-import { labelValue, type Labels } from '../../../../commands/labels.ts';
-import {
-  tellingLabelsOf,
-  valuesText,
-} from '../../../../projections/fold/alerting/bundles/problems.ts';
-import type { Alert } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { existing } from '../../../../projections/fold/state/store/table.ts';
-import { CONTEXT_LABELS } from '../../../base/lib/text/alert-places.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { oneLine } from '../../../base/lib/text/message-words.ts';
-import { html, type Markup } from '../../../base/template/markup.ts';
-import { ackInForce } from '../../../service/queries/on-call/acks.ts';
+import { CONTEXT_LABELS } from '#base/lib/text/alert-places.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { oneLine } from '#base/lib/text/message-words.ts';
+import { html, type Markup } from '#base/template/markup.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
+import { tellingLabelsOf, valuesText } from '#fold/alerting/bundles/problems.ts';
+import { ackInForce } from '#service/queries/on-call/acks.ts';
+import type { Alert } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { existing } from '#state/store/table.ts';
 import { ALL_ALERTS, setsAmong } from '../../answers/bundle-parts.ts';
 import { summaryOf } from './alert-item.ts';
 import { newerWarning, outcomeLine, page, type PageData } from './page.ts';

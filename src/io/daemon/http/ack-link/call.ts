@@ -7,11 +7,11 @@
  */
 
 import type { Context } from 'hono';
-import { integrationOfMessage } from '../../../../projections/fold/alerting/answers/interactive.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { keyUrlOf } from '../../../base/lib/ack-links.ts';
-import { runInSlices } from '../../../base/lib/long-work.ts';
-import type { CallKeys, KeyRequest, Reply } from '../../../base/ports/answers.ts';
+import { keyUrlOf } from '#base/lib/ack-links.ts';
+import { runInSlices } from '#base/lib/long-work.ts';
+import type { CallKeys, KeyRequest, Reply } from '#base/ports/answers.ts';
+import { integrationOfMessage } from '#fold/alerting/answers/interactive.ts';
+import { get } from '#state/store/table.ts';
 import { addresseeOf, HAS_LEFT_TEXT } from '../../answers/addressee.ts';
 import { answerKey, recordAnswer, takeAnswer, TOKEN_REPLIES } from '../../answers/answer.ts';
 import { verifyToken } from '../../answers/verify.ts';

@@ -7,30 +7,27 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { Labels } from '../../../../commands/labels.ts';
-import { ACK_COMMENT_MAX } from '../../../../commands/on-call/acks.ts';
-import { matchingSilences } from '../../../../projections/decisions/suppressors/silence.ts';
-import { silenceStatus } from '../../../../projections/fold/alerting/muting/silences.ts';
-import { DIP_MS_MAX } from '../../../../projections/fold/alerting/on-call/dips.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import {
-  sortInterruptibly,
-  type Interruptible,
-} from '../../../../projections/fold/state/store/interruptible.ts';
-import { existing } from '../../../../projections/fold/state/store/table.ts';
-import type { Ack } from '../../../../projections/fold/state/tables/on-call/acks.ts';
-import { logTimeOf } from '../../../../projections/fold/state/time/client-time.ts';
-import { byAlertLabels } from '../../../../projections/views/alert-order.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { severityBeforeRise } from '../../../base/lib/text/intake-text.ts';
-import { listText } from '../../../base/lib/text/message-words.ts';
-import { durationText, MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import { html, Markup } from '../../../base/template/markup.ts';
-import { canClose } from '../../../service/queries/alerts/closing.ts';
-import { ackInForce } from '../../../service/queries/on-call/acks.ts';
-import type { NextSteps } from '../../../service/queries/on-call/next-steps.ts';
-import { ackSentence } from '../../../service/queries/wording/sentences.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { severityBeforeRise } from '#base/lib/text/intake-text.ts';
+import { listText } from '#base/lib/text/message-words.ts';
+import { durationText, MINUTE_MS } from '#base/lib/time/durations.ts';
+import { html, Markup } from '#base/template/markup.ts';
+import type { Labels } from '#commands/labels.ts';
+import { ACK_COMMENT_MAX } from '#commands/on-call/acks.ts';
+import { matchingSilences } from '#decisions/suppressors/silence.ts';
+import { silenceStatus } from '#fold/alerting/muting/silences.ts';
+import { DIP_MS_MAX } from '#fold/alerting/on-call/dips.ts';
+import { canClose } from '#service/queries/alerts/closing.ts';
+import { ackInForce } from '#service/queries/on-call/acks.ts';
+import type { NextSteps } from '#service/queries/on-call/next-steps.ts';
+import { ackSentence } from '#service/queries/wording/sentences.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import { existing } from '#state/store/table.ts';
+import type { Ack } from '#state/tables/on-call/acks.ts';
+import { logTimeOf } from '#state/time/client-time.ts';
+import { byAlertLabels } from '#views/alert-order.ts';
 import type { Coverage } from '../../answers/coverage.ts';
 import { endingText, HELD_RETURN, reassignedText } from '../../answers/wording.ts';
 import { ackFields, chosenEnd, readerTimeText, type ReaderClock } from './ack-form.ts';

@@ -4,10 +4,10 @@
  */
 
 import type { Context } from 'hono';
-import type { Actor } from '../../../../commands/actor.ts';
-import { oneLine } from '../../../base/lib/text/message-words.ts';
-import { hasScope } from '../../../base/ports/principal.ts';
-import { html, type Markup } from '../../../base/template/markup.ts';
+import { oneLine } from '#base/lib/text/message-words.ts';
+import { hasScope } from '#base/ports/principal.ts';
+import { html, type Markup } from '#base/template/markup.ts';
+import type { Actor } from '#commands/actor.ts';
 import type { Access } from '../auth/auth.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';

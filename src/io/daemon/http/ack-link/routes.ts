@@ -7,16 +7,16 @@
 
 import { Hono, type Context } from 'hono';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
-import { ACK_COMMENT_MAX } from '../../../../commands/on-call/acks.ts';
-import { hasPerson } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import { notesOf } from '../../../../projections/fold/alerting/on-call/work/notes.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import type { AckLink } from '../../../base/lib/ack-links.ts';
-import { readerZone } from '../../../base/lib/text/reader-time.ts';
-import { nextSteps } from '../../../service/queries/on-call/next-steps.ts';
+import type { AckLink } from '#base/lib/ack-links.ts';
+import { readerZone } from '#base/lib/text/reader-time.ts';
+import { ACK_COMMENT_MAX } from '#commands/on-call/acks.ts';
+import { hasPerson } from '#fold/alerting/on-call/directory.ts';
+import { notesOf } from '#fold/alerting/on-call/work/notes.ts';
+import { nextSteps } from '#service/queries/on-call/next-steps.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 import { addresseeOf, HAS_LEFT_TEXT, notificationOf } from '../../answers/addressee.ts';
 import { takeAnswer, type Answer } from '../../answers/answer.ts';
 import { ALL_ALERTS, isBundleLink } from '../../answers/bundle-parts.ts';

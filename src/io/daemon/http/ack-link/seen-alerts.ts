@@ -3,9 +3,9 @@
  * as when a severity rises, and a button must not answer for an alert that the person has not seen.
  */
 
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { html, type Markup } from '../../../base/template/markup.ts';
+import { html, type Markup } from '#base/template/markup.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import type { Coverage } from '../../answers/coverage.ts';
 
 /** A page with more alerts than this has no such field, and its buttons answer like the button of a push message. */

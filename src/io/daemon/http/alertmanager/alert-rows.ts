@@ -5,25 +5,21 @@
  * shows one state at one time. Arrays are never null.
  */
 
-import { labelValue } from '../../../../commands/labels.ts';
-import { causesByField } from '../../../../commands/notifications/causes.ts';
-import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import type { Alert, Group, State } from '../../../../projections/fold/state/state.ts';
-import {
-  firstOf,
-  sortInterruptibly,
-  type Interruptible,
-} from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries, existing, get, pagesOf } from '../../../../projections/fold/state/store/table.ts';
-import { hasTemplates } from '../../../../projections/fold/state/tables/alerts.ts';
-import { byAlertLabels, byLabelSet } from '../../../../projections/views/alert-order.ts';
-import { isFiring, textsOf } from '../../../../projections/views/views.ts';
-import { alertLink } from '../../../base/lib/alert-link.ts';
-import { alertmanagerTime } from '../../../base/lib/time/alertmanager-times.ts';
-import { alertTexts } from '../../../base/template/alert-texts.ts';
-import { SEVERITY_RANKS, severityOf } from '../../../service/api/severity.ts';
-import { policiesOf, teamsOfAlert } from '../../../service/queries/alerts/alert-teams.ts';
+import { alertLink } from '#base/lib/alert-link.ts';
+import { alertmanagerTime } from '#base/lib/time/alertmanager-times.ts';
+import { alertTexts } from '#base/template/alert-texts.ts';
+import { labelValue } from '#commands/labels.ts';
+import { causesByField } from '#commands/notifications/causes.ts';
+import { Suppressions } from '#decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
+import { SEVERITY_RANKS, severityOf } from '#service/api/severity.ts';
+import { policiesOf, teamsOfAlert } from '#service/queries/alerts/alert-teams.ts';
+import type { Alert, Group, State } from '#state/state.ts';
+import { firstOf, sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import { entries, existing, get, pagesOf } from '#state/store/table.ts';
+import { hasTemplates } from '#state/tables/alerts.ts';
+import { byAlertLabels, byLabelSet } from '#views/alert-order.ts';
+import { isFiring, textsOf } from '#views/views.ts';
 import { labelsJson, textJson, textsJson } from '../body/json-text.ts';
 import { ByFingerprint } from './by-fingerprint.ts';
 import { stateOf, type AlertQuery, type AlertStatus } from './query.ts';

@@ -5,7 +5,7 @@
  * Every request for a list creates an instance, so it stores only strings and no object per alert.
  */
 
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 
 /** Up to this many fingerprints are sorted as one list, which takes less than a millisecond. */
 const AT_ONCE_MAX = 1_024;

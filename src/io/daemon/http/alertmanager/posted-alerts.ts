@@ -5,10 +5,10 @@
  * them in, because only the fold knows the time of the log entry (docs/internals/adr/0002).
  */
 
-import type { PushAlerts, PushedAlert } from '../../../../commands/input/alerts.ts';
-import { textLengthOf } from '../../../../commands/labels.ts';
-import { END_AHEAD_MS } from '../../../../projections/fold/alerting/alerts/pushed-ends.ts';
-import { readTime, storedTime } from '../../../base/lib/time/alertmanager-times.ts';
+import { readTime, storedTime } from '#base/lib/time/alertmanager-times.ts';
+import type { PushAlerts, PushedAlert } from '#commands/input/alerts.ts';
+import { textLengthOf } from '#commands/labels.ts';
+import { END_AHEAD_MS } from '#fold/alerting/alerts/pushed-ends.ts';
 import { Oversized } from '../body/json-slices.ts';
 import { Problems } from '../body/responses.ts';
 import { HTTP_LIMITS } from '../limits.ts';

@@ -5,8 +5,8 @@
  * U+FFFD.
  */
 
-import { LIMITS } from '../../../../commands/limits.ts';
-import { cutText } from '../../../base/lib/text/cut-labels.ts';
+import { cutText } from '#base/lib/text/cut-labels.ts';
+import { LIMITS } from '#commands/limits.ts';
 import type { Query } from './query.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;

@@ -6,14 +6,14 @@
  * harmless, because names are never used as object keys.
  */
 
+import { cutName, cutText, fewerPairs, valueLengthFor } from '#base/lib/text/cut-labels.ts';
 import {
   annotationsFromList,
   labelsFromList,
   textLengthOf,
   type Labels,
-} from '../../../../commands/labels.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import { cutName, cutText, fewerPairs, valueLengthFor } from '../../../base/lib/text/cut-labels.ts';
+} from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
 import { HTTP_LIMITS, type LimitName } from '../limits.ts';
 import { nameFault } from './names.ts';
 import { wellFormed } from './posted-fields.ts';

@@ -1,13 +1,13 @@
 /** Converts the JSON of `POST /api/v2/silences` to a command, and validates it as Alertmanager does. */
 
-import { LIMITS } from '../../../../commands/limits.ts';
-import type { Matcher } from '../../../../commands/matchers.ts';
-import type { SetSilence } from '../../../../commands/notifications/silences.ts';
-import { matches } from '../../../../projections/fold/state/match/matching.ts';
-import { listFault, regexpFault } from '../../../../projections/fold/state/match/regexps.ts';
-import { bad, good } from '../../../base/lib/parsed.ts';
-import { cutMatcher } from '../../../base/lib/text/cut-labels.ts';
-import { readTime, storedTime } from '../../../base/lib/time/alertmanager-times.ts';
+import { bad, good } from '#base/lib/parsed.ts';
+import { cutMatcher } from '#base/lib/text/cut-labels.ts';
+import { readTime, storedTime } from '#base/lib/time/alertmanager-times.ts';
+import { LIMITS } from '#commands/limits.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import type { SetSilence } from '#commands/notifications/silences.ts';
+import { matches } from '#state/match/matching.ts';
+import { listFault, regexpFault } from '#state/match/regexps.ts';
 import { nameFault } from './names.ts';
 import { fieldNames, fieldsOf, textOf, type Fields } from './posted-fields.ts';
 import { readAnnotations, type LabelRules } from './posted-labels.ts';

@@ -7,20 +7,15 @@
  */
 
 import type { Context } from 'hono';
-import type { Receiver } from '../../../../commands/config/config.ts';
-import { withLabel, type Labels } from '../../../../commands/labels.ts';
-import type { Matcher } from '../../../../commands/matchers.ts';
-import type { Cause, CauseKind } from '../../../../commands/notifications/causes.ts';
-import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
-import {
-  compileRegexp,
-  regexpFault,
-  isOverLimit,
-  listFault,
-} from '../../../../projections/fold/state/match/regexps.ts';
-import { routingOf } from '../../../../projections/fold/state/match/routing.ts';
-import { bad, good } from '../../../base/lib/parsed.ts';
-import { cutMatcher } from '../../../base/lib/text/cut-labels.ts';
+import { bad, good } from '#base/lib/parsed.ts';
+import { cutMatcher } from '#base/lib/text/cut-labels.ts';
+import type { Receiver } from '#commands/config/config.ts';
+import { withLabel, type Labels } from '#commands/labels.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import type { Cause, CauseKind } from '#commands/notifications/causes.ts';
+import { matchesAll } from '#state/match/matching.ts';
+import { compileRegexp, regexpFault, isOverLimit, listFault } from '#state/match/regexps.ts';
+import { routingOf } from '#state/match/routing.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import { QueryText } from './query-text.ts';

@@ -7,22 +7,19 @@
  */
 
 import { Hono, type Context } from 'hono';
-import type { Command } from '../../../../commands/command.ts';
-import { withoutPeople, type Receiver } from '../../../../commands/config/config.ts';
-import { withoutReturned } from '../../../../commands/input/senders.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import { isPushedEnd } from '../../../../projections/fold/alerting/alerts/pushed-ends.ts';
-import {
-  EXPIRED_KEEP_MS,
-  silenceStatus,
-} from '../../../../projections/fold/alerting/muting/silences.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { labelsObject } from '../../../../projections/views/views.ts';
-import { proposeInTurn } from '../../../base/lib/proposals.ts';
-import { alertmanagerTime } from '../../../base/lib/time/alertmanager-times.ts';
-import type { ClusterStatusAnswer, SilenceIdAnswer } from '../../../service/api/alertmanager.ts';
-import { silenceWarnings } from '../../../service/queries/shards/shard-writes.ts';
+import { proposeInTurn } from '#base/lib/proposals.ts';
+import { alertmanagerTime } from '#base/lib/time/alertmanager-times.ts';
+import type { Command } from '#commands/command.ts';
+import { withoutPeople, type Receiver } from '#commands/config/config.ts';
+import { withoutReturned } from '#commands/input/senders.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { isPushedEnd } from '#fold/alerting/alerts/pushed-ends.ts';
+import { EXPIRED_KEEP_MS, silenceStatus } from '#fold/alerting/muting/silences.ts';
+import type { ClusterStatusAnswer, SilenceIdAnswer } from '#service/api/alertmanager.ts';
+import { silenceWarnings } from '#service/queries/shards/shard-writes.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { get } from '#state/store/table.ts';
+import { labelsObject } from '#views/views.ts';
 import { cors, sameSiteChanges } from '../auth/origins.ts';
 import { jsonBody, listBody, refusedBody, requireMemory } from '../body/request-body.ts';
 import { jsonList, noStore, onlyMethods, problem, refusalResponse } from '../body/responses.ts';

@@ -1,19 +1,13 @@
 /** Lists silences in the format of API v2, in the same order as Alertmanager. */
 
-import type { Matcher } from '../../../../commands/matchers.ts';
-import {
-  silenceStatus,
-  type SilenceStatus,
-} from '../../../../projections/fold/alerting/muting/silences.ts';
-import type { Silence, State } from '../../../../projections/fold/state/state.ts';
-import {
-  sortInterruptibly,
-  type Interruptible,
-} from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries } from '../../../../projections/fold/state/store/table.ts';
-import { labelsObject } from '../../../../projections/views/views.ts';
-import { alertmanagerTime } from '../../../base/lib/time/alertmanager-times.ts';
-import type { SilenceAnswer } from '../../../service/api/alertmanager.ts';
+import { alertmanagerTime } from '#base/lib/time/alertmanager-times.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { silenceStatus, type SilenceStatus } from '#fold/alerting/muting/silences.ts';
+import type { SilenceAnswer } from '#service/api/alertmanager.ts';
+import type { Silence, State } from '#state/state.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import { entries } from '#state/store/table.ts';
+import { labelsObject } from '#views/views.ts';
 
 export interface SilenceQuery {
   /** Selects silences that contain every one of these matchers exactly. */

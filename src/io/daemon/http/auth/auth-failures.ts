@@ -5,7 +5,7 @@
  * remembered addresses is bounded.
  */
 
-import type { Clock } from '../../../base/ports/system.ts';
+import type { Clock } from '#base/ports/system.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { networkOf } from '../server/client-address.ts';
 

@@ -9,13 +9,13 @@
 
 import type { Context, MiddlewareHandler } from 'hono';
 import { matchedRoutes } from 'hono/route';
-import { actorOf, actorText } from '../../../../commands/actor.ts';
-import { ROLES, SCOPES_OF_ROLE } from '../../../../commands/cluster/roles.ts';
-import { isOfAccount } from '../../../../projections/fold/state/tables/accounts.ts';
-import { keyHashOf } from '../../../base/lib/key-hash.ts';
-import { LogLimiter } from '../../../base/lib/log-limiter.ts';
-import { hasScope } from '../../../base/ports/principal.ts';
-import type { Grant } from '../../../base/ports/sign-in.ts';
+import { keyHashOf } from '#base/lib/key-hash.ts';
+import { LogLimiter } from '#base/lib/log-limiter.ts';
+import { hasScope } from '#base/ports/principal.ts';
+import type { Grant } from '#base/ports/sign-in.ts';
+import { actorOf, actorText } from '#commands/actor.ts';
+import { ROLES, SCOPES_OF_ROLE } from '#commands/cluster/roles.ts';
+import { isOfAccount } from '#state/tables/accounts.ts';
 import { problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { HOSTED_GRAPHITE_API } from '../hosted-graphite/scopes.ts';

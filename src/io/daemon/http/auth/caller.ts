@@ -1,7 +1,7 @@
 /** Declares the result of checking the credentials of a request. */
 
-import type { Actor } from '../../../../commands/actor.ts';
-import type { Scope } from '../../../base/ports/sign-in.ts';
+import type { Scope } from '#base/ports/sign-in.ts';
+import type { Actor } from '#commands/actor.ts';
 import type { RefusedProposal } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 

@@ -3,13 +3,13 @@
 import { timingSafeEqual } from 'node:crypto';
 import { pathToFileURL } from 'node:url';
 import type { Context } from 'hono';
-import { actorOf } from '../../../../commands/actor.ts';
-import { KEY_PROOF_HEADER, keyProof } from '../../../base/lib/net/key-proof.ts';
+import { KEY_PROOF_HEADER, keyProof } from '#base/lib/net/key-proof.ts';
+import { actorOf } from '#commands/actor.ts';
 import {
   BACKUP_KEY_FILE,
   BACKUP_KEY_FILE_HEADER,
   BACKUP_KEY_HEADER,
-} from '../../../service/api/backup-key.ts';
+} from '#service/api/backup-key.ts';
 import type { HttpEnv } from '../env.ts';
 import type { BackupKey } from '../modules.ts';
 

@@ -5,10 +5,10 @@
  * The state can only close a port. A member that has the flag is closed whatever its state says, even with an empty disk.
  */
 
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Clock } from '../../../base/ports/system.ts';
-import type { Trouble } from '../../../base/ports/troubles.ts';
-import { hasAdminAccount } from '../../../service/queries/accounts.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { Trouble } from '#base/ports/troubles.ts';
+import { hasAdminAccount } from '#service/queries/accounts.ts';
+import type { State } from '#state/state.ts';
 import { requiresAuthentication, type WebSettings } from './web-settings.ts';
 
 /** The closed form of each member's settings. It stays the same object, because callers detect a reload by identity. */

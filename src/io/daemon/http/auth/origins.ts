@@ -13,7 +13,7 @@
 import { isIP } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { Context, MiddlewareHandler } from 'hono';
-import { compileRegexp } from '../../../../projections/fold/state/match/regexps.ts';
+import { compileRegexp } from '#state/match/regexps.ts';
 import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { intakeRootOf } from '../intakes/paths.ts';

@@ -6,10 +6,10 @@
  * but its IP address.
  */
 
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import { HOUR_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import type { Clock } from '../../../base/ports/system.ts';
-import type { Trouble } from '../../../base/ports/troubles.ts';
+import { HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { Trouble } from '#base/ports/troubles.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 
 /** Beyond this number of senders, the sender whose last refusal is the oldest is forgotten. */
 const SENDERS_MAX = 100;

@@ -1,16 +1,12 @@
 /** Checks the passwords of accounts and the tokens of the API against the present state of this member. */
 
 import { createHmac } from 'node:crypto';
-import { actorOf } from '../../../../commands/actor.ts';
-import { SCOPES_OF_ROLE, scopesOfStored } from '../../../../commands/cluster/roles.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import {
-  issuerOf,
-  type Credential,
-  type Token,
-} from '../../../../projections/fold/state/tables/accounts.ts';
-import type { Scope } from '../../../base/ports/sign-in.ts';
-import { hasExpired, personSigningIn, tokenWithHash } from '../../../service/queries/accounts.ts';
+import type { Scope } from '#base/ports/sign-in.ts';
+import { actorOf } from '#commands/actor.ts';
+import { SCOPES_OF_ROLE, scopesOfStored } from '#commands/cluster/roles.ts';
+import { hasExpired, personSigningIn, tokenWithHash } from '#service/queries/accounts.ts';
+import { get } from '#state/store/table.ts';
+import { issuerOf, type Credential, type Token } from '#state/tables/accounts.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
 import type { User } from '../sign-in/users.ts';
 import type { FailureLimit } from './auth-failures.ts';

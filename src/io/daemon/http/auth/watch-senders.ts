@@ -2,11 +2,11 @@
 
 import type { Context, MiddlewareHandler } from 'hono';
 import { matchedRoutes } from 'hono/route';
-import { heartbeatsOf } from '../../../../projections/fold/sources/heartbeats/definitions.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { NodeHandle } from '../../../base/ports/node.ts';
-import { TOCSIN_API } from '../../../service/api/operation.ts';
-import { API } from '../../../service/api/operations.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import { heartbeatsOf } from '#fold/sources/heartbeats/definitions.ts';
+import { TOCSIN_API } from '#service/api/operation.ts';
+import { API } from '#service/api/operations.ts';
+import type { State } from '#state/state.ts';
 import type { HttpEnv } from '../env.ts';
 import { HOSTED_GRAPHITE_API, HOSTED_GRAPHITE_ROUTES } from '../hosted-graphite/scopes.ts';
 import { intakeRootOf } from '../intakes/paths.ts';

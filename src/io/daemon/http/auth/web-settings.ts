@@ -4,12 +4,7 @@
  */
 
 import type { SecureContextOptions } from 'node:tls';
-import type {
-  OidcSettings,
-  PasswordUser,
-  ProxyAuthSettings,
-  Scope,
-} from '../../../base/ports/sign-in.ts';
+import type { OidcSettings, PasswordUser, ProxyAuthSettings, Scope } from '#base/ports/sign-in.ts';
 
 export type { Scope };
 

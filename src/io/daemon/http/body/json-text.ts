@@ -5,7 +5,7 @@
  * The output is the same as from `JSON.stringify`.
  */
 
-import type { Labels } from '../../../../commands/labels.ts';
+import type { Labels } from '#commands/labels.ts';
 
 /** Matches the characters that `JSON.stringify` may escape: quotes, backslashes, control characters and surrogates. */
 // oxlint-disable-next-line no-control-regex

@@ -10,9 +10,9 @@
 import { pipeline, type Readable } from 'node:stream';
 import { createUnzip } from 'node:zlib';
 import type { Context } from 'hono';
-import { jsonProblem } from '../../../base/lib/text/json-syntax.ts';
-import { toUtf8, utf8Problem, type TextProblem } from '../../../base/lib/text/text.ts';
-import type { NodeHandle } from '../../../base/ports/node.ts';
+import { jsonProblem } from '#base/lib/text/json-syntax.ts';
+import { toUtf8, utf8Problem, type TextProblem } from '#base/lib/text/text.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import type { Holding } from '../server/request-work.ts';

@@ -9,16 +9,12 @@
 import { ReadableStream } from 'node:stream/web';
 import type { Context, Hono, MiddlewareHandler } from 'hono';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
-import type { Parsed } from '../../../base/lib/parsed.ts';
-import { worded } from '../../../base/lib/text/form-messages.ts';
-import type { DefinitionsChanged } from '../../../base/ports/definitions.ts';
-import type { Proposed } from '../../../base/ports/ingest.ts';
-import type { Refusal } from '../../../service/actions/action.ts';
-import {
-  PROBLEM_JSON,
-  problemPartsSchema,
-  type ProblemParts,
-} from '../../../service/api/problems.ts';
+import type { Parsed } from '#base/lib/parsed.ts';
+import { worded } from '#base/lib/text/form-messages.ts';
+import type { DefinitionsChanged } from '#base/ports/definitions.ts';
+import type { Proposed } from '#base/ports/ingest.ts';
+import type { Refusal } from '#service/actions/action.ts';
+import { PROBLEM_JSON, problemPartsSchema, type ProblemParts } from '#service/api/problems.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { pieceOfWork, type RequestWork } from '../server/request-work.ts';

@@ -7,16 +7,13 @@
  * The monitors have no URL and use the configured `graphite_url`, so a request cannot choose where a node connects.
  */
 
-import { labelsFrom } from '../../../../commands/labels.ts';
-import {
-  ID_ANNOTATION,
-  literal,
-} from '../../../../projections/fold/sources/conditions/composites.ts';
-import { nameInPart, PART_ESCAPES } from '../../../../projections/fold/state/match/one-part.ts';
-import { configOf, routesOf, routingOf } from '../../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { durationText, MINUTE_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { durationText, MINUTE_MS, SECOND_MS } from '#base/lib/time/durations.ts';
+import { labelsFrom } from '#commands/labels.ts';
+import { ID_ANNOTATION, literal } from '#fold/sources/conditions/composites.ts';
+import { nameInPart, PART_ESCAPES } from '#state/match/one-part.ts';
+import { configOf, routesOf, routingOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
 import {
   criteriaOf,
   type AlertFields,

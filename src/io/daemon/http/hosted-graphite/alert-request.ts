@@ -3,16 +3,9 @@
  * stored.
  */
 
-import { LIMITS } from '../../../../commands/limits.ts';
-import {
-  Mistake,
-  parseExpression,
-} from '../../../../projections/fold/sources/conditions/expression.ts';
-import {
-  EXPANSION_HINT,
-  expansionFault,
-  parseGlob,
-} from '../../../../projections/fold/state/match/glob.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { Mistake, parseExpression } from '#fold/sources/conditions/expression.ts';
+import { EXPANSION_HINT, expansionFault, parseGlob } from '#state/match/glob.ts';
 import {
   choiceOf,
   formOf,

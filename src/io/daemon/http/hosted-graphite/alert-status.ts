@@ -1,22 +1,13 @@
 /** Computes the status of alerts for the Hosted Graphite API: which are triggered, and by which metrics. */
 
-import {
-  alertCounts,
-  checksByName,
-  seriesCounts,
-} from '../../../../projections/fold/sources/conditions/check-census.ts';
-import {
-  NEVER,
-  READ_AT,
-  READING,
-  type Samples,
-} from '../../../../projections/fold/sources/windows/samples.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
-import { listeningTime } from '../../../../projections/fold/state/time/gaps.ts';
-import { unknownChecks } from '../../../../projections/views/census/unknown.ts';
-import { instancesOf, type InstanceView } from '../../../../projections/views/conditions/views.ts';
+import { alertCounts, checksByName, seriesCounts } from '#fold/sources/conditions/check-census.ts';
+import { NEVER, READ_AT, READING, type Samples } from '#fold/sources/windows/samples.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import { listeningTime } from '#state/time/gaps.ts';
+import { unknownChecks } from '#views/census/unknown.ts';
+import { instancesOf, type InstanceView } from '#views/conditions/views.ts';
 import { inputsOf, metricName, spanMs, type Input } from './alert-definitions.ts';
 import type { Alert } from './alert-request.ts';
 

@@ -1,13 +1,13 @@
 /** Serves `/alerts` of the Hosted Graphite API: creating, searching, updating and deleting alerts. */
 
 import type { Context, Hono } from 'hono';
-import { definitionKey } from '../../../../commands/config/definitions.ts';
-import { teamOf } from '../../../../projections/fold/admin/definitions/teams.ts';
-import { checksByName } from '../../../../projections/fold/sources/conditions/check-census.ts';
-import { configOf } from '../../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import type { WantedChange } from '../../../base/ports/definitions.ts';
+import type { WantedChange } from '#base/ports/definitions.ts';
+import { definitionKey } from '#commands/config/definitions.ts';
+import { teamOf } from '#fold/admin/definitions/teams.ts';
+import { checksByName } from '#fold/sources/conditions/check-census.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import { forbidden } from '../tocsin/identity.ts';

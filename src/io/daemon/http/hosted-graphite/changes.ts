@@ -4,11 +4,11 @@
  */
 
 import type { Context } from 'hono';
-import { definitionKey } from '../../../../commands/config/definitions.ts';
-import { keysOfUse } from '../../../../projections/fold/admin/definitions/references.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { entries } from '../../../../projections/fold/state/store/table.ts';
-import type { WantedChange } from '../../../base/ports/definitions.ts';
+import type { WantedChange } from '#base/ports/definitions.ts';
+import { definitionKey } from '#commands/config/definitions.ts';
+import { keysOfUse } from '#fold/admin/definitions/references.ts';
+import type { State } from '#state/state.ts';
+import { entries } from '#state/store/table.ts';
 import { problem, refusedChange } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';

@@ -6,10 +6,10 @@
  */
 
 import type { Context, Hono } from 'hono';
-import { LIMITS } from '../../../../commands/limits.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { MESSAGE_TEXT, WEBHOOK_PAYLOAD } from '../../../base/lib/channel-texts.ts';
-import type { WantedChange } from '../../../base/ports/definitions.ts';
+import { MESSAGE_TEXT, WEBHOOK_PAYLOAD } from '#base/lib/channel-texts.ts';
+import type { WantedChange } from '#base/ports/definitions.ts';
+import { LIMITS } from '#commands/limits.ts';
+import type { State } from '#state/state.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import { commit, createdResponse, renamedInUsers } from './changes.ts';

@@ -4,8 +4,8 @@
  */
 
 import type { Context } from 'hono';
-import { editDistance, EDITED_LENGTH_MAX } from '../../../base/lib/text/edit-distance.ts';
-import { MINUTE_MS, YEAR_MS } from '../../../base/lib/time/durations.ts';
+import { editDistance, EDITED_LENGTH_MAX } from '#base/lib/text/edit-distance.ts';
+import { MINUTE_MS, YEAR_MS } from '#base/lib/time/durations.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
 import type { HttpEnv } from '../env.ts';
 

@@ -5,9 +5,9 @@
  */
 
 import type { Context } from 'hono';
-import { ID_ANNOTATION } from '../../../../projections/fold/sources/conditions/composites.ts';
-import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
-import { DAY_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
+import { quoteMeta } from '#base/lib/text/quote-meta.ts';
+import { DAY_MS, SECOND_MS } from '#base/lib/time/durations.ts';
+import { ID_ANNOTATION } from '#fold/sources/conditions/composites.ts';
 import { jsonText, problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';

@@ -6,16 +6,13 @@
  * `team`: this API does not show it, and keeps it in every change.
  */
 
-import { definitionKey, type DefinitionKind } from '../../../../commands/config/definitions.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import {
-  runToCompletion,
-  type Interruptible,
-} from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
-import type { DefinitionRow } from '../../../../projections/fold/state/tables/definitions.ts';
-import { keyHashOf } from '../../../base/lib/key-hash.ts';
-import type { WantedChange } from '../../../base/ports/definitions.ts';
+import { keyHashOf } from '#base/lib/key-hash.ts';
+import type { WantedChange } from '#base/ports/definitions.ts';
+import { definitionKey, type DefinitionKind } from '#commands/config/definitions.ts';
+import type { State } from '#state/state.ts';
+import { runToCompletion, type Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
+import type { DefinitionRow } from '#state/tables/definitions.ts';
 import { Refusal } from './form.ts';
 
 export interface Item<Request = unknown> {

@@ -1,7 +1,7 @@
 /** Filters and paginates the lists of the Hosted Graphite API. */
 
 import type { Context } from 'hono';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 import type { HttpEnv } from '../env.ts';
 import { invalid } from './form.ts';
 import type { Item } from './items.ts';

@@ -3,9 +3,9 @@
  * optional data view such as `:max`.
  */
 
-import { normalizeDots } from '../../../../commands/input/series-path.ts';
-import { globProblem } from '../../../../projections/fold/state/match/glob.ts';
-import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { normalizeDots } from '#commands/input/series-path.ts';
+import { globProblem } from '#state/match/glob.ts';
 
 export interface Metric {
   /** The series pattern, or null for a query with functions, which only Graphite can evaluate. */

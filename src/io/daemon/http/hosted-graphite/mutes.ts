@@ -4,19 +4,19 @@
  */
 
 import type { Context, Hono } from 'hono';
-import { actorText } from '../../../../commands/actor.ts';
-import type { Command } from '../../../../commands/command.ts';
-import { definitionKey, DEFINITIONS_MAX } from '../../../../commands/config/definitions.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import { intervalHolds } from '../../../../projections/fold/alerting/muting/muting.ts';
-import { silenceStatus } from '../../../../projections/fold/alerting/muting/silences.ts';
-import type { Silence, State } from '../../../../projections/fold/state/state.ts';
-import { addToList } from '../../../../projections/fold/state/store/collections.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
-import { clientTimeOf } from '../../../../projections/fold/state/time/client-time.ts';
-import { MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import { silenceWarnings } from '../../../service/queries/shards/shard-writes.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
+import { actorText } from '#commands/actor.ts';
+import type { Command } from '#commands/command.ts';
+import { definitionKey, DEFINITIONS_MAX } from '#commands/config/definitions.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { intervalHolds } from '#fold/alerting/muting/muting.ts';
+import { silenceStatus } from '#fold/alerting/muting/silences.ts';
+import { silenceWarnings } from '#service/queries/shards/shard-writes.ts';
+import type { Silence, State } from '#state/state.ts';
+import { addToList } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
+import { clientTimeOf } from '#state/time/client-time.ts';
 import { refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, localTimeOf, logTimeNow, type HttpModules } from '../modules.ts';

@@ -4,10 +4,10 @@
  */
 
 import type { Context, Hono } from 'hono';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import { WEEKDAYS } from '../../../base/lib/time/weekdays.ts';
-import type { WantedChange } from '../../../base/ports/definitions.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import { WEEKDAYS } from '#base/lib/time/weekdays.ts';
+import type { WantedChange } from '#base/ports/definitions.ts';
+import type { State } from '#state/state.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
 import { ALERTS, schedulesOf } from './alert-request.ts';

@@ -1,10 +1,10 @@
 /** Finds the alert that an action of Opsgenie's API means, if a proxy has merged the slashes of the alias in the path. */
 
-import { openAlertKey } from '../../../../projections/fold/state/config/intakes.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get, pagesOf } from '../../../../projections/fold/state/store/table.ts';
-import type { NodeHandle } from '../../../base/ports/node.ts';
-import type { OpsgenieAction } from '../../../connectors/intakes/opsgenie.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { OpsgenieAction } from '#connectors/intakes/opsgenie.ts';
+import { openAlertKey } from '#state/config/intakes.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get, pagesOf } from '#state/store/table.ts';
 import type { RequestWork } from '../server/request-work.ts';
 import { withMergedSlashes, type ActionInPath } from './paths.ts';
 

@@ -1,10 +1,10 @@
 /** Receives and parses the body of a request to an intake, within the memory that the server has for bodies. */
 
 import type { Context } from 'hono';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { jsonProblem } from '../../../base/lib/text/json-syntax.ts';
-import type { NodeHandle } from '../../../base/ports/node.ts';
-import { readBody } from '../../../connectors/intakes/body.ts';
+import { jsonProblem } from '#base/lib/text/json-syntax.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import { readBody } from '#connectors/intakes/body.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import { bytesBody } from '../body/request-body.ts';
 import type { Failure } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';

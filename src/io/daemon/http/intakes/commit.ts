@@ -1,11 +1,11 @@
 /** Commits the events of one request, in as many commands as their size needs. */
 
-import type { Intake, IntakeEvent, IntakeRequest } from '../../../../commands/input/intakes.ts';
-import { intakesOf, intakeWithKey } from '../../../../projections/fold/state/config/intakes.ts';
-import { proposeInTurn } from '../../../base/lib/proposals.ts';
-import type { NodeHandle } from '../../../base/ports/node.ts';
-import { lengthOfEvent } from '../../../connectors/intakes/event.ts';
-import type { Translation } from '../../../connectors/intakes/translate.ts';
+import { proposeInTurn } from '#base/lib/proposals.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { Intake, IntakeEvent, IntakeRequest } from '#commands/input/intakes.ts';
+import { lengthOfEvent } from '#connectors/intakes/event.ts';
+import type { Translation } from '#connectors/intakes/translate.ts';
+import { intakesOf, intakeWithKey } from '#state/config/intakes.ts';
 import { failureOfProposal, type Failure } from '../body/responses.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 

@@ -1,12 +1,12 @@
 /** Finds the key of a request, and the intake that has this key. */
 
 import type { Context } from 'hono';
-import type { Intake } from '../../../../commands/input/intakes.ts';
-import { intakeWithKey } from '../../../../projections/fold/state/config/intakes.ts';
-import { keyHashOf } from '../../../base/lib/key-hash.ts';
-import type { NodeHandle } from '../../../base/ports/node.ts';
-import { fieldsOf, firstText } from '../../../connectors/intakes/draft.ts';
-import type { IntakeRoute } from '../../../connectors/intakes/translate.ts';
+import { keyHashOf } from '#base/lib/key-hash.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { Intake } from '#commands/input/intakes.ts';
+import { fieldsOf, firstText } from '#connectors/intakes/draft.ts';
+import type { IntakeRoute } from '#connectors/intakes/translate.ts';
+import { intakeWithKey } from '#state/config/intakes.ts';
 import { schemeAndCredentials } from '../auth/authorization.ts';
 import { failureOfProposal, type Failure } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';

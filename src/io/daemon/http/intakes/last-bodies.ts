@@ -3,11 +3,11 @@
  * are only in the memory of this member, and never contain the intake's key or the credentials of a URL.
  */
 
-import type { Intake } from '../../../../commands/input/intakes.ts';
-import { withoutKey } from '../../../connectors/intakes/hidden-key.ts';
-import { jsonText } from '../../../connectors/intakes/json.ts';
-import type { IntakeRoute } from '../../../connectors/intakes/translate.ts';
-import { withoutUrlCredentials } from '../../../connectors/intakes/url-credentials.ts';
+import type { Intake } from '#commands/input/intakes.ts';
+import { withoutKey } from '#connectors/intakes/hidden-key.ts';
+import { jsonText } from '#connectors/intakes/json.ts';
+import type { IntakeRoute } from '#connectors/intakes/translate.ts';
+import { withoutUrlCredentials } from '#connectors/intakes/url-credentials.ts';
 import type { IntakeBody } from './bodies.ts';
 
 export const LAST_BODY_LIMITS = {

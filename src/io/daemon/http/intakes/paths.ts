@@ -3,7 +3,7 @@
  * senders do not escape them.
  */
 
-import type { OpsgenieAction } from '../../../connectors/intakes/opsgenie.ts';
+import type { OpsgenieAction } from '#connectors/intakes/opsgenie.ts';
 
 /** The paths below which an intake's key is the only credential. The second is the path of Grafana OnCall. */
 export const INTAKE_ROOTS = ['/in', '/integrations/v1'] as const;

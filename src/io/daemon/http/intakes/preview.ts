@@ -1,24 +1,24 @@
 /** Serves the two routes of `/tocsin/v1` that help to set up an intake: its last body, and the preview of a body. */
 
 import type { Context } from 'hono';
-import type { Intake } from '../../../../commands/input/intakes.ts';
-import { labelPairs } from '../../../../commands/labels.ts';
-import { intakesOf } from '../../../../projections/fold/state/config/intakes.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import { readBody } from '../../../connectors/intakes/body.ts';
+import type { Intake } from '#commands/input/intakes.ts';
+import { labelPairs } from '#commands/labels.ts';
+import { readBody } from '#connectors/intakes/body.ts';
 import {
   formatOf,
   translate,
   type IntakeRoute,
   type TranslationRules,
-} from '../../../connectors/intakes/translate.ts';
+} from '#connectors/intakes/translate.ts';
 import {
   intakePreviewRequestSchema,
   type IntakePreview,
   type IntakePreviewRequest,
   type LastBodyAnswer,
-} from '../../../service/api/intakes.ts';
-import { API } from '../../../service/api/operations.ts';
+} from '#service/api/intakes.ts';
+import { API } from '#service/api/operations.ts';
+import { intakesOf } from '#state/config/intakes.ts';
+import { hasRule } from '#state/fold-rules.ts';
 import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules, type HttpOptions } from '../modules.ts';

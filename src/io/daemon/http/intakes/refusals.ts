@@ -3,12 +3,12 @@
  * of the intake then has the reason, on every member.
  */
 
-import type { IntakeFormat } from '../../../../commands/input/intakes.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { WARNING_START } from '../../../base/lib/text/refusal-text.ts';
-import type { TemplateFailure } from '../../../connectors/intakes/translate.ts';
-import { isRecentRefusal } from '../../../service/queries/sources/intakes.ts';
+import { WARNING_START } from '#base/lib/text/refusal-text.ts';
+import type { IntakeFormat } from '#commands/input/intakes.ts';
+import { LIMITS } from '#commands/limits.ts';
+import type { TemplateFailure } from '#connectors/intakes/translate.ts';
+import { isRecentRefusal } from '#service/queries/sources/intakes.ts';
+import { get } from '#state/store/table.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
 
 /** A member records at most one refusal for each intake in this time, so that a faulty sender cannot fill the log. */

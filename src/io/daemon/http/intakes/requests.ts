@@ -5,23 +5,23 @@
  */
 
 import type { Context } from 'hono';
-import { outputsOf } from '../../../../commands/input/heartbeats.ts';
-import type { Intake, IntakeFormat } from '../../../../commands/input/intakes.ts';
-import { heartbeatsOf } from '../../../../projections/fold/sources/heartbeats/definitions.ts';
-import { intakesOf, openAlertKey } from '../../../../projections/fold/state/config/intakes.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { CLUSTER_HEADER } from '../../../base/lib/cluster-header.ts';
-import { isObject } from '../../../base/lib/text/json-values.ts';
-import { WARNING_START } from '../../../base/lib/text/refusal-text.ts';
-import { fieldsOf, wordOf, type Fields } from '../../../connectors/intakes/draft.ts';
-import { heartbeatNameOf } from '../../../connectors/intakes/opsgenie.ts';
+import { CLUSTER_HEADER } from '#base/lib/cluster-header.ts';
+import { isObject } from '#base/lib/text/json-values.ts';
+import { WARNING_START } from '#base/lib/text/refusal-text.ts';
+import { outputsOf } from '#commands/input/heartbeats.ts';
+import type { Intake, IntakeFormat } from '#commands/input/intakes.ts';
+import { fieldsOf, wordOf, type Fields } from '#connectors/intakes/draft.ts';
+import { heartbeatNameOf } from '#connectors/intakes/opsgenie.ts';
 import {
   formatOf,
   translate,
   type IntakeRoute,
   type Received,
-} from '../../../connectors/intakes/translate.ts';
+} from '#connectors/intakes/translate.ts';
+import { heartbeatsOf } from '#fold/sources/heartbeats/definitions.ts';
+import { intakesOf, openAlertKey } from '#state/config/intakes.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { get } from '#state/store/table.ts';
 import { failureOfProposal, type Failure } from '../body/responses.ts';
 import type { IntakeResult } from '../counters.ts';
 import type { HttpEnv } from '../env.ts';

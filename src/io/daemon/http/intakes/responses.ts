@@ -4,7 +4,7 @@
  */
 
 import type { Context } from 'hono';
-import type { IntakeRoute } from '../../../connectors/intakes/translate.ts';
+import type { IntakeRoute } from '#connectors/intakes/translate.ts';
 import { setRetryAfter, type Failure } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { shortAnswer } from '../server/short-bodies.ts';

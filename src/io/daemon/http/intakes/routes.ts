@@ -1,11 +1,11 @@
 /** Mounts the routes of intakes, and tells a sender with a wrong path or method which URL it needs. */
 
 import type { Context, Hono } from 'hono';
-import { intakeWithKey } from '../../../../projections/fold/state/config/intakes.ts';
-import { keyHashOf } from '../../../base/lib/key-hash.ts';
-import type { NodeHandle } from '../../../base/ports/node.ts';
-import { HIDDEN_KEY } from '../../../connectors/intakes/hidden-key.ts';
-import type { IntakeRoute } from '../../../connectors/intakes/translate.ts';
+import { keyHashOf } from '#base/lib/key-hash.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import { HIDDEN_KEY } from '#connectors/intakes/hidden-key.ts';
+import type { IntakeRoute } from '#connectors/intakes/translate.ts';
+import { intakeWithKey } from '#state/config/intakes.ts';
 import { isPreflight } from '../auth/auth.ts';
 import type { HttpEnv } from '../env.ts';
 import { INTAKE_ROUTES } from '../route-table.ts';

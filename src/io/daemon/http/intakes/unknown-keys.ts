@@ -3,13 +3,13 @@
  * Such a request has no credential, so it is only counted in the memory of this member, and never enters the log.
  */
 
-import { KEY_LENGTH_MIN } from '../../../../commands/input/heartbeats.ts';
-import { intakesOf } from '../../../../projections/fold/state/config/intakes.ts';
-import { LogLimiter } from '../../../base/lib/log-limiter.ts';
-import { HOUR_MS } from '../../../base/lib/time/durations.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
-import type { IntakeRoute } from '../../../connectors/intakes/translate.ts';
-import type { UnknownIntakeKeys } from '../../../service/api/status.ts';
+import { LogLimiter } from '#base/lib/log-limiter.ts';
+import { HOUR_MS } from '#base/lib/time/durations.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { KEY_LENGTH_MIN } from '#commands/input/heartbeats.ts';
+import type { IntakeRoute } from '#connectors/intakes/translate.ts';
+import type { UnknownIntakeKeys } from '#service/api/status.ts';
+import { intakesOf } from '#state/config/intakes.ts';
 import { clientTime, type HttpModules } from '../modules.ts';
 
 /** The requests need attention until no request with an unknown key has come for this long. */

@@ -4,25 +4,21 @@
  */
 
 import type { Context } from 'hono';
+import { counted } from '#base/lib/text/counted.ts';
+import { warningFields } from '#base/lib/text/form-messages.ts';
+import { MINUTE_MS, SECOND_MS } from '#base/lib/time/durations.ts';
+import type { Warning } from '#base/ports/forms.ts';
 import {
   CODE_MS,
   CODE_TRIES_MAX,
   CODE_WINDOW_MS,
   CODES_MAX,
   type IssueCode,
-} from '../../../../commands/on-call/channel-codes.ts';
-import { recentCodes } from '../../../../projections/fold/admin/definitions/channel-codes.ts';
-import { ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { warningFields } from '../../../base/lib/text/form-messages.ts';
-import { MINUTE_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
-import type { Warning } from '../../../base/ports/forms.ts';
-import {
-  codeSchema,
-  type ChangedChannels,
-  type OwnChannel,
-} from '../../../service/api/people/me.ts';
+} from '#commands/on-call/channel-codes.ts';
+import { recentCodes } from '#fold/admin/definitions/channel-codes.ts';
+import { codeSchema, type ChangedChannels, type OwnChannel } from '#service/api/people/me.ts';
+import { ruleRefusal } from '#state/fold-rules.ts';
+import { get } from '#state/store/table.ts';
 import { badRequest, problem, refusalResponse, refusedChange } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, logTimeNow, type HttpModules } from '../modules.ts';

@@ -7,9 +7,9 @@
  */
 
 import { createCipheriv, createDecipheriv, createHmac, randomInt } from 'node:crypto';
-import { CODE_MS } from '../../../../commands/on-call/channel-codes.ts';
-import { MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import type { OwnChannel } from '../../../service/api/people/me.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
+import { CODE_MS } from '#commands/on-call/channel-codes.ts';
+import type { OwnChannel } from '#service/api/people/me.ts';
 import { destinationFields, type WantedChannel } from './plan-channels.ts';
 import { TYPES, type Written } from './stored-channels.ts';
 

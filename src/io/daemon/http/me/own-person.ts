@@ -1,30 +1,21 @@
 /** Looks up the person of a request with everything that the routes below `/me` need, and serves the two that only read. */
 
 import type { Context } from 'hono';
-import { channelTraits } from '../../../../commands/config/channel-traits.ts';
-import {
-  integrationKey,
-  type Integration,
-  type Receiver,
-} from '../../../../commands/config/config.ts';
-import { definitionKey } from '../../../../commands/config/definitions.ts';
-import { CODE_TRIES_MAX } from '../../../../commands/on-call/channel-codes.ts';
-import { linkKeyOf } from '../../../../projections/fold/alerting/on-call/acks.ts';
-import { settingsOf } from '../../../../projections/fold/state/config/settings.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import type { ChannelCode } from '../../../../projections/fold/state/tables/on-call/channel-codes.ts';
-import { durationText } from '../../../base/lib/time/durations.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
-import { hasScope } from '../../../base/ports/principal.ts';
-import { noPersonText } from '../../../service/actions/may-act.ts';
-import type {
-  OwnChannel,
-  OwnChannels,
-  OwnOverview,
-  PendingCode,
-} from '../../../service/api/people/me.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { hasScope } from '#base/ports/principal.ts';
+import { channelTraits } from '#commands/config/channel-traits.ts';
+import { integrationKey, type Integration, type Receiver } from '#commands/config/config.ts';
+import { definitionKey } from '#commands/config/definitions.ts';
+import { CODE_TRIES_MAX } from '#commands/on-call/channel-codes.ts';
+import { linkKeyOf } from '#fold/alerting/on-call/acks.ts';
+import { noPersonText } from '#service/actions/may-act.ts';
+import type { OwnChannel, OwnChannels, OwnOverview, PendingCode } from '#service/api/people/me.ts';
+import { settingsOf } from '#state/config/settings.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
+import type { ChannelCode } from '#state/tables/on-call/channel-codes.ts';
 import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';

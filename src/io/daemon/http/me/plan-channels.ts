@@ -1,11 +1,11 @@
 /** Works out the definition that a person has after they have changed their own channels. It commits nothing. */
 
-import type { Receiver } from '../../../../commands/config/config.ts';
-import { settingsOf } from '../../../../projections/fold/state/config/settings.ts';
-import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
-import { parseDuration, SECOND_MS } from '../../../base/lib/time/durations.ts';
-import type { Providers } from '../../../base/ports/forms.ts';
-import { ownChannelsSchema, type OwnChannel } from '../../../service/api/people/me.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { parseDuration, SECOND_MS } from '#base/lib/time/durations.ts';
+import type { Providers } from '#base/ports/forms.ts';
+import type { Receiver } from '#commands/config/config.ts';
+import { ownChannelsSchema, type OwnChannel } from '#service/api/people/me.ts';
+import { settingsOf } from '#state/config/settings.ts';
 import {
   listIn,
   providedTypes,

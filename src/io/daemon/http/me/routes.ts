@@ -1,12 +1,12 @@
 /** Binds the routes below `/tocsin/v1/me`, and serves the test of a person's own channels. */
 
 import type { Context } from 'hono';
-import { integrationKey } from '../../../../commands/config/config.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { MINUTE_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
-import { API } from '../../../service/api/operations.ts';
-import { ownTestSchema } from '../../../service/api/people/me.ts';
-import type { ReceiverTestAnswer } from '../../../service/api/receivers.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { MINUTE_MS, SECOND_MS } from '#base/lib/time/durations.ts';
+import { integrationKey } from '#commands/config/config.ts';
+import { API } from '#service/api/operations.ts';
+import { ownTestSchema } from '#service/api/people/me.ts';
+import type { ReceiverTestAnswer } from '#service/api/receivers.ts';
 import type { WebSettings } from '../auth/web-settings.ts';
 import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';

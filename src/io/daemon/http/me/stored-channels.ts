@@ -6,16 +6,13 @@
  */
 
 import { createHmac } from 'node:crypto';
-import { channelTraits } from '../../../../commands/config/channel-traits.ts';
-import {
-  OWN_CHANNEL_TYPES,
-  type OwnChannelType,
-} from '../../../../commands/on-call/channel-codes.ts';
-import { isObject } from '../../../base/lib/text/json-values.ts';
-import { pastedNumber } from '../../../base/lib/text/pasted-number.ts';
-import { parseDuration } from '../../../base/lib/time/durations.ts';
-import type { Providers } from '../../../base/ports/forms.ts';
-import type { OwnChannel } from '../../../service/api/people/me.ts';
+import { isObject } from '#base/lib/text/json-values.ts';
+import { pastedNumber } from '#base/lib/text/pasted-number.ts';
+import { parseDuration } from '#base/lib/time/durations.ts';
+import type { Providers } from '#base/ports/forms.ts';
+import { channelTraits } from '#commands/config/channel-traits.ts';
+import { OWN_CHANNEL_TYPES, type OwnChannelType } from '#commands/on-call/channel-codes.ts';
+import type { OwnChannel } from '#service/api/people/me.ts';
 
 /** A person, or one of their channels, as it is written in a definition. */
 export type Written = Readonly<Record<string, unknown>>;

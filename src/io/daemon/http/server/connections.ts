@@ -10,8 +10,8 @@
  */
 
 import type { Socket } from 'node:net';
-import type { LogLimiter } from '../../../base/lib/log-limiter.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import type { LogLimiter } from '#base/lib/log-limiter.ts';
+import type { Clock } from '#base/ports/system.ts';
 import type { HttpCounters } from '../counters.ts';
 import { HTTP_LIMITS, type ClosingReason, type ConnectionLimits } from '../limits.ts';
 import { networkOf, type TrustedProxies } from './client-address.ts';

@@ -21,7 +21,7 @@ import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { getRequestListener } from '@hono/node-server';
 import type { Hono } from 'hono';
-import type { LogLimiter } from '../../../base/lib/log-limiter.ts';
+import type { LogLimiter } from '#base/lib/log-limiter.ts';
 import type { TlsSettings, WebSettings } from '../auth/web-settings.ts';
 import type { HttpCounters } from '../counters.ts';
 import type { HttpEnv } from '../env.ts';

@@ -10,7 +10,7 @@
  */
 
 import type { MiddlewareHandler } from 'hono';
-import type { Clock } from '../../../base/ports/system.ts';
+import type { Clock } from '#base/ports/system.ts';
 import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';

@@ -10,7 +10,7 @@
 
 import { setImmediate as nextTurn } from 'node:timers';
 import { setImmediate } from 'node:timers/promises';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import type { HttpCounters } from '../counters.ts';
 import { HTTP_LIMITS, type LimitName } from '../limits.ts';
 import type { Exchange } from './exchange.ts';

@@ -3,12 +3,12 @@
  * merge it with its neighbours. nginx does both if `proxy_pass` has a path.
  */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import { DEFINITION_KINDS, KINDS } from '../../../../commands/config/definitions.ts';
-import { itemsIn } from '../../../../projections/fold/state/config/lists.ts';
-import type { NodeHandle } from '../../../base/ports/node.ts';
-import { TOCSIN_API } from '../../../service/api/operation.ts';
-import { OPERATIONS } from '../../../service/api/operations.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
+import type { Config } from '#commands/config/config.ts';
+import { DEFINITION_KINDS, KINDS } from '#commands/config/definitions.ts';
+import { TOCSIN_API } from '#service/api/operation.ts';
+import { OPERATIONS } from '#service/api/operations.ts';
+import { itemsIn } from '#state/config/lists.ts';
 import { decoded, withMergedSlashes } from '../intakes/paths.ts';
 
 /** The routes with a name in their path. Longer paths come first, so that `/dependents` is not taken as a part of a name. */

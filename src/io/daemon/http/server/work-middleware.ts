@@ -4,7 +4,7 @@
 
 import type { Context } from 'hono';
 import { createMiddleware } from 'hono/factory';
-import { isOverLimit } from '../../../../projections/fold/state/match/regexps.ts';
+import { isOverLimit } from '#state/match/regexps.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import type { Connections } from './connections.ts';

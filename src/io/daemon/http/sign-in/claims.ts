@@ -1,9 +1,9 @@
 /** Reads a user's address, groups and name from the claims of an OpenID Connect provider. */
 
-import { SESSION_GROUPS_MAX } from '../../../../commands/actor.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import { isObject } from '../../../base/lib/text/json-values.ts';
-import type { OidcSettings } from '../../../base/ports/sign-in.ts';
+import { isObject } from '#base/lib/text/json-values.ts';
+import type { OidcSettings } from '#base/ports/sign-in.ts';
+import { SESSION_GROUPS_MAX } from '#commands/actor.ts';
+import { LIMITS } from '#commands/limits.ts';
 import { grantedGroups, isEmailAddress, type User } from './users.ts';
 
 /** The most characters that the groups of one session have together, which bounds the size of the table. */

@@ -1,6 +1,6 @@
 /** Turns an error of `openid-client` into words that say which step of a sign-in has failed, why, and what would help. */
 
-import { isObject } from '../../../base/lib/text/json-values.ts';
+import { isObject } from '#base/lib/text/json-values.ts';
 
 /** The most characters of an error of the provider that are shown and logged. */
 const REASON_LENGTH_MAX = 400;

@@ -6,7 +6,7 @@
  */
 
 import type { CustomFetch, ServerMetadata } from 'openid-client';
-import type { OidcSettings } from '../../../base/ports/sign-in.ts';
+import type { OidcSettings } from '#base/ports/sign-in.ts';
 import type { HttpModules } from '../modules.ts';
 import { derivedValue, type Attempt } from './attempts.ts';
 import { addressOf, groupsIn, type Claims, type Identity } from './claims.ts';

@@ -1,8 +1,8 @@
 /** Implements `proxy_auth`: reads the user from the headers of a proxy that has authenticated the request. */
 
 import type { IncomingMessage } from 'node:http';
-import { LIMITS } from '../../../../commands/limits.ts';
-import type { ProxyAuthSettings } from '../../../base/ports/sign-in.ts';
+import type { ProxyAuthSettings } from '#base/ports/sign-in.ts';
+import { LIMITS } from '#commands/limits.ts';
 import { TrustedProxies } from '../server/client-address.ts';
 import { listText, proxyRefusal, type Refusal } from './refusals.ts';
 import { isEmailAddress, type User } from './users.ts';

@@ -4,9 +4,9 @@
  * tokens.
  */
 
-import { isObject } from '../../../base/lib/text/json-values.ts';
-import type { Grant, OidcSettings, ProxyAuthSettings } from '../../../base/ports/sign-in.ts';
-import type { LogFields } from '../../../base/ports/system.ts';
+import { isObject } from '#base/lib/text/json-values.ts';
+import type { Grant, OidcSettings, ProxyAuthSettings } from '#base/ports/sign-in.ts';
+import type { LogFields } from '#base/ports/system.ts';
 import {
   addressOf,
   groupsIn,

@@ -13,8 +13,8 @@ import type {
   IDToken,
   ServerMetadata,
 } from 'openid-client';
-import { isObject, jsonObject } from '../../../base/lib/text/json-values.ts';
-import type { OidcSettings } from '../../../base/ports/sign-in.ts';
+import { isObject, jsonObject } from '#base/lib/text/json-values.ts';
+import type { OidcSettings } from '#base/ports/sign-in.ts';
 import { derivedValue, type Attempt } from './attempts.ts';
 import { isGoogle, type Claims } from './claims.ts';
 import { adviceFor, ProviderError, reasonOf } from './provider-errors.ts';

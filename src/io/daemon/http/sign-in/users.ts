@@ -1,9 +1,9 @@
 /** Describes a user who has signed in, and looks up the user's scopes and person. */
 
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { lowerAscii } from '../../../../projections/fold/state/store/lower-ascii.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { SCOPES, type Grant, type OidcSettings, type Scope } from '../../../base/ports/sign-in.ts';
+import { SCOPES, type Grant, type OidcSettings, type Scope } from '#base/ports/sign-in.ts';
+import type { State } from '#state/state.ts';
+import { lowerAscii } from '#state/store/lower-ascii.ts';
+import { get } from '#state/store/table.ts';
 
 export interface User {
   /** The name under which the audit records the user. */

@@ -1,10 +1,10 @@
 /** Words the warnings about the grants and passwords that still let somebody in after their sessions have ended. */
 
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { lowerAscii } from '../../../../projections/fold/state/store/lower-ascii.ts';
-import { worded } from '../../../base/lib/text/form-messages.ts';
-import type { Warning } from '../../../base/ports/forms.ts';
-import type { Grant } from '../../../base/ports/sign-in.ts';
+import { worded } from '#base/lib/text/form-messages.ts';
+import type { Warning } from '#base/ports/forms.ts';
+import type { Grant } from '#base/ports/sign-in.ts';
+import type { State } from '#state/state.ts';
+import { lowerAscii } from '#state/store/lower-ascii.ts';
 import type { WebSettings } from '../auth/web-settings.ts';
 import { grantedScopes, type User } from './users.ts';
 

@@ -7,27 +7,25 @@
 
 import type { Context } from 'hono';
 import type { ZodType } from 'zod';
-import { LIMITS } from '../../../../commands/limits.ts';
-import type { Matcher } from '../../../../commands/matchers.ts';
-import { ACK_COMMENT_MAX } from '../../../../commands/on-call/acks.ts';
-import type { Alert, State } from '../../../../projections/fold/state/state.ts';
-import { isFiring } from '../../../../projections/views/views.ts';
-import { bad } from '../../../base/lib/parsed.ts';
-import { proposeInTurn } from '../../../base/lib/proposals.ts';
-import { isObject } from '../../../base/lib/text/json-values.ts';
-import { parseDuration, SECOND_MS } from '../../../base/lib/time/durations.ts';
-import type { Principal } from '../../../base/ports/principal.ts';
-import { acknowledge, type AckTerms } from '../../../service/actions/acknowledge.ts';
-import type { SelectedAlerts } from '../../../service/actions/action.ts';
-import { unacknowledge } from '../../../service/actions/unacknowledge.ts';
+import { bad } from '#base/lib/parsed.ts';
+import { proposeInTurn } from '#base/lib/proposals.ts';
+import { isObject } from '#base/lib/text/json-values.ts';
+import { parseDuration, SECOND_MS } from '#base/lib/time/durations.ts';
+import type { Principal } from '#base/ports/principal.ts';
+import { LIMITS } from '#commands/limits.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { ACK_COMMENT_MAX } from '#commands/on-call/acks.ts';
+import { acknowledge, type AckTerms } from '#service/actions/acknowledge.ts';
+import type { SelectedAlerts } from '#service/actions/action.ts';
+import { unacknowledge } from '#service/actions/unacknowledge.ts';
 import {
   ackRequestSchema,
   ACKS_PER_REQUEST,
   unackRequestSchema,
   type AckAnswer,
   type AckRequest,
-} from '../../../service/api/acks.ts';
-import { API } from '../../../service/api/operations.ts';
+} from '#service/api/acks.ts';
+import { API } from '#service/api/operations.ts';
 import {
   ackRow,
   ackRows,
@@ -35,8 +33,10 @@ import {
   firingAmong,
   matchingAlerts,
   suspendedAckRow,
-} from '../../../service/queries/on-call/acks.ts';
-import { ackRefusal } from '../../../service/queries/shards/shard-writes.ts';
+} from '#service/queries/on-call/acks.ts';
+import { ackRefusal } from '#service/queries/shards/shard-writes.ts';
+import type { Alert, State } from '#state/state.ts';
+import { isFiring } from '#views/views.ts';
 import { matchersOf, type Query } from '../alertmanager/query.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { jsonList, problem, refusalResponse, refusedAction } from '../body/responses.ts';

@@ -1,12 +1,12 @@
 /** Serves `GET /audit`, which lists the recorded actions and their actors, newest first. */
 
 import type { Context } from 'hono';
-import { shownDetail } from '../../../../commands/cluster/roles.ts';
-import { auditEvents, oldestAudited } from '../../../../projections/fold/state/audit.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import type { AuditEvent } from '../../../../projections/fold/state/state.ts';
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
-import type { AuditAnswer } from '../../../service/api/administration.ts';
+import { timeOrNull } from '#base/lib/time/time-text.ts';
+import { shownDetail } from '#commands/cluster/roles.ts';
+import type { AuditAnswer } from '#service/api/administration.ts';
+import { auditEvents, oldestAudited } from '#state/audit.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { AuditEvent } from '#state/state.ts';
 import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';

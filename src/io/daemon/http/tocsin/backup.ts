@@ -11,7 +11,7 @@
 import { ReadableStream } from 'node:stream/web';
 import { setImmediate } from 'node:timers/promises';
 import type { Context } from 'hono';
-import { BACKUP_KEY_HEADER } from '../../../service/api/backup-key.ts';
+import { BACKUP_KEY_HEADER } from '#service/api/backup-key.ts';
 import { hasKey, isFromHere, offerKey } from '../auth/local-key.ts';
 import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';

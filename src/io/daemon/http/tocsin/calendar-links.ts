@@ -5,31 +5,28 @@
  */
 
 import { Hono, type Context } from 'hono';
+import { calendarLinkId, tokenOfFileName } from '#base/lib/calendar-tokens.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
 import {
   CALENDAR_LINK_COMMENT_MAX,
   CALENDAR_LINKS_MAX,
   type CreateCalendarLink,
-} from '../../../../commands/on-call/schedules.ts';
-import { ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import {
-  sortInterruptibly,
-  type Interruptible,
-} from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
-import { calendarLinkId, tokenOfFileName } from '../../../base/lib/calendar-tokens.ts';
-import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
-import { bodyProblem, readAuthor, readText } from '../../../service/actions/posted-fields.ts';
+} from '#commands/on-call/schedules.ts';
+import { bodyProblem, readAuthor, readText } from '#service/actions/posted-fields.ts';
 import {
   CALENDAR_PATH,
   postedCalendarLinkSchema,
   type CreatedCalendarLink,
   type ListedCalendarLink,
-} from '../../../service/api/calendar-links.ts';
-import { API } from '../../../service/api/operations.ts';
-import { peopleOf, unknownName } from '../../../service/queries/on-call/schedules.ts';
+} from '#service/api/calendar-links.ts';
+import { API } from '#service/api/operations.ts';
+import { peopleOf, unknownName } from '#service/queries/on-call/schedules.ts';
+import { ruleRefusal } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
 import { badRequest, jsonList, onlyMethods, problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';

@@ -5,16 +5,13 @@
  * range.
  */
 
-import type { LocalInstant } from '../../../../commands/on-call/schedules.ts';
-import { coveredOverridesOf } from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
-import { periodText } from '../../../../projections/fold/alerting/on-call/schedules/period-text.ts';
-import { offsetAt } from '../../../../projections/fold/alerting/on-call/schedules/schedules.ts';
-import type { Roster } from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
-import type { Override } from '../../../../projections/fold/state/tables/on-call/overrides.ts';
-import type {
-  CalendarShift,
-  CalendarShifts,
-} from '../../../service/queries/on-call/calendar-shifts.ts';
+import type { LocalInstant } from '#commands/on-call/schedules.ts';
+import { coveredOverridesOf } from '#fold/alerting/on-call/schedules/overrides.ts';
+import { periodText } from '#fold/alerting/on-call/schedules/period-text.ts';
+import { offsetAt } from '#fold/alerting/on-call/schedules/schedules.ts';
+import type { Roster } from '#fold/alerting/on-call/schedules/shifts.ts';
+import type { CalendarShift, CalendarShifts } from '#service/queries/on-call/calendar-shifts.ts';
+import type { Override } from '#state/tables/on-call/overrides.ts';
 
 const LINE_BYTES_MAX = 75;
 

@@ -3,12 +3,12 @@
  * goes back as far as the audit log in the state does.
  */
 
-import type { AuditAction } from '../../../../commands/cluster/audit-actions.ts';
-import { auditEvents } from '../../../../projections/fold/state/audit.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { AuditEvent } from '../../../../projections/fold/state/tables/audit.ts';
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
-import type { ConfigurationsAnswer } from '../../../service/api/administration.ts';
+import { timeOrNull } from '#base/lib/time/time-text.ts';
+import type { AuditAction } from '#commands/cluster/audit-actions.ts';
+import type { ConfigurationsAnswer } from '#service/api/administration.ts';
+import { auditEvents } from '#state/audit.ts';
+import type { State } from '#state/state.ts';
+import type { AuditEvent } from '#state/tables/audit.ts';
 
 /** Returns the applied configurations, newest first. */
 export function configurations(state: State): ConfigurationsAnswer {

@@ -4,33 +4,21 @@
  */
 
 import type { Context } from 'hono';
+import { detailOf, warningFields, worded } from '#base/lib/text/form-messages.ts';
+import { isObject } from '#base/lib/text/json-values.ts';
+import { withNeededTags } from '#base/lib/text/needed-tags.ts';
+import { TOO_LARGE_FOR_DRY_RUN } from '#base/lib/text/unknown-consequences.ts';
+import type { DefinitionsChanged, ValidatedDraft, WantedChange } from '#base/ports/definitions.ts';
+import type { FormMessage, Warning } from '#base/ports/forms.ts';
 import {
   DEFINITION_KINDS,
   DEFINITION_TEXT_MAX,
   definitionKey,
   singular,
   type DefinitionKind,
-} from '../../../../commands/config/definitions.ts';
-import { titleOf } from '../../../../projections/fold/admin/definitions/references.ts';
-import { linkKeyOf } from '../../../../projections/fold/alerting/on-call/acks.ts';
-import {
-  fileConfigOf,
-  hasItem,
-  isInFile,
-} from '../../../../projections/fold/state/config/lists.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import type { DefinitionRow } from '../../../../projections/fold/state/tables/definitions.ts';
-import { detailOf, warningFields, worded } from '../../../base/lib/text/form-messages.ts';
-import { isObject } from '../../../base/lib/text/json-values.ts';
-import { withNeededTags } from '../../../base/lib/text/needed-tags.ts';
-import { TOO_LARGE_FOR_DRY_RUN } from '../../../base/lib/text/unknown-consequences.ts';
-import type {
-  DefinitionsChanged,
-  ValidatedDraft,
-  WantedChange,
-} from '../../../base/ports/definitions.ts';
-import type { FormMessage, Warning } from '../../../base/ports/forms.ts';
+} from '#commands/config/definitions.ts';
+import { titleOf } from '#fold/admin/definitions/references.ts';
+import { linkKeyOf } from '#fold/alerting/on-call/acks.ts';
 import {
   KIND_OPERATIONS,
   plannedChangeSchema,
@@ -38,14 +26,14 @@ import {
   renameSchema,
   type ChangeWarnings,
   type Dependents,
-} from '../../../service/api/definitions.ts';
-import { API } from '../../../service/api/operations.ts';
-import {
-  dependentsOf,
-  inUseText,
-  lossesWithoutSubscription,
-} from '../../../service/queries/dependents.ts';
-import { definitionWarnings } from '../../../service/queries/shards/shard-writes.ts';
+} from '#service/api/definitions.ts';
+import { API } from '#service/api/operations.ts';
+import { dependentsOf, inUseText, lossesWithoutSubscription } from '#service/queries/dependents.ts';
+import { definitionWarnings } from '#service/queries/shards/shard-writes.ts';
+import { fileConfigOf, hasItem, isInFile } from '#state/config/lists.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
+import type { DefinitionRow } from '#state/tables/definitions.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { jsonText, problem, problemIn, refusedChange, textStream } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';

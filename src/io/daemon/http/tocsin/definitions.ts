@@ -6,34 +6,26 @@
  * loop.
  */
 
-import { integrationKey } from '../../../../commands/config/config.ts';
-import {
-  definitionKey,
-  singular,
-  type DefinitionKind,
-} from '../../../../commands/config/definitions.ts';
-import { teamInFile } from '../../../../projections/fold/admin/definitions/teams.ts';
-import { linkKeyOf } from '../../../../projections/fold/alerting/on-call/acks.ts';
-import { isCall } from '../../../../projections/fold/alerting/on-call/urgency.ts';
-import {
-  checksByName,
-  checksNamed,
-  type AnyCheck,
-} from '../../../../projections/fold/sources/conditions/check-census.ts';
-import { definedOfKind } from '../../../../projections/fold/state/config/lists.ts';
-import { checkKey } from '../../../../projections/fold/state/match/checks.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { groupBy } from '../../../../projections/fold/state/store/collections.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import type { DefinitionRow } from '../../../../projections/fold/state/tables/definitions.ts';
-import type { WrittenDefinition, WrittenDefinitions } from '../../../base/ports/definitions.ts';
-import { KIND_OPERATIONS, type DirectoryAnswer } from '../../../service/api/definitions.ts';
-import { API } from '../../../service/api/operations.ts';
-import { checkStatuses } from '../../../service/queries/checks/check-status.ts';
-import { peopleOf } from '../../../service/queries/on-call/schedules.ts';
-import { heartbeatStatus, recentPingsOf } from '../../../service/queries/sources/heartbeats.ts';
-import { intakeStatus } from '../../../service/queries/sources/intakes.ts';
+import type { WrittenDefinition, WrittenDefinitions } from '#base/ports/definitions.ts';
+import { integrationKey } from '#commands/config/config.ts';
+import { definitionKey, singular, type DefinitionKind } from '#commands/config/definitions.ts';
+import { teamInFile } from '#fold/admin/definitions/teams.ts';
+import { linkKeyOf } from '#fold/alerting/on-call/acks.ts';
+import { isCall } from '#fold/alerting/on-call/urgency.ts';
+import { checksByName, checksNamed, type AnyCheck } from '#fold/sources/conditions/check-census.ts';
+import { KIND_OPERATIONS, type DirectoryAnswer } from '#service/api/definitions.ts';
+import { API } from '#service/api/operations.ts';
+import { checkStatuses } from '#service/queries/checks/check-status.ts';
+import { peopleOf } from '#service/queries/on-call/schedules.ts';
+import { heartbeatStatus, recentPingsOf } from '#service/queries/sources/heartbeats.ts';
+import { intakeStatus } from '#service/queries/sources/intakes.ts';
+import { definedOfKind } from '#state/config/lists.ts';
+import { checkKey } from '#state/match/checks.ts';
+import type { State } from '#state/state.ts';
+import { groupBy } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import type { DefinitionRow } from '#state/tables/definitions.ts';
 import { jsonText, problem } from '../body/responses.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';

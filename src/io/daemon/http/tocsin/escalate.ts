@@ -1,11 +1,11 @@
 /** Serves `POST /escalations/next`, by which a person asks for the next escalation step of some alerts. */
 
 import type { Context } from 'hono';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { proposeInTurn } from '../../../base/lib/proposals.ts';
-import { escalate } from '../../../service/actions/escalate.ts';
-import { escalateRequestSchema } from '../../../service/api/acks.ts';
-import { escalationRows, isFiringOrInDip } from '../../../service/queries/on-call/acks.ts';
+import { proposeInTurn } from '#base/lib/proposals.ts';
+import { escalate } from '#service/actions/escalate.ts';
+import { escalateRequestSchema } from '#service/api/acks.ts';
+import { escalationRows, isFiringOrInDip } from '#service/queries/on-call/acks.ts';
+import { get } from '#state/store/table.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { jsonList, refusalResponse, refusedAction } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';

@@ -6,19 +6,14 @@
  * {@link HTTP_LIMITS} bounds the memory.
  */
 
-import { failingCount } from '../../../../projections/fold/alerting/notifications/deliveries.ts';
-import { deferredAlerts } from '../../../../projections/views/sources/registry.ts';
-import { isMissed } from '../../../base/lib/text/failure-tolerance.ts';
-import type {
-  AppliedTransition,
-  AppliedTransitions,
-  NodeHandle,
-  View,
-} from '../../../base/ports/node.ts';
-import type { Clock } from '../../../base/ports/system.ts';
-import { detailText, eventsOf, whoText } from '../../../replay/timeline/timeline-event.ts';
-import type { AppliedEvent, Changed, EventLine, ReloadEvent } from '../../../service/api/events.ts';
-import { forwardingShardOf } from '../../../service/queries/shards/shard-writes.ts';
+import { isMissed } from '#base/lib/text/failure-tolerance.ts';
+import type { AppliedTransition, AppliedTransitions, NodeHandle, View } from '#base/ports/node.ts';
+import type { Clock } from '#base/ports/system.ts';
+import { failingCount } from '#fold/alerting/notifications/deliveries.ts';
+import { detailText, eventsOf, whoText } from '#replay/timeline/timeline-event.ts';
+import type { AppliedEvent, Changed, EventLine, ReloadEvent } from '#service/api/events.ts';
+import { forwardingShardOf } from '#service/queries/shards/shard-writes.ts';
+import { deferredAlerts } from '#views/sources/registry.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import type { HttpModules } from '../modules.ts';
 import { troublesJson } from '../status-json.ts';

@@ -1,25 +1,18 @@
 /** Serves `POST /series/forget`, which forgets the series of a pattern or of an alert, and so ends their alerts. */
 
 import type { Context } from 'hono';
-import { auditText } from '../../../../commands/cluster/admin.ts';
-import type { ByHand } from '../../../../commands/input/series.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import {
-  seriesGenerationOf,
-  seriesTotal,
-} from '../../../../projections/fold/sources/series/series-ids.ts';
-import { ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { NoDataFinder } from '../../../../projections/views/census/no-data.ts';
-import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
-import { bodyProblem, readAuthor } from '../../../service/actions/posted-fields.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { auditText } from '#commands/cluster/admin.ts';
+import type { ByHand } from '#commands/input/series.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { seriesGenerationOf, seriesTotal } from '#fold/sources/series/series-ids.ts';
+import { bodyProblem, readAuthor } from '#service/actions/posted-fields.ts';
 import {
   forgetRequestSchema,
   NEEDS_CONFIRMATION,
   type ForgetRequest,
   type ForgottenAnswer,
-} from '../../../service/api/forgetting.ts';
+} from '#service/api/forgetting.ts';
 import {
   forgettable,
   forgottenBetween,
@@ -28,9 +21,13 @@ import {
   idsNamed,
   leftWarnings,
   seriesText,
-} from '../../../service/queries/checks/forgetting.ts';
-import { nearestSeries } from '../../../service/queries/checks/series-search.ts';
-import { alertName } from '../../../service/queries/wording/names.ts';
+} from '#service/queries/checks/forgetting.ts';
+import { nearestSeries } from '#service/queries/checks/series-search.ts';
+import { alertName } from '#service/queries/wording/names.ts';
+import { ruleRefusal } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
+import { NoDataFinder } from '#views/census/no-data.ts';
 import { badRequest, problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';

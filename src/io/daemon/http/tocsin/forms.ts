@@ -1,26 +1,22 @@
 /** Serves what the forms of the web interface need: their fields, the shifts of a draft, and the guided setup. */
 
 import type { Context } from 'hono';
-import type { OnCallSchedule } from '../../../../commands/on-call/schedules.ts';
-import { storedIn } from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
-import { rosterOf } from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
-import { hasRule, type FoldRule } from '../../../../projections/fold/state/fold-rules.ts';
-import { configOf } from '../../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
-import type { FormField, FormKind } from '../../../base/ports/forms.ts';
-import type { policyKeys } from '../../../replay/file-keys.ts';
-import { readInstant } from '../../../service/actions/posted-fields.ts';
-import {
-  FORM_KINDS,
-  schedulePreviewSchema,
-  type SetupProgress,
-} from '../../../service/api/forms.ts';
-import { API } from '../../../service/api/operations.ts';
-import { shiftJson, shiftsBetween } from '../../../service/queries/on-call/schedules.ts';
-import { setupSigns } from '../../../service/queries/setup-signs.ts';
-import { setupOf } from '../../../service/queries/setup.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import type { FormField, FormKind } from '#base/ports/forms.ts';
+import type { OnCallSchedule } from '#commands/on-call/schedules.ts';
+import { storedIn } from '#fold/alerting/on-call/schedules/overrides.ts';
+import { rosterOf } from '#fold/alerting/on-call/schedules/shifts.ts';
+import type { policyKeys } from '#replay/file-keys.ts';
+import { readInstant } from '#service/actions/posted-fields.ts';
+import { FORM_KINDS, schedulePreviewSchema, type SetupProgress } from '#service/api/forms.ts';
+import { API } from '#service/api/operations.ts';
+import { shiftJson, shiftsBetween } from '#service/queries/on-call/schedules.ts';
+import { setupSigns } from '#service/queries/setup-signs.ts';
+import { setupOf } from '#service/queries/setup.ts';
+import { hasRule, type FoldRule } from '#state/fold-rules.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import type { WebSettings } from '../auth/web-settings.ts';
 import { badRequest, jsonList, problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';

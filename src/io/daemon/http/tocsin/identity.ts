@@ -1,17 +1,17 @@
 /** Identifies the principal of a request, and serves `/me` and `/access`, which tell a client who it is. */
 
 import type { Context } from 'hono';
-import { STORED_SCOPES } from '../../../../commands/cluster/roles.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { isOfAccount } from '../../../../projections/fold/state/tables/accounts.ts';
-import { isObject } from '../../../base/lib/text/json-values.ts';
-import { hasScope, type Principal } from '../../../base/ports/principal.ts';
-import { SCOPES, type Scope } from '../../../base/ports/sign-in.ts';
-import { mayAct, type Action, type Target } from '../../../service/actions/may-act.ts';
-import { teamsOfPrincipal } from '../../../service/actions/ownership.ts';
-import type { AccessAnswer, MeAnswer } from '../../../service/api/administration.ts';
-import { API } from '../../../service/api/operations.ts';
-import { personOf } from '../../../service/queries/accounts.ts';
+import { isObject } from '#base/lib/text/json-values.ts';
+import { hasScope, type Principal } from '#base/ports/principal.ts';
+import { SCOPES, type Scope } from '#base/ports/sign-in.ts';
+import { STORED_SCOPES } from '#commands/cluster/roles.ts';
+import { mayAct, type Action, type Target } from '#service/actions/may-act.ts';
+import { teamsOfPrincipal } from '#service/actions/ownership.ts';
+import type { AccessAnswer, MeAnswer } from '#service/api/administration.ts';
+import { API } from '#service/api/operations.ts';
+import { personOf } from '#service/queries/accounts.ts';
+import { get } from '#state/store/table.ts';
+import { isOfAccount } from '#state/tables/accounts.ts';
 import type { WebSettings } from '../auth/web-settings.ts';
 import { refusedAction } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';

@@ -6,19 +6,15 @@
  */
 
 import type { Context } from 'hono';
-import type { Command } from '../../../../commands/command.ts';
-import type { Imported } from '../../../../commands/notifications/imported.ts';
-import { hasRule, ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { proposeInTurn } from '../../../base/lib/proposals.ts';
-import { readTime, storedTime } from '../../../base/lib/time/alertmanager-times.ts';
-import {
-  importSchema,
-  type ImportAnswer,
-  type ImportRequest,
-} from '../../../service/api/import.ts';
+import { proposeInTurn } from '#base/lib/proposals.ts';
+import { readTime, storedTime } from '#base/lib/time/alertmanager-times.ts';
+import type { Command } from '#commands/command.ts';
+import type { Imported } from '#commands/notifications/imported.ts';
+import { importSchema, type ImportAnswer, type ImportRequest } from '#service/api/import.ts';
+import { hasRule, ruleRefusal } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 import { readPostedSilence, type PostedSilenceRules } from '../alertmanager/posted-silence.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
 import { problem, refusalResponse } from '../body/responses.ts';

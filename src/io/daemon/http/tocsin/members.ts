@@ -1,13 +1,13 @@
 /** Serves the routes that change the cluster: removing a member, transferring leadership, and finalizing an upgrade. */
 
 import type { Context } from 'hono';
-import type { MembershipAnswer } from '../../../base/ports/membership.ts';
-import type { NodeHandle } from '../../../base/ports/node.ts';
+import type { MembershipAnswer } from '#base/ports/membership.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
 import {
   transferSchema,
   type DoneAnswer,
   type FinalizedAnswer,
-} from '../../../service/api/administration.ts';
+} from '#service/api/administration.ts';
 import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';

@@ -1,26 +1,23 @@
 /** Reports the status of each monitor, and which alerts, integrations, policies, checks, intakes, monitors and rules need attention. */
 
-import { downConnections } from '../../../../projections/fold/alerting/answers/connections.ts';
-import { deliveriesInterruptibly } from '../../../../projections/fold/alerting/notifications/deliveries.ts';
-import { hasObstacle } from '../../../../projections/fold/alerting/notifications/obstacles.ts';
-import { unmatchedChecks } from '../../../../projections/fold/sources/conditions/check-census.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { failingRuleNames } from '../../../../projections/views/census/rules.ts';
-import { unknownChecks } from '../../../../projections/views/census/unknown.ts';
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
-import type { NodeStatusAnswer } from '../../../service/api/status.ts';
-import {
-  failingChannel,
-  unstaffedAlertNames,
-} from '../../../service/queries/alerts/alert-details.ts';
-import { expiredAlerts } from '../../../service/queries/alerts/expired-alerts.ts';
-import { alertsReachingNobody } from '../../../service/queries/alerts/reach.ts';
-import { intakesInTrouble } from '../../../service/queries/sources/intakes.ts';
-import { monitorStatus } from '../../../service/queries/sources/monitors.ts';
+import { timeOrNull } from '#base/lib/time/time-text.ts';
+import { downConnections } from '#fold/alerting/answers/connections.ts';
+import { deliveriesInterruptibly } from '#fold/alerting/notifications/deliveries.ts';
+import { hasObstacle } from '#fold/alerting/notifications/obstacles.ts';
+import { unmatchedChecks } from '#fold/sources/conditions/check-census.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
+import type { NodeStatusAnswer } from '#service/api/status.ts';
+import { failingChannel, unstaffedAlertNames } from '#service/queries/alerts/alert-details.ts';
+import { expiredAlerts } from '#service/queries/alerts/expired-alerts.ts';
+import { alertsReachingNobody } from '#service/queries/alerts/reach.ts';
+import { intakesInTrouble } from '#service/queries/sources/intakes.ts';
+import { monitorStatus } from '#service/queries/sources/monitors.ts';
+import type { State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import { failingRuleNames } from '#views/census/rules.ts';
+import { unknownChecks } from '#views/census/unknown.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import type { UnknownKeys } from '../intakes/unknown-keys.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';

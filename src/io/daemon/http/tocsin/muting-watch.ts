@@ -7,14 +7,14 @@
  */
 
 import { hash } from 'node:crypto';
-import { causeText } from '../../../../commands/notifications/causes.ts';
-import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import { silenceStatus } from '../../../../projections/fold/alerting/muting/silences.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries } from '../../../../projections/fold/state/store/table.ts';
-import { causesOf } from '../../../../projections/views/views.ts';
-import type { Changed } from '../../../service/api/events.ts';
+import { causeText } from '#commands/notifications/causes.ts';
+import { Suppressions } from '#decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
+import { silenceStatus } from '#fold/alerting/muting/silences.ts';
+import type { Changed } from '#service/api/events.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries } from '#state/store/table.ts';
+import { causesOf } from '#views/views.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { localTimeOf, logTimeNow, type HttpModules } from '../modules.ts';
 import type { RequestWork } from '../server/request-work.ts';

@@ -1,36 +1,36 @@
 /** Serves `POST /alerts/notes`, `POST /alerts/notes/withdraw` and `POST /alerts/reassign`. */
 
 import type { Context } from 'hono';
-import { ACK_COMMENT_MAX } from '../../../../commands/on-call/acks.ts';
-import { directoryOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import { hasRule, ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { isFiring, labelsObject } from '../../../../projections/views/views.ts';
-import { proposeInTurn } from '../../../base/lib/proposals.ts';
-import { alertTitle } from '../../../base/lib/text/alert-title.ts';
-import { listText } from '../../../base/lib/text/message-words.ts';
+import { proposeInTurn } from '#base/lib/proposals.ts';
+import { alertTitle } from '#base/lib/text/alert-title.ts';
+import { listText } from '#base/lib/text/message-words.ts';
 import {
   AMENDED_INCIDENTS_MAX,
   NOTED_INCIDENTS_PATH,
   precisionMsOf,
   type NotedIncident,
   type WantedIncidents,
-} from '../../../base/ports/noted-incidents.ts';
-import { hasScope } from '../../../base/ports/principal.ts';
-import type { SelectedAlerts } from '../../../service/actions/action.ts';
-import { note, withdrawNotes } from '../../../service/actions/note.ts';
-import { readText } from '../../../service/actions/posted-fields.ts';
-import { reassign } from '../../../service/actions/reassign.ts';
+} from '#base/ports/noted-incidents.ts';
+import { hasScope } from '#base/ports/principal.ts';
+import { ACK_COMMENT_MAX } from '#commands/on-call/acks.ts';
+import { directoryOf } from '#fold/alerting/on-call/directory.ts';
+import type { SelectedAlerts } from '#service/actions/action.ts';
+import { note, withdrawNotes } from '#service/actions/note.ts';
+import { readText } from '#service/actions/posted-fields.ts';
+import { reassign } from '#service/actions/reassign.ts';
 import {
   noteRequestSchema,
   reassignRequestSchema,
   withdrawalRequestSchema,
   type NoteRequest,
   type NoteTitles,
-} from '../../../service/api/acks.ts';
-import { API } from '../../../service/api/operations.ts';
-import { ackRefusal } from '../../../service/queries/shards/shard-writes.ts';
+} from '#service/api/acks.ts';
+import { API } from '#service/api/operations.ts';
+import { ackRefusal } from '#service/queries/shards/shard-writes.ts';
+import { hasRule, ruleRefusal } from '#state/fold-rules.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import { isFiring, labelsObject } from '#views/views.ts';
 import { badRequest, problem, refusalResponse, refusedAction } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';

@@ -10,12 +10,12 @@
  * sender's order is meaningful.
  */
 
-import { NO_TIME, timesField, type Observe } from '../../../../commands/input/observe.ts';
-import { foreignText, owns, shardOf } from '../../../../projections/fold/state/match/ownership.ts';
-import { LogLimiter } from '../../../base/lib/log-limiter.ts';
-import { printable } from '../../../base/lib/text/characters.ts';
-import { loggedTime, pointSeconds } from '../../../base/lib/time/point-time.ts';
-import type { Ingest } from '../../../base/ports/ingest.ts';
+import { LogLimiter } from '#base/lib/log-limiter.ts';
+import { printable } from '#base/lib/text/characters.ts';
+import { loggedTime, pointSeconds } from '#base/lib/time/point-time.ts';
+import type { Ingest } from '#base/ports/ingest.ts';
+import { NO_TIME, timesField, type Observe } from '#commands/input/observe.ts';
+import { foreignText, owns, shardOf } from '#state/match/ownership.ts';
 import { BodyFault, Oversized } from '../body/json-slices.ts';
 import { Problems } from '../body/responses.ts';
 import { HTTP_LIMITS, type LimitName } from '../limits.ts';

@@ -4,22 +4,22 @@
  */
 
 import type { Context } from 'hono';
-import type { Config } from '../../../../commands/config/config.ts';
-import type { Model } from '../../../../commands/config/definitions.ts';
-import { storedIn } from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
+import { detailOf, partsOf } from '#base/lib/text/form-messages.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import type { Config } from '#commands/config/config.ts';
+import type { Model } from '#commands/config/definitions.ts';
+import { storedIn } from '#fold/alerting/on-call/schedules/overrides.ts';
 import {
   firstInstantAtLocalTime,
   latestLocalTime,
-} from '../../../../projections/fold/alerting/on-call/schedules/schedules.ts';
-import { configOf } from '../../../../projections/fold/state/match/routing.ts';
-import { detailOf, partsOf } from '../../../base/lib/text/form-messages.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
-import { onCallDraftSchema, type OnCallPreview } from '../../../service/api/forms.ts';
-import { shiftWhileAwayWarnings } from '../../../service/queries/on-call/absences.ts';
-import { deferNewPeople } from '../../../service/queries/on-call/deferred-people.ts';
-import { movedShifts } from '../../../service/queries/on-call/moved-shifts.ts';
-import { newOwnBackups } from '../../../service/queries/on-call/own-backups.ts';
-import { invitationWarningsOf } from '../../../service/queries/on-call/unopened-invitations.ts';
+} from '#fold/alerting/on-call/schedules/schedules.ts';
+import { onCallDraftSchema, type OnCallPreview } from '#service/api/forms.ts';
+import { shiftWhileAwayWarnings } from '#service/queries/on-call/absences.ts';
+import { deferNewPeople } from '#service/queries/on-call/deferred-people.ts';
+import { movedShifts } from '#service/queries/on-call/moved-shifts.ts';
+import { newOwnBackups } from '#service/queries/on-call/own-backups.ts';
+import { invitationWarningsOf } from '#service/queries/on-call/unopened-invitations.ts';
+import { configOf } from '#state/match/routing.ts';
 import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules } from '../modules.ts';

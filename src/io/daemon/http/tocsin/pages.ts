@@ -4,32 +4,32 @@
  */
 
 import type { Context } from 'hono';
-import { fingerprint, labelsFrom } from '../../../../commands/labels.ts';
-import { PAGE_ALERT_NAME, PAGE_SUMMARY_MAX } from '../../../../commands/on-call/pages.ts';
-import { OnCallNow } from '../../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
-import { ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
-import { isFiring } from '../../../../projections/views/views.ts';
-import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { close } from '../../../service/actions/close.ts';
-import { bodyProblem, readAuthor, readText } from '../../../service/actions/posted-fields.ts';
-import { API } from '../../../service/api/operations.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { fingerprint, labelsFrom } from '#commands/labels.ts';
+import { PAGE_ALERT_NAME, PAGE_SUMMARY_MAX } from '#commands/on-call/pages.ts';
+import { OnCallNow } from '#fold/alerting/on-call/schedules/on-call-now.ts';
+import { close } from '#service/actions/close.ts';
+import { bodyProblem, readAuthor, readText } from '#service/actions/posted-fields.ts';
+import { API } from '#service/api/operations.ts';
 import {
   closeRequestSchema,
   pageRequestSchema,
   PAGES_MAX,
   type OpenedPage,
   type PageRequest,
-} from '../../../service/api/pages.ts';
-import { firingAmong } from '../../../service/queries/on-call/acks.ts';
-import { pageCourse } from '../../../service/queries/on-call/page-course.ts';
+} from '#service/api/pages.ts';
+import { firingAmong } from '#service/queries/on-call/acks.ts';
+import { pageCourse } from '#service/queries/on-call/page-course.ts';
 import {
   openPageRow,
   pageList,
   pageWarnings,
   storedPages,
   targetProblem,
-} from '../../../service/queries/on-call/pages.ts';
+} from '#service/queries/on-call/pages.ts';
+import { ruleRefusal } from '#state/fold-rules.ts';
+import { isFiring } from '#views/views.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { badRequest, problem, refusalResponse, refusedAction } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';

@@ -4,11 +4,11 @@
  */
 
 import type { Context } from 'hono';
-import { REFERRED_KINDS } from '../../../../commands/config/definitions.ts';
-import { worded } from '../../../base/lib/text/form-messages.ts';
-import { TOCSIN_API } from '../../../service/api/operation.ts';
-import { PREVIEW_PATH, previewRequestSchema } from '../../../service/api/preview.ts';
-import { previewQueryOf } from '../../../service/queries/checks/preview-query.ts';
+import { worded } from '#base/lib/text/form-messages.ts';
+import { REFERRED_KINDS } from '#commands/config/definitions.ts';
+import { TOCSIN_API } from '#service/api/operation.ts';
+import { PREVIEW_PATH, previewRequestSchema } from '#service/api/preview.ts';
+import { previewQueryOf } from '#service/queries/checks/preview-query.ts';
 import { jsonBody, refusedBody } from '../body/request-body.ts';
 import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';

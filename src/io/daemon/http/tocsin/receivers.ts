@@ -1,7 +1,7 @@
 /** Serves `POST /tocsin/v1/receivers/:name/test`, which sends a test notification to the integrations of a receiver. */
 
 import type { Context } from 'hono';
-import { receiverTestSchema, type ReceiverTestAnswer } from '../../../service/api/receivers.ts';
+import { receiverTestSchema, type ReceiverTestAnswer } from '#service/api/receivers.ts';
 import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';

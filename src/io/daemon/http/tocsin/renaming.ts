@@ -5,32 +5,28 @@
  * reference. With separate requests, a running escalation would take the new name for somebody else, and page again.
  */
 
-import {
-  definitionKey,
-  kindsNamedAt,
-  type DefinitionKind,
-} from '../../../../commands/config/definitions.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import { writtenMatcher } from '../../../../commands/matchers.ts';
-import { keysOfUse, titleOf } from '../../../../projections/fold/admin/definitions/references.ts';
-import { heartbeatsOf } from '../../../../projections/fold/sources/heartbeats/definitions.ts';
-import { hasItem } from '../../../../projections/fold/state/config/lists.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
-import { worded } from '../../../base/lib/text/form-messages.ts';
-import type { Declined, WantedChange } from '../../../base/ports/definitions.ts';
-import type { Warning } from '../../../base/ports/forms.ts';
-import { REFERRERS_MAX, withTexts } from '../../../service/queries/renames/definition-texts.ts';
-import { Findings } from '../../../service/queries/renames/findings.ts';
+import { worded } from '#base/lib/text/form-messages.ts';
+import type { Declined, WantedChange } from '#base/ports/definitions.ts';
+import type { Warning } from '#base/ports/forms.ts';
+import { definitionKey, kindsNamedAt, type DefinitionKind } from '#commands/config/definitions.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { writtenMatcher } from '#commands/matchers.ts';
+import { keysOfUse, titleOf } from '#fold/admin/definitions/references.ts';
+import { heartbeatsOf } from '#fold/sources/heartbeats/definitions.ts';
+import { REFERRERS_MAX, withTexts } from '#service/queries/renames/definition-texts.ts';
+import { Findings } from '#service/queries/renames/findings.ts';
 import {
   followMatchers,
   labelsWithName,
   namesOldValue,
   type LabelChange,
-} from '../../../service/queries/renames/matchers.ts';
-import { followPatterns } from '../../../service/queries/renames/patterns.ts';
+} from '#service/queries/renames/matchers.ts';
+import { followPatterns } from '#service/queries/renames/patterns.ts';
+import { hasItem } from '#state/config/lists.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
 import type { HttpModules } from '../modules.ts';
 
 /** These patterns match the path of a key in a definition: the keys joined by dots, without the positions in lists. */

@@ -4,26 +4,26 @@
  */
 
 import { Hono, type Context, type MiddlewareHandler } from 'hono';
-import { deliveriesInterruptibly } from '../../../../projections/fold/alerting/notifications/deliveries.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { bad, good } from '../../../base/lib/parsed.ts';
-import { proposeInTurn } from '../../../base/lib/proposals.ts';
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
-import type { ConfigAnswer, ObservedAnswer } from '../../../service/api/administration.ts';
-import { ALERTS_ASKED_MAX } from '../../../service/api/alertmanager.ts';
-import type { ExplanationAnswer } from '../../../service/api/notifications.ts';
-import { openApiDocument } from '../../../service/api/openapi.ts';
-import { API, OPERATIONS, routerPath } from '../../../service/api/operations.ts';
-import { activeCounts } from '../../../service/queries/alerts/active-counts.ts';
-import type { AlertSelector } from '../../../service/queries/explain/alert-selector.ts';
-import { explain } from '../../../service/queries/explain/explain.ts';
-import { notificationsSince } from '../../../service/queries/explain/retained-history.ts';
-import { integrationRows } from '../../../service/queries/notifications/integration-rows.ts';
+import { bad, good } from '#base/lib/parsed.ts';
+import { proposeInTurn } from '#base/lib/proposals.ts';
+import { timeOrNull } from '#base/lib/time/time-text.ts';
+import { deliveriesInterruptibly } from '#fold/alerting/notifications/deliveries.ts';
+import type { ConfigAnswer, ObservedAnswer } from '#service/api/administration.ts';
+import { ALERTS_ASKED_MAX } from '#service/api/alertmanager.ts';
+import type { ExplanationAnswer } from '#service/api/notifications.ts';
+import { openApiDocument } from '#service/api/openapi.ts';
+import { API, OPERATIONS, routerPath } from '#service/api/operations.ts';
+import { activeCounts } from '#service/queries/alerts/active-counts.ts';
+import type { AlertSelector } from '#service/queries/explain/alert-selector.ts';
+import { explain } from '#service/queries/explain/explain.ts';
+import { notificationsSince } from '#service/queries/explain/retained-history.ts';
+import { integrationRows } from '#service/queries/notifications/integration-rows.ts';
 import {
   isStatus,
   notificationRows,
   STATUS_WORDS,
-} from '../../../service/queries/notifications/notification-rows.ts';
+} from '#service/queries/notifications/notification-rows.ts';
+import type { State } from '#state/state.ts';
 import type { AccountModules } from '../accounts/requests.ts';
 import { accountRoutes } from '../accounts/routes.ts';
 import { accessWarnings } from '../accounts/warnings.ts';

@@ -1,10 +1,10 @@
 /** Serves `GET /routing`, `GET /routing/match` and `POST /subscription-preview`. */
 
 import type { Context } from 'hono';
-import { labelsFrom } from '../../../../commands/labels.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import { API } from '../../../service/api/operations.ts';
-import { listRouting, takenRoutes } from '../../../service/queries/notifications/routing.ts';
+import { labelsFrom } from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { API } from '#service/api/operations.ts';
+import { listRouting, takenRoutes } from '#service/queries/notifications/routing.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { jsonList, problem } from '../body/responses.ts';

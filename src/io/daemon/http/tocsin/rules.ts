@@ -1,8 +1,8 @@
 /** Serves `GET /rules`, with the same filters as `/api/v1/rules` of Prometheus, and `GET /rules/metrics`. */
 
 import type { Context } from 'hono';
-import { ruleMetricsText } from '../../../service/queries/sources/rule-metrics.ts';
-import { rulesText } from '../../../service/queries/sources/rules.ts';
+import { ruleMetricsText } from '#service/queries/sources/rule-metrics.ts';
+import { rulesText } from '#service/queries/sources/rules.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
 import { jsonText, problem, textStream } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';

@@ -6,26 +6,22 @@
  */
 
 import type { Context } from 'hono';
-import { teamOf } from '../../../../projections/fold/admin/definitions/teams.ts';
-import { storedIn } from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
-import {
-  rosterOf,
-  type Roster,
-} from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { DAY_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
-import { cancelOverride, createOverride } from '../../../service/actions/people/overrides.ts';
-import { readInstant } from '../../../service/actions/posted-fields.ts';
-import { API } from '../../../service/api/operations.ts';
-import type { Unreachable } from '../../../service/api/unreachable.ts';
-import { unreachableOnCall } from '../../../service/queries/notifications/unreachable.ts';
-import { absenceJson, comingAbsences } from '../../../service/queries/on-call/absences.ts';
+import { DAY_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { teamOf } from '#fold/admin/definitions/teams.ts';
+import { storedIn } from '#fold/alerting/on-call/schedules/overrides.ts';
+import { rosterOf, type Roster } from '#fold/alerting/on-call/schedules/shifts.ts';
+import { cancelOverride, createOverride } from '#service/actions/people/overrides.ts';
+import { readInstant } from '#service/actions/posted-fields.ts';
+import { API } from '#service/api/operations.ts';
+import type { Unreachable } from '#service/api/unreachable.ts';
+import { unreachableOnCall } from '#service/queries/notifications/unreachable.ts';
+import { absenceJson, comingAbsences } from '#service/queries/on-call/absences.ts';
 import {
   FEED_PAST_MS,
   shiftsOfFeed,
   shiftsOfRange,
-} from '../../../service/queries/on-call/calendar-shifts.ts';
+} from '#service/queries/on-call/calendar-shifts.ts';
 import {
   onCallNow,
   peopleOf,
@@ -35,7 +31,8 @@ import {
   shiftsBetween,
   unknownName,
   unknownSchedule,
-} from '../../../service/queries/on-call/schedules.ts';
+} from '#service/queries/on-call/schedules.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import {
   badRequest,
   jsonList,

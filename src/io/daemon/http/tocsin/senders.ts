@@ -3,18 +3,14 @@
  */
 
 import type { Context, MiddlewareHandler } from 'hono';
-import { SENDERS_MAX, type SenderSignal } from '../../../../commands/input/senders.ts';
-import { hasRule, ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { runInSlices } from '../../../base/lib/long-work.ts';
-import {
-  announcementSchema,
-  SENDER_HEADER,
-  type MovedAnswer,
-} from '../../../base/ports/announcement.ts';
-import { API } from '../../../service/api/operations.ts';
-import { movedSeries, shouldAsk } from '../../../service/queries/shards/moved-series.ts';
-import { senderRows } from '../../../service/queries/shards/senders.ts';
+import { runInSlices } from '#base/lib/long-work.ts';
+import { announcementSchema, SENDER_HEADER, type MovedAnswer } from '#base/ports/announcement.ts';
+import { SENDERS_MAX, type SenderSignal } from '#commands/input/senders.ts';
+import { API } from '#service/api/operations.ts';
+import { movedSeries, shouldAsk } from '#service/queries/shards/moved-series.ts';
+import { senderRows } from '#service/queries/shards/senders.ts';
+import { hasRule, ruleRefusal } from '#state/fold-rules.ts';
+import { get } from '#state/store/table.ts';
 import { problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';

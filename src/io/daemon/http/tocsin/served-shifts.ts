@@ -4,14 +4,11 @@
  */
 
 import type { Context } from 'hono';
-import type {
-  Roster,
-  Shift,
-} from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
-import { readInstant } from '../../../service/actions/posted-fields.ts';
-import { HISTORY_PATHS } from '../../../service/api/history.ts';
-import type { ServedShiftsAnswer } from '../../../service/api/schedules.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import type { Roster, Shift } from '#fold/alerting/on-call/schedules/shifts.ts';
+import { readInstant } from '#service/actions/posted-fields.ts';
+import { HISTORY_PATHS } from '#service/api/history.ts';
+import type { ServedShiftsAnswer } from '#service/api/schedules.ts';
 import { badRequest, problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { askHistory } from '../history.ts';

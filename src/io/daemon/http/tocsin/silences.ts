@@ -5,30 +5,27 @@
  */
 
 import type { Context } from 'hono';
-import type { Matcher } from '../../../../commands/matchers.ts';
-import { matchingSilences } from '../../../../projections/decisions/suppressors/silence.ts';
-import { silenceStatus } from '../../../../projections/fold/alerting/muting/silences.ts';
-import { NOTHING_WITHHELD } from '../../../../projections/fold/alerting/muting/withheld.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
-import type { Alert, Silence, State } from '../../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import {
-  firstOf,
-  type Interruptible,
-} from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
-import { matchesOfSilences } from '../../../../projections/views/silence-matches.ts';
-import { isFiring, labelsObject } from '../../../../projections/views/views.ts';
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
-import { API } from '../../../service/api/operations.ts';
+import { timeOrNull } from '#base/lib/time/time-text.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { matchingSilences } from '#decisions/suppressors/silence.ts';
+import { silenceStatus } from '#fold/alerting/muting/silences.ts';
+import { NOTHING_WITHHELD } from '#fold/alerting/muting/withheld.ts';
+import { API } from '#service/api/operations.ts';
 import type {
   ListedSilence,
   MatchedAlert,
   SilenceDetails,
   SilencePreview,
-} from '../../../service/api/silences.ts';
-import { teamsOfAlert } from '../../../service/queries/alerts/alert-teams.ts';
+} from '#service/api/silences.ts';
+import { teamsOfAlert } from '#service/queries/alerts/alert-teams.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { matchesAll } from '#state/match/matching.ts';
+import type { Alert, Silence, State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { firstOf, type Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
+import { matchesOfSilences } from '#views/silence-matches.ts';
+import { isFiring, labelsObject } from '#views/views.ts';
 import { isMetByNothing } from '../alertmanager/posted-silence.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
 import { filtersOf } from '../alertmanager/query.ts';

@@ -5,20 +5,16 @@
  * sender's refresh of an alert that changes nothing visible does not count.
  */
 
-import { fingerprint } from '../../../../commands/labels.ts';
-import { canEscalate } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import { alertLabels, checksOf } from '../../../../projections/fold/state/match/checks.ts';
-import type { Alert, State, Withheld } from '../../../../projections/fold/state/state.ts';
-import { isSameList } from '../../../../projections/fold/state/store/collections.ts';
-import { comparedRows, rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
-import {
-  changedDirectories,
-  changesIn,
-  type RowChange,
-} from '../../../../projections/fold/state/store/table-changes.ts';
-import type { Table } from '../../../../projections/fold/state/store/table.ts';
-import { hasWaitingChanged } from '../../../../projections/views/sources/registry.ts';
-import type { Changed } from '../../../service/api/events.ts';
+import { fingerprint } from '#commands/labels.ts';
+import { canEscalate } from '#fold/alerting/on-call/directory.ts';
+import type { Changed } from '#service/api/events.ts';
+import { alertLabels, checksOf } from '#state/match/checks.ts';
+import type { Alert, State, Withheld } from '#state/state.ts';
+import { isSameList } from '#state/store/collections.ts';
+import { comparedRows, rowAt } from '#state/store/paged-table.ts';
+import { changedDirectories, changesIn, type RowChange } from '#state/store/table-changes.ts';
+import type { Table } from '#state/store/table.ts';
+import { hasWaitingChanged } from '#views/sources/registry.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 
 type ChangedRows = Omit<Changed, 'members'>;

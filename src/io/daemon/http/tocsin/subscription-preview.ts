@@ -1,20 +1,20 @@
 /** Serves the dry run of a subscription: the alerts of the last day that it would have taken. */
 
 import type { Context } from 'hono';
-import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
-import { labelsFrom } from '../../../../commands/labels.ts';
-import { quotedMatcher } from '../../../../commands/matchers.ts';
-import { fileConfigOf, isInFile } from '../../../../projections/fold/state/config/lists.ts';
-import { routingWithDrafts } from '../../../../projections/fold/state/match/draft-subscriptions.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { warningFields } from '../../../base/lib/text/form-messages.ts';
-import { subscriptionDraftSchema, type SubscriptionPreview } from '../../../service/api/routing.ts';
-import { overlapsOf } from '../../../service/queries/notifications/subscription-overlaps.ts';
+import { warningFields } from '#base/lib/text/form-messages.ts';
+import { INTAKE_ID_LABEL, INTAKE_LABEL } from '#commands/input/intakes.ts';
+import { labelsFrom } from '#commands/labels.ts';
+import { quotedMatcher } from '#commands/matchers.ts';
+import { subscriptionDraftSchema, type SubscriptionPreview } from '#service/api/routing.ts';
+import { overlapsOf } from '#service/queries/notifications/subscription-overlaps.ts';
 import {
   firstOfferedLabels,
   previewSubscription,
   type Firing,
-} from '../../../service/queries/notifications/subscription-preview.ts';
+} from '#service/queries/notifications/subscription-preview.ts';
+import { fileConfigOf, isInFile } from '#state/config/lists.ts';
+import { routingWithDrafts } from '#state/match/draft-subscriptions.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { localTimeOf, type HttpModules } from '../modules.ts';

@@ -4,52 +4,33 @@
  */
 
 import type { Context } from 'hono';
-import type { Labels } from '../../../../commands/labels.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import {
-  checksWatching,
-  type AnyCheck,
-} from '../../../../projections/fold/sources/conditions/check-census.ts';
-import {
-  EXPANSION_HINT,
-  expansionFault,
-  parseGlob,
-  type Glob,
-} from '../../../../projections/fold/state/match/glob.ts';
-import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type {
-  First,
-  Interruptible,
-} from '../../../../projections/fold/state/store/interruptible.ts';
-import { rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
-import { ALERTS_ASKED_MAX } from '../../../service/api/alertmanager.ts';
-import type { EvaluationAnswer } from '../../../service/api/evaluations.ts';
+import { timeOrNull } from '#base/lib/time/time-text.ts';
+import type { Labels } from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { checksWatching, type AnyCheck } from '#fold/sources/conditions/check-census.ts';
+import { ALERTS_ASKED_MAX } from '#service/api/alertmanager.ts';
+import type { EvaluationAnswer } from '#service/api/evaluations.ts';
 import {
   RECENT_READINGS_PATH,
   type RecentQuery,
   type RecentReadings,
-} from '../../../service/api/history.ts';
-import { API } from '../../../service/api/operations.ts';
+} from '#service/api/history.ts';
+import { API } from '#service/api/operations.ts';
 import type {
   InstancesAnswer,
   PendingListAnswer,
   SeriesSearchAnswer,
-} from '../../../service/api/watched.ts';
-import { alertDetailRows } from '../../../service/queries/alerts/alert-details.ts';
-import { firstPending } from '../../../service/queries/alerts/pending-rows.ts';
-import { checkStatuses } from '../../../service/queries/checks/check-status.ts';
-import {
-  instancesOfCheck,
-  plainInstance,
-  plainSeries,
-} from '../../../service/queries/checks/instances.ts';
-import {
-  firstSeries,
-  isSelected,
-  nearestSeries,
-} from '../../../service/queries/checks/series-search.ts';
+} from '#service/api/watched.ts';
+import { alertDetailRows } from '#service/queries/alerts/alert-details.ts';
+import { firstPending } from '#service/queries/alerts/pending-rows.ts';
+import { checkStatuses } from '#service/queries/checks/check-status.ts';
+import { instancesOfCheck, plainInstance, plainSeries } from '#service/queries/checks/instances.ts';
+import { firstSeries, isSelected, nearestSeries } from '#service/queries/checks/series-search.ts';
+import { EXPANSION_HINT, expansionFault, parseGlob, type Glob } from '#state/match/glob.ts';
+import { matchesAll } from '#state/match/matching.ts';
+import type { State } from '#state/state.ts';
+import type { First, Interruptible } from '#state/store/interruptible.ts';
+import { rowAt } from '#state/store/paged-table.ts';
 import { QueryText } from '../alertmanager/query-text.ts';
 import { filtersOf } from '../alertmanager/query.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';

@@ -9,11 +9,11 @@
  * answer names that limit.
  */
 
-import type { Command } from '../../../../commands/command.ts';
-import type { ApplyConfig } from '../../../../commands/config/config.ts';
-import type { Define } from '../../../../commands/config/definitions.ts';
-import type { Observe } from '../../../../commands/input/observe.ts';
-import type { OnReadingsLost, Proposed } from '../../../base/ports/ingest.ts';
+import type { OnReadingsLost, Proposed } from '#base/ports/ingest.ts';
+import type { Command } from '#commands/command.ts';
+import type { ApplyConfig } from '#commands/config/config.ts';
+import type { Define } from '#commands/config/definitions.ts';
+import type { Observe } from '#commands/input/observe.ts';
 import type { Refusal } from '../proposals/proposer-modules.ts';
 import { inParts } from '../proposals/reading-parts.ts';
 import { refuse, type AdmissionContext, type Admitted } from './context.ts';

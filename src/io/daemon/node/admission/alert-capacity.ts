@@ -6,19 +6,19 @@
  * of memory. So they cannot fill the heap so far that the readings that would resolve them are refused.
  */
 
-import type { Command } from '../../../../commands/command.ts';
+import { LogLimiter } from '#base/lib/log-limiter.ts';
+import type { Proposed } from '#base/ports/ingest.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import type { Command } from '#commands/command.ts';
 import {
   deferredCount,
   extraRowsOf,
   limitReached,
   rowsTaken,
-} from '../../../../projections/fold/alerting/alerts/deferrals.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import { ROW_BYTES } from '../../../../projections/fold/state/row-bytes.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { LogLimiter } from '../../../base/lib/log-limiter.ts';
-import type { Proposed } from '../../../base/ports/ingest.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
+} from '#fold/alerting/alerts/deferrals.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { ROW_BYTES } from '#state/row-bytes.ts';
+import type { State } from '#state/state.ts';
 import type { MemoryBudget } from './memory-budget.ts';
 
 /** One `room` command grants only this share of the free memory, because a heap report can be seconds old. */

@@ -3,22 +3,18 @@
  * turns of the event loop, and reads only the pages that have changed.
  */
 
-import { summarizeFullPages } from '../../../../projections/fold/sources/series/name-summaries.ts';
-import {
-  checksOf,
-  type Checks,
-  type Watchers,
-} from '../../../../projections/fold/state/match/checks.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { runInTurns, Turns } from '#base/lib/turns.ts';
+import type { Clock } from '#base/ports/system.ts';
+import { summarizeFullPages } from '#fold/sources/series/name-summaries.ts';
+import { checksOf, type Checks, type Watchers } from '#state/match/checks.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import {
   BreachCount,
   NO_BREACHES,
   type BreachBytes,
   type Counted,
-} from '../../../../projections/views/memory/breach-bytes.ts';
-import { runInTurns, Turns } from '../../../base/lib/turns.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+} from '#views/memory/breach-bytes.ts';
 
 export interface BreachCounterModules {
   readonly clock: Clock;

@@ -1,9 +1,9 @@
 /** Declares what the stages of admission know about the node, and what they return. */
 
-import type { Command } from '../../../../commands/command.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { LogTime, StateLimitName } from '../../../base/ports/node.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import type { LogTime, StateLimitName } from '#base/ports/node.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { Command } from '#commands/command.ts';
+import type { State } from '#state/state.ts';
 import type { NodeConfiguration } from '../options.ts';
 import type { Refusal } from '../proposals/proposer-modules.ts';
 import type { MemoryBudget } from './memory-budget.ts';

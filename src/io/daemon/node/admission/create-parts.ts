@@ -1,10 +1,7 @@
 /** Creates the parts that keep the state within its limits. */
 
-import {
-  readableCommands,
-  readableReadings,
-} from '../../../../projections/decisions/readable-commands.ts';
-import { namesInBreach } from '../../../../projections/views/conditions/first-readings.ts';
+import { readableCommands, readableReadings } from '#decisions/readable-commands.ts';
+import { namesInBreach } from '#views/conditions/first-readings.ts';
 import type { NodeParts, PartsContext } from '../parts.ts';
 import { Pushes } from '../proposals/pushes.ts';
 import { WaitingNames } from '../proposals/waiting-names.ts';

@@ -3,19 +3,15 @@
  * change must pass the same memory check as a reload.
  */
 
-import type { Check } from '../../../../commands/config/config.ts';
-import {
-  definitionKey,
-  type Define,
-  type Definition,
-} from '../../../../commands/config/definitions.ts';
-import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
-import { fileConfigOf } from '../../../../projections/fold/state/config/lists.ts';
-import { configOf } from '../../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { growthByDefine } from '../../../../projections/views/memory/reload-growth.ts';
-import { runInTurns } from '../../../base/lib/turns.ts';
+import { runInTurns } from '#base/lib/turns.ts';
+import type { Check } from '#commands/config/config.ts';
+import { definitionKey, type Define, type Definition } from '#commands/config/definitions.ts';
+import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
+import { fileConfigOf } from '#state/config/lists.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
+import { growthByDefine } from '#views/memory/reload-growth.ts';
 import type { Refusal } from '../proposals/proposer-modules.ts';
 import { noMemoryFor, refuse, type AdmissionContext } from './context.ts';
 import { refusalOfGrowth } from './reloads.ts';

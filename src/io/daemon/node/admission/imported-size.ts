@@ -3,15 +3,12 @@
  * does each alert that it names. The sum is cached per page, so a later call reads only the pages that changed.
  */
 
-import type { Imported } from '../../../../commands/notifications/imported.ts';
-import { importedKey } from '../../../../projections/fold/alerting/notifications/imported.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { RowPage } from '../../../../projections/fold/state/store/row-page.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import type {
-  ImportedGroup,
-  ImportedNotification,
-} from '../../../../projections/fold/state/tables/imported.ts';
+import type { Imported } from '#commands/notifications/imported.ts';
+import { importedKey } from '#fold/alerting/notifications/imported.ts';
+import type { State } from '#state/state.ts';
+import type { RowPage } from '#state/store/row-page.ts';
+import { get } from '#state/store/table.ts';
+import type { ImportedGroup, ImportedNotification } from '#state/tables/imported.ts';
 
 const ofPages = new WeakMap<object, number>();
 

@@ -9,18 +9,14 @@
  * breaches of the series that this node has accepted but not yet folded.
  */
 
-import { LIMITS } from '../../../../commands/limits.ts';
-import { seriesTotal } from '../../../../projections/fold/sources/series/series-ids.ts';
-import { ROW_BYTES } from '../../../../projections/fold/state/row-bytes.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import {
-  largestBytesOf,
-  worstBytesOf,
-  type WorstBytes,
-} from '../../../../projections/views/memory/breach-bytes.ts';
-import type { Growth } from '../../../../projections/views/memory/reload-growth.ts';
-import type { HeapMoment, Vitals } from '../../../base/ports/status.ts';
-import type { Logger } from '../../../base/ports/system.ts';
+import type { HeapMoment, Vitals } from '#base/ports/status.ts';
+import type { Logger } from '#base/ports/system.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { seriesTotal } from '#fold/sources/series/series-ids.ts';
+import { ROW_BYTES } from '#state/row-bytes.ts';
+import type { State } from '#state/state.ts';
+import { largestBytesOf, worstBytesOf, type WorstBytes } from '#views/memory/breach-bytes.ts';
+import type { Growth } from '#views/memory/reload-growth.ts';
 import type { BreachCounter } from './breach-counter.ts';
 import {
   CRITICAL_PERCENT,

@@ -10,7 +10,7 @@
  *   are still refreshed and resolved.
  */
 
-import type { Logger } from '../../../base/ports/system.ts';
+import type { Logger } from '#base/ports/system.ts';
 
 /** `short`: new series are refused. `full`: all new rows are refused. `critical`: this node refuses all input. */
 export type MemoryPressure = 'ample' | 'short' | 'full' | 'critical';

@@ -5,19 +5,14 @@
  * if an alert can match several routes.
  */
 
-import type { Command } from '../../../../commands/command.ts';
-import type { PushedAlert } from '../../../../commands/input/alerts.ts';
-import { fingerprint, type Labels } from '../../../../commands/labels.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import {
-  groupOf,
-  routesOf,
-  routingOf,
-  type Routing,
-} from '../../../../projections/fold/state/match/routing.ts';
-import { stateLimitsOf } from '../../../../projections/fold/state/state-limits.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
+import type { Command } from '#commands/command.ts';
+import type { PushedAlert } from '#commands/input/alerts.ts';
+import { fingerprint, type Labels } from '#commands/labels.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { groupOf, routesOf, routingOf, type Routing } from '#state/match/routing.ts';
+import { stateLimitsOf } from '#state/state-limits.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import { noMemoryFor, refuse, type AdmissionContext, type Admitted } from './context.ts';
 
 type Push = Extract<Command, { kind: 'alerts' }>;

@@ -5,10 +5,10 @@
  * concurrent requests share the remaining capacity.
  */
 
-import type { IntakeEvent, IntakeRequest } from '../../../../commands/input/intakes.ts';
-import { intakesOf, openAlertKey } from '../../../../projections/fold/state/config/intakes.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import type { IntakeEvent, IntakeRequest } from '#commands/input/intakes.ts';
+import { intakesOf, openAlertKey } from '#state/config/intakes.ts';
+import { get } from '#state/store/table.ts';
 import { noMemoryFor, refuse, type AdmissionContext, type Admitted } from './context.ts';
 
 /** Returns a function that admits all events of a request, except the new alerts that do not fit. */

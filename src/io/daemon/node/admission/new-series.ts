@@ -6,12 +6,12 @@
  * reported like any other refusal.
  */
 
-import type { Observe } from '../../../../commands/input/observe.ts';
-import { seriesTotal } from '../../../../projections/fold/sources/series/series-ids.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import { stateLimitsOf } from '../../../../projections/fold/state/state-limits.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { OnReadingsLost } from '../../../base/ports/ingest.ts';
+import type { OnReadingsLost } from '#base/ports/ingest.ts';
+import type { Observe } from '#commands/input/observe.ts';
+import { seriesTotal } from '#fold/sources/series/series-ids.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { stateLimitsOf } from '#state/state-limits.ts';
+import type { State } from '#state/state.ts';
 import { settleProposal, type ProposalQueue } from '../proposals/proposals.ts';
 import type { Refusal } from '../proposals/proposer-modules.ts';
 import type { Proposer } from '../proposals/proposer.ts';

@@ -7,18 +7,14 @@
  * timers, and adds or changes no check.
  */
 
-import type { ApplyConfig } from '../../../../commands/config/config.ts';
-import {
-  definitionsIn,
-  refusalOfFile,
-  withRemaining,
-} from '../../../../projections/fold/admin/definitions/refusals.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import { DEFAULT_STATE_LIMITS } from '../../../../projections/fold/state/state-limits.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { growthBy, type Growth } from '../../../../projections/views/memory/reload-growth.ts';
-import { runInTurns } from '../../../base/lib/turns.ts';
+import { runInTurns } from '#base/lib/turns.ts';
+import type { ApplyConfig } from '#commands/config/config.ts';
+import { definitionsIn, refusalOfFile, withRemaining } from '#fold/admin/definitions/refusals.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { DEFAULT_STATE_LIMITS } from '#state/state-limits.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { growthBy, type Growth } from '#views/memory/reload-growth.ts';
 import type { Refusal } from '../proposals/proposer-modules.ts';
 import type { AdmissionContext } from './context.ts';
 import { HARMLESS_BYTES, type Shortfall } from './memory-budget.ts';

@@ -9,16 +9,16 @@
  * it. Gaps, and the time before this node started, do not count. Each tick checks a limited number of series.
  */
 
-import type { Batch, Command } from '../../../../commands/command.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import { seriesExpiryMs } from '../../../../projections/decisions/series-expiry.ts';
-import { mayForget } from '../../../../projections/fold/sources/series/series-forgetting.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
-import { rowsVisited } from '../../../../projections/fold/state/store/visited.ts';
-import { listenedSince, RETURN_MS } from '../../../../projections/fold/state/time/gaps.ts';
-import type { Proposed } from '../../../base/ports/ingest.ts';
+import type { Proposed } from '#base/ports/ingest.ts';
+import type { Batch, Command } from '#commands/command.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { seriesExpiryMs } from '#decisions/series-expiry.ts';
+import { mayForget } from '#fold/sources/series/series-forgetting.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import { rowsVisited } from '#state/store/visited.ts';
+import { listenedSince, RETURN_MS } from '#state/time/gaps.ts';
 
 /** The most series that one tick checks. That takes well under a millisecond. */
 const IDS_PER_TICK = 65_536;

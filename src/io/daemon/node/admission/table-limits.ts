@@ -6,15 +6,15 @@
  * Only rows that other members accept at the same time can exceed a limit.
  */
 
-import type { Command } from '../../../../commands/command.ts';
-import { addsSilence } from '../../../../projections/fold/alerting/muting/silences.ts';
-import { IMPORTED_KEEP_MS } from '../../../../projections/fold/alerting/notifications/imported.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import { stateLimitsOf } from '../../../../projections/fold/state/state-limits.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { newSetCount } from '../../../../projections/views/prometheus/views.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import type { StateLimitName } from '../../../base/ports/node.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import type { StateLimitName } from '#base/ports/node.ts';
+import type { Command } from '#commands/command.ts';
+import { addsSilence } from '#fold/alerting/muting/silences.ts';
+import { IMPORTED_KEEP_MS } from '#fold/alerting/notifications/imported.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { stateLimitsOf } from '#state/state-limits.ts';
+import type { State } from '#state/state.ts';
+import { newSetCount } from '#views/prometheus/views.ts';
 import { noMemoryFor, refuse, type AdmissionContext, type Admitted } from './context.ts';
 import { importedGrowth, importedSize } from './imported-size.ts';
 import { alertReservations } from './new-alerts.ts';

@@ -6,17 +6,17 @@
  * next start tries it again.
  */
 
-import { actorOf } from '../../../../commands/actor.ts';
-import type { SetMember } from '../../../../commands/cluster/membership.ts';
-import type { Command } from '../../../../commands/command.ts';
-import type { ApplyConfig } from '../../../../commands/config/config.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import type { Build } from '../../../../projections/fold/state/reducers.ts';
-import type { Member, State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import type { NodeId } from '../../../../raft/types.ts';
-import type { Proposed } from '../../../base/ports/ingest.ts';
+import type { Proposed } from '#base/ports/ingest.ts';
+import { actorOf } from '#commands/actor.ts';
+import type { SetMember } from '#commands/cluster/membership.ts';
+import type { Command } from '#commands/command.ts';
+import type { ApplyConfig } from '#commands/config/config.ts';
+import type { NodeId } from '#raft/types.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { Build } from '#state/reducers.ts';
+import type { Member, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 import type { NodeOptions } from '../options.ts';
 
 type AnnouncementOptions = Pick<

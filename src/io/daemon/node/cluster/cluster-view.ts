@@ -6,12 +6,12 @@
  * lost the newest.
  */
 
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { members } from '../../../../raft/confchange.ts';
-import type { ConfigAt, ConfState, NodeId } from '../../../../raft/types.ts';
-import type { NodeObserver } from '../../../base/ports/node.ts';
-import type { PeerAddress } from '../../../base/ports/transport.ts';
+import type { NodeObserver } from '#base/ports/node.ts';
+import type { PeerAddress } from '#base/ports/transport.ts';
+import { members } from '#raft/confchange.ts';
+import type { ConfigAt, ConfState, NodeId } from '#raft/types.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import type { RaftDriver } from '../consensus/raft-driver.ts';
 
 export interface ClusterViewModules {

@@ -1,7 +1,7 @@
 /** Creates the parts that let members be stopped and replaced one after another. */
 
-import { actorOf } from '../../../../commands/actor.ts';
-import type { NodeId } from '../../../../raft/types.ts';
+import { actorOf } from '#commands/actor.ts';
+import type { NodeId } from '#raft/types.ts';
 import type { NodeParts, PartsContext } from '../parts.ts';
 import { Departures } from './departures.ts';
 import { Isolation } from './isolation.ts';

@@ -9,9 +9,9 @@
  * is bounded. These frames are not sent to members whose build cannot read them.
  */
 
-import { isJoint } from '../../../../raft/confchange.ts';
-import type { NodeId, RaftStatus } from '../../../../raft/types.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import type { Clock } from '#base/ports/system.ts';
+import { isJoint } from '#raft/confchange.ts';
+import type { NodeId, RaftStatus } from '#raft/types.ts';
 import { DEPARTURES_LEVEL, type Frame } from '../consensus/wire.ts';
 
 export interface DeparturesOptions {

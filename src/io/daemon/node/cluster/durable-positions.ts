@@ -9,8 +9,8 @@
  * only in memory, for a limited number of nodes.
  */
 
-import { TERM_LIMIT } from '../../../../raft/guard.ts';
-import type { Message } from '../../../../raft/types.ts';
+import { TERM_LIMIT } from '#raft/guard.ts';
+import type { Message } from '#raft/types.ts';
 
 /**
  * A term that a node has stored durably, and the index up to which its durable log matched the log of that term's

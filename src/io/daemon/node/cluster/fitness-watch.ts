@@ -11,10 +11,10 @@
  * - A member whose build cannot read these frames gets none, and is never chosen.
  */
 
-import type { NodeId, RaftStatus } from '../../../../raft/types.ts';
-import type { NodeObserver } from '../../../base/ports/node.ts';
-import type { Fitness, FitnessReport, TransferReason, Vitals } from '../../../base/ports/status.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
+import type { NodeObserver } from '#base/ports/node.ts';
+import type { Fitness, FitnessReport, TransferReason, Vitals } from '#base/ports/status.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import type { NodeId, RaftStatus } from '#raft/types.ts';
 import { ACCOUNTS_LEVEL, FITNESS_LEVEL, type Frame } from '../consensus/wire.ts';
 import { PROBE_MS_MAX, type ReceiverProbes } from '../delivery/receiver-probes.ts';
 import {

@@ -6,8 +6,8 @@
  * Transfers also cannot go in a circle while the measurements stay the same.
  */
 
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import type { Fitness, TransferReason } from '../../../base/ports/status.ts';
+import type { Fitness, TransferReason } from '#base/ports/status.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 
 /** A leader whose syncs take longer is unfit, because each notification needs several consecutive commits. */
 export const SYNC_MS_MAX = 250;

@@ -5,12 +5,12 @@
  * An election, the replay of this node's own log, and a cluster of one are no trouble.
  */
 
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { members } from '../../../../raft/confchange.ts';
-import type { NodeId, RaftStatus } from '../../../../raft/types.ts';
-import type { Clock } from '../../../base/ports/system.ts';
-import { LEADERLESS_MS, START_SILENT_MEMBERS, type Trouble } from '../../../base/ports/troubles.ts';
+import type { Clock } from '#base/ports/system.ts';
+import { LEADERLESS_MS, START_SILENT_MEMBERS, type Trouble } from '#base/ports/troubles.ts';
+import { members } from '#raft/confchange.ts';
+import type { NodeId, RaftStatus } from '#raft/types.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import type { ClusterView } from './cluster-view.ts';
 
 export interface IsolationModules {

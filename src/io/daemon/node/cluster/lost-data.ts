@@ -5,9 +5,9 @@
  * healing, this node neither votes nor leads.
  */
 
-import type { Log } from '../../../../log/log.ts';
-import type { NodeId } from '../../../../raft/types.ts';
-import type { Logger } from '../../../base/ports/system.ts';
+import type { Logger } from '#base/ports/system.ts';
+import type { Log } from '#log/log.ts';
+import type { NodeId } from '#raft/types.ts';
 import type { RaftDriver } from '../consensus/raft-driver.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { DurablePosition } from './durable-positions.ts';

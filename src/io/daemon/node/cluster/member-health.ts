@@ -7,9 +7,9 @@
  * cannot read it.
  */
 
-import type { NodeId, RaftStatus } from '../../../../raft/types.ts';
-import type { MemberStatus } from '../../../base/ports/status.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import type { MemberStatus } from '#base/ports/status.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { NodeId, RaftStatus } from '#raft/types.ts';
 import { MEMBERS_LEVEL, type Frame } from '../consensus/wire.ts';
 
 export interface MemberHealthModules {

@@ -1,11 +1,11 @@
 /** Builds the status of each member of the cluster, as this node sees it. */
 
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { isVoter, members } from '../../../../raft/confchange.ts';
-import type { NodeId, RaftStatus } from '../../../../raft/types.ts';
-import type { Absence, FitnessReport, MemberStatus, Role } from '../../../base/ports/status.ts';
+import type { Absence, FitnessReport, MemberStatus, Role } from '#base/ports/status.ts';
+import { isVoter, members } from '#raft/confchange.ts';
+import type { NodeId, RaftStatus } from '#raft/types.ts';
+import type { State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { get } from '#state/store/table.ts';
 import type { Contact } from './member-health.ts';
 
 /** What this node knows about itself and its peers apart from the log. */

@@ -9,17 +9,17 @@
  * - A member is removed only while a majority of the remaining voters is reachable.
  */
 
-import { actorOf, type Actor } from '../../../../commands/actor.ts';
-import type { Command } from '../../../../commands/command.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
-import { isJoint, members } from '../../../../raft/confchange.ts';
-import type { ConfChange, NodeId, RaftStatus } from '../../../../raft/types.ts';
-import type { Proposed } from '../../../base/ports/ingest.ts';
-import type { Candidate, MembershipAnswer } from '../../../base/ports/membership.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
-import type { PeerAddress } from '../../../base/ports/transport.ts';
+import type { Proposed } from '#base/ports/ingest.ts';
+import type { Candidate, MembershipAnswer } from '#base/ports/membership.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import type { PeerAddress } from '#base/ports/transport.ts';
+import { actorOf, type Actor } from '#commands/actor.ts';
+import type { Command } from '#commands/command.ts';
+import { isJoint, members } from '#raft/confchange.ts';
+import type { ConfChange, NodeId, RaftStatus } from '#raft/types.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import { entries, get } from '#state/store/table.ts';
 import type { Frame, MembershipRequest } from '../consensus/wire.ts';
 import { isRecorded, recordOf, type AdminRequest } from '../proposals/admin-records.ts';
 import { removalRefusal } from './isolation.ts';

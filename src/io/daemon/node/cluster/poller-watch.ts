@@ -5,14 +5,14 @@
  * no member. Nothing is proposed while the list is correct.
  */
 
-import type { Command } from '../../../../commands/command.ts';
-import type { Pollers } from '../../../../commands/input/polls.ts';
-import { needsPollers } from '../../../../projections/fold/state/config/placement.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { isVoter, members } from '../../../../raft/confchange.ts';
-import type { NodeId, RaftStatus } from '../../../../raft/types.ts';
-import type { Proposed } from '../../../base/ports/ingest.ts';
+import type { Proposed } from '#base/ports/ingest.ts';
+import type { Command } from '#commands/command.ts';
+import type { Pollers } from '#commands/input/polls.ts';
+import { isVoter, members } from '#raft/confchange.ts';
+import type { NodeId, RaftStatus } from '#raft/types.ts';
+import { needsPollers } from '#state/config/placement.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import type { Contact } from './member-health.ts';
 
 export interface PollerWatchModules {

@@ -11,12 +11,12 @@
  * Stopping or replacing another member does not make this node unready, as long as the cluster keeps a leader.
  */
 
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { isJoint, members } from '../../../../raft/confchange.ts';
-import type { ConfState, NodeId, RaftStatus } from '../../../../raft/types.ts';
-import type { PeerListView } from '../../../base/ports/peer-list.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import type { PeerListView } from '#base/ports/peer-list.ts';
+import type { Clock } from '#base/ports/system.ts';
+import { isJoint, members } from '#raft/confchange.ts';
+import type { ConfState, NodeId, RaftStatus } from '#raft/types.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import type { Contact } from './member-health.ts';
 import { VOTERS_MIN } from './silent-members.ts';
 

@@ -7,8 +7,8 @@
  * Late answers are still checked. A rollback that no member remembers is not detected (ADR 7).
  */
 
-import { TERM_LIMIT } from '../../../../raft/guard.ts';
-import type { Message } from '../../../../raft/types.ts';
+import { TERM_LIMIT } from '#raft/guard.ts';
+import type { Message } from '#raft/types.ts';
 import type { Frame } from '../consensus/wire.ts';
 import {
   PeerDurablePositions,

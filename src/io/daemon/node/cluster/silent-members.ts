@@ -5,9 +5,9 @@
  * gets it back by catching up. Silence is measured on the monotonic clock, so a wrong wall clock removes nobody.
  */
 
-import type { NodeId, RaftStatus } from '../../../../raft/types.ts';
-import type { Absence } from '../../../base/ports/status.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import type { Absence } from '#base/ports/status.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { NodeId, RaftStatus } from '#raft/types.ts';
 
 export interface SilentMembersOptions {
   /** How long a member is away before it is removed. Only the simulator sets it. */

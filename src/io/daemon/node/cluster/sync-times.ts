@@ -5,8 +5,8 @@
  * because a sync that hangs would otherwise never be detected.
  */
 
-import type { Disk, DiskFile } from '../../../../log/disk.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { Disk, DiskFile } from '#log/disk.ts';
 
 /** Older measurements are ignored, because they say nothing about the current state of the disk. */
 const RECENT_MS = 30_000;

@@ -5,9 +5,9 @@
  * whose build cannot read the request. The leader checks again that the member is silent.
  */
 
-import { members } from '../../../../raft/confchange.ts';
-import type { ConfState, NodeId, RaftStatus } from '../../../../raft/types.ts';
-import type { PeerListView } from '../../../base/ports/peer-list.ts';
+import type { PeerListView } from '#base/ports/peer-list.ts';
+import { members } from '#raft/confchange.ts';
+import type { ConfState, NodeId, RaftStatus } from '#raft/types.ts';
 import { DEPARTURES_LEVEL } from '../consensus/wire.ts';
 import type { Contact } from './member-health.ts';
 

@@ -7,16 +7,16 @@
  * member must also have run its release for its `--finalize-after`. A member that is away is not waited for.
  */
 
-import { actorOf, type Actor } from '../../../../commands/actor.ts';
-import type { Command } from '../../../../commands/command.ts';
-import type { Build } from '../../../../projections/fold/state/reducers.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import type { NodeId } from '../../../../raft/types.ts';
-import type { Proposed } from '../../../base/ports/ingest.ts';
-import type { MembershipAnswer } from '../../../base/ports/membership.ts';
-import type { UpgradeObstacle, UpgradeStatus } from '../../../base/ports/status.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
+import type { Proposed } from '#base/ports/ingest.ts';
+import type { MembershipAnswer } from '#base/ports/membership.ts';
+import type { UpgradeObstacle, UpgradeStatus } from '#base/ports/status.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import { actorOf, type Actor } from '#commands/actor.ts';
+import type { Command } from '#commands/command.ts';
+import type { NodeId } from '#raft/types.ts';
+import type { Build } from '#state/reducers.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import { UPGRADE_LEVEL, type Frame } from '../consensus/wire.ts';
 import { recordOf } from '../proposals/admin-records.ts';
 

@@ -2,8 +2,8 @@
  * Converts between Raft entries and log entries. The log stores an entry's type as a number, which must never change.
  */
 
-import type { LogEntry } from '../../../../log/entry.ts';
-import type { Entry, EntryType } from '../../../../raft/types.ts';
+import type { LogEntry } from '#log/entry.ts';
+import type { Entry, EntryType } from '#raft/types.ts';
 
 const NUMBERS: Readonly<Record<EntryType, number>> = { command: 1, noop: 2, config: 3 };
 const NAMES = new Map(Object.entries(NUMBERS).map(([name, number]) => [number, name as EntryType]));

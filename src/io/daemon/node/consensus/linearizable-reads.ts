@@ -6,8 +6,8 @@
  * in flight.
  */
 
-import type { View } from '../../../base/ports/node.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import type { View } from '#base/ports/node.ts';
+import type { Clock } from '#base/ports/system.ts';
 import type { Refusal } from '../proposals/proposer-modules.ts';
 
 export interface LinearizableReadsModules {

@@ -6,11 +6,11 @@
  * use is bounded by the number of members.
  */
 
-import { MalformedCommand } from '../../../../commands/schema.ts';
-import { addToList } from '../../../../projections/fold/state/store/collections.ts';
-import type { Message } from '../../../../raft/types.ts';
-import type { Clock } from '../../../base/ports/system.ts';
-import type { Channel, FrameProblem, Transport } from '../../../base/ports/transport.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { Channel, FrameProblem, Transport } from '#base/ports/transport.ts';
+import { MalformedCommand } from '#commands/schema.ts';
+import type { Message } from '#raft/types.ts';
+import { addToList } from '#state/store/collections.ts';
 import { decodeFrame, encodeFrame, type Frame, type FrameOrigin } from './wire.ts';
 
 export interface PeersModules {

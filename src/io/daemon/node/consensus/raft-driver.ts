@@ -9,10 +9,12 @@
  * - An error in the core or in the handling of an effect stops the node.
  */
 
-import { ENTRY_BYTES_MAX, type HardState, type LogPoint } from '../../../../log/entry.ts';
-import type { Log } from '../../../../log/log.ts';
-import { createRaft } from '../../../../raft/core.ts';
-import { limitsWithin } from '../../../../raft/limits.ts';
+import type { NodeObserver } from '#base/ports/node.ts';
+import type { Clock, Random } from '#base/ports/system.ts';
+import { ENTRY_BYTES_MAX, type HardState, type LogPoint } from '#log/entry.ts';
+import type { Log } from '#log/log.ts';
+import { createRaft } from '#raft/core.ts';
+import { limitsWithin } from '#raft/limits.ts';
 import type {
   ConfigAt,
   Effect,
@@ -22,9 +24,7 @@ import type {
   Raft,
   RaftStatus,
   Restored,
-} from '../../../../raft/types.ts';
-import type { NodeObserver } from '../../../base/ports/node.ts';
-import type { Clock, Random } from '../../../base/ports/system.ts';
+} from '#raft/types.ts';
 import { fromLogEntry, toLogEntry } from './entries.ts';
 
 export const ELECTION_TICKS = 10;

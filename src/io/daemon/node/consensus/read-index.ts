@@ -6,7 +6,7 @@
  * follower's log, and even a new leader does not know the commit index until it has committed an entry of its term.
  */
 
-import type { Clock } from '../../../base/ports/system.ts';
+import type { Clock } from '#base/ports/system.ts';
 import { ELECTION_TICKS, type RaftDriver } from './raft-driver.ts';
 
 /**

@@ -5,30 +5,27 @@
  * entry. Listeners see the state after a whole group of entries, never in between.
  */
 
-import type { Batch } from '../../../../commands/command.ts';
-import { StringInterner } from '../../../../commands/string-interner.ts';
-import { decodeBatch } from '../../../../log/codec.ts';
-import { Projection } from '../../../../projections/fold/projection.ts';
-import { compileExpressionChecks } from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
-import {
-  seriesGenerationOf,
-  seriesIdsOf,
-} from '../../../../projections/fold/sources/series/series-ids.ts';
-import { INITIAL_STATE } from '../../../../projections/fold/state/initial.ts';
-import type { Checks, Watchers } from '../../../../projections/fold/state/match/checks.ts';
-import type { Build } from '../../../../projections/fold/state/reducers.ts';
-import type { KeptState, State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import type { Transition } from '../../../../projections/fold/state/transitions.ts';
-import type { Entry } from '../../../../raft/types.ts';
 import type {
   AppliedTransition,
   AppliedListener,
   KeptView,
   NodeObserver,
   View,
-} from '../../../base/ports/node.ts';
-import type { Manifest } from '../../../base/ports/snapshots.ts';
+} from '#base/ports/node.ts';
+import type { Manifest } from '#base/ports/snapshots.ts';
+import type { Batch } from '#commands/command.ts';
+import { StringInterner } from '#commands/string-interner.ts';
+import { Projection } from '#fold/projection.ts';
+import { compileExpressionChecks } from '#fold/sources/conditions/compiled-checks.ts';
+import { seriesGenerationOf, seriesIdsOf } from '#fold/sources/series/series-ids.ts';
+import { decodeBatch } from '#log/codec.ts';
+import type { Entry } from '#raft/types.ts';
+import { INITIAL_STATE } from '#state/initial.ts';
+import type { Checks, Watchers } from '#state/match/checks.ts';
+import type { Build } from '#state/reducers.ts';
+import type { KeptState, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Transition } from '#state/transitions.ts';
 import type { StartPoint } from '../storage/restore.ts';
 
 export interface StateMachineModules {

@@ -5,8 +5,9 @@
  * refused as a whole, with the field and the reason. Each kind of frame has a number that must never change.
  */
 
-import { actorField, type Actor } from '../../../../commands/actor.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
+import type { Candidate, MembershipChange } from '#base/ports/membership.ts';
+import { actorField, type Actor } from '#commands/actor.ts';
+import { LIMITS } from '#commands/limits.ts';
 import {
   list,
   flag,
@@ -21,14 +22,13 @@ import {
   type Schema,
   type TypeOf,
   type Wire,
-} from '../../../../commands/schema.ts';
-import { decodeCanonical, encodeWire } from '../../../../log/codec.ts';
-import { ENTRY_BYTES_MAX } from '../../../../log/entry.ts';
-import { INCARNATION_LIMIT } from '../../../../log/epoch.ts';
-import { decodeConfState, encodeConfState } from '../../../../raft/confchange.ts';
-import { INDEX_LIMIT, TERM_LIMIT } from '../../../../raft/guard.ts';
-import type { ConfState, Message } from '../../../../raft/types.ts';
-import type { Candidate, MembershipChange } from '../../../base/ports/membership.ts';
+} from '#commands/schema.ts';
+import { decodeCanonical, encodeWire } from '#log/codec.ts';
+import { ENTRY_BYTES_MAX } from '#log/entry.ts';
+import { INCARNATION_LIMIT } from '#log/epoch.ts';
+import { decodeConfState, encodeConfState } from '#raft/confchange.ts';
+import { INDEX_LIMIT, TERM_LIMIT } from '#raft/guard.ts';
+import type { ConfState, Message } from '#raft/types.ts';
 
 /** The version of the frame format. The transport agrees on it before the first frame. */
 export const WIRE_VERSION = 1;

@@ -1,9 +1,9 @@
 /** Creates the parts that decide on notifications and send them. */
 
-import type { Command } from '../../../../commands/command.ts';
-import { sendLimits } from '../../../../projections/decisions/next-commands.ts';
-import { readableCommands } from '../../../../projections/decisions/readable-commands.ts';
-import { nextCronTime } from '../../../base/lib/time/cron.ts';
+import { nextCronTime } from '#base/lib/time/cron.ts';
+import type { Command } from '#commands/command.ts';
+import { sendLimits } from '#decisions/next-commands.ts';
+import { readableCommands } from '#decisions/readable-commands.ts';
 import type { NodeParts, PartsContext } from '../parts.ts';
 import { Decider } from './decider.ts';
 import { Dispatcher } from './dispatcher.ts';

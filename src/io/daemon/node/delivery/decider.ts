@@ -10,9 +10,12 @@
  *   does not wait for many large groups, and the next leader need not repeat much.
  */
 
-import type { Command } from '../../../../commands/command.ts';
-import type { Attempt } from '../../../../commands/notifications/delivery.ts';
-import type { NextCronTime } from '../../../../projections/decisions/heartbeat-schedules.ts';
+import { budgetAfterPreparing, Turns } from '#base/lib/turns.ts';
+import type { Proposed } from '#base/ports/ingest.ts';
+import type { Clock, Logger, Random } from '#base/ports/system.ts';
+import type { Command } from '#commands/command.ts';
+import type { Attempt } from '#commands/notifications/delivery.ts';
+import type { NextCronTime } from '#decisions/heartbeat-schedules.ts';
 import {
   firstAttempts,
   nextCommandsInterruptibly,
@@ -20,18 +23,12 @@ import {
   owesSignOfLife,
   type FirstAttempts,
   type NextOptions,
-} from '../../../../projections/decisions/next-commands.ts';
-import type { LocalTimeIn } from '../../../../projections/fold/alerting/muting/muting.ts';
-import {
-  AttemptQueue,
-  type SendLimits,
-} from '../../../../projections/fold/alerting/notifications/attempt-queue.ts';
-import { lacksLinkKey } from '../../../../projections/fold/alerting/on-call/acks.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { budgetAfterPreparing, Turns } from '../../../base/lib/turns.ts';
-import type { Proposed } from '../../../base/ports/ingest.ts';
-import type { Clock, Logger, Random } from '../../../base/ports/system.ts';
+} from '#decisions/next-commands.ts';
+import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
+import { AttemptQueue, type SendLimits } from '#fold/alerting/notifications/attempt-queue.ts';
+import { lacksLinkKey } from '#fold/alerting/on-call/acks.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import type { Dispatcher } from './dispatcher.ts';
 
 /** The longest sleep. Node.js cannot set a timer arbitrarily far ahead, and an extra wakeup costs nothing. */

@@ -9,35 +9,30 @@
  * - Concurrent attempts are limited, in total and per integration, so one slow receiver cannot delay the others.
  */
 
-import { LIMITS } from '../../../../commands/limits.ts';
+import { ackUrlOf, withoutToken } from '#base/lib/ack-links.ts';
+import { interactionOf } from '#base/lib/buttons.ts';
+import { Canceller } from '#base/lib/cancellation.ts';
+import { inTurn } from '#base/lib/turns.ts';
+import type { Confirmation, Delivery, DeliveryResult, Notifier } from '#base/ports/notifier.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import { LIMITS } from '#commands/limits.ts';
 import {
   interruptedDetail,
   OWN_FAULT_STATUS,
   receiptProblem,
   type Attempt,
   type Outcome,
-} from '../../../../commands/notifications/delivery.ts';
-import { messageOfAttempt } from '../../../../projections/fold/alerting/bundles/bundles.ts';
-import { receiptFor } from '../../../../projections/fold/alerting/notifications/notifications.ts';
-import { isDetached } from '../../../../projections/fold/alerting/notifications/superseded.ts';
-import { keyOf } from '../../../../projections/fold/alerting/notifications/uncertain-deliveries.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import { routeLabelsOf } from '../../../../projections/fold/state/match/route-labels.ts';
-import type { Notification, State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { openAttemptsInterruptibly } from '../../../../projections/views/views.ts';
-import { ackUrlOf, withoutToken } from '../../../base/lib/ack-links.ts';
-import { interactionOf } from '../../../base/lib/buttons.ts';
-import { Canceller } from '../../../base/lib/cancellation.ts';
-import { inTurn } from '../../../base/lib/turns.ts';
-import type {
-  Confirmation,
-  Delivery,
-  DeliveryResult,
-  Notifier,
-} from '../../../base/ports/notifier.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
+} from '#commands/notifications/delivery.ts';
+import { messageOfAttempt } from '#fold/alerting/bundles/bundles.ts';
+import { receiptFor } from '#fold/alerting/notifications/notifications.ts';
+import { isDetached } from '#fold/alerting/notifications/superseded.ts';
+import { keyOf } from '#fold/alerting/notifications/uncertain-deliveries.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { routeLabelsOf } from '#state/match/route-labels.ts';
+import type { Notification, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import { openAttemptsInterruptibly } from '#views/views.ts';
 import { integrationAt } from './integrations.ts';
 import { OutcomeBatch } from './outcome-batch.ts';
 

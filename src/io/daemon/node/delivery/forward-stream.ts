@@ -11,21 +11,18 @@
  * - The queues hold each alert's fingerprint at most once.
  */
 
-import { valueOf } from '../../../../projections/fold/alerting/alerts/values.ts';
-import { isOver } from '../../../../projections/fold/alerting/life-cycle/successors.ts';
-import { notifiedAlert } from '../../../../projections/fold/alerting/notifications/contents.ts';
-import type { Forward } from '../../../../projections/fold/alerting/notifications/forwards.ts';
-import type { Alert, State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import {
-  changedDirectories,
-  changesIn,
-} from '../../../../projections/fold/state/store/table-changes.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
-import { handOverMs, handOverOf } from '../../../../projections/views/shard-hand-over.ts';
-import { runInTurns } from '../../../base/lib/turns.ts';
-import type { DeliveryResult, ForwardedAlert } from '../../../base/ports/notifier.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
+import { runInTurns } from '#base/lib/turns.ts';
+import type { DeliveryResult, ForwardedAlert } from '#base/ports/notifier.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import { valueOf } from '#fold/alerting/alerts/values.ts';
+import { isOver } from '#fold/alerting/life-cycle/successors.ts';
+import { notifiedAlert } from '#fold/alerting/notifications/contents.ts';
+import type { Forward } from '#fold/alerting/notifications/forwards.ts';
+import type { Alert, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { changedDirectories, changesIn } from '#state/store/table-changes.ts';
+import { entries, get } from '#state/store/table.ts';
+import { handOverMs, handOverOf } from '#views/shard-hand-over.ts';
 
 /**
  * The most alerts that one request takes from each of the two queues, so that changes and refreshes never block each

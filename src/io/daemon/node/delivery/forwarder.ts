@@ -7,22 +7,18 @@
  * process leads.
  */
 
-import { senderName } from '../../../../commands/input/senders.ts';
-import { OWN_FAULT_STATUS } from '../../../../commands/notifications/delivery.ts';
-import {
-  FORWARD,
-  forwardsOf,
-  type Forward,
-} from '../../../../projections/fold/alerting/notifications/forwards.ts';
-import { configOf } from '../../../../projections/fold/state/match/routing.ts';
-import { Canceller } from '../../../base/lib/cancellation.ts';
+import { Canceller } from '#base/lib/cancellation.ts';
 import type {
   Confirmation,
   Delivery,
   DeliveryResult,
   ForwardedAlert,
   Notifier,
-} from '../../../base/ports/notifier.ts';
+} from '#base/ports/notifier.ts';
+import { senderName } from '#commands/input/senders.ts';
+import { OWN_FAULT_STATUS } from '#commands/notifications/delivery.ts';
+import { FORWARD, forwardsOf, type Forward } from '#fold/alerting/notifications/forwards.ts';
+import { configOf } from '#state/match/routing.ts';
 import type { DispatcherModules, DispatcherOptions } from './dispatcher.ts';
 import { ForwardStream } from './forward-stream.ts';
 

@@ -1,8 +1,8 @@
 /** Finds an integration of the applied configuration by its key. */
 
-import { integrationKey, type Integration } from '../../../../commands/config/config.ts';
-import { routingOf } from '../../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
+import { integrationKey, type Integration } from '#commands/config/config.ts';
+import { routingOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
 
 /** Returns the integration with a key of the form `receiver/type[n]`, or undefined if the configuration has none. */
 export function integrationAt(state: State, key: string): Integration | undefined {

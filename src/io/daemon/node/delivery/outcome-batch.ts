@@ -5,8 +5,8 @@
  * other attempt is in progress, so that a single notification does not wait.
  */
 
-import type { Outcome } from '../../../../commands/notifications/delivery.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { Outcome } from '#commands/notifications/delivery.ts';
 
 /**
  * How long an outcome may wait for other outcomes. If the process is killed in this time, the outcome is recorded as

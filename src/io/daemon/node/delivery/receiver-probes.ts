@@ -8,9 +8,9 @@
  * expire.
  */
 
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Notifier } from '../../../base/ports/notifier.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import type { Notifier } from '#base/ports/notifier.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { State } from '#state/state.ts';
 import { PROBES_MAX } from '../consensus/wire.ts';
 import { integrationAt } from './integrations.ts';
 

@@ -10,31 +10,24 @@
  * - A failed announcement is logged, and shown in the status until an announcement succeeds.
  */
 
-import type { Command } from '../../../../commands/command.ts';
-import type { Config } from '../../../../commands/config/config.ts';
-import {
-  CLUSTER_MARK_LENGTH,
-  SENDER_KEEP_MS,
-  senderName,
-} from '../../../../commands/input/senders.ts';
-import {
-  FORWARD,
-  forwardsOf,
-} from '../../../../projections/fold/alerting/notifications/forwards.ts';
-import { expressionChecksOf } from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
-import { configOf } from '../../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { Canceller } from '../../../base/lib/cancellation.ts';
+import { Canceller } from '#base/lib/cancellation.ts';
 import {
   announcementText,
   movedAnswerSchema,
   SENDER_HEADER,
   type Announcement,
   type MovedAnswer,
-} from '../../../base/ports/announcement.ts';
-import type { Proposed } from '../../../base/ports/ingest.ts';
-import type { DeliveryResult, Notifier } from '../../../base/ports/notifier.ts';
-import type { FailedAnnouncement } from '../../../base/ports/status.ts';
+} from '#base/ports/announcement.ts';
+import type { Proposed } from '#base/ports/ingest.ts';
+import type { DeliveryResult, Notifier } from '#base/ports/notifier.ts';
+import type { FailedAnnouncement } from '#base/ports/status.ts';
+import type { Command } from '#commands/command.ts';
+import type { Config } from '#commands/config/config.ts';
+import { CLUSTER_MARK_LENGTH, SENDER_KEEP_MS, senderName } from '#commands/input/senders.ts';
+import { FORWARD, forwardsOf } from '#fold/alerting/notifications/forwards.ts';
+import { expressionChecksOf } from '#fold/sources/conditions/compiled-checks.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
 import type { DispatcherModules } from './dispatcher.ts';
 
 const ANNOUNCEMENTS_PER_REFRESH = 4;

@@ -5,21 +5,15 @@
  * stopped. Polls have separate limits, so they do not delay attempts, and one slow service does not delay another.
  */
 
-import { LIMITS } from '../../../../commands/limits.ts';
-import {
-  UNDELIVERED_DETAIL,
-  type FinalOutcome,
-} from '../../../../commands/notifications/delivery.ts';
-import {
-  awaitingGroups,
-  type Rows,
-} from '../../../../projections/fold/alerting/notifications/followed.ts';
-import type { Notification, State } from '../../../../projections/fold/state/state.ts';
-import { runToCompletion } from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
-import type { Followed } from '../../../../projections/fold/state/tables/followed.ts';
-import { Canceller } from '../../../base/lib/cancellation.ts';
-import type { MessageStatus } from '../../../base/ports/notifier.ts';
+import { Canceller } from '#base/lib/cancellation.ts';
+import type { MessageStatus } from '#base/ports/notifier.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { UNDELIVERED_DETAIL, type FinalOutcome } from '#commands/notifications/delivery.ts';
+import { awaitingGroups, type Rows } from '#fold/alerting/notifications/followed.ts';
+import type { Notification, State } from '#state/state.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
+import type { Followed } from '#state/tables/followed.ts';
 import type { DispatcherModules } from './dispatcher.ts';
 import { integrationAt } from './integrations.ts';
 

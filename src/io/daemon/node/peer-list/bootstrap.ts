@@ -6,12 +6,8 @@
  * nodes use the same list and that no disk is lost during the election. A majority of the listed nodes must take part.
  */
 
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import type {
-  BootstrapRequest,
-  BootstrapRound,
-  BootstrapVote,
-} from '../../../base/ports/membership.ts';
+import type { BootstrapRequest, BootstrapRound, BootstrapVote } from '#base/ports/membership.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 
 /** The Paxos promise and accepted value of a node. The record must be on disk before the node sends its vote. */
 export type BootstrapRecord = Pick<BootstrapVote, 'promised' | 'accepted'>;

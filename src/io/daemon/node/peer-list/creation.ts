@@ -5,10 +5,10 @@
  * A node that waits logs the reason.
  */
 
-import { newClusterId } from '../../../../log/cluster-id.ts';
-import { LogLimiter } from '../../../base/lib/log-limiter.ts';
-import { pause } from '../../../base/lib/time/within.ts';
-import type { BootstrapRequest, BootstrapVote } from '../../../base/ports/membership.ts';
+import { LogLimiter } from '#base/lib/log-limiter.ts';
+import { pause } from '#base/lib/time/within.ts';
+import type { BootstrapRequest, BootstrapVote } from '#base/ports/membership.ts';
+import { newClusterId } from '#log/cluster-id.ts';
 import { bootstrapRound, isMajority, NO_VOTE, voteOn } from './bootstrap.ts';
 import { nodesToJoin, withData } from './decisions.ts';
 import type { JoinGuard } from './join-guard.ts';

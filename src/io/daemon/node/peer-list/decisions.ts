@@ -7,10 +7,10 @@
  * foreign nodes have already been removed from the survey.
  */
 
-import { isShadowCluster } from '../../../../log/cluster-id.ts';
-import { epochOf, isLaterEpoch } from '../../../../log/epoch.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import type { MergeVerdict, PeerListView, SurveyAnswer } from '../../../base/ports/peer-list.ts';
+import type { MergeVerdict, PeerListView, SurveyAnswer } from '#base/ports/peer-list.ts';
+import { isShadowCluster } from '#log/cluster-id.ts';
+import { epochOf, isLaterEpoch } from '#log/epoch.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 import type { ListedNode, Survey } from './survey.ts';
 
 /** The node that evaluates the survey. */

@@ -7,9 +7,9 @@
  * than they need to shut down.
  */
 
-import { epochOf } from '../../../../log/epoch.ts';
-import { pause } from '../../../base/lib/time/within.ts';
-import type { SurveyAnswer } from '../../../base/ports/peer-list.ts';
+import { pause } from '#base/lib/time/within.ts';
+import type { SurveyAnswer } from '#base/ports/peer-list.ts';
+import { epochOf } from '#log/epoch.ts';
 import type { PeerListModules, PeerListOptions } from './options.ts';
 import type { Survey } from './survey.ts';
 

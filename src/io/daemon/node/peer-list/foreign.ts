@@ -6,13 +6,9 @@
  * Each returned reason tells the operator what to do.
  */
 
-import { fingerprint, labelsFrom } from '../../../../commands/labels.ts';
-import { epochOf } from '../../../../log/epoch.ts';
-import {
-  LIST_NAMES_MAX,
-  type ListSummary,
-  type SurveyAnswer,
-} from '../../../base/ports/peer-list.ts';
+import { LIST_NAMES_MAX, type ListSummary, type SurveyAnswer } from '#base/ports/peer-list.ts';
+import { fingerprint, labelsFrom } from '#commands/labels.ts';
+import { epochOf } from '#log/epoch.ts';
 
 /** What the local node knows about its own installation. */
 export interface Installation {

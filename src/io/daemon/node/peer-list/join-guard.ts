@@ -6,10 +6,10 @@
  * lists each refusal for as long as it keeps recurring.
  */
 
-import { LogLimiter } from '../../../base/lib/log-limiter.ts';
-import type { JoinAnswer, JoinRequest } from '../../../base/ports/membership.ts';
-import type { ListSummary, SurveyAnswer } from '../../../base/ports/peer-list.ts';
-import type { RefusedPeer } from '../../../base/ports/status.ts';
+import { LogLimiter } from '#base/lib/log-limiter.ts';
+import type { JoinAnswer, JoinRequest } from '#base/ports/membership.ts';
+import type { ListSummary, SurveyAnswer } from '#base/ports/peer-list.ts';
+import type { RefusedPeer } from '#base/ports/status.ts';
 import { isSameList, nameHashes, whyForeign, whyNotAdmitted } from './foreign.ts';
 import type { PeerListModules, PeerListOptions } from './options.ts';
 

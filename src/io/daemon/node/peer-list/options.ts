@@ -1,9 +1,9 @@
 /** Declares the options and modules that the daemon or the simulator passes to the peer-list classes. */
 
-import type { JoinRequest } from '../../../base/ports/membership.ts';
-import type { PeerListNetwork } from '../../../base/ports/peer-list.ts';
-import type { Clock, Logger, Random } from '../../../base/ports/system.ts';
-import type { PeerAddress } from '../../../base/ports/transport.ts';
+import type { JoinRequest } from '#base/ports/membership.ts';
+import type { PeerListNetwork } from '#base/ports/peer-list.ts';
+import type { Clock, Logger, Random } from '#base/ports/system.ts';
+import type { PeerAddress } from '#base/ports/transport.ts';
 import type { BootstrapRecord } from './bootstrap.ts';
 
 export interface PeerListOptions {

@@ -6,19 +6,10 @@
  * acts on its verdicts.
  */
 
-import { isLaterEpoch } from '../../../../log/epoch.ts';
-import { pause } from '../../../base/lib/time/within.ts';
-import type {
-  BootstrapRequest,
-  BootstrapVote,
-  JoinRequest,
-} from '../../../base/ports/membership.ts';
-import type {
-  PeerListView,
-  Respondent,
-  SurveyAnswer,
-  Verdict,
-} from '../../../base/ports/peer-list.ts';
+import { pause } from '#base/lib/time/within.ts';
+import type { BootstrapRequest, BootstrapVote, JoinRequest } from '#base/ports/membership.ts';
+import type { PeerListView, Respondent, SurveyAnswer, Verdict } from '#base/ports/peer-list.ts';
+import { isLaterEpoch } from '#log/epoch.ts';
 import { Creation, type FoundCluster } from './creation.ts';
 import { inOtherClusters, mergeVerdict, viewOf, type LocalNode } from './decisions.ts';
 import { ForcedRecovery } from './forced-recovery.ts';

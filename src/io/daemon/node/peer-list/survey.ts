@@ -5,10 +5,10 @@
  * address at which a foreign node answers is treated as if it had not answered.
  */
 
-import { within } from '../../../base/lib/time/within.ts';
-import type { JoinRequest } from '../../../base/ports/membership.ts';
-import type { PeerListNetwork, SurveyAnswer } from '../../../base/ports/peer-list.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import { within } from '#base/lib/time/within.ts';
+import type { JoinRequest } from '#base/ports/membership.ts';
+import type { PeerListNetwork, SurveyAnswer } from '#base/ports/peer-list.ts';
+import type { Clock } from '#base/ports/system.ts';
 import type { JoinGuard } from './join-guard.ts';
 
 /** A node that the peer list names. */

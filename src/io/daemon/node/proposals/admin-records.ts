@@ -3,14 +3,14 @@
  * clock. These actions must also work when there is no majority, so they do not wait for their record.
  */
 
-import { actorText } from '../../../../commands/actor.ts';
-import { auditText, type Admin } from '../../../../commands/cluster/admin.ts';
-import type { Command } from '../../../../commands/command.ts';
-import { auditEvents } from '../../../../projections/fold/state/audit.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Proposed } from '../../../base/ports/ingest.ts';
-import type { Logger } from '../../../base/ports/system.ts';
+import type { Proposed } from '#base/ports/ingest.ts';
+import type { Logger } from '#base/ports/system.ts';
+import { actorText } from '#commands/actor.ts';
+import { auditText, type Admin } from '#commands/cluster/admin.ts';
+import type { Command } from '#commands/command.ts';
+import { auditEvents } from '#state/audit.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
 
 export interface AdminRecordsModules {
   readonly logger: Logger;

@@ -7,21 +7,21 @@
  * the first copy in the log, so once the entry is committed, the first copy is too.
  */
 
-import type { BeginRequest } from '../../../../commands/cluster/membership.ts';
-import type { Command } from '../../../../commands/command.ts';
+import type { BeginRequest } from '#commands/cluster/membership.ts';
+import type { Command } from '#commands/command.ts';
 import {
   NO_TIMES,
   type PushAlerts,
   type PushedAlert,
   type RefreshAlerts,
-} from '../../../../commands/input/alerts.ts';
-import { fingerprint, sameLabels } from '../../../../commands/labels.ts';
-import { isDone } from '../../../../projections/fold/admin/cluster/requests.ts';
-import { isNearEnd } from '../../../../projections/fold/alerting/alerts/pushed-ends.ts';
-import { isRefreshOf } from '../../../../projections/fold/alerting/alerts/refreshes.ts';
-import type { Alert, State } from '../../../../projections/fold/state/state.ts';
-import { isSameList } from '../../../../projections/fold/state/store/collections.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
+} from '#commands/input/alerts.ts';
+import { fingerprint, sameLabels } from '#commands/labels.ts';
+import { isDone } from '#fold/admin/cluster/requests.ts';
+import { isNearEnd } from '#fold/alerting/alerts/pushed-ends.ts';
+import { isRefreshOf } from '#fold/alerting/alerts/refreshes.ts';
+import type { Alert, State } from '#state/state.ts';
+import { isSameList } from '#state/store/collections.ts';
+import { get } from '#state/store/table.ts';
 
 /** An identical push within this time is a copy. A later push is a repetition, and renews `updatedAt`. */
 export const COPY_MS = 2_000;

@@ -3,7 +3,7 @@
  * request.
  */
 
-import type { Proposed } from '../../../base/ports/ingest.ts';
+import type { Proposed } from '#base/ports/ingest.ts';
 import type { Frame } from '../consensus/wire.ts';
 
 type ForwardedFrame = Extract<Frame, { kind: 'forwarded' }>;

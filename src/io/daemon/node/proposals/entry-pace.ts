@@ -9,8 +9,8 @@
  *   entry with many readings.
  */
 
-import { readingsIn, type Batch, type Command } from '../../../../commands/command.ts';
-import { CARBON } from '../../../../commands/input/observe.ts';
+import { readingsIn, type Batch, type Command } from '#commands/command.ts';
+import { CARBON } from '#commands/input/observe.ts';
 import type { ProposerModules } from './proposer-modules.ts';
 
 const GATHER_MS = 25;

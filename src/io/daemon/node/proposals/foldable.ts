@@ -7,8 +7,8 @@
  * limits of this build.
  */
 
-import type { Command } from '../../../../commands/command.ts';
-import type { Config, Route } from '../../../../commands/config/config.ts';
+import type { Command } from '#commands/command.ts';
+import type { Config, Route } from '#commands/config/config.ts';
 import {
   definitionKey,
   isRouted,
@@ -16,13 +16,13 @@ import {
   OWN_ROUTES_MAX,
   type DefinitionChange,
   type WrittenRoute,
-} from '../../../../commands/config/definitions.ts';
-import { matcherText, type Matcher } from '../../../../commands/matchers.ts';
-import { MalformedCommand } from '../../../../commands/schema.ts';
-import { compileFormula } from '../../../../projections/fold/sources/conditions/formula.ts';
-import { patternsProblem } from '../../../../projections/fold/state/match/exclusions.ts';
-import { compileRegexp } from '../../../../projections/fold/state/match/regexps.ts';
-import type { Build } from '../../../../projections/fold/state/reducers.ts';
+} from '#commands/config/definitions.ts';
+import { matcherText, type Matcher } from '#commands/matchers.ts';
+import { MalformedCommand } from '#commands/schema.ts';
+import { compileFormula } from '#fold/sources/conditions/formula.ts';
+import { patternsProblem } from '#state/match/exclusions.ts';
+import { compileRegexp } from '#state/match/regexps.ts';
+import type { Build } from '#state/reducers.ts';
 
 /** Throws {@link MalformedCommand} for the first command that this build cannot fold. */
 export function requireFoldable(

@@ -5,7 +5,7 @@
  * request is answered, with `not-leader` if this node loses leadership before appending it.
  */
 
-import { encodeCommands, type EncodedCommands } from '../../../../log/codec.ts';
+import { encodeCommands, type EncodedCommands } from '#log/codec.ts';
 import type { EntryPushes } from './copies.ts';
 import { FEW_NAMES, namesInAll, NAMES_PER_ENTRY_MAX, NAMES_PER_PART } from './reading-parts.ts';
 

@@ -11,11 +11,11 @@
  * - New names whose readings are in breach go before other new names, but never starve them.
  */
 
-import type { Command } from '../../../../commands/command.ts';
-import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '../../../../commands/entry-size.ts';
-import type { Observe } from '../../../../commands/input/observe.ts';
-import type { FirstAttempts } from '../../../../projections/decisions/next-commands.ts';
-import type { OnReadingsLost, Proposed } from '../../../base/ports/ingest.ts';
+import type { OnReadingsLost, Proposed } from '#base/ports/ingest.ts';
+import type { Command } from '#commands/command.ts';
+import { bytesOf, ENTRY_BYTES, ENTRY_COMMANDS } from '#commands/entry-size.ts';
+import type { Observe } from '#commands/input/observe.ts';
+import type { FirstAttempts } from '#decisions/next-commands.ts';
 import { FEW_NAMES, namesInAll } from './reading-parts.ts';
 
 export interface Proposal {

@@ -1,12 +1,12 @@
 /** Declares what the proposer needs from the other parts of a node. */
 
-import type { Batch } from '../../../../commands/command.ts';
-import type { Build } from '../../../../projections/fold/state/reducers.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Input, NodeId } from '../../../../raft/types.ts';
-import type { Proposed } from '../../../base/ports/ingest.ts';
-import type { Clock } from '../../../base/ports/system.ts';
-import type { Channel } from '../../../base/ports/transport.ts';
+import type { Proposed } from '#base/ports/ingest.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { Channel } from '#base/ports/transport.ts';
+import type { Batch } from '#commands/command.ts';
+import type { Input, NodeId } from '#raft/types.ts';
+import type { Build } from '#state/reducers.ts';
+import type { State } from '#state/state.ts';
 import type { Frame } from '../consensus/wire.ts';
 import type { GapDetector } from '../time/gap-detector.ts';
 import type { ProposalQueue } from './proposals.ts';

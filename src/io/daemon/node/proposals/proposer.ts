@@ -8,14 +8,14 @@
  * - A proposal that cannot be encoded does not make the other proposals of its entry fail.
  */
 
-import type { Batch, Command } from '../../../../commands/command.ts';
-import { ENTRY_BYTES } from '../../../../commands/entry-size.ts';
-import type { Observe } from '../../../../commands/input/observe.ts';
-import { MalformedCommand } from '../../../../commands/schema.ts';
-import { decodeCommands, encodeBatch, encodeCommands, joinBatch } from '../../../../log/codec.ts';
-import type { FirstAttempts } from '../../../../projections/decisions/next-commands.ts';
-import type { ConfChange, Effect, Input, NodeId } from '../../../../raft/types.ts';
-import type { OnReadingsLost, Proposed } from '../../../base/ports/ingest.ts';
+import type { OnReadingsLost, Proposed } from '#base/ports/ingest.ts';
+import type { Batch, Command } from '#commands/command.ts';
+import { ENTRY_BYTES } from '#commands/entry-size.ts';
+import type { Observe } from '#commands/input/observe.ts';
+import { MalformedCommand } from '#commands/schema.ts';
+import type { FirstAttempts } from '#decisions/next-commands.ts';
+import { decodeCommands, encodeBatch, encodeCommands, joinBatch } from '#log/codec.ts';
+import type { ConfChange, Effect, Input, NodeId } from '#raft/types.ts';
 import type { Frame } from '../consensus/wire.ts';
 import { EntryPushes } from './copies.ts';
 import {

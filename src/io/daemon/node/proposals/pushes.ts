@@ -10,20 +10,17 @@
  * state are pushed in full first.
  */
 
-import type { Command } from '../../../../commands/command.ts';
-import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../../../commands/input/alerts.ts';
-import { fingerprint } from '../../../../commands/labels.ts';
-import { isNearEnd } from '../../../../projections/fold/alerting/alerts/pushed-ends.ts';
-import {
-  isRefreshOf,
-  refreshEndOf,
-} from '../../../../projections/fold/alerting/alerts/refreshes.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import type { Alert } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import type { Proposed } from '../../../base/ports/ingest.ts';
-import type { View } from '../../../base/ports/node.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import type { Proposed } from '#base/ports/ingest.ts';
+import type { View } from '#base/ports/node.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { Command } from '#commands/command.ts';
+import type { PushAlerts, PushedAlert, RefreshAlerts } from '#commands/input/alerts.ts';
+import { fingerprint } from '#commands/labels.ts';
+import { isNearEnd } from '#fold/alerting/alerts/pushed-ends.ts';
+import { isRefreshOf, refreshEndOf } from '#fold/alerting/alerts/refreshes.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { Alert } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import { COPY_MS, isCopyIn, type PushTime } from './copies.ts';
 
 /** If the oldest waiting push cannot be answered for this long, all waiting pushes are proposed. */

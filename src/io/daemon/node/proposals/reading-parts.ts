@@ -5,8 +5,8 @@
  * commands, and known series do not wait for thousands of new names in the same message.
  */
 
-import type { Command } from '../../../../commands/command.ts';
-import { timesAt, type Observe } from '../../../../commands/input/observe.ts';
+import type { Command } from '#commands/command.ts';
+import { timesAt, type Observe } from '#commands/input/observe.ts';
 
 /**
  * The most new names in one command, and the least that an entry may take. Folding them takes each member a few

@@ -9,9 +9,9 @@
  * readings, for which no caller waits, are kept until they are in the log.
  */
 
-import type { Command } from '../../../../commands/command.ts';
-import { ENTRY_BYTES } from '../../../../commands/entry-size.ts';
-import type { Proposed } from '../../../base/ports/ingest.ts';
+import type { Proposed } from '#base/ports/ingest.ts';
+import type { Command } from '#commands/command.ts';
+import { ENTRY_BYTES } from '#commands/entry-size.ts';
 import {
   bringsNames,
   offeredProposal,

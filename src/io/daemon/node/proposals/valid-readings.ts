@@ -3,8 +3,8 @@
  * if it is itself invalid, and the other readings keep their order.
  */
 
-import { timesAt, type Observe } from '../../../../commands/input/observe.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
+import { timesAt, type Observe } from '#commands/input/observe.ts';
+import { LIMITS } from '#commands/limits.ts';
 
 export interface SeparatedReadings {
   /** The valid readings, as commands that pass every check that is possible before encoding. */

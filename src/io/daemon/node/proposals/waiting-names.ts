@@ -10,14 +10,9 @@
  * series.
  */
 
-import type { Command } from '../../../../commands/command.ts';
-import {
-  NO_TIME,
-  sentTimes,
-  timesField,
-  type Observe,
-} from '../../../../commands/input/observe.ts';
-import type { OnReadingsLost, Proposed } from '../../../base/ports/ingest.ts';
+import type { OnReadingsLost, Proposed } from '#base/ports/ingest.ts';
+import type { Command } from '#commands/command.ts';
+import { NO_TIME, sentTimes, timesField, type Observe } from '#commands/input/observe.ts';
 import { inParts } from './reading-parts.ts';
 import { onlyReadings } from './valid-readings.ts';
 

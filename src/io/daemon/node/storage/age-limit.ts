@@ -1,9 +1,9 @@
 /** Computes which history is older than the age limit, in a way that a wrong clock cannot make history look old. */
 
-import { clockRecordOf } from '../../../../commands/cluster/clock-records.ts';
-import { auditEvents } from '../../../../projections/fold/state/audit.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { leapsOf } from '../../../../projections/fold/state/time/leaps.ts';
+import { clockRecordOf } from '#commands/cluster/clock-records.ts';
+import { auditEvents } from '#state/audit.ts';
+import type { State } from '#state/state.ts';
+import { leapsOf } from '#state/time/leaps.ts';
 
 /**
  * Returns the log time before which history is older than `retentionMs`.

@@ -7,7 +7,7 @@
  * A task is slowed only for a limited time, and not at all while the node is quiet or something waits for the task.
  */
 
-import type { Clock } from '../../../base/ports/system.ts';
+import type { Clock } from '#base/ports/system.ts';
 
 /**
  * A node is busy if it has applied this many entries within {@link BUSY_MS}. The threshold is low because an overloaded

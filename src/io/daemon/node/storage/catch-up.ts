@@ -6,13 +6,13 @@
  * every chunk is verified and durable.
  */
 
-import { ENTRY_BYTES_MAX } from '../../../../log/entry.ts';
-import { isLaterEpoch } from '../../../../log/epoch.ts';
-import type { KeptState } from '../../../../projections/fold/state/state.ts';
-import { UnusableSnapshot } from '../../../../projections/fold/state/tables/snapshot-pages.ts';
-import type { Input } from '../../../../raft/types.ts';
-import type { IncomingSnapshot, Manifest, SnapshotStore } from '../../../base/ports/snapshots.ts';
-import type { Logger } from '../../../base/ports/system.ts';
+import type { IncomingSnapshot, Manifest, SnapshotStore } from '#base/ports/snapshots.ts';
+import type { Logger } from '#base/ports/system.ts';
+import { ENTRY_BYTES_MAX } from '#log/entry.ts';
+import { isLaterEpoch } from '#log/epoch.ts';
+import type { Input } from '#raft/types.ts';
+import type { KeptState } from '#state/state.ts';
+import { UnusableSnapshot } from '#state/tables/snapshot-pages.ts';
 import type { Frame } from '../consensus/wire.ts';
 
 export interface CatchUpModules {

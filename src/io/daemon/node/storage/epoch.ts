@@ -5,10 +5,10 @@
  * acknowledged. Members of the old cluster are refused afterwards, because the cluster id has changed.
  */
 
-import { decodeBatch } from '../../../../log/codec.ts';
-import { nextEpoch } from '../../../../log/epoch.ts';
-import type { Log } from '../../../../log/log.ts';
-import { EMPTY_CONFIG, encodeConfState } from '../../../../raft/confchange.ts';
+import { decodeBatch } from '#log/codec.ts';
+import { nextEpoch } from '#log/epoch.ts';
+import type { Log } from '#log/log.ts';
+import { EMPTY_CONFIG, encodeConfState } from '#raft/confchange.ts';
 import { entryTypeOf, toLogEntry } from '../consensus/entries.ts';
 
 export interface ForkedCluster {

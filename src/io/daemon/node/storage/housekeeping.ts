@@ -6,18 +6,18 @@
  * most once at a time, and no task delays an append.
  */
 
-import { readingsIn, type Batch } from '../../../../commands/command.ts';
-import { LogDamaged } from '../../../../log/damage.ts';
-import type { Log } from '../../../../log/log.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import { reducerVersionOf } from '../../../../projections/fold/state/reducers.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { pagesIn } from '../../../../projections/fold/state/store/paged-table.ts';
-import { recentLeap } from '../../../../projections/fold/state/time/leaps.ts';
-import type { ConfigAt } from '../../../../raft/types.ts';
-import type { NodeObserver, KeptView, View } from '../../../base/ports/node.ts';
-import type { SnapshotStore } from '../../../base/ports/snapshots.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
+import type { NodeObserver, KeptView, View } from '#base/ports/node.ts';
+import type { SnapshotStore } from '#base/ports/snapshots.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import { readingsIn, type Batch } from '#commands/command.ts';
+import { LogDamaged } from '#log/damage.ts';
+import type { Log } from '#log/log.ts';
+import type { ConfigAt } from '#raft/types.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { reducerVersionOf } from '#state/reducers.ts';
+import type { State } from '#state/state.ts';
+import { pagesIn } from '#state/store/paged-table.ts';
+import { recentLeap } from '#state/time/leaps.ts';
 import { BackgroundPace, type Pauses } from './background-pace.ts';
 import { Repacking } from './repacking.ts';
 import { hex } from './restore.ts';

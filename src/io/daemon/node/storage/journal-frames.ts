@@ -3,21 +3,21 @@
  * the files.
  */
 
-import type { NodeId } from '../../../../raft/types.ts';
 import type {
   JournalPeers,
   JournalPiece,
   JournalRequest,
   ServeJournal,
-} from '../../../base/ports/journal-copies.ts';
+} from '#base/ports/journal-copies.ts';
 import type {
   OlderLogKeeper,
   OlderLogPeers,
   OlderLogPiece,
   OlderLogRequest,
-} from '../../../base/ports/older-log.ts';
-import type { Clock } from '../../../base/ports/system.ts';
-import type { Transport } from '../../../base/ports/transport.ts';
+} from '#base/ports/older-log.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { Transport } from '#base/ports/transport.ts';
+import type { NodeId } from '#raft/types.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { MemberHealth } from '../cluster/member-health.ts';
 import type { SilentMembers } from '../cluster/silent-members.ts';

@@ -8,8 +8,8 @@
  * The root hash of each snapshot is sent to every member, and a node whose state differs from the others stops.
  */
 
-import type { Input, NodeId } from '../../../../raft/types.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import type { Clock } from '#base/ports/system.ts';
+import type { Input, NodeId } from '#raft/types.ts';
 import type { Frame } from '../consensus/wire.ts';
 import { RootComparison, StateDiffers } from './roots.ts';
 

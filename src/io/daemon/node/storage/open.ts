@@ -6,15 +6,15 @@
  * can restore the data, it is quarantined and healed instead.
  */
 
-import type { LogModules } from '../../../../log/disk.ts';
-import { GENESIS, type LogIdentity, type LogPoint } from '../../../../log/entry.ts';
-import type { Log } from '../../../../log/log.ts';
-import { openLog, type OpenLogResult } from '../../../../log/open-log.ts';
-import { readLogIdentity } from '../../../../log/recovery.ts';
-import { salvage } from '../../../../log/salvage.ts';
-import type { Build } from '../../../../projections/fold/state/reducers.ts';
-import type { LoadedSnapshot, Manifest, SnapshotStore } from '../../../base/ports/snapshots.ts';
-import type { Logger } from '../../../base/ports/system.ts';
+import type { LoadedSnapshot, Manifest, SnapshotStore } from '#base/ports/snapshots.ts';
+import type { Logger } from '#base/ports/system.ts';
+import type { LogModules } from '#log/disk.ts';
+import { GENESIS, type LogIdentity, type LogPoint } from '#log/entry.ts';
+import type { Log } from '#log/log.ts';
+import { openLog, type OpenLogResult } from '#log/open-log.ts';
+import { readLogIdentity } from '#log/recovery.ts';
+import { salvage } from '#log/salvage.ts';
+import type { Build } from '#state/reducers.ts';
 import { beginCluster, bytesOfHex, restore, START_ANEW, type StartPoint } from './restore.ts';
 
 export interface OpenOptions {

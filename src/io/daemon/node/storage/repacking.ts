@@ -3,8 +3,8 @@
  * time and newest first, because most queries are about the last days.
  */
 
-import type { Log } from '../../../../log/log.ts';
-import type { Logger } from '../../../base/ports/system.ts';
+import type { Logger } from '#base/ports/system.ts';
+import type { Log } from '#log/log.ts';
 
 const MIB = 1024 * 1024;
 /**

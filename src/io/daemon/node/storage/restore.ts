@@ -6,15 +6,15 @@
  * the process stopped before it could restart the log after that snapshot.
  */
 
-import { decodeBatch } from '../../../../log/codec.ts';
-import type { Log } from '../../../../log/log.ts';
-import { Projection } from '../../../../projections/fold/projection.ts';
-import type { Build } from '../../../../projections/fold/state/reducers.ts';
-import { emptyDisk } from '../../../../raft/bootstrap.ts';
-import { decodeConfState, EMPTY_CONFIG, encodeConfState } from '../../../../raft/confchange.ts';
-import type { ConfigAt, Restored, TermRun } from '../../../../raft/types.ts';
-import type { LoadedSnapshot, Manifest } from '../../../base/ports/snapshots.ts';
-import type { PeerAddress } from '../../../base/ports/transport.ts';
+import type { LoadedSnapshot, Manifest } from '#base/ports/snapshots.ts';
+import type { PeerAddress } from '#base/ports/transport.ts';
+import { Projection } from '#fold/projection.ts';
+import { decodeBatch } from '#log/codec.ts';
+import type { Log } from '#log/log.ts';
+import { emptyDisk } from '#raft/bootstrap.ts';
+import { decodeConfState, EMPTY_CONFIG, encodeConfState } from '#raft/confchange.ts';
+import type { ConfigAt, Restored, TermRun } from '#raft/types.ts';
+import type { Build } from '#state/reducers.ts';
 import { entryTypeOf, toLogEntry } from '../consensus/entries.ts';
 
 export interface StartPoint {

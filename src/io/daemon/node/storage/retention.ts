@@ -12,15 +12,15 @@
  * - Input is refused while it arrives faster than old history can be dropped.
  */
 
-import type { Log } from '../../../../log/log.ts';
-import { hasOverridesInGrace } from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
-import { INITIAL_STATE } from '../../../../projections/fold/state/initial.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { runToCompletion } from '../../../../projections/fold/state/store/interruptible.ts';
-import { GRACE_MS, recentLeap } from '../../../../projections/fold/state/time/leaps.ts';
-import type { OlderLogKeeper, OlderLogLimits } from '../../../base/ports/older-log.ts';
-import type { KeptSnapshot, SnapshotStore } from '../../../base/ports/snapshots.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
+import type { OlderLogKeeper, OlderLogLimits } from '#base/ports/older-log.ts';
+import type { KeptSnapshot, SnapshotStore } from '#base/ports/snapshots.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import { hasOverridesInGrace } from '#fold/alerting/on-call/schedules/overrides.ts';
+import type { Log } from '#log/log.ts';
+import { INITIAL_STATE } from '#state/initial.ts';
+import type { State } from '#state/state.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
+import { GRACE_MS, recentLeap } from '#state/time/leaps.ts';
 import { WAITING_PART } from '../proposals/proposals.ts';
 import { expiredAtOf } from './age-limit.ts';
 import { droppedFrom } from './thinning.ts';

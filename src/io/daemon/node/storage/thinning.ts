@@ -7,8 +7,8 @@
  * nothing more, and never drops a snapshot that a coarser slot will need later.
  */
 
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import type { KeptSnapshot, SnapshotStock } from '../../../base/ports/snapshots.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import type { KeptSnapshot, SnapshotStock } from '#base/ports/snapshots.ts';
 
 type Timed = Pick<KeptSnapshot, 'at'>;
 

@@ -6,8 +6,8 @@
  * not checked, because it cannot lead anyway.
  */
 
-import type { Input } from '../../../../raft/types.ts';
-import type { Logger } from '../../../base/ports/system.ts';
+import type { Logger } from '#base/ports/system.ts';
+import type { Input } from '#raft/types.ts';
 
 export interface ClockCheckModules {
   readonly logger: Logger;

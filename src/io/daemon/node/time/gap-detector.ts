@@ -6,8 +6,8 @@
  * forward, that command also records by how much, in its field `stepMs`.
  */
 
-import type { Command } from '../../../../commands/command.ts';
-import { GAP_MS } from '../../../../projections/fold/state/time/gaps.ts';
+import type { Command } from '#commands/command.ts';
+import { GAP_MS } from '#state/time/gaps.ts';
 import type { LogClock } from './log-clock.ts';
 
 export interface GapDetectorModules {

@@ -12,8 +12,8 @@
  * clocks.
  */
 
-import { SLEW_RATE } from '../../../../commands/cluster/clock-records.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import type { Clock } from '#base/ports/system.ts';
+import { SLEW_RATE } from '#commands/cluster/clock-records.ts';
 import { LOG_TIME_LIMIT } from '../consensus/wire.ts';
 
 /** A change of the wall clock is believed once it has lasted this long. */

@@ -6,11 +6,11 @@
  * lasting offset in the log. The time is not sent to members whose build cannot read it.
  */
 
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import type { Input } from '../../../../raft/types.ts';
-import type { LogTime } from '../../../base/ports/node.ts';
-import type { Clock, Logger } from '../../../base/ports/system.ts';
-import type { Transport } from '../../../base/ports/transport.ts';
+import type { LogTime } from '#base/ports/node.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
+import type { Transport } from '#base/ports/transport.ts';
+import type { Input } from '#raft/types.ts';
+import { hasRule } from '#state/fold-rules.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { Peers } from '../consensus/peers.ts';
 import { FITNESS_LEVEL } from '../consensus/wire.ts';

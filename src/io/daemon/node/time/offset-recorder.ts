@@ -1,5 +1,8 @@
 /** Makes the leader append a clock record whenever the log would otherwise give a wrong offset of the believed clock. */
 
+import { DAY_MS } from '#base/lib/time/durations.ts';
+import type { Proposed } from '#base/ports/ingest.ts';
+import type { LogTime } from '#base/ports/node.ts';
 import {
   clockDetail,
   clockRecordOf,
@@ -7,13 +10,10 @@ import {
   offsetAfter,
   RECORDED_OFFSET_MS_MIN,
   type ClockRecord,
-} from '../../../../commands/cluster/clock-records.ts';
-import type { Command } from '../../../../commands/command.ts';
-import { auditEvents } from '../../../../projections/fold/state/audit.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { DAY_MS } from '../../../base/lib/time/durations.ts';
-import type { Proposed } from '../../../base/ports/ingest.ts';
-import type { LogTime } from '../../../base/ports/node.ts';
+} from '#commands/cluster/clock-records.ts';
+import type { Command } from '#commands/command.ts';
+import { auditEvents } from '#state/audit.ts';
+import type { State } from '#state/state.ts';
 import { recordOf } from '../proposals/admin-records.ts';
 
 export interface OffsetRecorderModules {

@@ -3,26 +3,23 @@
  * become alerts.
  */
 
-import { labelValue } from '../../../../commands/labels.ts';
-import { causeWords } from '../../../../commands/notifications/causes.ts';
-import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
-import type { LocalTimeIn } from '../../../../projections/fold/alerting/muting/muting.ts';
-import type { Alert, State } from '../../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import {
-  firstOf,
-  type Interruptible,
-} from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
+import { alertTexts } from '#base/template/alert-texts.ts';
+import { html, type Markup } from '#base/template/markup.ts';
+import { labelValue } from '#commands/labels.ts';
+import { causeWords } from '#commands/notifications/causes.ts';
+import { Suppressions } from '#decisions/suppressors/suppressions.ts';
+import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
+import type { Alert, State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { firstOf, type Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
 import {
   alertView,
   isFiring,
   pendingAlerts,
   type AlertView,
   type PendingView,
-} from '../../../../projections/views/views.ts';
-import { alertTexts } from '../../../base/template/alert-texts.ts';
-import { html, type Markup } from '../../../base/template/markup.ts';
+} from '#views/views.ts';
 import { section } from './section.ts';
 import { untrusted, timeElement } from './words.ts';
 

@@ -1,21 +1,13 @@
 /** The sections of the status page for groups, with their next flush, and for recent notifications. */
 
-import type {
-  Group,
-  Notification,
-  NotificationStatus,
-  State,
-} from '../../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import {
-  firstOf,
-  type Interruptible,
-} from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries } from '../../../../projections/fold/state/store/table.ts';
-import { html, type Markup } from '../../../base/template/markup.ts';
-import { positionOf } from '../../../service/queries/notifications/notification-rows.ts';
-import { endingsOf, reasonWithoutRecovery } from '../../../service/queries/wording/endings.ts';
-import { readableReason } from '../../../service/queries/wording/names.ts';
+import { html, type Markup } from '#base/template/markup.ts';
+import { positionOf } from '#service/queries/notifications/notification-rows.ts';
+import { endingsOf, reasonWithoutRecovery } from '#service/queries/wording/endings.ts';
+import { readableReason } from '#service/queries/wording/names.ts';
+import type { Group, Notification, NotificationStatus, State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { firstOf, type Interruptible } from '#state/store/interruptible.ts';
+import { entries } from '#state/store/table.ts';
 import type { Counted } from './alerts.ts';
 import { section } from './section.ts';
 import { untrusted, timeElement } from './words.ts';

@@ -3,13 +3,13 @@
  * and when the next attempt is due.
  */
 
+import { html, type Markup } from '#base/template/markup.ts';
 import {
   deliveriesInterruptibly,
   type DeliveryView,
-} from '../../../../projections/fold/alerting/notifications/deliveries.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { html, type Markup } from '../../../base/template/markup.ts';
+} from '#fold/alerting/notifications/deliveries.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import { section } from './section.ts';
 import { timeElement, untrusted } from './words.ts';
 

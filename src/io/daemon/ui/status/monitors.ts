@@ -3,9 +3,9 @@
  * readings were dropped as invalid.
  */
 
-import type { MonitorReport } from '../../../base/ports/status.ts';
-import type { PageFacts } from '../../../base/ports/ui.ts';
-import { html, type Markup } from '../../../base/template/markup.ts';
+import type { MonitorReport } from '#base/ports/status.ts';
+import type { PageFacts } from '#base/ports/ui.ts';
+import { html, type Markup } from '#base/template/markup.ts';
 import { section } from './section.ts';
 import { untrusted, timeElement } from './words.ts';
 

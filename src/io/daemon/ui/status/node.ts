@@ -1,9 +1,9 @@
 /** The sections of the status page that summarize the node and the members of its cluster. */
 
-import { seriesTotal } from '../../../../projections/fold/sources/series/series-ids.ts';
-import type { FitnessReport, MemberStatus } from '../../../base/ports/status.ts';
-import type { PageFacts } from '../../../base/ports/ui.ts';
-import { html, type Markup, type Part } from '../../../base/template/markup.ts';
+import type { FitnessReport, MemberStatus } from '#base/ports/status.ts';
+import type { PageFacts } from '#base/ports/ui.ts';
+import { html, type Markup, type Part } from '#base/template/markup.ts';
+import { seriesTotal } from '#fold/sources/series/series-ids.ts';
 import { section } from './section.ts';
 import { twoUnitsText, untrusted, timeElement } from './words.ts';
 

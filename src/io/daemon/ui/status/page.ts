@@ -9,14 +9,14 @@
  * - Each status is shown by a word and a symbol, never by colour alone.
  */
 
-import type { LocalTimeIn } from '../../../../projections/fold/alerting/muting/muting.ts';
-import { unmatchedChecks } from '../../../../projections/fold/sources/conditions/check-census.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { unknownChecks } from '../../../../projections/views/census/unknown.ts';
-import type { PageFacts, StatusPage } from '../../../base/ports/ui.ts';
-import { html, type Markup } from '../../../base/template/markup.ts';
-import { expiredAlerts } from '../../../service/queries/alerts/expired-alerts.ts';
-import { alertsReachingNobody } from '../../../service/queries/alerts/reach.ts';
+import type { PageFacts, StatusPage } from '#base/ports/ui.ts';
+import { html, type Markup } from '#base/template/markup.ts';
+import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
+import { unmatchedChecks } from '#fold/sources/conditions/check-census.ts';
+import { expiredAlerts } from '#service/queries/alerts/expired-alerts.ts';
+import { alertsReachingNobody } from '#service/queries/alerts/reach.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { unknownChecks } from '#views/census/unknown.ts';
 import { alertsSection, pendingSection } from './alerts.ts';
 import { groupsSection, notificationsSection } from './decisions.ts';
 import { deliveriesSection } from './deliveries.ts';

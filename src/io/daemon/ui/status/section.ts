@@ -1,6 +1,6 @@
 /** Renders one section of the status page: a table, or a sentence if the table would be empty. */
 
-import { html, type Markup } from '../../../base/template/markup.ts';
+import { html, type Markup } from '#base/template/markup.ts';
 
 export interface SectionParts<Item> {
   readonly id: string;

@@ -1,11 +1,11 @@
 /** The summary at the top of the page: four numbers and one sentence. */
 
-import { deferredAlerts } from '../../../../projections/views/sources/registry.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { isMissed } from '../../../base/lib/text/failure-tolerance.ts';
-import type { Trouble } from '../../../base/ports/troubles.ts';
-import type { PageFacts } from '../../../base/ports/ui.ts';
-import { html, type Markup, type Part } from '../../../base/template/markup.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { isMissed } from '#base/lib/text/failure-tolerance.ts';
+import type { Trouble } from '#base/ports/troubles.ts';
+import type { PageFacts } from '#base/ports/ui.ts';
+import { html, type Markup, type Part } from '#base/template/markup.ts';
+import { deferredAlerts } from '#views/sources/registry.ts';
 import { untrusted } from './words.ts';
 
 export interface Counts {

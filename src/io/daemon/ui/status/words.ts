@@ -1,6 +1,6 @@
 /** Formats times and untrusted strings for the status page. */
 
-import { html, type Markup } from '../../../base/template/markup.ts';
+import { html, type Markup } from '#base/template/markup.ts';
 
 /** Formats a duration in milliseconds with its two largest units, such as `42 s`, `3 m 10 s` or `4 d 3 h`. */
 export function twoUnitsText(ms: number): string {

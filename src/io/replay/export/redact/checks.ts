@@ -3,16 +3,13 @@
  * names.
  */
 
-import type { Check, Condition } from '../../../../commands/config/config.ts';
-import {
-  STALE_AFTER_MS,
-  type ExpressionCheck,
-} from '../../../../commands/config/expression-checks.ts';
-import { labelPairs, labelValue } from '../../../../commands/labels.ts';
-import type { NoFields } from '../../../../commands/schema.ts';
-import { ID_ANNOTATION } from '../../../../projections/fold/sources/conditions/composites.ts';
-import { isPlain, type AnyCheck } from '../../../../projections/views/conditions/check-of-alert.ts';
-import { durationText } from '../../../base/lib/time/durations.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import type { Check, Condition } from '#commands/config/config.ts';
+import { STALE_AFTER_MS, type ExpressionCheck } from '#commands/config/expression-checks.ts';
+import { labelPairs, labelValue } from '#commands/labels.ts';
+import type { NoFields } from '#commands/schema.ts';
+import { ID_ANNOTATION } from '#fold/sources/conditions/composites.ts';
+import { isPlain, type AnyCheck } from '#views/conditions/check-of-alert.ts';
 import type { Context } from './context.ts';
 
 export function checkOf(check: AnyCheck, context: Context): object {

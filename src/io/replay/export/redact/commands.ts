@@ -1,7 +1,7 @@
 /** Redacts the commands of a log entry. The commands keep their order, and a few kinds are left out. */
 
-import type { Command, CommandKind } from '../../../../commands/command.ts';
-import type { Define } from '../../../../commands/config/definitions.ts';
+import type { Command, CommandKind } from '#commands/command.ts';
+import type { Define } from '#commands/config/definitions.ts';
 import type { Context, RedactConfig } from './context.ts';
 import { redactChanges } from './definitions.ts';
 import * as field from './fields.ts';

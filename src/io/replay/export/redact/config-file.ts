@@ -6,7 +6,9 @@
  */
 
 import { stringify } from 'yaml';
-import { channelTraits, REDACTED_URL } from '../../../../commands/config/channel-traits.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { WEEKDAYS } from '#base/lib/time/weekdays.ts';
+import { channelTraits, REDACTED_URL } from '#commands/config/channel-traits.ts';
 import type {
   Config,
   InhibitRule,
@@ -14,19 +16,17 @@ import type {
   Receiver,
   Route,
   TimeInterval,
-} from '../../../../commands/config/config.ts';
-import type { RuleGroup } from '../../../../commands/config/rule-groups.ts';
-import { receiverOfSubscription } from '../../../../commands/config/subscriptions.ts';
-import type { Heartbeat } from '../../../../commands/input/heartbeats.ts';
-import type { Intake } from '../../../../commands/input/intakes.ts';
-import { labelPairs } from '../../../../commands/labels.ts';
-import { matcherText } from '../../../../commands/matchers.ts';
-import type { NoFields } from '../../../../commands/schema.ts';
-import { hasOwnTemplate } from '../../../../projections/fold/alerting/bundles/allowances.ts';
-import { dataSourceOf } from '../../../../projections/fold/sources/prometheus/definitions.ts';
-import { allChecks } from '../../../../projections/views/conditions/check-of-alert.ts';
-import { durationText } from '../../../base/lib/time/durations.ts';
-import { WEEKDAYS } from '../../../base/lib/time/weekdays.ts';
+} from '#commands/config/config.ts';
+import type { RuleGroup } from '#commands/config/rule-groups.ts';
+import { receiverOfSubscription } from '#commands/config/subscriptions.ts';
+import type { Heartbeat } from '#commands/input/heartbeats.ts';
+import type { Intake } from '#commands/input/intakes.ts';
+import { labelPairs } from '#commands/labels.ts';
+import { matcherText } from '#commands/matchers.ts';
+import type { NoFields } from '#commands/schema.ts';
+import { hasOwnTemplate } from '#fold/alerting/bundles/allowances.ts';
+import { dataSourceOf } from '#fold/sources/prometheus/definitions.ts';
+import { allChecks } from '#views/conditions/check-of-alert.ts';
 import { optionalDuration, receiverKeys } from '../../file-keys.ts';
 import { checkOf } from './checks.ts';
 import type { Context } from './context.ts';

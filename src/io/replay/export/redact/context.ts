@@ -1,6 +1,6 @@
 /** The types that all parts of the redaction share. */
 
-import type { ApplyConfig } from '../../../../commands/config/config.ts';
+import type { ApplyConfig } from '#commands/config/config.ts';
 import type { Imports } from './imports.ts';
 import type { Patterns } from './patterns.ts';
 import type { Pseudonyms } from './pseudonyms.ts';

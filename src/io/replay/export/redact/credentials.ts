@@ -5,20 +5,16 @@
  * credentials get the same pseudonym, and different credentials get different pseudonyms.
  */
 
-import { channelTraits } from '../../../../commands/config/channel-traits.ts';
-import {
-  integrationKey,
-  type Config,
-  type Integration,
-} from '../../../../commands/config/config.ts';
-import { obstacleKeysOf } from '../../../../projections/fold/alerting/notifications/obstacles.ts';
-import { recipientOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import { hasCredentialsInFile } from '../../../../projections/fold/alerting/on-call/refused-pages.ts';
-import { isCall } from '../../../../projections/fold/alerting/on-call/urgency.ts';
-import { destinationOf } from '../../../../projections/fold/alerting/reload/destinations.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { changedTable, emptyTable, get } from '../../../../projections/fold/state/store/table.ts';
-import type { ObstacleRow } from '../../../../projections/fold/state/tables/on-call/obstacles.ts';
+import { channelTraits } from '#commands/config/channel-traits.ts';
+import { integrationKey, type Config, type Integration } from '#commands/config/config.ts';
+import { obstacleKeysOf } from '#fold/alerting/notifications/obstacles.ts';
+import { recipientOf } from '#fold/alerting/on-call/directory.ts';
+import { hasCredentialsInFile } from '#fold/alerting/on-call/refused-pages.ts';
+import { isCall } from '#fold/alerting/on-call/urgency.ts';
+import { destinationOf } from '#fold/alerting/reload/destinations.ts';
+import type { State } from '#state/state.ts';
+import { changedTable, emptyTable, get } from '#state/store/table.ts';
+import type { ObstacleRow } from '#state/tables/on-call/obstacles.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 
 /** Returns the settings that the type of an integration requires, with pseudonyms for the destination and the credentials. */

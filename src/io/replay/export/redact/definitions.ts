@@ -6,7 +6,7 @@
  */
 
 import { stringify } from 'yaml';
-import type { Config } from '../../../../commands/config/config.ts';
+import type { Config } from '#commands/config/config.ts';
 import {
   definitionKey,
   mapModel,
@@ -17,26 +17,14 @@ import {
   type ListName,
   type Model,
   type WrittenRoute,
-} from '../../../../commands/config/definitions.ts';
-import { matcherText } from '../../../../commands/matchers.ts';
-import { targetsOf, usesOf } from '../../../../projections/fold/admin/definitions/references.ts';
-import {
-  changedLists,
-  countsOf,
-  isOfKind,
-  withLists,
-} from '../../../../projections/fold/state/config/lists.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import {
-  changedTable,
-  emptyTable,
-  existing,
-} from '../../../../projections/fold/state/store/table.ts';
-import type {
-  DefinedRoute,
-  MergedConfig,
-} from '../../../../projections/fold/state/tables/config.ts';
-import type { DefinitionRow } from '../../../../projections/fold/state/tables/definitions.ts';
+} from '#commands/config/definitions.ts';
+import { matcherText } from '#commands/matchers.ts';
+import { targetsOf, usesOf } from '#fold/admin/definitions/references.ts';
+import { changedLists, countsOf, isOfKind, withLists } from '#state/config/lists.ts';
+import type { State } from '#state/state.ts';
+import { changedTable, emptyTable, existing } from '#state/store/table.ts';
+import type { DefinedRoute, MergedConfig } from '#state/tables/config.ts';
+import type { DefinitionRow } from '#state/tables/definitions.ts';
 import { optionalDuration } from '../../file-keys.ts';
 import { definitionsIn, type Put } from '../../recording/definitions.ts';
 import { NotExported } from '../not-exported.ts';

@@ -1,16 +1,12 @@
 /** The redactors for fields and nested objects that occur both in commands and in rows of the state. */
 
-import type { Actor } from '../../../../commands/actor.ts';
-import type { Pollers } from '../../../../commands/input/polls.ts';
-import type { SenderTerms } from '../../../../commands/input/senders.ts';
-import type { Labels } from '../../../../commands/labels.ts';
-import type { Matcher } from '../../../../commands/matchers.ts';
-import type {
-  EscalationChange,
-  Muted,
-  Verdict,
-} from '../../../../commands/notifications/decisions.ts';
-import { ABSENCES, type OverridePeople } from '../../../../commands/on-call/overrides.ts';
+import type { Actor } from '#commands/actor.ts';
+import type { Pollers } from '#commands/input/polls.ts';
+import type { SenderTerms } from '#commands/input/senders.ts';
+import type { Labels } from '#commands/labels.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import type { EscalationChange, Muted, Verdict } from '#commands/notifications/decisions.ts';
+import { ABSENCES, type OverridePeople } from '#commands/on-call/overrides.ts';
 import { each, emptyList, emptyString, keep, type Redactor, type Redactors } from './redactors.ts';
 
 /** Returns a redactor that replaces a string with its pseudonym, such as `person-3` for the kind `person`. */

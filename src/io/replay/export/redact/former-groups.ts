@@ -4,10 +4,10 @@
  * their names.
  */
 
-import type { Group, State } from '../../../../projections/fold/state/state.ts';
-import { addToList } from '../../../../projections/fold/state/store/collections.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import { entries } from '../../../../projections/fold/state/store/table.ts';
+import type { Group, State } from '#state/state.ts';
+import { addToList } from '#state/store/collections.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { entries } from '#state/store/table.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 
 /** Returns the key in `redacted` of each former group of `original`, by its original key. */

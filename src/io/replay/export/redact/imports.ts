@@ -4,15 +4,10 @@
  * before a reload.
  */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import type { Labels } from '../../../../commands/labels.ts';
-import { labelHash } from '../../../../projections/fold/alerting/notifications/label-hash.ts';
-import {
-  groupOf,
-  routeAt,
-  routesOf,
-  routingOf,
-} from '../../../../projections/fold/state/match/routing.ts';
+import type { Config } from '#commands/config/config.ts';
+import type { Labels } from '#commands/labels.ts';
+import { labelHash } from '#fold/alerting/notifications/label-hash.ts';
+import { groupOf, routeAt, routesOf, routingOf } from '#state/match/routing.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 
 export class Imports {

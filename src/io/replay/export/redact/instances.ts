@@ -1,13 +1,10 @@
 /** Redacts the values of captures, which the instances of expression checks have in their rows and in their keys. */
 
-import {
-  checkWithId,
-  expressionChecksOf,
-} from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
-import { instanceKey } from '../../../../projections/fold/sources/conditions/instance-rows.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { existing } from '../../../../projections/fold/state/store/table.ts';
-import type { NamedInstance } from '../../../../projections/fold/state/tables/conditions.ts';
+import { checkWithId, expressionChecksOf } from '#fold/sources/conditions/compiled-checks.ts';
+import { instanceKey } from '#fold/sources/conditions/instance-rows.ts';
+import type { State } from '#state/state.ts';
+import { existing } from '#state/store/table.ts';
+import type { NamedInstance } from '#state/tables/conditions.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 
 /** Returns the redacted captures of a row of `state`. A capture becomes a label, so it is redacted as that label's value. */

@@ -1,10 +1,10 @@
 /** Redacts the problems that a channel has named. They decide how long the channel's next page waits for a bundle. */
 
-import type { Labels } from '../../../../commands/labels.ts';
-import { problemHashOf } from '../../../../projections/fold/alerting/bundles/news.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { entries } from '../../../../projections/fold/state/store/table.ts';
-import type { NamedProblem } from '../../../../projections/fold/state/tables/on-call/allowances.ts';
+import type { Labels } from '#commands/labels.ts';
+import { problemHashOf } from '#fold/alerting/bundles/news.ts';
+import type { State } from '#state/state.ts';
+import { entries } from '#state/store/table.ts';
+import type { NamedProblem } from '#state/tables/on-call/allowances.ts';
 import type { Redactor } from './redactors.ts';
 
 /**

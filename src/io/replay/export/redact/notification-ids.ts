@@ -5,9 +5,9 @@
  * receivers' names. Pseudonyms sort differently. Without the map, a later attempt could start somebody else's notice.
  */
 
-import type { Notification } from '../../../../projections/fold/state/state.ts';
-import { addToList } from '../../../../projections/fold/state/store/collections.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
+import type { Notification } from '#state/state.ts';
+import { addToList } from '#state/store/collections.ts';
+import { get } from '#state/store/table.ts';
 import type { Folded } from '../../recording/fold.ts';
 import type { Pseudonyms } from './pseudonyms.ts';
 

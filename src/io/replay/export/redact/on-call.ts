@@ -1,7 +1,7 @@
 /** Writes schedules and escalation policies as redacted items of a file. */
 
-import type { EscalationPolicy } from '../../../../commands/on-call/escalations.ts';
-import { renamedTurn, type OnCallSchedule } from '../../../../commands/on-call/schedules.ts';
+import type { EscalationPolicy } from '#commands/on-call/escalations.ts';
+import { renamedTurn, type OnCallSchedule } from '#commands/on-call/schedules.ts';
 import { policyKeys, scheduleKeys } from '../../file-keys.ts';
 import type { Context } from './context.ts';
 import { escalation, interval, person, receiver, schedule } from './fields.ts';

@@ -8,18 +8,14 @@
  * different even if they matched the same values, and the fold still sees the edit from one pattern to the other.
  */
 
-import { channelTraits } from '../../../../commands/config/channel-traits.ts';
-import { labelPairs, type Labels } from '../../../../commands/labels.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import type { Matcher } from '../../../../commands/matchers.ts';
-import {
-  capturedIn,
-  captureIn,
-  namedPattern,
-} from '../../../../projections/fold/sources/conditions/input-patterns.ts';
-import { globMatches, parseGlob } from '../../../../projections/fold/state/match/glob.ts';
-import { matches } from '../../../../projections/fold/state/match/matching.ts';
-import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
+import { quoteMeta } from '#base/lib/text/quote-meta.ts';
+import { channelTraits } from '#commands/config/channel-traits.ts';
+import { labelPairs, type Labels } from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { capturedIn, captureIn, namedPattern } from '#fold/sources/conditions/input-patterns.ts';
+import { globMatches, parseGlob } from '#state/match/glob.ts';
+import { matches } from '#state/match/matching.ts';
 import { NotExported } from '../not-exported.ts';
 import { FAILURES, type Pseudonyms } from './pseudonyms.ts';
 

@@ -7,44 +7,25 @@
  */
 
 import { createHash } from 'node:crypto';
-import {
-  receiverOfSubscription,
-  subscriptionOfReceiver,
-} from '../../../../commands/config/subscriptions.ts';
-import { INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
-import { marksOf, senderOf, withMark, withSender } from '../../../../commands/input/senders.ts';
-import { fingerprint, labelPairs, labelsFrom, type Labels } from '../../../../commands/labels.ts';
-import { PAGE_ALERT_NAME } from '../../../../commands/on-call/pages.ts';
+import { receiverOfSubscription, subscriptionOfReceiver } from '#commands/config/subscriptions.ts';
+import { INTAKE_LABEL } from '#commands/input/intakes.ts';
+import { marksOf, senderOf, withMark, withSender } from '#commands/input/senders.ts';
+import { fingerprint, labelPairs, labelsFrom, type Labels } from '#commands/labels.ts';
+import { PAGE_ALERT_NAME } from '#commands/on-call/pages.ts';
 import {
   firstPodOf,
   HOST_FOLDERS,
   isHostLabel,
   isPathId,
   portOf,
-} from '../../../../projections/fold/alerting/alerts/machines.ts';
-import {
-  alikeMachine,
-  isAddress,
-  isExporterPod,
-} from '../../../../projections/fold/alerting/alerts/same-problem.ts';
-import { SEVERITY_WORDS } from '../../../../projections/fold/alerting/alerts/severity-ranks.ts';
-import { SCHEDULE_GAP } from '../../../../projections/fold/alerting/on-call/schedules/gap-alert.ts';
-import {
-  isPartial,
-  type CaptureInPart,
-} from '../../../../projections/fold/sources/conditions/input-patterns.ts';
-import {
-  SHARD_DOWN,
-  SHARD_DOWN_SEVERITY,
-} from '../../../../projections/fold/sources/senders/senders.ts';
-import {
-  PAGE_RECEIVER,
-  REASSIGNED_RECEIVER,
-} from '../../../../projections/fold/state/match/page-routes.ts';
-import {
-  FAILURES_ALERT_NAME,
-  FAILURES_SERIES,
-} from '../../../../projections/fold/state/tables/failures.ts';
+} from '#fold/alerting/alerts/machines.ts';
+import { alikeMachine, isAddress, isExporterPod } from '#fold/alerting/alerts/same-problem.ts';
+import { SEVERITY_WORDS } from '#fold/alerting/alerts/severity-ranks.ts';
+import { SCHEDULE_GAP } from '#fold/alerting/on-call/schedules/gap-alert.ts';
+import { isPartial, type CaptureInPart } from '#fold/sources/conditions/input-patterns.ts';
+import { SHARD_DOWN, SHARD_DOWN_SEVERITY } from '#fold/sources/senders/senders.ts';
+import { PAGE_RECEIVER, REASSIGNED_RECEIVER } from '#state/match/page-routes.ts';
+import { FAILURES_ALERT_NAME, FAILURES_SERIES } from '#state/tables/failures.ts';
 import { NotExported } from '../not-exported.ts';
 
 /** The start of the name of each series of failed deliveries. The key of an integration follows. */

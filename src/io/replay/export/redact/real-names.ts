@@ -3,8 +3,8 @@
  * text, settings and credentials are left out or replaced as in any redacted export.
  */
 
-import type { CaptureInPart } from '../../../../projections/fold/sources/conditions/input-patterns.ts';
-import { SECRET_NAME } from '../../../base/lib/text/secret-names.ts';
+import { SECRET_NAME } from '#base/lib/text/secret-names.ts';
+import type { CaptureInPart } from '#fold/sources/conditions/input-patterns.ts';
 import { Pseudonyms } from './pseudonyms.ts';
 
 /** The kinds of strings that are names. Every other kind, such as `destination` or `comment`, still gets a pseudonym. */

@@ -6,26 +6,22 @@
  * Every string that is not known to be harmless is replaced or left out.
  */
 
-import { ADMIN_ACTIONS } from '../../../../commands/cluster/admin.ts';
-import type { Batch } from '../../../../commands/command.ts';
-import { integrationKey, type Config } from '../../../../commands/config/config.ts';
-import type { Define } from '../../../../commands/config/definitions.ts';
-import { fingerprint as fingerprintOf, type Labels } from '../../../../commands/labels.ts';
-import { decodeBatch, encodeBatch } from '../../../../log/codec.ts';
-import type { LogEntry } from '../../../../log/entry.ts';
-import { wasDefined } from '../../../../projections/fold/admin/definitions/define.ts';
-import { seriesGenerationOf } from '../../../../projections/fold/sources/series/series-ids.ts';
-import { INITIAL_STATE } from '../../../../projections/fold/state/initial.ts';
-import { shardOf, shardText } from '../../../../projections/fold/state/match/ownership.ts';
-import type { KeptState, State } from '../../../../projections/fold/state/state.ts';
-import { rowsOf } from '../../../../projections/fold/state/store/paged-table.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
-import type { Transition } from '../../../../projections/fold/state/transitions.ts';
-import {
-  allChecks,
-  isPlain,
-  levelsOf,
-} from '../../../../projections/views/conditions/check-of-alert.ts';
+import { ADMIN_ACTIONS } from '#commands/cluster/admin.ts';
+import type { Batch } from '#commands/command.ts';
+import { integrationKey, type Config } from '#commands/config/config.ts';
+import type { Define } from '#commands/config/definitions.ts';
+import { fingerprint as fingerprintOf, type Labels } from '#commands/labels.ts';
+import { wasDefined } from '#fold/admin/definitions/define.ts';
+import { seriesGenerationOf } from '#fold/sources/series/series-ids.ts';
+import { decodeBatch, encodeBatch } from '#log/codec.ts';
+import type { LogEntry } from '#log/entry.ts';
+import { INITIAL_STATE } from '#state/initial.ts';
+import { shardOf, shardText } from '#state/match/ownership.ts';
+import type { KeptState, State } from '#state/state.ts';
+import { rowsOf } from '#state/store/paged-table.ts';
+import { entries, get } from '#state/store/table.ts';
+import type { Transition } from '#state/transitions.ts';
+import { allChecks, isPlain, levelsOf } from '#views/conditions/check-of-alert.ts';
 import { COMMANDS, Fold, type Folded } from '../../recording/fold.ts';
 import { NotExported } from '../not-exported.ts';
 import { isLeftOut, redactCommand } from './commands.ts';

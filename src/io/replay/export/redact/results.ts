@@ -5,11 +5,8 @@
  */
 
 import { constants } from 'node:os';
-import {
-  UNDELIVERED_DETAIL,
-  UNREADABLE_DETAIL,
-} from '../../../../commands/notifications/delivery.ts';
-import { UNANSWERED_DETAILS } from '../../../../projections/fold/alerting/notifications/deliveries.ts';
+import { UNDELIVERED_DETAIL, UNREADABLE_DETAIL } from '#commands/notifications/delivery.ts';
+import { UNANSWERED_DETAILS } from '#fold/alerting/notifications/deliveries.ts';
 
 /** The longer phrases come first, because they begin with the last phrase. */
 const KEPT_STARTS = [...UNANSWERED_DETAILS, UNDELIVERED_DETAIL];

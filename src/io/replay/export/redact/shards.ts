@@ -3,8 +3,8 @@
  * shards than the real names.
  */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import { isElsewhere } from '../../../../projections/fold/sources/conditions/check-placement.ts';
+import type { Config } from '#commands/config/config.ts';
+import { isElsewhere } from '#fold/sources/conditions/check-placement.ts';
 
 /**
  * Appends `*` to each pattern that names a series of another shard. Without the `shard` section, a check would report a

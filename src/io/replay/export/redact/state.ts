@@ -3,61 +3,31 @@
  * a program wrote is replaced with a pseudonym or left out.
  */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import { ACK_ENDED, isAckNotice } from '../../../../commands/notifications/decisions.ts';
-import { renamedTurn } from '../../../../commands/on-call/schedules.ts';
-import { MANY_GROUPS_TEXT } from '../../../../projections/fold/alerting/notifications/ack-notices.ts';
-import { importedKey } from '../../../../projections/fold/alerting/notifications/imported.ts';
-import {
-  digestTimer,
-  integrationOfTimer,
-} from '../../../../projections/fold/alerting/on-call/digest-windows.ts';
-import { likenessOf } from '../../../../projections/fold/alerting/on-call/held-alerts.ts';
-import { sizeOf } from '../../../../projections/fold/alerting/on-call/work/notes.ts';
-import { expressionCheckKey } from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
-import { openAlertKey } from '../../../../projections/fold/state/config/intakes.ts';
-import { fileConfigOf } from '../../../../projections/fold/state/config/lists.ts';
-import { INITIAL_STATE } from '../../../../projections/fold/state/initial.ts';
-import { checkKey } from '../../../../projections/fold/state/match/checks.ts';
-import { formerGroupKey } from '../../../../projections/fold/state/match/group-identity.ts';
-import {
-  groupOf,
-  routeAt,
-  routingOf,
-  type GroupIdentity,
-} from '../../../../projections/fold/state/match/routing.ts';
-import { groupOfTimer, offTickTimer } from '../../../../projections/fold/state/off-ticks.ts';
-import type {
-  Alert,
-  AuditEvent,
-  Group,
-  Notification,
-  KeptState,
-  State,
-} from '../../../../projections/fold/state/state.ts';
-import type { PagedTable } from '../../../../projections/fold/state/store/paged-table.ts';
-import {
-  EMPTY_LIST,
-  itemsOf,
-  withItem,
-  type SortedList,
-} from '../../../../projections/fold/state/store/sorted-list.ts';
-import {
-  changedTable,
-  emptyTable,
-  entries,
-  get,
-  type Table,
-} from '../../../../projections/fold/state/store/table.ts';
-import {
-  changedTimers,
-  dueTimers,
-  type Timers,
-} from '../../../../projections/fold/state/store/timers.ts';
-import type { Origin } from '../../../../projections/fold/state/tables/alerts.ts';
-import type { Track } from '../../../../projections/fold/state/tables/conditions.ts';
-import type { Allowances } from '../../../../projections/fold/state/tables/on-call/allowances.ts';
-import { allChecks, isPlain } from '../../../../projections/views/conditions/check-of-alert.ts';
+import type { Config } from '#commands/config/config.ts';
+import { ACK_ENDED, isAckNotice } from '#commands/notifications/decisions.ts';
+import { renamedTurn } from '#commands/on-call/schedules.ts';
+import { MANY_GROUPS_TEXT } from '#fold/alerting/notifications/ack-notices.ts';
+import { importedKey } from '#fold/alerting/notifications/imported.ts';
+import { digestTimer, integrationOfTimer } from '#fold/alerting/on-call/digest-windows.ts';
+import { likenessOf } from '#fold/alerting/on-call/held-alerts.ts';
+import { sizeOf } from '#fold/alerting/on-call/work/notes.ts';
+import { expressionCheckKey } from '#fold/sources/conditions/compiled-checks.ts';
+import { openAlertKey } from '#state/config/intakes.ts';
+import { fileConfigOf } from '#state/config/lists.ts';
+import { INITIAL_STATE } from '#state/initial.ts';
+import { checkKey } from '#state/match/checks.ts';
+import { formerGroupKey } from '#state/match/group-identity.ts';
+import { groupOf, routeAt, routingOf, type GroupIdentity } from '#state/match/routing.ts';
+import { groupOfTimer, offTickTimer } from '#state/off-ticks.ts';
+import type { Alert, AuditEvent, Group, Notification, KeptState, State } from '#state/state.ts';
+import type { PagedTable } from '#state/store/paged-table.ts';
+import { EMPTY_LIST, itemsOf, withItem, type SortedList } from '#state/store/sorted-list.ts';
+import { changedTable, emptyTable, entries, get, type Table } from '#state/store/table.ts';
+import { changedTimers, dueTimers, type Timers } from '#state/store/timers.ts';
+import type { Origin } from '#state/tables/alerts.ts';
+import type { Track } from '#state/tables/conditions.ts';
+import type { Allowances } from '#state/tables/on-call/allowances.ts';
+import { allChecks, isPlain } from '#views/conditions/check-of-alert.ts';
 import { NotExported } from '../not-exported.ts';
 import type { Context, RedactConfig } from './context.ts';
 import { redactObstacles } from './credentials.ts';

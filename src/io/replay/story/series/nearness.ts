@@ -5,25 +5,22 @@
  * from the readings, in the same way as for the preview of a check.
  */
 
-import type { Condition } from '../../../../commands/config/config.ts';
-import { matcherText } from '../../../../commands/matchers.ts';
-import { isNumber, type Term } from '../../../../projections/fold/sources/conditions/formula.ts';
-import { capturedIn } from '../../../../projections/fold/sources/conditions/input-patterns.ts';
-import { INITIAL_STATE } from '../../../../projections/fold/state/initial.ts';
-import { globMatches } from '../../../../projections/fold/state/match/glob.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { runToCompletion } from '../../../../projections/fold/state/store/interruptible.ts';
-import { levelsOf } from '../../../../projections/views/conditions/check-of-alert.ts';
-import { evaluationAt, instancesOf } from '../../../../projections/views/conditions/views.ts';
-import { numbersIn, numberText } from '../../../base/lib/text/evaluation-text.ts';
-import { shellQuoted } from '../../../base/lib/text/text.ts';
-import { spanText } from '../../../base/lib/time/time-text.ts';
-import { comparedValueText, termText } from '../../../service/queries/checks/formula-text.ts';
-import { withoutSources } from '../../../service/queries/checks/preview-query.ts';
-import {
-  globsOf,
-  type ParsedExpressionCheck,
-} from '../../../service/queries/explain/explained-series.ts';
+import { numbersIn, numberText } from '#base/lib/text/evaluation-text.ts';
+import { shellQuoted } from '#base/lib/text/text.ts';
+import { spanText } from '#base/lib/time/time-text.ts';
+import type { Condition } from '#commands/config/config.ts';
+import { matcherText } from '#commands/matchers.ts';
+import { isNumber, type Term } from '#fold/sources/conditions/formula.ts';
+import { capturedIn } from '#fold/sources/conditions/input-patterns.ts';
+import { comparedValueText, termText } from '#service/queries/checks/formula-text.ts';
+import { withoutSources } from '#service/queries/checks/preview-query.ts';
+import { globsOf, type ParsedExpressionCheck } from '#service/queries/explain/explained-series.ts';
+import { INITIAL_STATE } from '#state/initial.ts';
+import { globMatches } from '#state/match/glob.ts';
+import type { State } from '#state/state.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
+import { levelsOf } from '#views/conditions/check-of-alert.ts';
+import { evaluationAt, instancesOf } from '#views/conditions/views.ts';
 import type { Inputs } from '../../preview/inputs.ts';
 import { PreviewRun, type PreviewRunOptions } from '../../preview/preview-run.ts';
 import type { Period } from './periods.ts';

@@ -1,15 +1,15 @@
 /** Finds the periods of a range in which each check matched a series. An edit of its condition begins a new period. */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import { runToCompletion } from '../../../../projections/fold/state/store/interruptible.ts';
-import type { Configured } from '../../../service/queries/explain/defined-names.ts';
+import type { Config } from '#commands/config/config.ts';
+import type { Configured } from '#service/queries/explain/defined-names.ts';
 import {
   checksMatching,
   checkText,
   SERIES_CHECKS_MAX,
   type AskedSeries,
   type ParsedCheck,
-} from '../../../service/queries/explain/explained-series.ts';
+} from '#service/queries/explain/explained-series.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
 import type { EntryPosition } from '../../journal/chunks.ts';
 import { sectionsOf, type Question } from '../../reader/question.ts';
 import { HistoryReader } from '../../reader/reader.ts';

@@ -1,10 +1,10 @@
 /** Reads the readings of some series from the log, with the readers of `tocsin log --series`. */
 
-import type { Lead } from '../../../../commands/cluster/leadership.ts';
-import { tagOf } from '../../../../commands/command.ts';
-import type { SelectedEntry } from '../../../../log/by-series/select.ts';
-import { decodeBatch } from '../../../../log/codec.ts';
-import { takeEncoded } from '../../../../log/encoded-readings.ts';
+import type { Lead } from '#commands/cluster/leadership.ts';
+import { tagOf } from '#commands/command.ts';
+import type { SelectedEntry } from '#log/by-series/select.ts';
+import { decodeBatch } from '#log/codec.ts';
+import { takeEncoded } from '#log/encoded-readings.ts';
 import { ReadingRows, type ReadingRow } from '../../entries/entry-rows.ts';
 import { EntryScan, type Decoded } from '../../entries/entry-scan.ts';
 import type { Point, Range } from '../../recording/point.ts';

@@ -3,18 +3,15 @@
  * it came to their thresholds. The checks come from the journal, and the readings from the log.
  */
 
-import { heartbeatsOf } from '../../../../projections/fold/sources/heartbeats/definitions.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { runToCompletion } from '../../../../projections/fold/state/store/interruptible.ts';
-import { integrationOfSeries } from '../../../../projections/fold/state/tables/failures.ts';
-import { printable } from '../../../base/lib/text/characters.ts';
-import { countedWithCommas } from '../../../base/lib/text/counted.ts';
-import { numberText } from '../../../base/lib/text/evaluation-text.ts';
-import { shellQuoted } from '../../../base/lib/text/text.ts';
-import { timeText, timeTextIn } from '../../../base/lib/time/time-text.ts';
-import { PREVIEW_LIMITS } from '../../../base/ports/preview.ts';
-import type { SeriesStory } from '../../../service/api/stories.ts';
-import type { Configured } from '../../../service/queries/explain/defined-names.ts';
+import { printable } from '#base/lib/text/characters.ts';
+import { countedWithCommas } from '#base/lib/text/counted.ts';
+import { numberText } from '#base/lib/text/evaluation-text.ts';
+import { shellQuoted } from '#base/lib/text/text.ts';
+import { timeText, timeTextIn } from '#base/lib/time/time-text.ts';
+import { PREVIEW_LIMITS } from '#base/ports/preview.ts';
+import { heartbeatsOf } from '#fold/sources/heartbeats/definitions.ts';
+import type { SeriesStory } from '#service/api/stories.ts';
+import type { Configured } from '#service/queries/explain/defined-names.ts';
 import {
   absenceLines,
   checkText,
@@ -23,7 +20,10 @@ import {
   NEVER_ARRIVED,
   noCheckText,
   type AskedSeries,
-} from '../../../service/queries/explain/explained-series.ts';
+} from '#service/queries/explain/explained-series.ts';
+import type { State } from '#state/state.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
+import { integrationOfSeries } from '#state/tables/failures.ts';
 import { Inputs } from '../../preview/inputs.ts';
 import type { HistoryReader } from '../../reader/reader.ts';
 import type { Range } from '../../recording/point.ts';

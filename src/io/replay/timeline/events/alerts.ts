@@ -1,21 +1,21 @@
 /** The timeline events for an alert that fires, resolves, or is dropped from its group. */
 
 import { z } from 'zod';
-import type { ForgottenBy } from '../../../../commands/input/series.ts';
-import { labelValue, type Labels } from '../../../../commands/labels.ts';
-import { valueOf } from '../../../../projections/fold/alerting/alerts/values.ts';
-import { ID_ANNOTATION } from '../../../../projections/fold/sources/conditions/composites.ts';
-import type { Alert as AlertRow } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import type { ClosedBy } from '../../../../projections/fold/state/tables/alerts.ts';
-import type { ResolvedCause } from '../../../../projections/fold/state/transitions.ts';
-import { ENDING_WORDS, ENDINGS_BY_CAUSE } from '../../../base/lib/text/endings.ts';
-import { numberText } from '../../../base/lib/text/evaluation-text.ts';
-import { listText } from '../../../base/lib/text/message-words.ts';
-import { alertTexts } from '../../../base/template/alert-texts.ts';
-import { replacementOf } from '../../../service/queries/why-not/replacement.ts';
-import { alertName } from '../../../service/queries/wording/names.ts';
-import { actionSentence, authorName } from '../../../service/queries/wording/sentences.ts';
+import { ENDING_WORDS, ENDINGS_BY_CAUSE } from '#base/lib/text/endings.ts';
+import { numberText } from '#base/lib/text/evaluation-text.ts';
+import { listText } from '#base/lib/text/message-words.ts';
+import { alertTexts } from '#base/template/alert-texts.ts';
+import type { ForgottenBy } from '#commands/input/series.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
+import { valueOf } from '#fold/alerting/alerts/values.ts';
+import { ID_ANNOTATION } from '#fold/sources/conditions/composites.ts';
+import { replacementOf } from '#service/queries/why-not/replacement.ts';
+import { alertName } from '#service/queries/wording/names.ts';
+import { actionSentence, authorName } from '#service/queries/wording/sentences.ts';
+import type { Alert as AlertRow } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
+import type { ClosedBy } from '#state/tables/alerts.ts';
+import type { ResolvedCause } from '#state/transitions.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { actorField, actorSuffix, labelsField, openEnum, timeField } from '../event-fields.ts';
 

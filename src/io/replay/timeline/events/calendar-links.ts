@@ -3,9 +3,9 @@
  */
 
 import { z } from 'zod';
-import type { Actor } from '../../../../commands/actor.ts';
-import type { CalendarLink } from '../../../../projections/fold/state/tables/on-call/calendar-links.ts';
-import { authorName, bySuffix } from '../../../service/queries/wording/sentences.ts';
+import type { Actor } from '#commands/actor.ts';
+import { authorName, bySuffix } from '#service/queries/wording/sentences.ts';
+import type { CalendarLink } from '#state/tables/on-call/calendar-links.ts';
 import { defineEvent } from '../event-definition.ts';
 import { actorField, actorSuffix } from '../event-fields.ts';
 

@@ -1,14 +1,14 @@
 /** The timeline events for a breach that begins, that ends before its alert fires, or whose alert is deferred. */
 
 import { z } from 'zod';
-import type { Check } from '../../../../commands/config/config.ts';
-import { labelValue } from '../../../../commands/labels.ts';
-import { alertLabels } from '../../../../projections/fold/state/match/checks.ts';
-import type { PendingChanged } from '../../../../projections/fold/state/transitions.ts';
-import { checkOfAlert } from '../../../../projections/views/conditions/check-of-alert.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
-import { waitsForSchema } from '../../../service/api/stories.ts';
-import { deferredText } from '../../../service/queries/wording/waiting.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import type { Check } from '#commands/config/config.ts';
+import { labelValue } from '#commands/labels.ts';
+import { waitsForSchema } from '#service/api/stories.ts';
+import { deferredText } from '#service/queries/wording/waiting.ts';
+import { alertLabels } from '#state/match/checks.ts';
+import type { PendingChanged } from '#state/transitions.ts';
+import { checkOfAlert } from '#views/conditions/check-of-alert.ts';
 import { breachWords, readingText } from '../../checks/breach-words.ts';
 import { ABOUT_LABELS, defineEvent } from '../event-definition.ts';
 import { labelsField, storedAs, timeField } from '../event-fields.ts';

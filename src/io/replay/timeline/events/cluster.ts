@@ -1,13 +1,13 @@
 /** The timeline events of the cluster itself: new leaders, gaps, lost readings, administration and ignored commands. */
 
 import { z } from 'zod';
-import { actorText } from '../../../../commands/actor.ts';
-import { shownDetail } from '../../../../commands/cluster/roles.ts';
-import { leaderBegan, longGapBefore } from '../../../../projections/fold/state/time/gaps.ts';
-import type { Administered } from '../../../../projections/fold/state/transitions.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { preciseSpanText, timeText } from '../../../base/lib/time/time-text.ts';
-import { actorName } from '../../../service/queries/wording/sentences.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { preciseSpanText, timeText } from '#base/lib/time/time-text.ts';
+import { actorText } from '#commands/actor.ts';
+import { shownDetail } from '#commands/cluster/roles.ts';
+import { actorName } from '#service/queries/wording/sentences.ts';
+import { leaderBegan, longGapBefore } from '#state/time/gaps.ts';
+import type { Administered } from '#state/transitions.ts';
 import type { UnknownCause } from '../../recording/unknown.ts';
 import type { LineContent } from '../../story/story-lines.ts';
 import { anySelected, defineEvent, type EventIn } from '../event-definition.ts';

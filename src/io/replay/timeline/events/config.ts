@@ -4,23 +4,20 @@
  */
 
 import { z } from 'zod';
-import { withoutPeople, type Config } from '../../../../commands/config/config.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { withoutPeople, type Config } from '#commands/config/config.ts';
 import {
   DEFINITION_KINDS,
   definitionKey,
   singular,
   type DefinitionKind,
-} from '../../../../commands/config/definitions.ts';
-import type { Renames } from '../../../../projections/fold/alerting/reload/pairing.ts';
-import { pairingSince } from '../../../../projections/fold/alerting/reload/renames.ts';
-import {
-  runToCompletion,
-  type Interruptible,
-} from '../../../../projections/fold/state/store/interruptible.ts';
-import { routeCount } from '../../../../projections/fold/state/tables/config.ts';
-import { allChecks } from '../../../../projections/views/conditions/check-of-alert.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { actorName, bySuffix } from '../../../service/queries/wording/sentences.ts';
+} from '#commands/config/definitions.ts';
+import type { Renames } from '#fold/alerting/reload/pairing.ts';
+import { pairingSince } from '#fold/alerting/reload/renames.ts';
+import { actorName, bySuffix } from '#service/queries/wording/sentences.ts';
+import { runToCompletion, type Interruptible } from '#state/store/interruptible.ts';
+import { routeCount } from '#state/tables/config.ts';
+import { allChecks } from '#views/conditions/check-of-alert.ts';
 import { definitionIn } from '../../recording/definitions.ts';
 import { changesInterruptibly, definitionChanges } from '../configuration-changes.ts';
 import { anySelected, defineEvent, type EntryContext } from '../event-definition.ts';

@@ -1,13 +1,13 @@
 /** The timeline events for the course of an escalation: it takes a step, pauses, resumes, moves or ends. */
 
 import { z } from 'zod';
-import type { EscalationChange } from '../../../../commands/notifications/decisions.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import type { Pause } from '../../../../projections/fold/state/tables/groups.ts';
-import type { EscalationEndCause } from '../../../../projections/fold/state/transitions.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
-import { isPartOfRise } from '../../../service/queries/why-not/replacement.ts';
-import { groupName, receiverOf, stepName } from '../../../service/queries/wording/names.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import type { EscalationChange } from '#commands/notifications/decisions.ts';
+import { isPartOfRise } from '#service/queries/why-not/replacement.ts';
+import { groupName, receiverOf, stepName } from '#service/queries/wording/names.ts';
+import { get } from '#state/store/table.ts';
+import type { Pause } from '#state/tables/groups.ts';
+import type { EscalationEndCause } from '#state/transitions.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { openEnum, timeField } from '../event-fields.ts';
 import {

@@ -1,9 +1,9 @@
 /** The timeline events of heartbeats: a job pings, or does not ping in time. */
 
 import { z } from 'zod';
-import { lastCharacters, PING_SIGNALS } from '../../../../commands/input/heartbeats.ts';
-import { durationText } from '../../../base/lib/time/durations.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { lastCharacters, PING_SIGNALS } from '#commands/input/heartbeats.ts';
 import { ABOUT_LABELS, defineEvent } from '../event-definition.ts';
 import { labelsField, storedAs, timeField } from '../event-fields.ts';
 

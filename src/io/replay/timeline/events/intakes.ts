@@ -1,17 +1,17 @@
 /** The timeline events of intakes: a sender says something about an alert, or a request of the sender is refused. */
 
 import { z } from 'zod';
+import { isWarning, refusalText } from '#base/lib/text/refusal-text.ts';
 import {
   INTAKE_ACTIONS,
   INTAKE_FORMATS,
   INTAKE_ID_LABEL,
   INTAKE_LABEL,
-} from '../../../../commands/input/intakes.ts';
-import type { Labels } from '../../../../commands/labels.ts';
-import { openAlertKey } from '../../../../projections/fold/state/config/intakes.ts';
-import { INTAKE_EFFECTS } from '../../../../projections/fold/state/tables/intakes.ts';
-import { isWarning, refusalText } from '../../../base/lib/text/refusal-text.ts';
-import { effectText } from '../../../service/queries/explain/intakes.ts';
+} from '#commands/input/intakes.ts';
+import type { Labels } from '#commands/labels.ts';
+import { effectText } from '#service/queries/explain/intakes.ts';
+import { openAlertKey } from '#state/config/intakes.ts';
+import { INTAKE_EFFECTS } from '#state/tables/intakes.ts';
 import { defineEvent } from '../event-definition.ts';
 import { labelsField, storedAs } from '../event-fields.ts';
 

@@ -1,37 +1,34 @@
 /** The timeline events of notifications: the decision, each attempt and its outcome, and giving up. */
 
 import { z } from 'zod';
+import { counted } from '#base/lib/text/counted.ts';
+import { failureReason } from '#base/lib/text/failure-text.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
 import {
   BUNDLE,
   isNotice,
   type Flush,
   type Reason,
   type Verdict,
-} from '../../../../commands/notifications/decisions.ts';
+} from '#commands/notifications/decisions.ts';
 import {
   isFinalOutcome,
   isReceiverStatus,
   type FinalOutcome,
-} from '../../../../commands/notifications/delivery.ts';
-import { isUnansweredCall } from '../../../../projections/fold/alerting/notifications/deliveries.ts';
-import { keyOf } from '../../../../projections/fold/alerting/notifications/uncertain-deliveries.ts';
-import type { Notification, State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import type { GivenUpCause } from '../../../../projections/fold/state/transitions.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { failureReason } from '../../../base/lib/text/failure-text.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
-import {
-  reasonWithoutRecovery,
-  unrecoveredAmong,
-} from '../../../service/queries/wording/endings.ts';
+} from '#commands/notifications/delivery.ts';
+import { isUnansweredCall } from '#fold/alerting/notifications/deliveries.ts';
+import { keyOf } from '#fold/alerting/notifications/uncertain-deliveries.ts';
+import { reasonWithoutRecovery, unrecoveredAmong } from '#service/queries/wording/endings.ts';
 import {
   contextText,
   groupName,
   mutedPhrase,
   readableReason,
   viaText,
-} from '../../../service/queries/wording/names.ts';
+} from '#service/queries/wording/names.ts';
+import type { Notification, State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
+import type { GivenUpCause } from '#state/transitions.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { openEnum, timeField } from '../event-fields.ts';
 

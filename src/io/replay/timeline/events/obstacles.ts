@@ -1,7 +1,7 @@
 /** The timeline event for an obstacle that keeps all messages from getting through an integration. */
 
 import { z } from 'zod';
-import { OBSTACLES } from '../../../../commands/notifications/obstacles.ts';
+import { OBSTACLES } from '#commands/notifications/obstacles.ts';
 import { defineEvent } from '../event-definition.ts';
 
 /** A connection for answers went down, or came back. */

@@ -1,20 +1,10 @@
 /** The timeline events of on-call: acknowledgements, requests for the next step, notes, reassignments, and pages by hand. */
 
 import { z } from 'zod';
-import { channelSuffix, type Actor } from '../../../../commands/actor.ts';
-import {
-  fingerprint as fingerprintOf,
-  labelValue,
-  type Labels,
-} from '../../../../commands/labels.ts';
-import type { AddLateNote, WithdrawNote } from '../../../../commands/on-call/amendments.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import type {
-  AckEndCause,
-  CatchAllCause,
-  ReassignmentEndCause,
-} from '../../../../projections/fold/state/transitions.ts';
-import { alertName } from '../../../service/queries/wording/names.ts';
+import { channelSuffix, type Actor } from '#commands/actor.ts';
+import { fingerprint as fingerprintOf, labelValue, type Labels } from '#commands/labels.ts';
+import type { AddLateNote, WithdrawNote } from '#commands/on-call/amendments.ts';
+import { alertName } from '#service/queries/wording/names.ts';
 import {
   ackEndSentence,
   ackSentence,
@@ -25,7 +15,9 @@ import {
   reassignedSentence,
   worded,
   type Authored,
-} from '../../../service/queries/wording/sentences.ts';
+} from '#service/queries/wording/sentences.ts';
+import { get } from '#state/store/table.ts';
+import type { AckEndCause, CatchAllCause, ReassignmentEndCause } from '#state/transitions.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { actorField, actorSuffix, labelsField, openEnum, timeField } from '../event-fields.ts';
 

@@ -1,11 +1,11 @@
 /** The timeline event for an override of a schedule. */
 
 import { z } from 'zod';
-import { ABSENCES, peopleOfOverride } from '../../../../commands/on-call/overrides.ts';
-import { namesText } from '../../../../projections/fold/alerting/on-call/schedules/names-text.ts';
-import type { Override } from '../../../../projections/fold/state/tables/on-call/overrides.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
-import { authorName, bySuffix, type Authored } from '../../../service/queries/wording/sentences.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { ABSENCES, peopleOfOverride } from '#commands/on-call/overrides.ts';
+import { namesText } from '#fold/alerting/on-call/schedules/names-text.ts';
+import { authorName, bySuffix, type Authored } from '#service/queries/wording/sentences.ts';
+import type { Override } from '#state/tables/on-call/overrides.ts';
 import { anySelected, defineEvent } from '../event-definition.ts';
 import { actorField, actorSuffix, timeField } from '../event-fields.ts';
 

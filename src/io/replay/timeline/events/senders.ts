@@ -1,12 +1,9 @@
 /** The timeline events of senders, which here are the clusters that forward alerts to this cluster. */
 
 import { z } from 'zod';
-import { sameLabels } from '../../../../commands/labels.ts';
-import { shardDownLabels } from '../../../../projections/fold/sources/senders/senders.ts';
-import {
-  SENDER_CHANGES,
-  type SenderChange,
-} from '../../../../projections/fold/state/transitions.ts';
+import { sameLabels } from '#commands/labels.ts';
+import { shardDownLabels } from '#fold/sources/senders/senders.ts';
+import { SENDER_CHANGES, type SenderChange } from '#state/transitions.ts';
 import { ABOUT_LABELS, defineEvent } from '../event-definition.ts';
 import { labelsField, storedAs } from '../event-fields.ts';
 

@@ -1,7 +1,7 @@
 /** The timeline event for series that a person has forgotten. */
 
 import { z } from 'zod';
-import { actionSentence } from '../../../service/queries/wording/sentences.ts';
+import { actionSentence } from '#service/queries/wording/sentences.ts';
 import { defineEvent } from '../event-definition.ts';
 import { actorField, actorSuffix } from '../event-fields.ts';
 

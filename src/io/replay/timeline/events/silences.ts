@@ -1,12 +1,12 @@
 /** The timeline events for a silence that is created, is edited or ends. */
 
 import { z } from 'zod';
-import type { Actor } from '../../../../commands/actor.ts';
-import { matcherText } from '../../../../commands/matchers.ts';
-import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
-import { silenceName } from '../../../service/queries/wording/names.ts';
-import { actorName, silenceSentence, worded } from '../../../service/queries/wording/sentences.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import type { Actor } from '#commands/actor.ts';
+import { matcherText } from '#commands/matchers.ts';
+import { silenceName } from '#service/queries/wording/names.ts';
+import { actorName, silenceSentence, worded } from '#service/queries/wording/sentences.ts';
+import { matchesAll } from '#state/match/matching.ts';
 import { defineEvent } from '../event-definition.ts';
 import { actorField, actorSuffix, openEnum, timeField } from '../event-fields.ts';
 

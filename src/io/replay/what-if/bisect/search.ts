@@ -1,14 +1,10 @@
 /** The search of `tocsin bisect`: finds the edits of a configuration that decide whether a notification is sent. */
 
-import { integrationKey, type ApplyConfig } from '../../../../commands/config/config.ts';
-import type { Matcher } from '../../../../commands/matchers.ts';
-import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
-import {
-  integrationsOf,
-  routesOf,
-  routingOf,
-} from '../../../../projections/fold/state/match/routing.ts';
-import type { NotifiedAlert } from '../../../../projections/fold/state/state.ts';
+import { integrationKey, type ApplyConfig } from '#commands/config/config.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { matchesAll } from '#state/match/matching.ts';
+import { integrationsOf, routesOf, routingOf } from '#state/match/routing.ts';
+import type { NotifiedAlert } from '#state/state.ts';
 import type { WhatIfMessage } from '../results/messages.ts';
 import type { WhatIf } from '../what-if.ts';
 import { smallestWithEffect, type Probe } from './smallest.ts';

@@ -3,21 +3,21 @@
  * whether one of these checks could raise an alert. In doubt, the answer is that it could.
  */
 
-import type { ApplyConfig, Check, Config } from '../../../../commands/config/config.ts';
-import type { DefinitionChange } from '../../../../commands/config/definitions.ts';
-import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
+import type { ApplyConfig, Check, Config } from '#commands/config/config.ts';
+import type { DefinitionChange } from '#commands/config/definitions.ts';
+import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
 import {
   compileCheck,
   expressionCheckKey,
   globsOf,
   type CompiledExpressionCheck,
-} from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
-import { traitsOf } from '../../../../projections/fold/sources/steps/traits.ts';
-import { fileCommandOf } from '../../../../projections/fold/state/config/lists.ts';
-import { inBreach } from '../../../../projections/fold/state/match/checks.ts';
-import { globOfCheck } from '../../../../projections/fold/state/match/exclusions.ts';
-import type { Glob } from '../../../../projections/fold/state/match/glob.ts';
-import { DEFAULT_STATE_LIMITS } from '../../../../projections/fold/state/state-limits.ts';
+} from '#fold/sources/conditions/compiled-checks.ts';
+import { traitsOf } from '#fold/sources/steps/traits.ts';
+import { fileCommandOf } from '#state/config/lists.ts';
+import { inBreach } from '#state/match/checks.ts';
+import { globOfCheck } from '#state/match/exclusions.ts';
+import type { Glob } from '#state/match/glob.ts';
+import { DEFAULT_STATE_LIMITS } from '#state/state-limits.ts';
 import { changeOf, definitionEdits, type RequestedChange } from '../changes.ts';
 import { editDefinition } from '../definitions.ts';
 import { canonicalText } from '../warm-up.ts';

@@ -6,21 +6,18 @@
  * same alerts and notifications without its readings. Their states differ from the snapshots, so root hashes prove nothing.
  */
 
-import type { Batch } from '../../../../commands/command.ts';
-import { timesAt, type Observe } from '../../../../commands/input/observe.ts';
-import {
-  checkWithId,
-  expressionChecksOf,
-} from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
-import { hasPointTimes, pointsAt } from '../../../../projections/fold/sources/windows/layout.ts';
-import { summariesOf } from '../../../../projections/fold/sources/windows/summaries.ts';
-import { GlobList } from '../../../../projections/fold/state/match/glob-list.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { runToCompletion } from '../../../../projections/fold/state/store/interruptible.ts';
-import { rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import type { Track } from '../../../../projections/fold/state/tables/conditions.ts';
-import { FAILURES_SERIES } from '../../../../projections/fold/state/tables/failures.ts';
+import type { Batch } from '#commands/command.ts';
+import { timesAt, type Observe } from '#commands/input/observe.ts';
+import { checkWithId, expressionChecksOf } from '#fold/sources/conditions/compiled-checks.ts';
+import { hasPointTimes, pointsAt } from '#fold/sources/windows/layout.ts';
+import { summariesOf } from '#fold/sources/windows/summaries.ts';
+import { GlobList } from '#state/match/glob-list.ts';
+import type { State } from '#state/state.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import { get } from '#state/store/table.ts';
+import type { Track } from '#state/tables/conditions.ts';
+import { FAILURES_SERIES } from '#state/tables/failures.ts';
 import type { Recording } from '../../recording/recording.ts';
 import { snapshotTables } from '../../recording/state-at.ts';
 import { ChangeRefused, type RequestedChange } from '../changes.ts';

@@ -1,19 +1,14 @@
 /** Reads the entries of a what-if without folding them, to collect the extents of all series and all edits of checks. */
 
-import { tagOf, type Command } from '../../../../commands/command.ts';
-import {
-  timeOfPoint,
-  timeOrArrival,
-  unpackTimes,
-  NO_TIME,
-} from '../../../../commands/input/observe.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import { MalformedCommand } from '../../../../commands/schema.ts';
-import { decodeBatch } from '../../../../log/codec.ts';
-import { takeEncoded, type TakeColumns } from '../../../../log/encoded-readings.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import { reducerVersionOf } from '../../../../projections/fold/state/reducers.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
+import { tagOf, type Command } from '#commands/command.ts';
+import { timeOfPoint, timeOrArrival, unpackTimes, NO_TIME } from '#commands/input/observe.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { MalformedCommand } from '#commands/schema.ts';
+import { decodeBatch } from '#log/codec.ts';
+import { takeEncoded, type TakeColumns } from '#log/encoded-readings.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { reducerVersionOf } from '#state/reducers.ts';
+import type { State } from '#state/state.ts';
 import { COMMANDS } from '../../recording/fold.ts';
 import type { Recording } from '../../recording/recording.ts';
 import type { LogPosition } from '../change.ts';

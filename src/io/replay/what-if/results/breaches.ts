@@ -1,10 +1,10 @@
 /** Tracks the breaches of one fold whose alerts have not fired: when each began, and when it was deferred. */
 
-import { labelsText } from '../../../../commands/labels.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { gapsSince } from '../../../../projections/fold/state/time/gaps.ts';
-import type { Transition } from '../../../../projections/fold/state/transitions.ts';
-import { waitingAlerts } from '../../../../projections/views/sources/registry.ts';
+import { labelsText } from '#commands/labels.ts';
+import type { State } from '#state/state.ts';
+import { gapsSince } from '#state/time/gaps.ts';
+import type { Transition } from '#state/transitions.ts';
+import { waitingAlerts } from '#views/sources/registry.ts';
 import { pendingChangeOf } from '../../checks/pending-changes.ts';
 
 export interface WaitingBreach {

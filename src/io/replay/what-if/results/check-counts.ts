@@ -1,8 +1,8 @@
 /** Counts, for the checks of one name in one fold, how often they fired and how often a breach ended without firing. */
 
-import type { Labels } from '../../../../commands/labels.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Transition } from '../../../../projections/fold/state/transitions.ts';
+import type { Labels } from '#commands/labels.ts';
+import type { State } from '#state/state.ts';
+import type { Transition } from '#state/transitions.ts';
 import { pendingChangeOf } from '../../checks/pending-changes.ts';
 import { Breaches } from './breaches.ts';
 

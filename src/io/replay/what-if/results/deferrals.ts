@@ -6,9 +6,9 @@
  * quiet time has less capacity than a real leader would have given B.
  */
 
-import { labelsText } from '../../../../commands/labels.ts';
-import type { AlertLimit, Transition } from '../../../../projections/fold/state/transitions.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { labelsText } from '#commands/labels.ts';
+import type { AlertLimit, Transition } from '#state/transitions.ts';
 import { pendingChangeOf } from '../../checks/pending-changes.ts';
 
 export interface DeferredInB {

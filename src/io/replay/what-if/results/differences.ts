@@ -7,14 +7,9 @@
  * alert counts as one difference and not two.
  */
 
-import { noticeText } from '../../../../projections/views/shift-notice-text.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import {
-  blockerText,
-  STAGES,
-  waitsUntil,
-  type Blocker,
-} from '../../../service/queries/why-not/blocker.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { blockerText, STAGES, waitsUntil, type Blocker } from '#service/queries/why-not/blocker.ts';
+import { noticeText } from '#views/shift-notice-text.ts';
 import { contentKey, overlaps, type Span } from '../../messages/message.ts';
 import {
   byKey,

@@ -1,13 +1,13 @@
 /** Tracks the episodes of alerts in one fold. An episode lasts from an alert's firing to its resolution. */
 
-import { fingerprint as fingerprintOf } from '../../../../commands/labels.ts';
-import { labelsOfLevel } from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
-import { checksOf } from '../../../../projections/fold/state/match/checks.ts';
-import type { Alert, Breach, State } from '../../../../projections/fold/state/state.ts';
-import { rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
-import type { Transition } from '../../../../projections/fold/state/transitions.ts';
-import { instancesOf } from '../../../../projections/views/conditions/views.ts';
+import { fingerprint as fingerprintOf } from '#commands/labels.ts';
+import { labelsOfLevel } from '#fold/sources/conditions/compiled-checks.ts';
+import { checksOf } from '#state/match/checks.ts';
+import type { Alert, Breach, State } from '#state/state.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import { entries, get } from '#state/store/table.ts';
+import type { Transition } from '#state/transitions.ts';
+import { instancesOf } from '#views/conditions/views.ts';
 import type { Span } from '../../messages/message.ts';
 import { Breaches } from './breaches.ts';
 

@@ -5,19 +5,15 @@
  * The input is the transitions of the fold.
  */
 
-import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
-import { labelsText, labelValue, type Labels } from '../../../../commands/labels.ts';
-import { isNotice } from '../../../../commands/notifications/decisions.ts';
-import type {
-  Notification,
-  NotifiedAlert,
-  State,
-} from '../../../../projections/fold/state/state.ts';
-import { entries } from '../../../../projections/fold/state/store/table.ts';
-import type { Transition } from '../../../../projections/fold/state/transitions.ts';
-import { withCommas } from '../../../base/lib/text/counted.ts';
-import type { BlockedAlert } from '../../../service/queries/why-not/first-blocker.ts';
-import { unrecoveredAmong } from '../../../service/queries/wording/endings.ts';
+import { withCommas } from '#base/lib/text/counted.ts';
+import { INTAKE_ID_LABEL, INTAKE_LABEL } from '#commands/input/intakes.ts';
+import { labelsText, labelValue, type Labels } from '#commands/labels.ts';
+import { isNotice } from '#commands/notifications/decisions.ts';
+import type { BlockedAlert } from '#service/queries/why-not/first-blocker.ts';
+import { unrecoveredAmong } from '#service/queries/wording/endings.ts';
+import type { Notification, NotifiedAlert, State } from '#state/state.ts';
+import { entries } from '#state/store/table.ts';
+import type { Transition } from '#state/transitions.ts';
 import { Deliveries, WAITING, type Delivery } from '../../messages/deliveries.ts';
 import type { Episode, Episodes } from './episodes.ts';
 

@@ -1,8 +1,8 @@
 /** Counts how often each person was notified on each side of a what-if, and how often at night. */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import type { WhatIfDocument } from '../../../service/api/what-if.ts';
+import type { Config } from '#commands/config/config.ts';
+import type { WhatIfDocument } from '#service/api/what-if.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 import { isNight, zoneOfPerson } from '../../messages/nights.ts';
 import { isPageOf } from '../../messages/pages.ts';
 import type { WhatIfMessage } from './messages.ts';

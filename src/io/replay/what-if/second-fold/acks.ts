@@ -3,10 +3,10 @@
  * have begun to fire at a different time.
  */
 
-import type { Acknowledge, Escalate, Reassign } from '../../../../commands/on-call/acks.ts';
-import { isOccurrenceBefore } from '../../../../projections/fold/alerting/on-call/acks.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
+import type { Acknowledge, Escalate, Reassign } from '#commands/on-call/acks.ts';
+import { isOccurrenceBefore } from '#fold/alerting/on-call/acks.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 
 /**
  * Returns the acknowledgement for B. An alert that the author acknowledged in the record is also acknowledged in B if

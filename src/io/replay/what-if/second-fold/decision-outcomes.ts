@@ -8,21 +8,13 @@
  * As long as the states of A and B are equal, every decision is kept as it was recorded.
  */
 
-import type {
-  EscalationChange,
-  Flush,
-  Verdict,
-} from '../../../../commands/notifications/decisions.ts';
-import { decideGroups, type DecideOptions } from '../../../../projections/decisions/decide.ts';
-import { integrationOfTimer } from '../../../../projections/fold/alerting/on-call/digest-windows.ts';
-import {
-  groupOfTimer,
-  offTickAt,
-  offTickTimer,
-} from '../../../../projections/fold/state/off-ticks.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { runToCompletion } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
+import type { EscalationChange, Flush, Verdict } from '#commands/notifications/decisions.ts';
+import { decideGroups, type DecideOptions } from '#decisions/decide.ts';
+import { integrationOfTimer } from '#fold/alerting/on-call/digest-windows.ts';
+import { groupOfTimer, offTickAt, offTickTimer } from '#state/off-ticks.ts';
+import type { State } from '#state/state.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 import { sameGroupIn } from './same-group.ts';
 
 /** Ticks of one group that are at most this many milliseconds apart count as the same tick. */

@@ -3,13 +3,13 @@
  * folds are equal, it is kept as it was recorded.
  */
 
-import type { Digest } from '../../../../commands/notifications/decisions.ts';
-import { decideDigests } from '../../../../projections/decisions/on-call/digest-decisions.ts';
-import { digestTimer } from '../../../../projections/fold/alerting/on-call/digest-windows.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { runToCompletion } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { changedTimers } from '../../../../projections/fold/state/store/timers.ts';
+import type { Digest } from '#commands/notifications/decisions.ts';
+import { decideDigests } from '#decisions/on-call/digest-decisions.ts';
+import { digestTimer } from '#fold/alerting/on-call/digest-windows.ts';
+import type { State } from '#state/state.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import { changedTimers } from '#state/store/timers.ts';
 import { contentKey } from '../../messages/message.ts';
 import { sameTimerIn, type DecisionOutcome, type Options } from './decision-outcomes.ts';
 

@@ -7,20 +7,13 @@
  * it is used unchanged.
  */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import type { Evaluation, RuleResult } from '../../../../commands/input/evaluation.ts';
-import { fingerprint } from '../../../../commands/labels.ts';
-import {
-  indexRules,
-  type ConfiguredRule,
-} from '../../../../projections/fold/sources/prometheus/definitions.ts';
-import { withLacking } from '../../../../projections/fold/sources/prometheus/replicas.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import {
-  groupStatus,
-  presentSets,
-  ruleStatus,
-} from '../../../../projections/views/prometheus/views.ts';
+import type { Config } from '#commands/config/config.ts';
+import type { Evaluation, RuleResult } from '#commands/input/evaluation.ts';
+import { fingerprint } from '#commands/labels.ts';
+import { indexRules, type ConfiguredRule } from '#fold/sources/prometheus/definitions.ts';
+import { withLacking } from '#fold/sources/prometheus/replicas.ts';
+import type { State } from '#state/state.ts';
+import { groupStatus, presentSets, ruleStatus } from '#views/prometheus/views.ts';
 
 interface Sides {
   /** `a` and `after` are the states of A before and after the entry. `b` is the state of B before it. */

@@ -3,19 +3,15 @@
  * intake that has this key in B, whatever that intake's name is. A person's request follows the alert's id.
  */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import type { Intake, IntakeRequest } from '../../../../commands/input/intakes.ts';
-import { fingerprint } from '../../../../commands/labels.ts';
-import { intakeOriginOf } from '../../../../projections/fold/alerting/life-cycle/shared-alerts.ts';
-import { withIntakeName } from '../../../../projections/fold/sources/intakes/edits.ts';
-import {
-  intakesOf,
-  intakeWithKey,
-  openAlertKey,
-} from '../../../../projections/fold/state/config/intakes.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { isSameData } from '../../../../projections/fold/state/store/collections.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
+import type { Config } from '#commands/config/config.ts';
+import type { Intake, IntakeRequest } from '#commands/input/intakes.ts';
+import { fingerprint } from '#commands/labels.ts';
+import { intakeOriginOf } from '#fold/alerting/life-cycle/shared-alerts.ts';
+import { withIntakeName } from '#fold/sources/intakes/edits.ts';
+import { intakesOf, intakeWithKey, openAlertKey } from '#state/config/intakes.ts';
+import type { State } from '#state/state.ts';
+import { isSameData } from '#state/store/collections.ts';
+import { get } from '#state/store/table.ts';
 
 /** The recorded state (`a`) and the state of the second fold (`b`). */
 interface States {

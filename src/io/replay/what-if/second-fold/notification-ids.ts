@@ -3,10 +3,10 @@
  * applied to both.
  */
 
-import { isNotice, type Flush } from '../../../../commands/notifications/decisions.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
-import type { Transition } from '../../../../projections/fold/state/transitions.ts';
+import { isNotice, type Flush } from '#commands/notifications/decisions.ts';
+import type { State } from '#state/state.ts';
+import { entries, get } from '#state/store/table.ts';
+import type { Transition } from '#state/transitions.ts';
 
 export class NotificationIds {
   readonly #toB = new Map<string, string>();

@@ -1,12 +1,12 @@
 /** Translates a recorded review of a schedule for the second fold. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { ScheduleReview } from '../../../../commands/on-call/schedules.ts';
-import { reviewOf } from '../../../../projections/decisions/on-call/schedule-reviews.ts';
-import type { LocalTimeIn } from '../../../../projections/fold/alerting/muting/muting.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { runToCompletion } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
+import type { ScheduleReview } from '#commands/on-call/schedules.ts';
+import { reviewOf } from '#decisions/on-call/schedule-reviews.ts';
+import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
+import type { State } from '#state/state.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 
 /**
  * Returns the review that B's leader makes at the time of a recorded review, or null if B has no review due. If A and B

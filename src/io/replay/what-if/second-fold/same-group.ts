@@ -6,18 +6,12 @@
  * configurations are.
  */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import { PAGE_ROUTE } from '../../../../projections/fold/state/match/page-routes.ts';
-import {
-  allRoutes,
-  groupOf,
-  routeAt,
-  routingOf,
-  type Routing,
-} from '../../../../projections/fold/state/match/routing.ts';
-import type { Group, State } from '../../../../projections/fold/state/state.ts';
-import { addToList } from '../../../../projections/fold/state/store/collections.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
+import type { Config } from '#commands/config/config.ts';
+import { PAGE_ROUTE } from '#state/match/page-routes.ts';
+import { allRoutes, groupOf, routeAt, routingOf, type Routing } from '#state/match/routing.ts';
+import type { Group, State } from '#state/state.ts';
+import { addToList } from '#state/store/collections.ts';
+import { get } from '#state/store/table.ts';
 
 export interface KeyedGroup {
   readonly key: string;

@@ -7,18 +7,18 @@
  * file uses no files and no clock.
  */
 
-import type { Batch, Command } from '../../../../commands/command.ts';
-import { isSameCron } from '../../../../commands/input/heartbeats.ts';
-import type { Digest, Flush } from '../../../../commands/notifications/decisions.ts';
-import type { Attempt, Outcome } from '../../../../commands/notifications/delivery.ts';
-import { messageOfAttempt } from '../../../../projections/fold/alerting/bundles/bundles.ts';
-import type { LocalTimeIn } from '../../../../projections/fold/alerting/muting/muting.ts';
-import { Projection } from '../../../../projections/fold/projection.ts';
-import { heartbeatsOf } from '../../../../projections/fold/sources/heartbeats/definitions.ts';
-import type { Notification, KeptState, State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { nextTimer } from '../../../../projections/fold/state/store/timers.ts';
-import type { Transition } from '../../../../projections/fold/state/transitions.ts';
+import type { Batch, Command } from '#commands/command.ts';
+import { isSameCron } from '#commands/input/heartbeats.ts';
+import type { Digest, Flush } from '#commands/notifications/decisions.ts';
+import type { Attempt, Outcome } from '#commands/notifications/delivery.ts';
+import { messageOfAttempt } from '#fold/alerting/bundles/bundles.ts';
+import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
+import { Projection } from '#fold/projection.ts';
+import { heartbeatsOf } from '#fold/sources/heartbeats/definitions.ts';
+import type { Notification, KeptState, State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
+import { nextTimer } from '#state/store/timers.ts';
+import type { Transition } from '#state/transitions.ts';
 import type { Folded } from '../../recording/fold.ts';
 import type { Addition, Change, LogPosition } from '../change.ts';
 import type { Outcomes } from '../outcome-models.ts';

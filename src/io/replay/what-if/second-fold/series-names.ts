@@ -6,12 +6,12 @@
  * applies to no series in either fold.
  */
 
-import { timesAt, type Observe } from '../../../../commands/input/observe.ts';
-import type { ForgetSeries } from '../../../../commands/input/series.ts';
-import type { Projection } from '../../../../projections/fold/projection.ts';
-import { seriesGenerationOf } from '../../../../projections/fold/sources/series/series-ids.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
+import { timesAt, type Observe } from '#commands/input/observe.ts';
+import type { ForgetSeries } from '#commands/input/series.ts';
+import type { Projection } from '#fold/projection.ts';
+import { seriesGenerationOf } from '#fold/sources/series/series-ids.ts';
+import type { State } from '#state/state.ts';
+import { rowAt } from '#state/store/paged-table.ts';
 
 /** `a` is the recorded state before the command, and `b` is the second fold. */
 interface Sides {

@@ -5,13 +5,10 @@
  * B's groups keep the recorded ticks, as far as their routes allow.
  */
 
-import { configOf, routeOfGroup } from '../../../../projections/fold/state/match/routing.ts';
-import type { Group, KeptState, State } from '../../../../projections/fold/state/state.ts';
-import { changedTable, entries } from '../../../../projections/fold/state/store/table.ts';
-import {
-  changedTimers,
-  type TimerChange,
-} from '../../../../projections/fold/state/store/timers.ts';
+import { configOf, routeOfGroup } from '#state/match/routing.ts';
+import type { Group, KeptState, State } from '#state/state.ts';
+import { changedTable, entries } from '#state/store/table.ts';
+import { changedTimers, type TimerChange } from '#state/store/timers.ts';
 import { sameGroupIn } from './same-group.ts';
 
 /** Returns the state `b` at the time `at`, with the ticks that its groups have in `a`. */

@@ -1,6 +1,11 @@
 /** Enters and ends absences. An absence gives a person's shifts in every schedule to a cover for a while. */
 
-import type { Config } from '../../../../commands/config/config.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { warningFields } from '#base/lib/text/form-messages.ts';
+import { listText } from '#base/lib/text/message-words.ts';
+import { DAY_MS } from '#base/lib/time/durations.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import type { Config } from '#commands/config/config.ts';
 import {
   ABSENCE_ITEMS_MAX,
   ABSENCES,
@@ -8,35 +13,27 @@ import {
   OVERRIDE_KEEP_MS,
   peopleOfOverride,
   type Absence,
-} from '../../../../commands/on-call/overrides.ts';
-import { peopleInRotations } from '../../../../commands/on-call/schedules.ts';
-import { hasPerson } from '../../../../projections/fold/alerting/on-call/directory.ts';
+} from '#commands/on-call/overrides.ts';
+import { peopleInRotations } from '#commands/on-call/schedules.ts';
+import { hasPerson } from '#fold/alerting/on-call/directory.ts';
 import {
   hasRoomFor,
   overlaps,
   overridesOf,
   storedIn,
   type StoredOverrides,
-} from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
+} from '#fold/alerting/on-call/schedules/overrides.ts';
 import {
   listShifts,
   RANGE_DAYS_MAX,
   type Roster,
-} from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
-import {
-  absentPerson,
-  type Span,
-} from '../../../../projections/fold/alerting/on-call/schedules/stand-ins.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import { configOf } from '../../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import type { Override } from '../../../../projections/fold/state/tables/on-call/overrides.ts';
-import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
-import { warningFields } from '../../../base/lib/text/form-messages.ts';
-import { listText } from '../../../base/lib/text/message-words.ts';
-import { DAY_MS } from '../../../base/lib/time/durations.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
+} from '#fold/alerting/on-call/schedules/shifts.ts';
+import { absentPerson, type Span } from '#fold/alerting/on-call/schedules/stand-ins.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Override } from '#state/tables/on-call/overrides.ts';
 import type { API } from '../../api/operations.ts';
 import type { AwayAnswer } from '../../api/people/absences.ts';
 import {

@@ -3,29 +3,29 @@
  * every definition. The fold then does the rest: see `projections/fold/admin/definitions/leavers.ts`.
  */
 
-import type { Command } from '../../../../commands/command.ts';
-import { definitionKey } from '../../../../commands/config/definitions.ts';
+import { warningFields } from '#base/lib/text/form-messages.ts';
+import { listText } from '#base/lib/text/message-words.ts';
+import { DAY_MS } from '#base/lib/time/durations.ts';
+import type { WantedChange } from '#base/ports/definitions.ts';
+import type { Warning } from '#base/ports/forms.ts';
+import type { Command } from '#commands/command.ts';
+import { definitionKey } from '#commands/config/definitions.ts';
 import {
   isCalendarLinkOf,
   isLeaversName,
   isOverrideOf,
   isPageTo,
-} from '../../../../projections/fold/admin/definitions/leavers.ts';
-import { titleOf } from '../../../../projections/fold/admin/definitions/references.ts';
-import { suspendedAck } from '../../../../projections/fold/alerting/on-call/dips.ts';
-import { directoryOf, hasPerson } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import { storedIn } from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
-import { listShifts } from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
-import { configOf, routingOf } from '../../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
-import { isOfAccount } from '../../../../projections/fold/state/tables/accounts.ts';
-import { warningFields } from '../../../base/lib/text/form-messages.ts';
-import { listText } from '../../../base/lib/text/message-words.ts';
-import { DAY_MS } from '../../../base/lib/time/durations.ts';
-import type { WantedChange } from '../../../base/ports/definitions.ts';
-import type { Warning } from '../../../base/ports/forms.ts';
+} from '#fold/admin/definitions/leavers.ts';
+import { titleOf } from '#fold/admin/definitions/references.ts';
+import { suspendedAck } from '#fold/alerting/on-call/dips.ts';
+import { directoryOf, hasPerson } from '#fold/alerting/on-call/directory.ts';
+import { storedIn } from '#fold/alerting/on-call/schedules/overrides.ts';
+import { listShifts } from '#fold/alerting/on-call/schedules/shifts.ts';
+import { configOf, routingOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
+import { isOfAccount } from '#state/tables/accounts.ts';
 import type { API } from '../../api/operations.ts';
 import type { LeaveAnswer } from '../../api/people/absences.ts';
 import {

@@ -1,14 +1,14 @@
 /** Warns of the silences that a leaver has created. They outlast the leaver, and nobody else may know why they exist. */
 
-import { matcherText } from '../../../../commands/matchers.ts';
-import { isLeaversName } from '../../../../projections/fold/admin/definitions/leavers.ts';
-import { silenceStatus } from '../../../../projections/fold/alerting/muting/silences.ts';
-import { configOf, routingOf } from '../../../../projections/fold/state/match/routing.ts';
-import type { Silence, State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries } from '../../../../projections/fold/state/store/table.ts';
-import { listText } from '../../../base/lib/text/message-words.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
+import { listText } from '#base/lib/text/message-words.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { matcherText } from '#commands/matchers.ts';
+import { isLeaversName } from '#fold/admin/definitions/leavers.ts';
+import { silenceStatus } from '#fold/alerting/muting/silences.ts';
+import { configOf, routingOf } from '#state/match/routing.ts';
+import type { Silence, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries } from '#state/store/table.ts';
 import { TopN } from '../../queries/top-n.ts';
 
 /** The most silences that the warning names. These are the silences that end last. */

@@ -1,5 +1,7 @@
 /** Makes and cancels overrides. An override puts people on call in one schedule for a while. */
 
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
 import {
   ABSENCES,
   COVERED_SHIFTS_MAX,
@@ -8,25 +10,20 @@ import {
   OVERRIDES_PER_SCHEDULE_MAX,
   peopleOfOverride,
   type SetOverride,
-} from '../../../../commands/on-call/overrides.ts';
-import { PEOPLE_ON_CALL_MAX } from '../../../../commands/on-call/schedules.ts';
-import { hasPerson } from '../../../../projections/fold/alerting/on-call/directory.ts';
+} from '#commands/on-call/overrides.ts';
+import { PEOPLE_ON_CALL_MAX } from '#commands/on-call/schedules.ts';
+import { hasPerson } from '#fold/alerting/on-call/directory.ts';
 import {
   coveredOverridesOf,
   despiteField,
   overridesOf,
   storedIn,
   type StoredOverrides,
-} from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
-import type { Roster } from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
-import {
-  peopleNamedBy,
-  refusalIfNoChannel,
-} from '../../../../projections/fold/alerting/on-call/without-channels.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
+} from '#fold/alerting/on-call/schedules/overrides.ts';
+import type { Roster } from '#fold/alerting/on-call/schedules/shifts.ts';
+import { peopleNamedBy, refusalIfNoChannel } from '#fold/alerting/on-call/without-channels.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import type { API } from '../../api/operations.ts';
 import { overrideEffects } from '../../queries/on-call/override-effects.ts';
 import { replacing, type Period } from '../../queries/on-call/replacement.ts';

@@ -1,15 +1,15 @@
 /** Validates the body of `POST /schedules/{name}/overrides`. */
 
 import type { ZodSafeParseResult } from 'zod';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
 import {
   OVERRIDE_COMMENT_MAX,
   OVERRIDE_KEEP_MS,
   overridePeopleFields,
   type SetOverride,
-} from '../../../../commands/on-call/overrides.ts';
-import { PEOPLE_ON_CALL_MAX } from '../../../../commands/on-call/schedules.ts';
-import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
+} from '#commands/on-call/overrides.ts';
+import { PEOPLE_ON_CALL_MAX } from '#commands/on-call/schedules.ts';
 import type { PostedOverride } from '../../api/schedules.ts';
 import { bodyProblem, readAuthor, readInstant, readText } from '../posted-fields.ts';
 

@@ -1,11 +1,11 @@
 /** Plans the changes of definitions by which a successor takes the place of a person who leaves. */
 
-import { definitionKey, kindsNamedAt } from '../../../../commands/config/definitions.ts';
-import { keysOfUse, titleOf } from '../../../../projections/fold/admin/definitions/references.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries } from '../../../../projections/fold/state/store/table.ts';
-import type { Declined, WantedChange } from '../../../base/ports/definitions.ts';
+import type { Declined, WantedChange } from '#base/ports/definitions.ts';
+import { definitionKey, kindsNamedAt } from '#commands/config/definitions.ts';
+import { keysOfUse, titleOf } from '#fold/admin/definitions/references.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries } from '#state/store/table.ts';
 import { REFERRERS_MAX, withTexts } from '../../queries/renames/definition-texts.ts';
 
 /**

@@ -1,9 +1,9 @@
 /** The API schemas for accounts, invitations, passwords and tokens. */
 
 import { z } from 'zod';
-import { TOKEN_TEAMS_MAX } from '../../../../commands/cluster/accounts.ts';
-import { ROLES, SCOPES } from '../../../../commands/cluster/roles.ts';
-import { PASSWORD_CHARACTERS_MIN } from '../../../base/lib/text/password-length.ts';
+import { PASSWORD_CHARACTERS_MIN } from '#base/lib/text/password-length.ts';
+import { TOKEN_TEAMS_MAX } from '#commands/cluster/accounts.ts';
+import { ROLES, SCOPES } from '#commands/cluster/roles.ts';
 import { actorSchema, optionalTime, stringList, time } from '../common-schemas.ts';
 import { inPath, json, type Operations } from '../operation.ts';
 import { partsSchema } from '../problems.ts';

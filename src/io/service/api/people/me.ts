@@ -1,7 +1,7 @@
 /** The API schemas below `/tocsin/v1/me`, with which people see, test and change their own channels. */
 
 import { z } from 'zod';
-import { OWN_CHANNEL_TYPES } from '../../../../commands/on-call/channel-codes.ts';
+import { OWN_CHANNEL_TYPES } from '#commands/on-call/channel-codes.ts';
 import { inQuery, json, type Operations } from '../operation.ts';
 import { partsSchema } from '../problems.ts';
 import { receiverTestedSchema } from '../receivers.ts';

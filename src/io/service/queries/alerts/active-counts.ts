@@ -3,11 +3,11 @@
  * alerts and expired silences for a while.
  */
 
-import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import { silenceStatus } from '../../../../projections/fold/alerting/muting/silences.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries } from '../../../../projections/fold/state/store/table.ts';
-import { isFiring } from '../../../../projections/views/views.ts';
+import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
+import { silenceStatus } from '#fold/alerting/muting/silences.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries } from '#state/store/table.ts';
+import { isFiring } from '#views/views.ts';
 import type { NodeStatusAnswer } from '../../api/status.ts';
 
 export function* activeCounts({

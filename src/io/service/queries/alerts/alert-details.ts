@@ -1,58 +1,46 @@
 /** Finds the value, the failing deliveries and the running escalation of firing alerts. */
 
-import { labelValue } from '../../../../commands/labels.ts';
-import type { Matcher } from '../../../../commands/matchers.ts';
-import { isAlertStale } from '../../../../projections/decisions/stale-rule-alerts.ts';
-import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import { valueOf } from '../../../../projections/fold/alerting/alerts/values.ts';
-import { intakeOriginOf } from '../../../../projections/fold/alerting/life-cycle/shared-alerts.ts';
-import { notifiedAlert } from '../../../../projections/fold/alerting/notifications/contents.ts';
-import {
-  isUnansweredCall,
-  type DeliveryView,
-} from '../../../../projections/fold/alerting/notifications/deliveries.ts';
-import { isOccurrenceBefore } from '../../../../projections/fold/alerting/on-call/acks.ts';
-import { keepsReturning } from '../../../../projections/fold/alerting/on-call/dips.ts';
+import { describeBreach } from '#base/lib/text/breach-text.ts';
+import { failureReason } from '#base/lib/text/failure-text.ts';
+import { problemOf, type Problem } from '#base/lib/text/problem-text.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { labelValue } from '#commands/labels.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { isAlertStale } from '#decisions/stale-rule-alerts.ts';
+import { Suppressions } from '#decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
+import { valueOf } from '#fold/alerting/alerts/values.ts';
+import { intakeOriginOf } from '#fold/alerting/life-cycle/shared-alerts.ts';
+import { notifiedAlert } from '#fold/alerting/notifications/contents.ts';
+import { isUnansweredCall, type DeliveryView } from '#fold/alerting/notifications/deliveries.ts';
+import { isOccurrenceBefore } from '#fold/alerting/on-call/acks.ts';
+import { keepsReturning } from '#fold/alerting/on-call/dips.ts';
 import {
   escalatesIn,
   policyOf,
   receiverOfKey,
   recipientOf,
-} from '../../../../projections/fold/alerting/on-call/directory.ts';
-import { unstaffedPolicyOf } from '../../../../projections/fold/alerting/on-call/pauses.ts';
-import { OnCallNow } from '../../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
-import {
-  hasAnybody,
-  notifiedBy,
-  stepAfter,
-} from '../../../../projections/fold/alerting/on-call/step-targets.ts';
-import { CatchAlls } from '../../../../projections/fold/alerting/on-call/work/catch-alls.ts';
-import { notesOf } from '../../../../projections/fold/alerting/on-call/work/notes.ts';
-import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
+} from '#fold/alerting/on-call/directory.ts';
+import { unstaffedPolicyOf } from '#fold/alerting/on-call/pauses.ts';
+import { OnCallNow } from '#fold/alerting/on-call/schedules/on-call-now.ts';
+import { hasAnybody, notifiedBy, stepAfter } from '#fold/alerting/on-call/step-targets.ts';
+import { CatchAlls } from '#fold/alerting/on-call/work/catch-alls.ts';
+import { notesOf } from '#fold/alerting/on-call/work/notes.ts';
+import { matchesAll } from '#state/match/matching.ts';
 import {
   configOf,
   integrationsOf,
   ownRoutesOf,
   routeOfGroup,
   routingOf,
-} from '../../../../projections/fold/state/match/routing.ts';
-import type {
-  Alert,
-  Group,
-  Notification,
-  State,
-} from '../../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
-import type { Escalation } from '../../../../projections/fold/state/tables/groups.ts';
-import { NoDataFinder } from '../../../../projections/views/census/no-data.ts';
-import { isFiring, textsOf } from '../../../../projections/views/views.ts';
-import { describeBreach } from '../../../base/lib/text/breach-text.ts';
-import { failureReason } from '../../../base/lib/text/failure-text.ts';
-import { problemOf, type Problem } from '../../../base/lib/text/problem-text.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
+} from '#state/match/routing.ts';
+import type { Alert, Group, Notification, State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
+import type { Escalation } from '#state/tables/groups.ts';
+import { NoDataFinder } from '#views/census/no-data.ts';
+import { isFiring, textsOf } from '#views/views.ts';
 import type { AlertDetails, FailingIntegration } from '../../api/alert-details.ts';
 import { ackInForce } from '../on-call/acks.ts';
 import { pagingPolicyOf } from '../on-call/paging-policy.ts';

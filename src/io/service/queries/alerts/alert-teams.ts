@@ -1,15 +1,11 @@
 /** Finds the policies of a firing alert, and the teams that own them. An alert belongs to these teams. */
 
-import { teamOf, teamsOfPerson } from '../../../../projections/fold/admin/definitions/teams.ts';
-import {
-  directoryOf,
-  escalatesIn,
-  policyOfGroup,
-} from '../../../../projections/fold/alerting/on-call/directory.ts';
-import { configOf } from '../../../../projections/fold/state/match/routing.ts';
-import type { Alert, State } from '../../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
+import { teamOf, teamsOfPerson } from '#fold/admin/definitions/teams.ts';
+import { directoryOf, escalatesIn, policyOfGroup } from '#fold/alerting/on-call/directory.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { Alert, State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { get } from '#state/store/table.ts';
 
 /** Returns the names of the policies of the alert's groups. */
 export function policiesOf(state: State, alert: Alert): readonly string[] {

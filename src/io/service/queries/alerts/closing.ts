@@ -1,7 +1,7 @@
 /** Decides which alerts a person can close: the alerts of intakes, and pages by hand. No other alert needs it. */
 
-import { intakeOriginOf } from '../../../../projections/fold/alerting/life-cycle/shared-alerts.ts';
-import type { Alert } from '../../../../projections/fold/state/state.ts';
+import { intakeOriginOf } from '#fold/alerting/life-cycle/shared-alerts.ts';
+import type { Alert } from '#state/state.ts';
 
 /** Whether a person can close this firing alert. */
 export function canClose(alert: Alert): boolean {

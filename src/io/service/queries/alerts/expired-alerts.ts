@@ -3,11 +3,11 @@
  * resolved alert for at least `RESOLVED_KEEP_MS`, so the answer covers about that time.
  */
 
-import { labelValue } from '../../../../commands/labels.ts';
-import type { Alert, State } from '../../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries } from '../../../../projections/fold/state/store/table.ts';
+import { labelValue } from '#commands/labels.ts';
+import type { Alert, State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries } from '#state/store/table.ts';
 import type { NodeStatusAnswer } from '../../api/status.ts';
 import { TopN } from '../top-n.ts';
 

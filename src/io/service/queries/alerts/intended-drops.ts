@@ -5,9 +5,9 @@
  * from the customs of real files. docs/guides/routing.md states the rule.
  */
 
-import { labelValue, type Labels } from '../../../../commands/labels.ts';
-import { sourceOfRoute } from '../../../../projections/fold/state/match/own-routes.ts';
-import type { RouteNode, Routing } from '../../../../projections/fold/state/match/routing.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
+import { sourceOfRoute } from '#state/match/own-routes.ts';
+import type { RouteNode, Routing } from '#state/match/routing.ts';
 import { severityOf, type Severity } from '../../api/severity.ts';
 
 /** Matches the words of a name such as `null`, `dev-null`, `monitoring/main/null` or `BlackHole`. */

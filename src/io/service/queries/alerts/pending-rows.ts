@@ -1,13 +1,10 @@
 /** Pending and deferred alerts of every kind, as the API shows them. */
 
-import { fingerprint, labelsFrom, type Labels } from '../../../../commands/labels.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type {
-  First,
-  Interruptible,
-} from '../../../../projections/fold/state/store/interruptible.ts';
-import { pendingAlerts, type PendingView } from '../../../../projections/views/views.ts';
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
+import { timeOrNull } from '#base/lib/time/time-text.ts';
+import { fingerprint, labelsFrom, type Labels } from '#commands/labels.ts';
+import type { State } from '#state/state.ts';
+import type { First, Interruptible } from '#state/store/interruptible.ts';
+import { pendingAlerts, type PendingView } from '#views/views.ts';
 import type { PendingAlert } from '../../api/notifications.ts';
 import { TopN } from '../top-n.ts';
 import { waitingText } from '../wording/waiting.ts';

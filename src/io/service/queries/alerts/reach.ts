@@ -6,21 +6,21 @@
  * reach nobody.
  */
 
-import { labelValue, type Labels } from '../../../../commands/labels.ts';
-import { matcherText, type Matcher } from '../../../../commands/matchers.ts';
-import type { EscalationPolicy } from '../../../../commands/on-call/escalations.ts';
-import { peopleInRotations } from '../../../../commands/on-call/schedules.ts';
-import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import { intakeOriginOf } from '../../../../projections/fold/alerting/life-cycle/shared-alerts.ts';
-import { directoryOf, policyOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import { OnCallNow } from '../../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
-import { hasAnybody } from '../../../../projections/fold/alerting/on-call/step-targets.ts';
-import { serves } from '../../../../projections/fold/alerting/on-call/urgency.ts';
-import { CatchAlls } from '../../../../projections/fold/alerting/on-call/work/catch-alls.ts';
-import { matchersTo } from '../../../../projections/fold/state/match/example-alerts.ts';
-import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
-import { sourceOfRoute } from '../../../../projections/fold/state/match/own-routes.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
+import { matcherText, type Matcher } from '#commands/matchers.ts';
+import type { EscalationPolicy } from '#commands/on-call/escalations.ts';
+import { peopleInRotations } from '#commands/on-call/schedules.ts';
+import { Suppressions } from '#decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
+import { intakeOriginOf } from '#fold/alerting/life-cycle/shared-alerts.ts';
+import { directoryOf, policyOf } from '#fold/alerting/on-call/directory.ts';
+import { OnCallNow } from '#fold/alerting/on-call/schedules/on-call-now.ts';
+import { hasAnybody } from '#fold/alerting/on-call/step-targets.ts';
+import { serves } from '#fold/alerting/on-call/urgency.ts';
+import { CatchAlls } from '#fold/alerting/on-call/work/catch-alls.ts';
+import { matchersTo } from '#state/match/example-alerts.ts';
+import { matchesAll } from '#state/match/matching.ts';
+import { sourceOfRoute } from '#state/match/own-routes.ts';
 import {
   configOf,
   integrationsOf,
@@ -28,12 +28,12 @@ import {
   routingOf,
   type RouteNode,
   type Routing,
-} from '../../../../projections/fold/state/match/routing.ts';
-import type { Alert, AlertingState } from '../../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
-import { causesOf, isFiring } from '../../../../projections/views/views.ts';
+} from '#state/match/routing.ts';
+import type { Alert, AlertingState } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
+import { causesOf, isFiring } from '#views/views.ts';
 import type { AlertDetails } from '../../api/alert-details.ts';
 import { SEVERITY_RANKS, type Severity } from '../../api/severity.ts';
 import type { ReachingNobody } from '../../api/status.ts';

@@ -12,22 +12,22 @@ import {
   type AlertTally,
   type AnyCheck,
   type SeriesCounts,
-} from '../../../../projections/fold/sources/conditions/check-census.ts';
-import type { CompiledExpressionCheck } from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
-import { seriesTotal } from '../../../../projections/fold/sources/series/series-ids.ts';
-import { withoutExclusions } from '../../../../projections/fold/state/match/exclusions.ts';
-import type { Glob } from '../../../../projections/fold/state/match/glob.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
-import type { Note } from '../../../../projections/views/census/notes.ts';
+} from '#fold/sources/conditions/check-census.ts';
+import type { CompiledExpressionCheck } from '#fold/sources/conditions/compiled-checks.ts';
+import { seriesTotal } from '#fold/sources/series/series-ids.ts';
+import { withoutExclusions } from '#state/match/exclusions.ts';
+import type { Glob } from '#state/match/glob.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import type { Note } from '#views/census/notes.ts';
 import {
   instanceCountOf,
   unknownCountOf,
   unknownCounts,
   type UnknownInstances,
   type UnknownTally,
-} from '../../../../projections/views/census/unknown.ts';
+} from '#views/census/unknown.ts';
 import type { CheckStatus, UnmatchedInput } from '../../api/definitions.ts';
 import type { EvaluationAnswer } from '../../api/evaluations.ts';
 import { Evaluator, instanceName } from './evaluations.ts';

@@ -5,39 +5,37 @@
  * It evaluates with the same code as the fold, at the time that the caller gives, and changes no state.
  */
 
-import { fingerprint, labelValue, sameLabels, type Labels } from '../../../../commands/labels.ts';
-import { limitReached } from '../../../../projections/fold/alerting/alerts/deferrals.ts';
-import { checksByName } from '../../../../projections/fold/sources/conditions/check-census.ts';
+import { timeOrNull, timeText } from '#base/lib/time/time-text.ts';
+import { fingerprint, labelValue, sameLabels, type Labels } from '#commands/labels.ts';
+import { limitReached } from '#fold/alerting/alerts/deferrals.ts';
+import { checksByName } from '#fold/sources/conditions/check-census.ts';
 import {
   labelsOfLevel,
   type CompiledExpressionCheck,
-} from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
-import { engineOf } from '../../../../projections/fold/sources/conditions/engines.ts';
-import type { Evaluation } from '../../../../projections/fold/sources/conditions/evaluation.ts';
-import { instanceKey } from '../../../../projections/fold/sources/conditions/instance-rows.ts';
+} from '#fold/sources/conditions/compiled-checks.ts';
+import { engineOf } from '#fold/sources/conditions/engines.ts';
+import type { Evaluation } from '#fold/sources/conditions/evaluation.ts';
+import { instanceKey } from '#fold/sources/conditions/instance-rows.ts';
 import {
   rowsOfState,
   seriesOfInputs,
   type ConditionRows,
   type SharedResults,
-} from '../../../../projections/fold/sources/conditions/instance-series.ts';
-import { firesAtOf } from '../../../../projections/fold/sources/conditions/levels.ts';
-import { seriesIdIn } from '../../../../projections/fold/sources/series/series-ids.ts';
+} from '#fold/sources/conditions/instance-series.ts';
+import { firesAtOf } from '#fold/sources/conditions/levels.ts';
+import { seriesIdIn } from '#fold/sources/series/series-ids.ts';
 import {
   NEVER,
   READ_AT,
   READ_AT_LOG_TIME,
   READING,
   type Samples,
-} from '../../../../projections/fold/sources/windows/samples.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import {
-  firstOf,
-  type Interruptible,
-} from '../../../../projections/fold/state/store/interruptible.ts';
-import { rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
-import { endOfWait, listeningTime } from '../../../../projections/fold/state/time/gaps.ts';
-import { waitsForPoint } from '../../../../projections/views/census/notes.ts';
+} from '#fold/sources/windows/samples.ts';
+import type { State } from '#state/state.ts';
+import { firstOf, type Interruptible } from '#state/store/interruptible.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import { endOfWait, listeningTime } from '#state/time/gaps.ts';
+import { waitsForPoint } from '#views/census/notes.ts';
 import {
   isNamedEvaluated,
   isSeriesEvaluated,
@@ -45,10 +43,9 @@ import {
   levelStatuses,
   mostUrgent,
   type InstanceStatus,
-} from '../../../../projections/views/census/statuses.ts';
-import { evaluationAt, type InstanceView } from '../../../../projections/views/conditions/views.ts';
-import { labelsObject } from '../../../../projections/views/views.ts';
-import { timeOrNull, timeText } from '../../../base/lib/time/time-text.ts';
+} from '#views/census/statuses.ts';
+import { evaluationAt, type InstanceView } from '#views/conditions/views.ts';
+import { labelsObject } from '#views/views.ts';
 import type { EvaluationAnswer, InstanceState } from '../../api/evaluations.ts';
 import { callsIn, limitsOf, termText, thresholdText } from './formula-text.ts';
 import { levelReason, reasonsOf, type LevelContext } from './level-reasons.ts';

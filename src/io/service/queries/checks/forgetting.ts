@@ -1,20 +1,20 @@
 /** Chooses the series that a request to forget may remove, and finds out afterwards what the request has done. */
 
-import { STALE_AFTER_MS } from '../../../../commands/config/expression-checks.ts';
-import { forCandidates } from '../../../../projections/fold/sources/series/matching-series.ts';
-import { readTimeOf } from '../../../../projections/fold/sources/series/read-times.ts';
-import { mayForget } from '../../../../projections/fold/sources/series/series-forgetting.ts';
-import { seriesGenerationOf } from '../../../../projections/fold/sources/series/series-ids.ts';
-import { READ_AT } from '../../../../projections/fold/sources/windows/samples.ts';
-import { globMatches, type Glob } from '../../../../projections/fold/state/match/glob.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { rowAt, rowsOf } from '../../../../projections/fold/state/store/paged-table.ts';
-import { entries } from '../../../../projections/fold/state/store/table.ts';
-import { listeningTime } from '../../../../projections/fold/state/time/gaps.ts';
-import { labelsObject } from '../../../../projections/views/views.ts';
-import { listText } from '../../../base/lib/text/message-words.ts';
-import { durationText } from '../../../base/lib/time/durations.ts';
+import { listText } from '#base/lib/text/message-words.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { STALE_AFTER_MS } from '#commands/config/expression-checks.ts';
+import { forCandidates } from '#fold/sources/series/matching-series.ts';
+import { readTimeOf } from '#fold/sources/series/read-times.ts';
+import { mayForget } from '#fold/sources/series/series-forgetting.ts';
+import { seriesGenerationOf } from '#fold/sources/series/series-ids.ts';
+import { READ_AT } from '#fold/sources/windows/samples.ts';
+import { globMatches, type Glob } from '#state/match/glob.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { rowAt, rowsOf } from '#state/store/paged-table.ts';
+import { entries } from '#state/store/table.ts';
+import { listeningTime } from '#state/time/gaps.ts';
+import { labelsObject } from '#views/views.ts';
 import { ENDED_LISTED_MAX, type ForgottenAnswer } from '../../api/forgetting.ts';
 
 export function* idsMatching({ series }: State, glob: Glob): Interruptible<readonly number[]> {

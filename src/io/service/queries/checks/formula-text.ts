@@ -1,11 +1,11 @@
 /** Prints the terms of an expression and the thresholds of a check as they are written in the configuration. */
 
-import type { Condition } from '../../../../commands/config/config.ts';
-import type { Operator } from '../../../../projections/fold/sources/conditions/expression.ts';
-import type { Formula, Term } from '../../../../projections/fold/sources/conditions/formula.ts';
-import type { Window } from '../../../../projections/fold/sources/windows/samples.ts';
-import { numberText } from '../../../base/lib/text/evaluation-text.ts';
-import { durationText } from '../../../base/lib/time/durations.ts';
+import { numberText } from '#base/lib/text/evaluation-text.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import type { Condition } from '#commands/config/config.ts';
+import type { Operator } from '#fold/sources/conditions/expression.ts';
+import type { Formula, Term } from '#fold/sources/conditions/formula.ts';
+import type { Window } from '#fold/sources/windows/samples.ts';
 import type { Limits } from '../../api/evaluations.ts';
 
 const BINDING: Readonly<Record<Operator, number>> = {

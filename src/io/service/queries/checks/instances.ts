@@ -1,40 +1,26 @@
 /** Lists the series or instances of a check, most urgent first, with an offset and a limit. */
 
-import { fingerprint, type Labels } from '../../../../commands/labels.ts';
-import { limitReached } from '../../../../projections/fold/alerting/alerts/deferrals.ts';
-import { valueOfBreach } from '../../../../projections/fold/alerting/alerts/values.ts';
-import type { AnyCheck } from '../../../../projections/fold/sources/conditions/check-census.ts';
+import { timeOrNull } from '#base/lib/time/time-text.ts';
+import { fingerprint, type Labels } from '#commands/labels.ts';
+import { limitReached } from '#fold/alerting/alerts/deferrals.ts';
+import { valueOfBreach } from '#fold/alerting/alerts/values.ts';
+import type { AnyCheck } from '#fold/sources/conditions/check-census.ts';
 import {
   labelsOfLevel,
   type CompiledExpressionCheck,
-} from '../../../../projections/fold/sources/conditions/compiled-checks.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import {
-  alertLabels,
-  inBreach,
-  type CompiledCheck,
-} from '../../../../projections/fold/state/match/checks.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import type {
-  First,
-  Interruptible,
-} from '../../../../projections/fold/state/store/interruptible.ts';
-import { idAt, pagesIn, rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
-import { breachOf } from '../../../../projections/fold/state/tables/series.ts';
-import { firesAt } from '../../../../projections/fold/state/time/gaps.ts';
-import {
-  isUnknown,
-  INSTANCE_STATUSES,
-  type InstanceStatus,
-} from '../../../../projections/views/census/statuses.ts';
-import {
-  namedInstancesOf,
-  InstanceStatuses,
-} from '../../../../projections/views/census/unknown.ts';
-import type { InstanceView } from '../../../../projections/views/conditions/views.ts';
-import { labelsObject } from '../../../../projections/views/views.ts';
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
+} from '#fold/sources/conditions/compiled-checks.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { alertLabels, inBreach, type CompiledCheck } from '#state/match/checks.ts';
+import type { State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import type { First, Interruptible } from '#state/store/interruptible.ts';
+import { idAt, pagesIn, rowAt } from '#state/store/paged-table.ts';
+import { breachOf } from '#state/tables/series.ts';
+import { firesAt } from '#state/time/gaps.ts';
+import { isUnknown, INSTANCE_STATUSES, type InstanceStatus } from '#views/census/statuses.ts';
+import { namedInstancesOf, InstanceStatuses } from '#views/census/unknown.ts';
+import type { InstanceView } from '#views/conditions/views.ts';
+import { labelsObject } from '#views/views.ts';
 import type { EvaluationAnswer } from '../../api/evaluations.ts';
 import { TopN } from '../top-n.ts';
 import { waitingText } from '../wording/waiting.ts';

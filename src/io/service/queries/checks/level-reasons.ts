@@ -1,12 +1,12 @@
 /** Explains in words why the alert of one level of an expression check fires, waits, or does not fire. */
 
-import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
-import type { OpenCause } from '../../../../projections/fold/sources/conditions/evaluation.ts';
-import { resultOfLevel } from '../../../../projections/fold/sources/conditions/levels.ts';
-import { inBreach } from '../../../../projections/fold/state/match/checks.ts';
-import type { LevelAlert } from '../../../../projections/fold/state/tables/conditions.ts';
-import type { AlertLimit } from '../../../../projections/fold/state/transitions.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
+import type { OpenCause } from '#fold/sources/conditions/evaluation.ts';
+import { resultOfLevel } from '#fold/sources/conditions/levels.ts';
+import { inBreach } from '#state/match/checks.ts';
+import type { LevelAlert } from '#state/tables/conditions.ts';
+import type { AlertLimit } from '#state/transitions.ts';
 import type { EvaluationAnswer } from '../../api/evaluations.ts';
 import { waitingText } from '../wording/waiting.ts';
 import { comparedValueText, thresholdText } from './formula-text.ts';

@@ -1,7 +1,7 @@
 /** The sentences about a check that its status, its explanations and its preview share. */
 
-import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
-import { durationText } from '../../../base/lib/time/durations.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
 
 export function estimateText(windowMs: number): string {
   return (

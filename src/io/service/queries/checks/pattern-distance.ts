@@ -3,14 +3,14 @@
  * patterns.
  */
 
+import { editDistance, EDITED_LENGTH_MAX } from '#base/lib/text/edit-distance.ts';
 import {
   literalOfTokens,
   partMatches,
   tagValues,
   type Glob,
   type Part,
-} from '../../../../projections/fold/state/match/glob.ts';
-import { editDistance, EDITED_LENGTH_MAX } from '../../../base/lib/text/edit-distance.ts';
+} from '#state/match/glob.ts';
 
 const COSTS = { typingError: 1, tags: 2, absentPart: 3, otherPart: 4 } as const;
 

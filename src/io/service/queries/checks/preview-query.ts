@@ -3,25 +3,22 @@
  * no access to that state.
  */
 
-import type { Config, Route } from '../../../../commands/config/config.ts';
-import { KINDS, SOURCE_KINDS } from '../../../../commands/config/kinds.ts';
-import { seriesGenerationOf } from '../../../../projections/fold/sources/series/series-ids.ts';
-import { changedLists, withLists } from '../../../../projections/fold/state/config/lists.ts';
-import { configOf } from '../../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { rowAt } from '../../../../projections/fold/state/store/paged-table.ts';
-import type {
-  DefinedRoute,
-  MergedConfig,
-} from '../../../../projections/fold/state/tables/config.ts';
 import {
   patternsOf,
   PREVIEW_LIMITS,
   type PresentSeries,
   type PreviewedCheck,
   type PreviewQuery,
-} from '../../../base/ports/preview.ts';
+} from '#base/ports/preview.ts';
+import type { Config, Route } from '#commands/config/config.ts';
+import { KINDS, SOURCE_KINDS } from '#commands/config/kinds.ts';
+import { seriesGenerationOf } from '#fold/sources/series/series-ids.ts';
+import { changedLists, withLists } from '#state/config/lists.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import type { DefinedRoute, MergedConfig } from '#state/tables/config.ts';
 import { firstSeries } from './series-search.ts';
 
 /**

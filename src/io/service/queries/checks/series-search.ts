@@ -5,18 +5,11 @@
  * changed.
  */
 
-import { globMatches, type Glob } from '../../../../projections/fold/state/match/glob.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import type {
-  First,
-  Interruptible,
-} from '../../../../projections/fold/state/store/interruptible.ts';
-import {
-  idAt,
-  pagesIn,
-  type StorePage,
-} from '../../../../projections/fold/state/store/paged-table.ts';
+import { globMatches, type Glob } from '#state/match/glob.ts';
+import type { State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import type { First, Interruptible } from '#state/store/interruptible.ts';
+import { idAt, pagesIn, type StorePage } from '#state/store/paged-table.ts';
 import { TopN } from '../top-n.ts';
 import { DISTANCE_MIN, distanceTo } from './pattern-distance.ts';
 

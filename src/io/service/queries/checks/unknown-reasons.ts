@@ -1,16 +1,12 @@
 /** Explains in words why the state of an instance of a check is unknown. */
 
-import {
-  NOT_READ,
-  readTimeOf,
-  staleAfterOf,
-} from '../../../../projections/fold/sources/series/read-times.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import type { CompiledCheck } from '../../../../projections/fold/state/match/checks.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { editOf, type UnknownCause } from '../../../../projections/views/census/statuses.ts';
-import { durationText } from '../../../base/lib/time/durations.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { NOT_READ, readTimeOf, staleAfterOf } from '#fold/sources/series/read-times.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { CompiledCheck } from '#state/match/checks.ts';
+import type { State } from '#state/state.ts';
+import { editOf, type UnknownCause } from '#views/census/statuses.ts';
 
 export function notEvaluatedText(state: State, checkId: number): string {
   const edit = editOf(state, checkId);

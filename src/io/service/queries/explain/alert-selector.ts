@@ -1,6 +1,6 @@
 /** Selects the alerts that an explanation is about. */
 
-import { matcherText, type Matcher } from '../../../../commands/matchers.ts';
+import { matcherText, type Matcher } from '#commands/matchers.ts';
 
 /** A fingerprint, or matchers on labels. */
 export type AlertSelector =

@@ -1,16 +1,13 @@
 /** Finds the name that a query asks for, and the names that checks, heartbeats, intakes and rules give to alerts. */
 
-import type { Matcher } from '../../../../commands/matchers.ts';
-import { heartbeatsOf } from '../../../../projections/fold/sources/heartbeats/definitions.ts';
-import { ruleIndexOf } from '../../../../projections/fold/sources/prometheus/definitions.ts';
-import { intakesOf } from '../../../../projections/fold/state/config/intakes.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import {
-  allChecks,
-  type AnyCheck,
-} from '../../../../projections/views/conditions/check-of-alert.ts';
-import { nearestName } from '../../../base/lib/text/edit-distance.ts';
+import { nearestName } from '#base/lib/text/edit-distance.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { heartbeatsOf } from '#fold/sources/heartbeats/definitions.ts';
+import { ruleIndexOf } from '#fold/sources/prometheus/definitions.ts';
+import { intakesOf } from '#state/config/intakes.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { allChecks, type AnyCheck } from '#views/conditions/check-of-alert.ts';
 
 /** The number of names that are compared with an unknown name between two yields. */
 const NAMES_PER_YIELD = 64;

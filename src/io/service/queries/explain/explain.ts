@@ -6,48 +6,31 @@
  * find it. If data was removed from the state, the answer says that it is unknown, and never that nothing happened.
  */
 
-import { integrationKey } from '../../../../commands/config/config.ts';
-import { fingerprint as fingerprintOf, type Labels } from '../../../../commands/labels.ts';
-import { causesByField, causeText } from '../../../../commands/notifications/causes.ts';
-import { repeatsAt } from '../../../../projections/decisions/decide.ts';
-import { isAlertStale } from '../../../../projections/decisions/stale-rule-alerts.ts';
-import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import {
-  hasReached,
-  isUnconfirmedAlert,
-} from '../../../../projections/fold/alerting/notifications/followed.ts';
-import { recordedKeys } from '../../../../projections/fold/alerting/on-call/announced.ts';
-import { receiverOfKey } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import { isShortOfRecover } from '../../../../projections/fold/state/match/checks.ts';
-import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
-import {
-  configOf,
-  integrationsOf,
-  routeOfGroup,
-  routingOf,
-} from '../../../../projections/fold/state/match/routing.ts';
-import type {
-  Alert,
-  Group,
-  Notification,
-  State,
-} from '../../../../projections/fold/state/state.ts';
-import { addToList } from '../../../../projections/fold/state/store/collections.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import {
-  firstOf,
-  type First,
-  type Interruptible,
-} from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
-import { logTimeOf } from '../../../../projections/fold/state/time/client-time.ts';
-import { NoDataFinder } from '../../../../projections/views/census/no-data.ts';
-import { alertView, isFiring, labelsObject } from '../../../../projections/views/views.ts';
-import { numberText } from '../../../base/lib/text/evaluation-text.ts';
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
-import { alertTexts } from '../../../base/template/alert-texts.ts';
+import { numberText } from '#base/lib/text/evaluation-text.ts';
+import { timeOrNull } from '#base/lib/time/time-text.ts';
+import { alertTexts } from '#base/template/alert-texts.ts';
+import { integrationKey } from '#commands/config/config.ts';
+import { fingerprint as fingerprintOf, type Labels } from '#commands/labels.ts';
+import { causesByField, causeText } from '#commands/notifications/causes.ts';
+import { repeatsAt } from '#decisions/decide.ts';
+import { isAlertStale } from '#decisions/stale-rule-alerts.ts';
+import { Suppressions } from '#decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
+import { hasReached, isUnconfirmedAlert } from '#fold/alerting/notifications/followed.ts';
+import { recordedKeys } from '#fold/alerting/on-call/announced.ts';
+import { receiverOfKey } from '#fold/alerting/on-call/directory.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { isShortOfRecover } from '#state/match/checks.ts';
+import { matchesAll } from '#state/match/matching.ts';
+import { configOf, integrationsOf, routeOfGroup, routingOf } from '#state/match/routing.ts';
+import type { Alert, Group, Notification, State } from '#state/state.ts';
+import { addToList } from '#state/store/collections.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { firstOf, type First, type Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
+import { logTimeOf } from '#state/time/client-time.ts';
+import { NoDataFinder } from '#views/census/no-data.ts';
+import { alertView, isFiring, labelsObject } from '#views/views.ts';
 import type {
   ExplainedAlert,
   ExplainedGroup,

@@ -3,24 +3,16 @@
  * nothing has this name.
  */
 
-import type { Matcher } from '../../../../commands/matchers.ts';
-import {
-  checksByName,
-  inputsOf,
-  type AnyCheck,
-} from '../../../../projections/fold/sources/conditions/check-census.ts';
-import { ruleIndexOf } from '../../../../projections/fold/sources/prometheus/definitions.ts';
-import { intakesOf } from '../../../../projections/fold/state/config/intakes.ts';
-import { exclusionOf } from '../../../../projections/fold/state/match/exclusions.ts';
-import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import {
-  notesText,
-  unknownInstancesText,
-  unmatchedText,
-} from '../../../base/lib/text/evaluation-text.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { notesText, unknownInstancesText, unmatchedText } from '#base/lib/text/evaluation-text.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { checksByName, inputsOf, type AnyCheck } from '#fold/sources/conditions/check-census.ts';
+import { ruleIndexOf } from '#fold/sources/prometheus/definitions.ts';
+import { intakesOf } from '#state/config/intakes.ts';
+import { exclusionOf } from '#state/match/exclusions.ts';
+import { matchesAll } from '#state/match/matching.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import type { ExplanationAnswer } from '../../api/notifications.ts';
 import { checkStatuses } from '../checks/check-status.ts';
 import { instancesOfCheck } from '../checks/instances.ts';

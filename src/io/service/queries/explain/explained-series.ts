@@ -3,34 +3,23 @@
  * The history tools add what the log knows about its readings.
  */
 
-import type { Check } from '../../../../commands/config/config.ts';
-import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
-import type { Matcher } from '../../../../commands/matchers.ts';
-import {
-  compileFormula,
-  type Formula,
-} from '../../../../projections/fold/sources/conditions/formula.ts';
-import { NOT_READ, readTimeOf } from '../../../../projections/fold/sources/series/read-times.ts';
-import { seriesIdIn, seriesTotal } from '../../../../projections/fold/sources/series/series-ids.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import { exclusionOf, globOfCheck } from '../../../../projections/fold/state/match/exclusions.ts';
-import {
-  globMatches,
-  parseGlob,
-  type Glob,
-} from '../../../../projections/fold/state/match/glob.ts';
-import { ownerOf, owns, shardOf } from '../../../../projections/fold/state/match/ownership.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import {
-  isPlain,
-  levelsOf,
-  type AnyCheck,
-} from '../../../../projections/views/conditions/check-of-alert.ts';
-import { editDistance, EDITED_LENGTH_MAX } from '../../../base/lib/text/edit-distance.ts';
-import { normalSeriesName } from '../../../base/lib/text/series-name.ts';
-import { shellQuoted } from '../../../base/lib/text/text.ts';
-import { durationText } from '../../../base/lib/time/durations.ts';
+import { editDistance, EDITED_LENGTH_MAX } from '#base/lib/text/edit-distance.ts';
+import { normalSeriesName } from '#base/lib/text/series-name.ts';
+import { shellQuoted } from '#base/lib/text/text.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import type { Check } from '#commands/config/config.ts';
+import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { compileFormula, type Formula } from '#fold/sources/conditions/formula.ts';
+import { NOT_READ, readTimeOf } from '#fold/sources/series/read-times.ts';
+import { seriesIdIn, seriesTotal } from '#fold/sources/series/series-ids.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { exclusionOf, globOfCheck } from '#state/match/exclusions.ts';
+import { globMatches, parseGlob, type Glob } from '#state/match/glob.ts';
+import { ownerOf, owns, shardOf } from '#state/match/ownership.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { isPlain, levelsOf, type AnyCheck } from '#views/conditions/check-of-alert.ts';
 import { termText, thresholdText } from '../checks/formula-text.ts';
 import { distanceTo } from '../checks/pattern-distance.ts';
 import { firstSeries, nearestSeries } from '../checks/series-search.ts';

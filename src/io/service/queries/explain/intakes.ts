@@ -1,19 +1,19 @@
 /** Describes in sentences what an intake has last got, and how an alert of an intake came about or ended. */
 
-import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
-import type { Matcher } from '../../../../commands/matchers.ts';
-import { expiryOf } from '../../../../projections/fold/sources/intakes/open-alerts.ts';
-import { intakesOf, openAlertKey } from '../../../../projections/fold/state/config/intakes.ts';
-import type { Alert, State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import type { Origin } from '../../../../projections/fold/state/tables/alerts.ts';
-import type { LastEvent } from '../../../../projections/fold/state/tables/intakes.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { nearestName } from '../../../base/lib/text/edit-distance.ts';
-import { refusalText } from '../../../base/lib/text/refusal-text.ts';
-import { durationText } from '../../../base/lib/time/durations.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { nearestName } from '#base/lib/text/edit-distance.ts';
+import { refusalText } from '#base/lib/text/refusal-text.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { INTAKE_ID_LABEL, INTAKE_LABEL } from '#commands/input/intakes.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { expiryOf } from '#fold/sources/intakes/open-alerts.ts';
+import { intakesOf, openAlertKey } from '#state/config/intakes.ts';
+import type { Alert, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import type { Origin } from '#state/tables/alerts.ts';
+import type { LastEvent } from '#state/tables/intakes.ts';
 import { replacementOf } from '../why-not/replacement.ts';
 
 /** The most intakes that one answer describes. */

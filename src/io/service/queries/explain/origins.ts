@@ -1,20 +1,17 @@
 /** Describes the source of an alert that was not pushed: a check, a heartbeat, an intake, a rule or a silent sender. */
 
-import type { Condition } from '../../../../commands/config/config.ts';
-import { labelValue, sameLabels, type Labels } from '../../../../commands/labels.ts';
-import { valueOf } from '../../../../projections/fold/alerting/alerts/values.ts';
-import { gapSummary } from '../../../../projections/fold/alerting/on-call/schedules/gap-alert.ts';
-import { checksByName } from '../../../../projections/fold/sources/conditions/check-census.ts';
-import {
-  ruleIndexOf,
-  type ConfiguredRule,
-} from '../../../../projections/fold/sources/prometheus/definitions.ts';
-import { alertLabels } from '../../../../projections/fold/state/match/checks.ts';
-import type { Alert, State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { awaitsEvaluation, ruleStatus } from '../../../../projections/views/prometheus/views.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import type { Condition } from '#commands/config/config.ts';
+import { labelValue, sameLabels, type Labels } from '#commands/labels.ts';
+import { valueOf } from '#fold/alerting/alerts/values.ts';
+import { gapSummary } from '#fold/alerting/on-call/schedules/gap-alert.ts';
+import { checksByName } from '#fold/sources/conditions/check-census.ts';
+import { ruleIndexOf, type ConfiguredRule } from '#fold/sources/prometheus/definitions.ts';
+import { alertLabels } from '#state/match/checks.ts';
+import type { Alert, State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
+import { awaitsEvaluation, ruleStatus } from '#views/prometheus/views.ts';
 import type { EvaluationAnswer } from '../../api/evaluations.ts';
 import type { ExplainedAlert } from '../../api/notifications.ts';
 import { limitsOf } from '../checks/formula-text.ts';

@@ -3,14 +3,14 @@
  * stay in the log. An answer must say so, because an empty list would otherwise suggest that nothing fired.
  */
 
-import { RESOLVED_KEEP_MS } from '../../../../projections/fold/alerting/alerts/alerts.ts';
+import { shellQuoted } from '#base/lib/text/text.ts';
+import { timeOrNull } from '#base/lib/time/time-text.ts';
+import { RESOLVED_KEEP_MS } from '#fold/alerting/alerts/alerts.ts';
 import {
   FINAL_KEEP_MS,
   notificationsKnownSince,
-} from '../../../../projections/fold/alerting/notifications/notifications.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { shellQuoted } from '../../../base/lib/text/text.ts';
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
+} from '#fold/alerting/notifications/notifications.ts';
+import type { State } from '#state/state.ts';
 import { selectorText, type AlertSelector } from './alert-selector.ts';
 
 export interface RetainedHistory {

@@ -1,10 +1,10 @@
 /** Summarizes the deliveries of each integration, from the notifications that are still in the state. */
 
-import { deliveriesInterruptibly } from '../../../../projections/fold/alerting/notifications/deliveries.ts';
-import type { Notification, State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries } from '../../../../projections/fold/state/store/table.ts';
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
+import { timeOrNull } from '#base/lib/time/time-text.ts';
+import { deliveriesInterruptibly } from '#fold/alerting/notifications/deliveries.ts';
+import type { Notification, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries } from '#state/store/table.ts';
 import type { IntegrationAnswer } from '../../api/notifications.ts';
 
 /** Yields a row for each integration of the applied configuration. Failing integrations come first. */

@@ -1,21 +1,21 @@
 /** Finds the firing alerts for which saving a subscription would begin an escalation. */
 
-import { labelValue } from '../../../../commands/labels.ts';
-import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import { OnCallNow } from '../../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
-import { CatchAlls } from '../../../../projections/fold/alerting/on-call/work/catch-alls.ts';
+import { labelValue } from '#commands/labels.ts';
+import { Suppressions } from '#decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
+import { OnCallNow } from '#fold/alerting/on-call/schedules/on-call-now.ts';
+import { CatchAlls } from '#fold/alerting/on-call/work/catch-alls.ts';
 import {
   configOf,
   routesOfAlert,
   routingOf,
   type RouteNode,
   type Routing,
-} from '../../../../projections/fold/state/match/routing.ts';
-import type { Alert } from '../../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
+} from '#state/match/routing.ts';
+import type { Alert } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 
 /** The search ends when it has found this many names. */
 const NAMES_MAX = 20;

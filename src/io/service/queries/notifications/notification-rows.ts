@@ -2,18 +2,11 @@
  * Notifications as Tocsin's own API shows them: receiver, reason and result.
  */
 
-import type {
-  Notification,
-  NotificationStatus,
-  State,
-} from '../../../../projections/fold/state/state.ts';
-import {
-  sortInterruptibly,
-  type Interruptible,
-} from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries } from '../../../../projections/fold/state/store/table.ts';
-import { labelsObject } from '../../../../projections/views/views.ts';
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
+import { timeOrNull } from '#base/lib/time/time-text.ts';
+import type { Notification, NotificationStatus, State } from '#state/state.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import { entries } from '#state/store/table.ts';
+import { labelsObject } from '#views/views.ts';
 import { NOTIFICATION_STATUSES, type NotificationAnswer } from '../../api/notifications.ts';
 import { endingsOf } from '../wording/endings.ts';
 

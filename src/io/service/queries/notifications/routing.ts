@@ -1,18 +1,18 @@
 /** Lists the routes with whom they notify, and finds the routes that an alert with given labels would take. */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import { definitionKey } from '../../../../commands/config/definitions.ts';
-import { fingerprint, type Labels } from '../../../../commands/labels.ts';
-import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import { teamOf } from '../../../../projections/fold/admin/definitions/teams.ts';
-import { deliveriesInterruptibly } from '../../../../projections/fold/alerting/notifications/deliveries.ts';
-import { OnCallNow } from '../../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
-import { targetsOf } from '../../../../projections/fold/alerting/on-call/step-targets.ts';
-import { CatchAlls } from '../../../../projections/fold/alerting/on-call/work/catch-alls.ts';
-import { fileConfigOf } from '../../../../projections/fold/state/config/lists.ts';
-import { nodesOfOwner } from '../../../../projections/fold/state/match/defined-nodes.ts';
-import { sourceOfRoute } from '../../../../projections/fold/state/match/own-routes.ts';
+import type { Config } from '#commands/config/config.ts';
+import { definitionKey } from '#commands/config/definitions.ts';
+import { fingerprint, type Labels } from '#commands/labels.ts';
+import { Suppressions } from '#decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
+import { teamOf } from '#fold/admin/definitions/teams.ts';
+import { deliveriesInterruptibly } from '#fold/alerting/notifications/deliveries.ts';
+import { OnCallNow } from '#fold/alerting/on-call/schedules/on-call-now.ts';
+import { targetsOf } from '#fold/alerting/on-call/step-targets.ts';
+import { CatchAlls } from '#fold/alerting/on-call/work/catch-alls.ts';
+import { fileConfigOf } from '#state/config/lists.ts';
+import { nodesOfOwner } from '#state/match/defined-nodes.ts';
+import { sourceOfRoute } from '#state/match/own-routes.ts';
 import {
   configOf,
   groupOf,
@@ -20,11 +20,11 @@ import {
   routingInterruptibly,
   type RouteNode,
   type Routing,
-} from '../../../../projections/fold/state/match/routing.ts';
-import { yieldsOf } from '../../../../projections/fold/state/match/subscriptions.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { labelsObject } from '../../../../projections/views/views.ts';
+} from '#state/match/routing.ts';
+import { yieldsOf } from '#state/match/subscriptions.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { labelsObject } from '#views/views.ts';
 import type { FailingIntegration } from '../../api/alert-details.ts';
 import {
   ROUTES_LISTED_MAX,

@@ -3,22 +3,15 @@
  * alerts on purpose, and a route that pages another policy for them. No such alert needs to have fired yet.
  */
 
-import type { WrittenRoute } from '../../../../commands/config/definitions.ts';
-import type { Labels } from '../../../../commands/labels.ts';
-import { matcherText, type Matcher } from '../../../../commands/matchers.ts';
-import type { DraftRouting } from '../../../../projections/fold/state/match/draft-subscriptions.ts';
-import {
-  exampleAlert,
-  matchersTo,
-} from '../../../../projections/fold/state/match/example-alerts.ts';
-import { sourceOfRoute } from '../../../../projections/fold/state/match/own-routes.ts';
-import {
-  integrationsOf,
-  routesOf,
-  type RouteNode,
-} from '../../../../projections/fold/state/match/routing.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { labelsObject } from '../../../../projections/views/views.ts';
+import type { WrittenRoute } from '#commands/config/definitions.ts';
+import type { Labels } from '#commands/labels.ts';
+import { matcherText, type Matcher } from '#commands/matchers.ts';
+import type { DraftRouting } from '#state/match/draft-subscriptions.ts';
+import { exampleAlert, matchersTo } from '#state/match/example-alerts.ts';
+import { sourceOfRoute } from '#state/match/own-routes.ts';
+import { integrationsOf, routesOf, type RouteNode } from '#state/match/routing.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { labelsObject } from '#views/views.ts';
 import type { SubscriptionPreview } from '../../api/routing.ts';
 import { droppedSeverities, isMereSignal, severityOfLabels } from '../alerts/intended-drops.ts';
 

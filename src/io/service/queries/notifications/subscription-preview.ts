@@ -5,41 +5,25 @@
  * acknowledgements. A what-if replays those.
  */
 
-import type { WrittenRoute } from '../../../../commands/config/definitions.ts';
-import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
-import { labelPairs, labelValue, type Labels } from '../../../../commands/labels.ts';
-import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import { mutingIntervalsOf } from '../../../../projections/fold/alerting/muting/muting.ts';
-import { policyOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import { OnCallNow } from '../../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
-import {
-  notifiedBy,
-  stepAfter,
-} from '../../../../projections/fold/alerting/on-call/step-targets.ts';
-import { CatchAlls } from '../../../../projections/fold/alerting/on-call/work/catch-alls.ts';
-import {
-  routingWithDrafts,
-  type DraftSubscription,
-} from '../../../../projections/fold/state/match/draft-subscriptions.ts';
-import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
-import {
-  configOf,
-  routesOf,
-  type RouteNode,
-} from '../../../../projections/fold/state/match/routing.ts';
-import {
-  hasSubscription,
-  yieldsOf,
-} from '../../../../projections/fold/state/match/subscriptions.ts';
-import type { Alert, State } from '../../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import {
-  sortInterruptibly,
-  type Interruptible,
-} from '../../../../projections/fold/state/store/interruptible.ts';
-import { labelsObject } from '../../../../projections/views/views.ts';
-import { isOfIntake } from '../../../base/lib/text/alert-places.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
+import { isOfIntake } from '#base/lib/text/alert-places.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import type { WrittenRoute } from '#commands/config/definitions.ts';
+import { INTAKE_ID_LABEL, INTAKE_LABEL } from '#commands/input/intakes.ts';
+import { labelPairs, labelValue, type Labels } from '#commands/labels.ts';
+import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
+import { mutingIntervalsOf } from '#fold/alerting/muting/muting.ts';
+import { policyOf } from '#fold/alerting/on-call/directory.ts';
+import { OnCallNow } from '#fold/alerting/on-call/schedules/on-call-now.ts';
+import { notifiedBy, stepAfter } from '#fold/alerting/on-call/step-targets.ts';
+import { CatchAlls } from '#fold/alerting/on-call/work/catch-alls.ts';
+import { routingWithDrafts, type DraftSubscription } from '#state/match/draft-subscriptions.ts';
+import { matchesAll } from '#state/match/matching.ts';
+import { configOf, routesOf, type RouteNode } from '#state/match/routing.ts';
+import { hasSubscription, yieldsOf } from '#state/match/subscriptions.ts';
+import type { Alert, State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import { labelsObject } from '#views/views.ts';
 import type { OfferedLabel, SubscriptionPreview } from '../../api/routing.ts';
 import { isMereSignal } from '../alerts/intended-drops.ts';
 import { lossesWithoutSubscription } from '../dependents.ts';

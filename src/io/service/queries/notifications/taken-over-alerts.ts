@@ -1,20 +1,13 @@
 /** Counts the firing alerts that saving a subscription would take from the subscriptions with `otherwise`. */
 
-import type { Matcher } from '../../../../commands/matchers.ts';
-import {
-  routingWithDrafts,
-  type DraftSubscription,
-} from '../../../../projections/fold/state/match/draft-subscriptions.ts';
-import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
-import {
-  configOf,
-  ownRoutesOf,
-  routingOf,
-} from '../../../../projections/fold/state/match/routing.ts';
-import type { Alert, State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries } from '../../../../projections/fold/state/store/table.ts';
-import { isFiring } from '../../../../projections/views/views.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { routingWithDrafts, type DraftSubscription } from '#state/match/draft-subscriptions.ts';
+import { matchesAll } from '#state/match/matching.ts';
+import { configOf, ownRoutesOf, routingOf } from '#state/match/routing.ts';
+import type { Alert, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries } from '#state/store/table.ts';
+import { isFiring } from '#views/views.ts';
 
 /**
  * `now` is a log time. An alert that a catch-all yields already does not count. A caller that has the draft's

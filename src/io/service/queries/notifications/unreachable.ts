@@ -1,14 +1,14 @@
 /** Lists the people and receivers that have a channel with an obstacle, and says what is wrong and what to do. */
 
-import { integrationKey } from '../../../../commands/config/config.ts';
-import { countsAsFailing } from '../../../../projections/fold/alerting/notifications/deliveries.ts';
-import { obstaclesOf } from '../../../../projections/fold/alerting/notifications/obstacles.ts';
-import type { Roster } from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { obstacleWords } from '../../../base/lib/text/obstacle-text.ts';
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
+import { obstacleWords } from '#base/lib/text/obstacle-text.ts';
+import { timeOrNull } from '#base/lib/time/time-text.ts';
+import { integrationKey } from '#commands/config/config.ts';
+import { countsAsFailing } from '#fold/alerting/notifications/deliveries.ts';
+import { obstaclesOf } from '#fold/alerting/notifications/obstacles.ts';
+import type { Roster } from '#fold/alerting/on-call/schedules/shifts.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 import type { Unreachable } from '../../api/unreachable.ts';
 import { scheduleDetails } from '../on-call/schedules.ts';
 

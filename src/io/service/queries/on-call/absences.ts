@@ -1,32 +1,18 @@
 /** Lists absences, and words the warnings for whoever gives a shift to a person who is away. */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import { ABSENCES, type Absence } from '../../../../commands/on-call/overrides.ts';
-import { peopleInRotations, type OnCallSchedule } from '../../../../commands/on-call/schedules.ts';
-import {
-  directoryOf,
-  isPersonIn,
-} from '../../../../projections/fold/alerting/on-call/directory.ts';
-import {
-  overlaps,
-  type StoredOverrides,
-} from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
-import {
-  listShifts,
-  rosterOf,
-  type Shift,
-} from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
-import {
-  Covers,
-  Moment,
-  type Span,
-} from '../../../../projections/fold/alerting/on-call/schedules/stand-ins.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import type { Override } from '../../../../projections/fold/state/tables/on-call/overrides.ts';
-import { worded } from '../../../base/lib/text/form-messages.ts';
-import { timeText, timeTextIn } from '../../../base/lib/time/time-text.ts';
-import { localTimeIn } from '../../../base/lib/time/zone.ts';
-import type { Warning } from '../../../base/ports/forms.ts';
+import { worded } from '#base/lib/text/form-messages.ts';
+import { timeText, timeTextIn } from '#base/lib/time/time-text.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import type { Warning } from '#base/ports/forms.ts';
+import type { Config } from '#commands/config/config.ts';
+import { ABSENCES, type Absence } from '#commands/on-call/overrides.ts';
+import { peopleInRotations, type OnCallSchedule } from '#commands/on-call/schedules.ts';
+import { directoryOf, isPersonIn } from '#fold/alerting/on-call/directory.ts';
+import { overlaps, type StoredOverrides } from '#fold/alerting/on-call/schedules/overrides.ts';
+import { listShifts, rosterOf, type Shift } from '#fold/alerting/on-call/schedules/shifts.ts';
+import { Covers, Moment, type Span } from '#fold/alerting/on-call/schedules/stand-ins.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Override } from '#state/tables/on-call/overrides.ts';
 import type { ListedAbsence } from '../../api/schedules.ts';
 
 /** The most warnings about absences that one change gets. */

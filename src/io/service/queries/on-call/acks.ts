@@ -1,33 +1,22 @@
 /** Queries of acknowledgements and of running escalations. */
 
-import type { Matcher } from '../../../../commands/matchers.ts';
-import type { Reach } from '../../../../commands/notifications/decisions.ts';
-import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import { hasReached } from '../../../../projections/fold/alerting/notifications/followed.ts';
-import { isOccurrenceBefore } from '../../../../projections/fold/alerting/on-call/acks.ts';
-import { isInDip, suspendedAck } from '../../../../projections/fold/alerting/on-call/dips.ts';
-import {
-  policyOfGroup,
-  receiverOfKey,
-} from '../../../../projections/fold/alerting/on-call/directory.ts';
-import { matchesAll } from '../../../../projections/fold/state/match/matching.ts';
-import type {
-  Alert,
-  AlertingState,
-  Group,
-  State,
-} from '../../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import {
-  sortInterruptibly,
-  type Interruptible,
-} from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
-import type { Escalation } from '../../../../projections/fold/state/tables/groups.ts';
-import type { Ack } from '../../../../projections/fold/state/tables/on-call/acks.ts';
-import { isFiring, labelsObject } from '../../../../projections/views/views.ts';
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
+import { timeOrNull } from '#base/lib/time/time-text.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import type { Reach } from '#commands/notifications/decisions.ts';
+import { Suppressions } from '#decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
+import { hasReached } from '#fold/alerting/notifications/followed.ts';
+import { isOccurrenceBefore } from '#fold/alerting/on-call/acks.ts';
+import { isInDip, suspendedAck } from '#fold/alerting/on-call/dips.ts';
+import { policyOfGroup, receiverOfKey } from '#fold/alerting/on-call/directory.ts';
+import { matchesAll } from '#state/match/matching.ts';
+import type { Alert, AlertingState, Group, State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
+import type { Escalation } from '#state/tables/groups.ts';
+import type { Ack } from '#state/tables/on-call/acks.ts';
+import { isFiring, labelsObject } from '#views/views.ts';
 import type { AckAnswer, EscalationAnswer } from '../../api/acks.ts';
 
 /**

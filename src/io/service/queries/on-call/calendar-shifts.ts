@@ -6,7 +6,8 @@
  * whoever else comes or goes.
  */
 
-import { firstInstantAtLocalTime } from '../../../../projections/fold/alerting/on-call/schedules/schedules.ts';
+import { DAY_MS } from '#base/lib/time/durations.ts';
+import { firstInstantAtLocalTime } from '#fold/alerting/on-call/schedules/schedules.ts';
 import {
   isSameShift,
   partsOf,
@@ -14,9 +15,8 @@ import {
   uncutStart,
   type Roster,
   type Shift,
-} from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { DAY_MS } from '../../../base/lib/time/durations.ts';
+} from '#fold/alerting/on-call/schedules/shifts.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 
 /** How far a feed reaches into the past. */
 export const FEED_PAST_MS = 28 * DAY_MS;

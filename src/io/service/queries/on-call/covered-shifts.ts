@@ -1,6 +1,8 @@
 /** Finds the shifts that a new absence passes to a cover, and what the person keeps of the shifts at its two ends. */
 
-import { COVERED_SHIFTS_MAX, type Absence } from '../../../../commands/on-call/overrides.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { DAY_MS } from '#base/lib/time/durations.ts';
+import { COVERED_SHIFTS_MAX, type Absence } from '#commands/on-call/overrides.ts';
 import {
   partsOf,
   peopleAt,
@@ -9,12 +11,10 @@ import {
   uncutStart,
   type Roster,
   type Shift,
-} from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
-import type { Span } from '../../../../projections/fold/alerting/on-call/schedules/stand-ins.ts';
-import { isSameList } from '../../../../projections/fold/state/store/collections.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
-import { DAY_MS } from '../../../base/lib/time/durations.ts';
+} from '#fold/alerting/on-call/schedules/shifts.ts';
+import type { Span } from '#fold/alerting/on-call/schedules/stand-ins.ts';
+import { isSameList } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import type { Period } from './replacement.ts';
 import { shiftsBetween } from './schedules.ts';
 

@@ -10,12 +10,9 @@ import {
   peopleOfTurn,
   type Rotation,
   type Turn,
-} from '../../../../commands/on-call/schedules.ts';
-import {
-  peopleOfShift,
-  shiftNumber,
-} from '../../../../projections/fold/alerting/on-call/schedules/schedules.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+} from '#commands/on-call/schedules.ts';
+import { peopleOfShift, shiftNumber } from '#fold/alerting/on-call/schedules/schedules.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import { endOfShift, isInChain, localTimeText } from './moved-shifts.ts';
 
 export interface Deferral {

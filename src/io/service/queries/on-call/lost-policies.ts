@@ -3,21 +3,14 @@
  * do not depend on what fires now.
  */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import {
-  directoryOf,
-  policiesOfCriticalAlert,
-} from '../../../../projections/fold/alerting/on-call/directory.ts';
-import {
-  allRoutes,
-  configOf,
-  routingOf,
-} from '../../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { worded } from '../../../base/lib/text/form-messages.ts';
-import { listText } from '../../../base/lib/text/message-words.ts';
-import type { Warning } from '../../../base/ports/forms.ts';
+import { worded } from '#base/lib/text/form-messages.ts';
+import { listText } from '#base/lib/text/message-words.ts';
+import type { Warning } from '#base/ports/forms.ts';
+import type { Config } from '#commands/config/config.ts';
+import { directoryOf, policiesOfCriticalAlert } from '#fold/alerting/on-call/directory.ts';
+import { allRoutes, configOf, routingOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import { NAMED_MAX } from './moved-shifts.ts';
 
 /**

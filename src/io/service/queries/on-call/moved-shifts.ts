@@ -4,29 +4,25 @@
  * Turns are counted from the start of a rotation, so even appending a person can change who is on call now.
  */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import {
-  chainsOf,
-  type OnCallSchedule,
-  type Rotation,
-} from '../../../../commands/on-call/schedules.ts';
+import { worded } from '#base/lib/text/form-messages.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import type { FormMessage, Warning } from '#base/ports/forms.ts';
+import type { Config } from '#commands/config/config.ts';
+import { chainsOf, type OnCallSchedule, type Rotation } from '#commands/on-call/schedules.ts';
 import {
   examineRotations,
   latestLocalTime,
   peopleOfRotations,
   shiftNumber,
-} from '../../../../projections/fold/alerting/on-call/schedules/schedules.ts';
+} from '#fold/alerting/on-call/schedules/schedules.ts';
 import {
   newName,
   NOTHING_CHANGED,
   pairingOf,
   type Pairing,
-} from '../../../../projections/fold/alerting/reload/pairing.ts';
-import { isSameList } from '../../../../projections/fold/state/store/collections.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { worded } from '../../../base/lib/text/form-messages.ts';
-import { localTimeIn } from '../../../base/lib/time/zone.ts';
-import type { FormMessage, Warning } from '../../../base/ports/forms.ts';
+} from '#fold/alerting/reload/pairing.ts';
+import { isSameList } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import type { MovedShift as ListedShift } from '../../api/forms.ts';
 
 /** The most moved shifts, or moved steps, that get a separate warning. One further warning counts the rest. */

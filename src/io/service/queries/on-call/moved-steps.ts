@@ -1,17 +1,17 @@
 /** Warns of an edit of a policy after which its first step no longer pages a person whom that step paged before. */
 
-import type { EscalationPolicy } from '../../../../commands/on-call/escalations.ts';
-import { directoryOf, hasPerson } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import { OnCallNow } from '../../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
-import { targetsOf } from '../../../../projections/fold/alerting/on-call/step-targets.ts';
-import { newName, pairingOf } from '../../../../projections/fold/alerting/reload/pairing.ts';
-import { configOf } from '../../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { isSameList } from '../../../../projections/fold/state/store/collections.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { worded } from '../../../base/lib/text/form-messages.ts';
-import { localTimeIn } from '../../../base/lib/time/zone.ts';
-import type { Warning } from '../../../base/ports/forms.ts';
+import { worded } from '#base/lib/text/form-messages.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import type { Warning } from '#base/ports/forms.ts';
+import type { EscalationPolicy } from '#commands/on-call/escalations.ts';
+import { directoryOf, hasPerson } from '#fold/alerting/on-call/directory.ts';
+import { OnCallNow } from '#fold/alerting/on-call/schedules/on-call-now.ts';
+import { targetsOf } from '#fold/alerting/on-call/step-targets.ts';
+import { newName, pairingOf } from '#fold/alerting/reload/pairing.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import { isSameList } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import { NAMED_MAX, peopleText } from './moved-shifts.ts';
 
 const firstNames = (policy: EscalationPolicy | undefined): readonly string[] =>

@@ -1,27 +1,17 @@
 /** Says whether a person can escalate some alerts now, and whom the next step would notify. */
 
-import { Suppressions } from '../../../../projections/decisions/suppressors/suppressions.ts';
-import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import { dipEndOf, isInDip } from '../../../../projections/fold/alerting/on-call/dips.ts';
-import {
-  escalatingRoutesOf,
-  policyOf,
-} from '../../../../projections/fold/alerting/on-call/directory.ts';
-import {
-  continuedEscalation,
-  StepRequests,
-} from '../../../../projections/fold/alerting/on-call/requested-steps.ts';
-import { OnCallNow } from '../../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
-import {
-  hasAnybody,
-  notifiedBy,
-  stepAfter,
-} from '../../../../projections/fold/alerting/on-call/step-targets.ts';
-import { ruleRefusal } from '../../../../projections/fold/state/fold-rules.ts';
-import { configOf } from '../../../../projections/fold/state/match/routing.ts';
-import type { Alert } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
+import { Suppressions } from '#decisions/suppressors/suppressions.ts';
+import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
+import { dipEndOf, isInDip } from '#fold/alerting/on-call/dips.ts';
+import { escalatingRoutesOf, policyOf } from '#fold/alerting/on-call/directory.ts';
+import { continuedEscalation, StepRequests } from '#fold/alerting/on-call/requested-steps.ts';
+import { OnCallNow } from '#fold/alerting/on-call/schedules/on-call-now.ts';
+import { hasAnybody, notifiedBy, stepAfter } from '#fold/alerting/on-call/step-targets.ts';
+import { ruleRefusal } from '#state/fold-rules.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { Alert } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 import { ackInForce, firingAmong } from './acks.ts';
 
 /** The step that an `escalate` command would take in one group. */

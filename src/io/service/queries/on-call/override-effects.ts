@@ -1,19 +1,19 @@
 /** Finds what a new override does besides putting its people on call, and words the warnings about that. */
 
-import { namesText } from '../../../../projections/fold/alerting/on-call/schedules/names-text.ts';
-import type { StoredOverrides } from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
+import { detailOf, warningFields, worded } from '#base/lib/text/form-messages.ts';
+import { DAY_MS } from '#base/lib/time/durations.ts';
+import type { Warning } from '#base/ports/forms.ts';
+import { namesText } from '#fold/alerting/on-call/schedules/names-text.ts';
+import type { StoredOverrides } from '#fold/alerting/on-call/schedules/overrides.ts';
 import {
   listShifts,
   partsOf,
   RANGE_DAYS_MAX,
   SEARCHED_PARTS_MAX,
   type Roster,
-} from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { detailOf, warningFields, worded } from '../../../base/lib/text/form-messages.ts';
-import { DAY_MS } from '../../../base/lib/time/durations.ts';
-import type { Warning } from '../../../base/ports/forms.ts';
+} from '#fold/alerting/on-call/schedules/shifts.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import type { AddedOverride } from '../../api/schedules.ts';
 import { absencesDuring, awayText, comingAbsences } from './absences.ts';
 import { unusedScheduleWarnings } from './lost-policies.ts';

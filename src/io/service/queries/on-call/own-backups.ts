@@ -3,20 +3,17 @@
  * steps of one policy page that person.
  */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import { directoryOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import { namesText } from '../../../../projections/fold/alerting/on-call/schedules/names-text.ts';
-import {
-  listShifts,
-  RANGE_DAYS_MAX,
-} from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
-import { newName, pairingOf } from '../../../../projections/fold/alerting/reload/pairing.ts';
-import { isSameData } from '../../../../projections/fold/state/store/collections.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { worded } from '../../../base/lib/text/form-messages.ts';
-import { DAY_MS } from '../../../base/lib/time/durations.ts';
-import { timeTextIn } from '../../../base/lib/time/time-text.ts';
-import type { Warning } from '../../../base/ports/forms.ts';
+import { worded } from '#base/lib/text/form-messages.ts';
+import { DAY_MS } from '#base/lib/time/durations.ts';
+import { timeTextIn } from '#base/lib/time/time-text.ts';
+import type { Warning } from '#base/ports/forms.ts';
+import type { Config } from '#commands/config/config.ts';
+import { directoryOf } from '#fold/alerting/on-call/directory.ts';
+import { namesText } from '#fold/alerting/on-call/schedules/names-text.ts';
+import { listShifts, RANGE_DAYS_MAX } from '#fold/alerting/on-call/schedules/shifts.ts';
+import { newName, pairingOf } from '#fold/alerting/reload/pairing.ts';
+import { isSameData } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import type { BackupOffer } from '../../api/schedules.ts';
 import type { Period } from './replacement.ts';
 import { rostersIn, type RosterOf } from './resulting-shifts.ts';

@@ -1,14 +1,11 @@
 /** Says whom a new page by hand notifies at once, and whom next if nobody acknowledges it. */
 
-import type { OnCallNow } from '../../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
-import {
-  reachableIn,
-  skipsWait,
-} from '../../../../projections/fold/alerting/on-call/step-targets.ts';
-import { configOf } from '../../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { listText } from '../../../base/lib/text/message-words.ts';
-import { durationText, SECOND_MS } from '../../../base/lib/time/durations.ts';
+import { listText } from '#base/lib/text/message-words.ts';
+import { durationText, SECOND_MS } from '#base/lib/time/durations.ts';
+import type { OnCallNow } from '#fold/alerting/on-call/schedules/on-call-now.ts';
+import { reachableIn, skipsWait } from '#fold/alerting/on-call/step-targets.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
 import type { PageCourse } from '../../api/pages.ts';
 import { pagingPolicyOf } from './paging-policy.ts';
 

@@ -1,21 +1,18 @@
 /** Queries of pages by hand. */
 
-import { labelValue } from '../../../../commands/labels.ts';
-import type { StateAtTime } from '../../../../projections/decisions/suppressors/suppressor.ts';
-import { teamOf, teamsOfPerson } from '../../../../projections/fold/admin/definitions/teams.ts';
-import { directoryOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import { OnCallNow } from '../../../../projections/fold/alerting/on-call/schedules/on-call-now.ts';
-import { hasAnybody } from '../../../../projections/fold/alerting/on-call/step-targets.ts';
-import { refusalIfNoChannel } from '../../../../projections/fold/alerting/on-call/without-channels.ts';
-import { configOf, routingOf } from '../../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import {
-  sortInterruptibly,
-  type Interruptible,
-} from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
-import { isFiring, labelsObject } from '../../../../projections/views/views.ts';
+import { labelValue } from '#commands/labels.ts';
+import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
+import { teamOf, teamsOfPerson } from '#fold/admin/definitions/teams.ts';
+import { directoryOf } from '#fold/alerting/on-call/directory.ts';
+import { OnCallNow } from '#fold/alerting/on-call/schedules/on-call-now.ts';
+import { hasAnybody } from '#fold/alerting/on-call/step-targets.ts';
+import { refusalIfNoChannel } from '#fold/alerting/on-call/without-channels.ts';
+import { configOf, routingOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
+import { isFiring, labelsObject } from '#views/views.ts';
 import type { PageAnswer, PageList } from '../../api/pages.ts';
 import { nextSteps } from './next-steps.ts';
 import { pageCourse } from './page-course.ts';

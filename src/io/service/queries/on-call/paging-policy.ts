@@ -1,14 +1,10 @@
 /** Tells whom a policy pages apart from the chats that only listen to it. */
 
-import { isChatChannel } from '../../../../commands/config/channel-traits.ts';
-import type { Config } from '../../../../commands/config/config.ts';
-import type { EscalationPolicy } from '../../../../commands/on-call/escalations.ts';
-import {
-  directoryOf,
-  isPersonIn,
-  policyOf,
-} from '../../../../projections/fold/alerting/on-call/directory.ts';
-import { integrationsOf, routingOf } from '../../../../projections/fold/state/match/routing.ts';
+import { isChatChannel } from '#commands/config/channel-traits.ts';
+import type { Config } from '#commands/config/config.ts';
+import type { EscalationPolicy } from '#commands/on-call/escalations.ts';
+import { directoryOf, isPersonIn, policyOf } from '#fold/alerting/on-call/directory.ts';
+import { integrationsOf, routingOf } from '#state/match/routing.ts';
 
 /**
  * Like `policyOf`, but leaves out the chats that step 1 names beside people or schedules. Views use it to say who is paged,

@@ -3,17 +3,13 @@
  * policy, their urgency has fallen, or the person who has acknowledged them has left the configuration.
  */
 
-import {
-  canEscalate,
-  hasPerson,
-  policyOfGroup,
-} from '../../../../projections/fold/alerting/on-call/directory.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { worded, type InForm } from '../../../base/lib/text/form-messages.ts';
-import type { Warning } from '../../../base/ports/forms.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { worded, type InForm } from '#base/lib/text/form-messages.ts';
+import type { Warning } from '#base/ports/forms.ts';
+import { canEscalate, hasPerson, policyOfGroup } from '#fold/alerting/on-call/directory.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
 import { alertsText } from '../wording/names.ts';
 
 /** The fingerprints of alerts, by the name of a policy or a person. */

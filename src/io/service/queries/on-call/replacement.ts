@@ -5,9 +5,9 @@
  * and a new override must begin whenever those colleagues change.
  */
 
-import type { Shift } from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
-import { isSameList } from '../../../../projections/fold/state/store/collections.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import type { Shift } from '#fold/alerting/on-call/schedules/shifts.ts';
+import { isSameList } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 
 export type Period = Pick<Shift, 'people' | 'startsAt' | 'endsAt'>;
 

@@ -1,17 +1,17 @@
 /** Computes the calendars that a change would give, so that a client can show them before it saves. */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import { withRenamedOverridePeople } from '../../../../commands/on-call/overrides.ts';
-import { directoryOf } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import type { StoredOverrides } from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import type { Config } from '#commands/config/config.ts';
+import { withRenamedOverridePeople } from '#commands/on-call/overrides.ts';
+import { directoryOf } from '#fold/alerting/on-call/directory.ts';
+import type { StoredOverrides } from '#fold/alerting/on-call/schedules/overrides.ts';
 import {
   listShifts,
   rosterOf as rosterIn,
   type Roster,
-} from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import type { Override } from '../../../../projections/fold/state/tables/on-call/overrides.ts';
-import { localTimeIn } from '../../../base/lib/time/zone.ts';
+} from '#fold/alerting/on-call/schedules/shifts.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Override } from '#state/tables/on-call/overrides.ts';
 import type { ResultingCalendar } from '../../api/people/absences.ts';
 import { shiftJson } from './schedules.ts';
 

@@ -1,16 +1,11 @@
 /** Warns of an edit of a policy after which a catch-all no longer yields the alerts of that policy's subscriptions. */
 
-import { labelsText } from '../../../../commands/labels.ts';
-import { teamOf } from '../../../../projections/fold/admin/definitions/teams.ts';
-import { exampleAlert } from '../../../../projections/fold/state/match/example-alerts.ts';
-import {
-  configOf,
-  routesOf,
-  routingOf,
-  type RouteNode,
-} from '../../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
+import { labelsText } from '#commands/labels.ts';
+import { teamOf } from '#fold/admin/definitions/teams.ts';
+import { exampleAlert } from '#state/match/example-alerts.ts';
+import { configOf, routesOf, routingOf, type RouteNode } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import { NAMED_MAX } from './moved-shifts.ts';
 
 /** Returns one warning for each such catch-all, even if no alert fires now. */

@@ -1,11 +1,13 @@
 /** Presents schedules as the API and the command line show them. All times are wall-clock times, not log times. */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import { overridePeopleFields, peopleOfOverride } from '../../../../commands/on-call/overrides.ts';
-import { peopleInRotations } from '../../../../commands/on-call/schedules.ts';
-import { isPersonIn } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import { coveredOverridesOf } from '../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
-import { isOverrideInEffect } from '../../../../projections/fold/alerting/on-call/schedules/schedules.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { DAY_MS } from '#base/lib/time/durations.ts';
+import type { Config } from '#commands/config/config.ts';
+import { overridePeopleFields, peopleOfOverride } from '#commands/on-call/overrides.ts';
+import { peopleInRotations } from '#commands/on-call/schedules.ts';
+import { isPersonIn } from '#fold/alerting/on-call/directory.ts';
+import { coveredOverridesOf } from '#fold/alerting/on-call/schedules/overrides.ts';
+import { isOverrideInEffect } from '#fold/alerting/on-call/schedules/schedules.ts';
 import {
   listShifts,
   partsOf,
@@ -14,14 +16,12 @@ import {
   SHIFTS_MAX,
   type Roster,
   type Shift,
-} from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
-import { absentPerson } from '../../../../projections/fold/alerting/on-call/schedules/stand-ins.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { isSameList } from '../../../../projections/fold/state/store/collections.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import type { Override } from '../../../../projections/fold/state/tables/on-call/overrides.ts';
-import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
-import { DAY_MS } from '../../../base/lib/time/durations.ts';
+} from '#fold/alerting/on-call/schedules/shifts.ts';
+import { absentPerson } from '#fold/alerting/on-call/schedules/stand-ins.ts';
+import type { State } from '#state/state.ts';
+import { isSameList } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Override } from '#state/tables/on-call/overrides.ts';
 import type {
   ListedOverride,
   ListedShift,

@@ -3,15 +3,15 @@
  * their phone. Until then, a provider such as ntfy accepts their pages, and nobody hears them.
  */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import type { Model } from '../../../../commands/config/definitions.ts';
-import { peopleInRotations, type OnCallSchedule } from '../../../../commands/on-call/schedules.ts';
-import { itemNamed } from '../../../../projections/fold/state/config/lists.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { listText } from '../../../base/lib/text/message-words.ts';
+import { listText } from '#base/lib/text/message-words.ts';
+import type { Config } from '#commands/config/config.ts';
+import type { Model } from '#commands/config/definitions.ts';
+import { peopleInRotations, type OnCallSchedule } from '#commands/on-call/schedules.ts';
+import { itemNamed } from '#state/config/lists.ts';
+import type { State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 
 type Accounts = Pick<State, 'accounts'>;
 

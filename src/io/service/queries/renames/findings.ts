@@ -5,9 +5,9 @@
  * wildcard or a regular expression only causes a warning, because leaving its range may be the purpose of the rename.
  */
 
-import { counted } from '../../../base/lib/text/counted.ts';
-import { detailOf } from '../../../base/lib/text/form-messages.ts';
-import type { Warning } from '../../../base/ports/forms.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { detailOf } from '#base/lib/text/form-messages.ts';
+import type { Warning } from '#base/ports/forms.ts';
 
 /** The most warnings about references in one answer. Further warnings are only counted. */
 const WARNINGS_MAX = 8;

@@ -3,28 +3,28 @@
  * follows only if the API owns it, and no other known source has alerts that it matches by that name.
  */
 
-import type { Config, Route } from '../../../../commands/config/config.ts';
-import { definitionKey, type WrittenRoute } from '../../../../commands/config/definitions.ts';
-import { INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
-import { labelValue, type Labels } from '../../../../commands/labels.ts';
-import { matcherText, type Matcher } from '../../../../commands/matchers.ts';
-import { titleOf } from '../../../../projections/fold/admin/definitions/references.ts';
-import { silenceStatus } from '../../../../projections/fold/alerting/muting/silences.ts';
-import { gapLabels } from '../../../../projections/fold/alerting/on-call/schedules/gap-alert.ts';
-import { matches } from '../../../../projections/fold/state/match/matching.ts';
-import { configOf, ownerOf } from '../../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries } from '../../../../projections/fold/state/store/table.ts';
-import type { DefinitionRow } from '../../../../projections/fold/state/tables/definitions.ts';
+import { worded } from '#base/lib/text/form-messages.ts';
+import { quoteMeta } from '#base/lib/text/quote-meta.ts';
+import type { Config, Route } from '#commands/config/config.ts';
+import { definitionKey, type WrittenRoute } from '#commands/config/definitions.ts';
+import { INTAKE_LABEL } from '#commands/input/intakes.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
+import { matcherText, type Matcher } from '#commands/matchers.ts';
+import { titleOf } from '#fold/admin/definitions/references.ts';
+import { silenceStatus } from '#fold/alerting/muting/silences.ts';
+import { gapLabels } from '#fold/alerting/on-call/schedules/gap-alert.ts';
+import { matches } from '#state/match/matching.ts';
+import { configOf, ownerOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries } from '#state/store/table.ts';
+import type { DefinitionRow } from '#state/tables/definitions.ts';
 import {
   allChecks,
   capturesOf,
   levelsOf,
   type AnyCheck,
-} from '../../../../projections/views/conditions/check-of-alert.ts';
-import { worded } from '../../../base/lib/text/form-messages.ts';
-import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
+} from '#views/conditions/check-of-alert.ts';
 import type { Findings } from './findings.ts';
 
 /** A source of alerts. `valueOf` returns the value of a label in all its alerts, or undefined if the value varies. */

@@ -1,21 +1,18 @@
 /** Finds the patterns of checks that must follow the rename of a monitor or a heartbeat, whose name begins its series. */
 
-import type { Config, Monitor } from '../../../../commands/config/config.ts';
-import { definitionKey } from '../../../../commands/config/definitions.ts';
-import { titleOf } from '../../../../projections/fold/admin/definitions/references.ts';
-import {
-  namedPattern,
-  singlePattern,
-} from '../../../../projections/fold/sources/conditions/input-patterns.ts';
-import { globMatches, type Glob } from '../../../../projections/fold/state/match/glob.ts';
-import { configOf } from '../../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { rowsOf } from '../../../../projections/fold/state/store/paged-table.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import type { DefinitionRow } from '../../../../projections/fold/state/tables/definitions.ts';
-import { allChecks, isPlain } from '../../../../projections/views/conditions/check-of-alert.ts';
-import { worded } from '../../../base/lib/text/form-messages.ts';
+import { worded } from '#base/lib/text/form-messages.ts';
+import type { Config, Monitor } from '#commands/config/config.ts';
+import { definitionKey } from '#commands/config/definitions.ts';
+import { titleOf } from '#fold/admin/definitions/references.ts';
+import { namedPattern, singlePattern } from '#fold/sources/conditions/input-patterns.ts';
+import { globMatches, type Glob } from '#state/match/glob.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { rowsOf } from '#state/store/paged-table.ts';
+import { get } from '#state/store/table.ts';
+import type { DefinitionRow } from '#state/tables/definitions.ts';
+import { allChecks, isPlain } from '#views/conditions/check-of-alert.ts';
 import type { Findings } from './findings.ts';
 import type { LabelChange } from './matchers.ts';
 

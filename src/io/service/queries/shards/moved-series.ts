@@ -3,22 +3,17 @@
  * these alerts any more.
  */
 
-import {
-  marksOf,
-  senderOf,
-  HAND_OVER_MAX,
-  type MovedSeries,
-} from '../../../../commands/input/senders.ts';
-import { fingerprint } from '../../../../commands/labels.ts';
-import { isHeld } from '../../../../projections/fold/alerting/alerts/forward-holds.ts';
-import { settledMs } from '../../../../projections/fold/alerting/alerts/shard-moves.ts';
-import { owns } from '../../../../projections/fold/state/match/ownership.ts';
-import type { Alert, State } from '../../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
-import type { Announcement, MovedAnswer } from '../../../base/ports/announcement.ts';
-import type { View } from '../../../base/ports/node.ts';
+import type { Announcement, MovedAnswer } from '#base/ports/announcement.ts';
+import type { View } from '#base/ports/node.ts';
+import { marksOf, senderOf, HAND_OVER_MAX, type MovedSeries } from '#commands/input/senders.ts';
+import { fingerprint } from '#commands/labels.ts';
+import { isHeld } from '#fold/alerting/alerts/forward-holds.ts';
+import { settledMs } from '#fold/alerting/alerts/shard-moves.ts';
+import { owns } from '#state/match/ownership.ts';
+import type { Alert, State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
 
 /** The most characters of series names in one answer. The asking shard reads at most 1 MiB of an answer. */
 const NAMES_LENGTH_MAX = 150_000;

@@ -1,12 +1,12 @@
 /** Lists the senders that announce themselves to this cluster, and explains why an alert is held for a sender. */
 
-import { senderOf } from '../../../../commands/input/senders.ts';
-import { byCodePoint } from '../../../../commands/labels.ts';
-import { isHeld } from '../../../../projections/fold/alerting/alerts/forward-holds.ts';
-import { isMoving } from '../../../../projections/fold/alerting/alerts/shard-moves.ts';
-import type { Alert, State } from '../../../../projections/fold/state/state.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
-import { timeOrNull } from '../../../base/lib/time/time-text.ts';
+import { timeOrNull } from '#base/lib/time/time-text.ts';
+import { senderOf } from '#commands/input/senders.ts';
+import { byCodePoint } from '#commands/labels.ts';
+import { isHeld } from '#fold/alerting/alerts/forward-holds.ts';
+import { isMoving } from '#fold/alerting/alerts/shard-moves.ts';
+import type { Alert, State } from '#state/state.ts';
+import { entries, get } from '#state/store/table.ts';
 import type { SendersAnswer } from '../../api/senders.ts';
 
 export function senderRows({ senders }: State): SendersAnswer {

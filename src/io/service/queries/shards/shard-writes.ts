@@ -5,23 +5,15 @@
  * A write that could stop such a notification is never rejected. Each message says where the write belongs.
  */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import type { DefinitionKind } from '../../../../commands/config/definitions.ts';
-import type { Matcher } from '../../../../commands/matchers.ts';
-import {
-  forwardsOf,
-  onlyForwards,
-} from '../../../../projections/fold/alerting/notifications/forwards.ts';
-import { matches } from '../../../../projections/fold/state/match/matching.ts';
-import {
-  allRoutes,
-  routeOfGroup,
-  routingOf,
-  type RouteNode,
-} from '../../../../projections/fold/state/match/routing.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { entries, get } from '../../../../projections/fold/state/store/table.ts';
+import type { Config } from '#commands/config/config.ts';
+import type { DefinitionKind } from '#commands/config/definitions.ts';
+import type { Matcher } from '#commands/matchers.ts';
+import { forwardsOf, onlyForwards } from '#fold/alerting/notifications/forwards.ts';
+import { matches } from '#state/match/matching.ts';
+import { allRoutes, routeOfGroup, routingOf, type RouteNode } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
 
 export interface ForwardingShard {
   readonly name: string;

@@ -1,14 +1,11 @@
 /** The status of a heartbeat. */
 
-import { deadlineOf, dueAtOf } from '../../../../projections/fold/sources/heartbeats/deadlines.ts';
-import { heartbeatsOf } from '../../../../projections/fold/sources/heartbeats/definitions.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import {
-  heartbeatState,
-  type DownReason,
-} from '../../../../projections/fold/state/tables/heartbeats.ts';
-import { nextCronTime } from '../../../base/lib/time/cron.ts';
+import { nextCronTime } from '#base/lib/time/cron.ts';
+import { deadlineOf, dueAtOf } from '#fold/sources/heartbeats/deadlines.ts';
+import { heartbeatsOf } from '#fold/sources/heartbeats/definitions.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
+import { heartbeatState, type DownReason } from '#state/tables/heartbeats.ts';
 import type { PingAnswer } from '../../api/definitions.ts';
 
 /** Times are RFC 3339. */

@@ -1,11 +1,11 @@
 /** The status of an intake, and the intakes that need attention. */
 
-import { intakesOf } from '../../../../projections/fold/state/config/intakes.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Interruptible } from '../../../../projections/fold/state/store/interruptible.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { HOUR_MS } from '../../../base/lib/time/durations.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
+import { HOUR_MS } from '#base/lib/time/durations.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { intakesOf } from '#state/config/intakes.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 import type { IntakeStatus } from '../../api/definitions.ts';
 import { withWarning } from '../explain/intakes.ts';
 

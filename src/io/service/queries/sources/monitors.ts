@@ -1,13 +1,13 @@
 /** The status of a monitor, which is the same on every member. */
 
-import type { Monitor } from '../../../../commands/config/config.ts';
-import { lacksRules } from '../../../../projections/fold/sources/prometheus/definitions.ts';
-import { membersOf } from '../../../../projections/fold/state/config/placement.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import type { PollFailure } from '../../../../projections/fold/state/tables/polls.ts';
-import type { MonitorReport } from '../../../base/ports/status.ts';
+import type { MonitorReport } from '#base/ports/status.ts';
+import type { Monitor } from '#commands/config/config.ts';
+import { lacksRules } from '#fold/sources/prometheus/definitions.ts';
+import { membersOf } from '#state/config/placement.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
+import type { PollFailure } from '#state/tables/polls.ts';
 
 interface MonitorStatus {
   /** The names of the members that poll the monitor. */

@@ -5,11 +5,11 @@
  * twice.
  */
 
-import { fingerprint, labelPairs, labelsFrom, type Labels } from '../../../../commands/labels.ts';
-import { quotedLabelText } from '../../../../commands/matchers.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import { entries } from '../../../../projections/fold/state/store/table.ts';
-import type { RuleAlert } from '../../../../projections/fold/state/tables/prometheus.ts';
+import { fingerprint, labelPairs, labelsFrom, type Labels } from '#commands/labels.ts';
+import { quotedLabelText } from '#commands/matchers.ts';
+import type { State } from '#state/state.ts';
+import { entries } from '#state/store/table.ts';
+import type { RuleAlert } from '#state/tables/prometheus.ts';
 
 /**
  * Yields the answer in pieces, and `undefined` where other work may run. `offsetMs` is how far the wall clock is ahead

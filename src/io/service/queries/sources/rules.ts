@@ -5,19 +5,19 @@
  * a time.
  */
 
-import type { AlertingRule, RuleGroup } from '../../../../commands/config/rule-groups.ts';
-import { isRuleStale } from '../../../../projections/decisions/stale-rule-alerts.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { RuleRow } from '../../../../projections/fold/state/tables/prometheus.ts';
+import { timeOrNull, timeText } from '#base/lib/time/time-text.ts';
+import type { AlertingRule, RuleGroup } from '#commands/config/rule-groups.ts';
+import { isRuleStale } from '#decisions/stale-rule-alerts.ts';
+import type { State } from '#state/state.ts';
+import type { RuleRow } from '#state/tables/prometheus.ts';
 import {
   activeSets,
   awaitsEvaluation,
   groupStatus,
   ruleStatus,
   type ActiveSet,
-} from '../../../../projections/views/prometheus/views.ts';
-import { labelsObject } from '../../../../projections/views/views.ts';
-import { timeOrNull, timeText } from '../../../base/lib/time/time-text.ts';
+} from '#views/prometheus/views.ts';
+import { labelsObject } from '#views/views.ts';
 import type { RuleAlertAnswer, RuleAnswer, RuleGroupAnswer } from '../../api/rules.ts';
 
 /** Filters for the rules. An empty set selects all. */

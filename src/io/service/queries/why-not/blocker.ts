@@ -5,22 +5,18 @@
  * For each new kind of blocker, the compiler requires a row in {@link STAGES} and a text.
  */
 
-import { subscriptionOfReceiver } from '../../../../commands/config/subscriptions.ts';
-import { matcherText } from '../../../../commands/matchers.ts';
-import { causeFrom } from '../../../../commands/notifications/causes.ts';
-import type { Reason } from '../../../../commands/notifications/decisions.ts';
-import { UNDELIVERED_DETAIL } from '../../../../commands/notifications/delivery.ts';
-import { isWaitingForBundle } from '../../../../projections/fold/alerting/bundles/bundles.ts';
-import { REASSIGNED_RECEIVER } from '../../../../projections/fold/state/match/page-routes.ts';
-import type {
-  AlertingState,
-  LastNotified,
-  Notification,
-} from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import type { AlertLimit } from '../../../../projections/fold/state/transitions.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { subscriptionOfReceiver } from '#commands/config/subscriptions.ts';
+import { matcherText } from '#commands/matchers.ts';
+import { causeFrom } from '#commands/notifications/causes.ts';
+import type { Reason } from '#commands/notifications/decisions.ts';
+import { UNDELIVERED_DETAIL } from '#commands/notifications/delivery.ts';
+import { isWaitingForBundle } from '#fold/alerting/bundles/bundles.ts';
+import { REASSIGNED_RECEIVER } from '#state/match/page-routes.ts';
+import type { AlertingState, LastNotified, Notification } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
+import type { AlertLimit } from '#state/transitions.ts';
 import type { WaitsFor } from '../../api/stories.ts';
 import { causeName, mutedPhrase, readableReason } from '../wording/names.ts';
 import { waitingText } from '../wording/waiting.ts';

@@ -4,33 +4,17 @@
  * The functions are pure, and need only a few look-ups for each alert, however large the state is.
  */
 
-import { integrationKey } from '../../../../commands/config/config.ts';
-import {
-  fingerprint,
-  labelPairs,
-  labelValue,
-  sameLabels,
-  type Labels,
-} from '../../../../commands/labels.ts';
-import { limitReached } from '../../../../projections/fold/alerting/alerts/deferrals.ts';
-import { isUnconfirmedAlert } from '../../../../projections/fold/alerting/notifications/followed.ts';
-import { isQuiet } from '../../../../projections/fold/alerting/on-call/urgency.ts';
-import {
-  configOf,
-  integrationsOf,
-  routeOfGroup,
-  routingOf,
-} from '../../../../projections/fold/state/match/routing.ts';
-import type {
-  Alert,
-  AlertingState,
-  Group,
-  NotifiedAlert,
-} from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { namesakesOf } from '../../../../projections/views/conditions/check-of-alert.ts';
-import { waitingAlertOf } from '../../../../projections/views/sources/registry.ts';
-import type { StateView } from '../../../../projections/views/sources/source.ts';
+import { integrationKey } from '#commands/config/config.ts';
+import { fingerprint, labelPairs, labelValue, sameLabels, type Labels } from '#commands/labels.ts';
+import { limitReached } from '#fold/alerting/alerts/deferrals.ts';
+import { isUnconfirmedAlert } from '#fold/alerting/notifications/followed.ts';
+import { isQuiet } from '#fold/alerting/on-call/urgency.ts';
+import { configOf, integrationsOf, routeOfGroup, routingOf } from '#state/match/routing.ts';
+import type { Alert, AlertingState, Group, NotifiedAlert } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
+import { namesakesOf } from '#views/conditions/check-of-alert.ts';
+import { waitingAlertOf } from '#views/sources/registry.ts';
+import type { StateView } from '#views/sources/source.ts';
 import { alertsText, receiverOf } from '../wording/names.ts';
 import {
   BLOCKING_REASONS,

@@ -1,9 +1,9 @@
 /** Tells the two reasons apart for which successors replace an alert: an edit, or a rise of the severity at an intake. */
 
-import { INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
-import { labelValue } from '../../../../commands/labels.ts';
-import type { Alert, AlertingState } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
+import { INTAKE_LABEL } from '#commands/input/intakes.ts';
+import { labelValue } from '#commands/labels.ts';
+import type { Alert, AlertingState } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 
 export interface Replacement {
   /** The fingerprints of the successors. Absent if the alert was not replaced. */

@@ -8,27 +8,22 @@ import {
   type Config,
   type Integration,
   type Route,
-} from '../../../../commands/config/config.ts';
-import type { Reach } from '../../../../commands/notifications/decisions.ts';
+} from '#commands/config/config.ts';
+import type { Reach } from '#commands/notifications/decisions.ts';
 import {
   directoryOf,
   isPersonIn,
   policyOf,
   receiverOfKey,
   recipientOf,
-} from '../../../../projections/fold/alerting/on-call/directory.ts';
-import { serves } from '../../../../projections/fold/alerting/on-call/urgency.ts';
-import { REASSIGNED_RECEIVER } from '../../../../projections/fold/state/match/page-routes.ts';
-import {
-  integrationsOf,
-  routesOfAlert,
-  routingOf,
-  type RouteNode,
-} from '../../../../projections/fold/state/match/routing.ts';
-import { yieldsOf } from '../../../../projections/fold/state/match/subscriptions.ts';
-import type { Alert } from '../../../../projections/fold/state/state.ts';
-import type { Reassignment } from '../../../../projections/fold/state/tables/alerts.ts';
-import type { Escalation } from '../../../../projections/fold/state/tables/groups.ts';
+} from '#fold/alerting/on-call/directory.ts';
+import { serves } from '#fold/alerting/on-call/urgency.ts';
+import { REASSIGNED_RECEIVER } from '#state/match/page-routes.ts';
+import { integrationsOf, routesOfAlert, routingOf, type RouteNode } from '#state/match/routing.ts';
+import { yieldsOf } from '#state/match/subscriptions.ts';
+import type { Alert } from '#state/state.ts';
+import type { Reassignment } from '#state/tables/alerts.ts';
+import type { Escalation } from '#state/tables/groups.ts';
 import type { Blocker } from './blocker.ts';
 
 /** How far the escalation of an alert has progressed. */

@@ -1,8 +1,8 @@
 /** Words the end of an alert that has not recovered, with the same three words as messages. */
 
-import type { Notification, AlertingState } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import { ENDING_WORDS, endingOf } from '../../../base/lib/text/endings.ts';
+import { ENDING_WORDS, endingOf } from '#base/lib/text/endings.ts';
+import type { Notification, AlertingState } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import type { NotificationAnswer } from '../../api/notifications.ts';
 import type { Unrecovered } from '../../api/stories.ts';
 

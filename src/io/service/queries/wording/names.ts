@@ -1,18 +1,18 @@
 /** Turns ids into names that people can read: alerts, silences, causes of muting, escalation steps and integrations. */
 
-import { integrationKey } from '../../../../commands/config/config.ts';
-import { labelPairs, labelsText, labelValue, type Labels } from '../../../../commands/labels.ts';
-import type { Verdict } from '../../../../commands/notifications/decisions.ts';
-import { PAGE_ALERT_NAME } from '../../../../commands/on-call/pages.ts';
-import { routingOf } from '../../../../projections/fold/state/match/routing.ts';
-import type { AlertingState } from '../../../../projections/fold/state/state.ts';
-import { get } from '../../../../projections/fold/state/store/table.ts';
-import type { OnCallContext } from '../../../../projections/fold/state/tables/notifications.ts';
-import { noticeText } from '../../../../projections/views/shift-notice-text.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { listText } from '../../../base/lib/text/message-words.ts';
-import { durationText } from '../../../base/lib/time/durations.ts';
-import { spanText } from '../../../base/lib/time/time-text.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { listText } from '#base/lib/text/message-words.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { spanText } from '#base/lib/time/time-text.ts';
+import { integrationKey } from '#commands/config/config.ts';
+import { labelPairs, labelsText, labelValue, type Labels } from '#commands/labels.ts';
+import type { Verdict } from '#commands/notifications/decisions.ts';
+import { PAGE_ALERT_NAME } from '#commands/on-call/pages.ts';
+import { routingOf } from '#state/match/routing.ts';
+import type { AlertingState } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
+import type { OnCallContext } from '#state/tables/notifications.ts';
+import { noticeText } from '#views/shift-notice-text.ts';
 
 /** Returns an alert as PromQL writes it, with the name in front: `HighCpu{series="servers.a.cpu"}`. */
 export function alertName(labels: Labels): string {

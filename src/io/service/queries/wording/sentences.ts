@@ -5,18 +5,18 @@
  * A sentence begins in lower case, and has no full stop.
  */
 
-import { actorText, channelSuffix, type Actor } from '../../../../commands/actor.ts';
-import { channelTraits } from '../../../../commands/config/channel-traits.ts';
-import { integrationKey, type Integration } from '../../../../commands/config/config.ts';
-import { DIP_MS_MAX } from '../../../../projections/fold/alerting/on-call/dips.ts';
-import { isPersonIn } from '../../../../projections/fold/alerting/on-call/directory.ts';
-import { isCall } from '../../../../projections/fold/alerting/on-call/urgency.ts';
-import { integrationsOf, routingOf } from '../../../../projections/fold/state/match/routing.ts';
-import type { AlertingState } from '../../../../projections/fold/state/state.ts';
-import type { AckEndCause } from '../../../../projections/fold/state/transitions.ts';
-import { authorText } from '../../../base/lib/text/author-text.ts';
-import { durationText } from '../../../base/lib/time/durations.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
+import { authorText } from '#base/lib/text/author-text.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { actorText, channelSuffix, type Actor } from '#commands/actor.ts';
+import { channelTraits } from '#commands/config/channel-traits.ts';
+import { integrationKey, type Integration } from '#commands/config/config.ts';
+import { DIP_MS_MAX } from '#fold/alerting/on-call/dips.ts';
+import { isPersonIn } from '#fold/alerting/on-call/directory.ts';
+import { isCall } from '#fold/alerting/on-call/urgency.ts';
+import { integrationsOf, routingOf } from '#state/match/routing.ts';
+import type { AlertingState } from '#state/state.ts';
+import type { AckEndCause } from '#state/transitions.ts';
 import { receiverOf } from './names.ts';
 
 /** The texts of one line of a timeline. */

@@ -1,6 +1,6 @@
 /** Describes a breach whose alert has not fired. */
 
-import type { AlertLimit } from '../../../../projections/fold/state/transitions.ts';
+import type { AlertLimit } from '#state/transitions.ts';
 import type { Story, WaitsFor } from '../../api/stories.ts';
 
 export function deferredText({ limit }: { readonly limit: AlertLimit }): string {

@@ -11,7 +11,7 @@
 
 import { readFile, rename, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { syncDirectory } from '../../../base/lib/durable-files.ts';
+import { syncDirectory } from '#base/lib/durable-files.ts';
 import type { KeyRange, KeyValues, KeyValueWrite } from '../key-value.ts';
 import { bytesIn, compactRange, reopen, type LevelFolder } from './open.ts';
 

@@ -8,7 +8,7 @@
 import { chmod, mkdir, readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { Level } from 'level';
-import { unlessMissing } from '../../../base/lib/missing-files.ts';
+import { unlessMissing } from '#base/lib/missing-files.ts';
 
 /**
  * The size of LevelDB's cache. A page is read once and then held by the state, so the default of 8 MiB would only waste

@@ -12,7 +12,7 @@
 
 import { open, readdir, readFile, type FileHandle } from 'node:fs/promises';
 import path from 'node:path';
-import { unlessMissing } from '../../../base/lib/missing-files.ts';
+import { unlessMissing } from '#base/lib/missing-files.ts';
 import { Cursor, keyText, LevelDamage, MalformedBytes } from './bytes.ts';
 import { logRecords } from './log-records.ts';
 import { BlockCache, Table, type Entry, type KeyRange } from './table.ts';

@@ -12,7 +12,7 @@
 import { existsSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { syncDirectory } from '../../../base/lib/durable-files.ts';
+import { syncDirectory } from '#base/lib/durable-files.ts';
 import type { KeyValueWrite } from '../key-value.ts';
 import { LevelKeyValues, readNoteIn } from './key-values.ts';
 import { holdsNothing, openLevel } from './open.ts';

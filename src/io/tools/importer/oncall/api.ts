@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { groupBy } from '../../../../projections/fold/state/store/collections.ts';
+import { groupBy } from '#state/store/collections.ts';
 import type { Member } from '../account.ts';
 import { audited } from '../fields.ts';
 import { listReaders } from '../pagination.ts';

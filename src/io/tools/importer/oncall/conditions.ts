@@ -3,8 +3,8 @@
  * request, or a regular expression that OnCall searches for in the JSON of the whole body.
  */
 
-import { compileRegexp, regexpFault } from '../../../../projections/fold/state/match/regexps.ts';
-import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
+import { quoteMeta } from '#base/lib/text/quote-meta.ts';
+import { compileRegexp, regexpFault } from '#state/match/regexps.ts';
 import type { Condition } from '../account.ts';
 import { search, templateCondition } from '../body-conditions.ts';
 

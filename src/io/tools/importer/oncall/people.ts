@@ -5,8 +5,8 @@
  * are not Tocsin's two urgencies. A person gets the rules of each set that some step uses for that person.
  */
 
-import { uniqueBy } from '../../../../projections/fold/state/store/collections.ts';
-import { SECOND_MS } from '../../../base/lib/time/durations.ts';
+import { SECOND_MS } from '#base/lib/time/durations.ts';
+import { uniqueBy } from '#state/store/collections.ts';
 import type { Member, Method, NotificationRule, Person, Shift } from '../account.ts';
 import { noteFields } from '../fields.ts';
 import { notesAbout, type Note } from '../notes.ts';

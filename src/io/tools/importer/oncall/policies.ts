@@ -1,7 +1,7 @@
 /** Reads OnCall's escalation chains as policies. In a chain, a wait is a step of its own. */
 
-import { STEPS_MAX } from '../../../../commands/on-call/escalations.ts';
-import { SECOND_MS } from '../../../base/lib/time/durations.ts';
+import { SECOND_MS } from '#base/lib/time/durations.ts';
+import { STEPS_MAX } from '#commands/on-call/escalations.ts';
 import { membersOf, type Policy, type Schedule, type Step, type Target } from '../account.ts';
 import { noteFields } from '../fields.ts';
 import { notesAbout, type Note, type NoteLevel } from '../notes.ts';

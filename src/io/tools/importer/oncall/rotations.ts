@@ -3,10 +3,10 @@
  * groups of users take its occurrences in turn. A local time is in epoch milliseconds, as if its zone were UTC.
  */
 
-import { TURNS_MAX } from '../../../../commands/on-call/schedules.ts';
-import { firstInstantAtLocalTime } from '../../../../projections/fold/alerting/on-call/schedules/schedules.ts';
-import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
-import { localTimeIn, offsetAt, zoneNamed } from '../../../base/lib/time/zone.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '#base/lib/time/durations.ts';
+import { localTimeIn, offsetAt, zoneNamed } from '#base/lib/time/zone.ts';
+import { TURNS_MAX } from '#commands/on-call/schedules.ts';
+import { firstInstantAtLocalTime } from '#fold/alerting/on-call/schedules/schedules.ts';
 import type { Period, Rotation, Schedule } from '../account.ts';
 import {
   FREQUENCIES_MS,

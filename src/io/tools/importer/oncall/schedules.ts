@@ -1,7 +1,7 @@
 /** Reads OnCall's schedules, with their shifts, overrides and swaps, and the shifts that OnCall has computed. */
 
-import { uniqueBy } from '../../../../projections/fold/state/store/collections.ts';
-import { DAY_MS, YEAR_MS } from '../../../base/lib/time/durations.ts';
+import { DAY_MS, YEAR_MS } from '#base/lib/time/durations.ts';
+import { uniqueBy } from '#state/store/collections.ts';
 import type { Member, Period, Schedule, Shift } from '../account.ts';
 import { dateText } from '../calendar.ts';
 import { noteFields } from '../fields.ts';

@@ -1,7 +1,7 @@
 /** Translates the criteria of Opsgenie's routing rules to conditions on the labels of an alert. */
 
-import { regexpFault } from '../../../../projections/fold/state/match/regexps.ts';
-import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
+import { quoteMeta } from '#base/lib/text/quote-meta.ts';
+import { regexpFault } from '#state/match/regexps.ts';
 import type { Condition } from '../account.ts';
 import { search, templateCondition } from '../body-conditions.ts';
 import type { Criterion } from './shapes.ts';

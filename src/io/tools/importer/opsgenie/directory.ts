@@ -1,7 +1,7 @@
 /** Looks up what a reference in Opsgenie's answers names, and collects the notes of the translation. */
 
-import { uniqueBy } from '../../../../projections/fold/state/store/collections.ts';
-import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '#base/lib/time/durations.ts';
+import { uniqueBy } from '#state/store/collections.ts';
 import type { Member } from '../account.ts';
 import { noteFields } from '../fields.ts';
 import { notesAbout, type AddNote, type Note, type Subject } from '../notes.ts';

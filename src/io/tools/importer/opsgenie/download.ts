@@ -1,7 +1,7 @@
 /** Sends all requests of an import from Opsgenie, and collects the answers. The other files only translate them. */
 
 import { z } from 'zod';
-import { DAY_MS } from '../../../base/lib/time/durations.ts';
+import { DAY_MS } from '#base/lib/time/durations.ts';
 import type { Period } from '../account.ts';
 import { instantText } from '../calendar.ts';
 import { listReaders, type ListPage } from '../pagination.ts';

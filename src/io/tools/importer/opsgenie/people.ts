@@ -1,7 +1,7 @@
 /** Translates Opsgenie's users, and their notification rules. */
 
-import { uniqueBy } from '../../../../projections/fold/state/store/collections.ts';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import { uniqueBy } from '#state/store/collections.ts';
 import type { Method, NotificationRule, Person } from '../account.ts';
 import { noteFields } from '../fields.ts';
 import type { AddNote } from '../notes.ts';

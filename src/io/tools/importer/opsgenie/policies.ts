@@ -3,8 +3,8 @@
  * to several responders at once. A route in Tocsin has one policy, so each such list of responders gets a policy too.
  */
 
-import { uniqueBy } from '../../../../projections/fold/state/store/collections.ts';
-import { MINUTE_MS } from '../../../base/lib/time/durations.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
+import { uniqueBy } from '#state/store/collections.ts';
 import type { Member, Policy, Target } from '../account.ts';
 import { noteFields } from '../fields.ts';
 import type { AddNote } from '../notes.ts';

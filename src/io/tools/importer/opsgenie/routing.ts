@@ -1,7 +1,7 @@
 /** Works out whom Opsgenie pages for which alerts, by following responders and the routing rules of teams. */
 
-import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
-import { zoneNamed } from '../../../base/lib/time/zone.ts';
+import { quoteMeta } from '#base/lib/text/quote-meta.ts';
+import { zoneNamed } from '#base/lib/time/zone.ts';
 import type { Condition, Hours } from '../account.ts';
 import { WEEK_MINUTES } from '../calendar.ts';
 import { noteFields } from '../fields.ts';

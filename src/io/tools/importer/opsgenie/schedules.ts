@@ -1,7 +1,7 @@
 /** Translates Opsgenie's schedules. All rotations of a schedule are on call together. */
 
-import { uniqueBy } from '../../../../projections/fold/state/store/collections.ts';
-import { DAY_MS, YEAR_MS } from '../../../base/lib/time/durations.ts';
+import { DAY_MS, YEAR_MS } from '#base/lib/time/durations.ts';
+import { uniqueBy } from '#state/store/collections.ts';
 import type { Hours, Member, Rotation, Schedule, Shift } from '../account.ts';
 import {
   dailyWindows,

@@ -1,6 +1,6 @@
 /** Translates what opens alerts at Opsgenie: integrations become intakes, and heartbeats stay heartbeats. */
 
-import { SEVERITIES } from '../../../connectors/intakes/opsgenie.ts';
+import { SEVERITIES } from '#connectors/intakes/opsgenie.ts';
 import { labelsFor, type Heartbeat, type Intake, type Period, type Route } from '../account.ts';
 import { noteFields } from '../fields.ts';
 import { millisecondsOf, type Directory } from './directory.ts';

@@ -1,7 +1,7 @@
 /** The parts of Opsgenie's answers that the importer reads. Opsgenie omits empty fields, or sends them as null. */
 
 import { z } from 'zod';
-import { SECOND_MS } from '../../../base/lib/time/durations.ts';
+import { SECOND_MS } from '#base/lib/time/durations.ts';
 import { audited } from '../fields.ts';
 
 const orElse = <T>(schema: z.ZodType<T>, fallback: T): z.ZodType<T> =>

@@ -1,8 +1,8 @@
 /** What all of PagerDuty's REST routes have in common: references, times, zones and pages. */
 
 import { z } from 'zod';
-import { uniqueBy } from '../../../../projections/fold/state/store/collections.ts';
-import { isZoneName } from '../../../base/lib/time/zone-database.ts';
+import { isZoneName } from '#base/lib/time/zone-database.ts';
+import { uniqueBy } from '#state/store/collections.ts';
 import type { Member } from '../account.ts';
 import { audited, type Audited } from '../fields.ts';
 import type { Note } from '../notes.ts';

@@ -1,9 +1,9 @@
 /** Turns the recurring events of PagerDuty's shift-based schedules (`/v3/schedules`) into rotations. */
 
 import { z } from 'zod';
-import { TURNS_MAX } from '../../../../commands/on-call/schedules.ts';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import { instantsOf, offsetAt } from '../../../base/lib/time/zone.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import { instantsOf, offsetAt } from '#base/lib/time/zone.ts';
+import { TURNS_MAX } from '#commands/on-call/schedules.ts';
 import type { Member, Rotation } from '../account.ts';
 import {
   FREQUENCIES_MS,

@@ -1,8 +1,8 @@
 /** Reads PagerDuty's users, with their contact methods and notification rules. */
 
 import { z } from 'zod';
-import { uniqueBy } from '../../../../projections/fold/state/store/collections.ts';
-import { MINUTE_MS } from '../../../base/lib/time/durations.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
+import { uniqueBy } from '#state/store/collections.ts';
 import type { Method, NotificationRule, Person, ShiftReminder } from '../account.ts';
 import { noteFields } from '../fields.ts';
 import { notesAbout } from '../notes.ts';

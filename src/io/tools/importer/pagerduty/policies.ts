@@ -1,7 +1,7 @@
 /** Reads PagerDuty's escalation policies. */
 
 import { z } from 'zod';
-import { MINUTE_MS, YEAR_MS } from '../../../base/lib/time/durations.ts';
+import { MINUTE_MS, YEAR_MS } from '#base/lib/time/durations.ts';
 import type { Member, Policy, Target } from '../account.ts';
 import { noteFields } from '../fields.ts';
 import { notesAbout } from '../notes.ts';

@@ -1,8 +1,8 @@
 /** Reads PagerDuty's two kinds of schedules, with the shifts that PagerDuty computes for them. */
 
 import { z } from 'zod';
-import { uniqueBy } from '../../../../projections/fold/state/store/collections.ts';
-import { DAY_MS, SECOND_MS, YEAR_MS } from '../../../base/lib/time/durations.ts';
+import { DAY_MS, SECOND_MS, YEAR_MS } from '#base/lib/time/durations.ts';
+import { uniqueBy } from '#state/store/collections.ts';
 import type { Member, Period, Rotation, Schedule, Shift } from '../account.ts';
 import { dailyWindows, dateText, DAY_MINUTES, instantText, WEEK_MS } from '../calendar.ts';
 import { noteFields, type Audited } from '../fields.ts';

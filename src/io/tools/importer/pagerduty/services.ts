@@ -1,7 +1,7 @@
 /** Reads PagerDuty's services. Each integration of a service becomes an intake. */
 
 import { z } from 'zod';
-import { durationText, SECOND_MS } from '../../../base/lib/time/durations.ts';
+import { durationText, SECOND_MS } from '#base/lib/time/durations.ts';
 import type { Condition, Hours, Intake, Route } from '../account.ts';
 import { DAY_MINUTES } from '../calendar.ts';
 import { noteFields } from '../fields.ts';

@@ -1,6 +1,6 @@
 /** Lays out the report as plain text. It is also written to a file, so its width does not depend on a terminal. */
 
-import { printable } from '../../../base/lib/text/characters.ts';
+import { printable } from '#base/lib/text/characters.ts';
 
 const WIDTH = 100;
 

@@ -1,9 +1,9 @@
 /** Writes the report of an import for a person: what is proved, what differs, and what is left to do. */
 
-import { groupBy, uniqueBy } from '../../../../projections/fold/state/store/collections.ts';
-import { countedWithCommas, withCommas } from '../../../base/lib/text/counted.ts';
-import { shellQuoted } from '../../../base/lib/text/text.ts';
-import { timeTextIn } from '../../../base/lib/time/time-text.ts';
+import { countedWithCommas, withCommas } from '#base/lib/text/counted.ts';
+import { shellQuoted } from '#base/lib/text/text.ts';
+import { timeTextIn } from '#base/lib/time/time-text.ts';
+import { groupBy, uniqueBy } from '#state/store/collections.ts';
 import type { Conversion, UrlChange, Verdict } from '../conversion.ts';
 import type { Note, NoteLevel, Subject, SubjectKind } from '../notes.ts';
 import type { Vendor } from '../vendor.ts';

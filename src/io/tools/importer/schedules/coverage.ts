@@ -1,10 +1,10 @@
 /** Says who is on call at each instant of a range, by the vendor's shifts or by a definition, and compares the two. */
 
-import { DEFINITION_TEXT_MAX } from '../../../../commands/config/definitions.ts';
-import { partsOf } from '../../../../projections/fold/alerting/on-call/schedules/shifts.ts';
-import { isSameList } from '../../../../projections/fold/state/store/collections.ts';
-import { localTimeIn } from '../../../base/lib/time/zone.ts';
-import { readConfig } from '../../../config/read.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import { DEFINITION_TEXT_MAX } from '#commands/config/definitions.ts';
+import { readConfig } from '#config/read.ts';
+import { partsOf } from '#fold/alerting/on-call/schedules/shifts.ts';
+import { isSameList } from '#state/store/collections.ts';
 import type { Period } from '../account.ts';
 import type { Difference } from '../conversion.ts';
 import { definitionOf, Intervals, wholeSeconds, type Draft } from './draft.ts';

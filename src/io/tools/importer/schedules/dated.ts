@@ -1,6 +1,6 @@
 /** Writes the shifts that a vendor has computed as rotations with dates, for a schedule that could not be translated. */
 
-import { DAY_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
+import { DAY_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
 import type { Period } from '../account.ts';
 import { dailyWindows, DAY_MINUTES, modulo } from '../calendar.ts';
 import { coverageOfDraft, cut, type Coverage } from './coverage.ts';

@@ -1,8 +1,8 @@
 /** A draft is a schedule in Tocsin's terms, before it gets the keys and the limits of the configuration file. */
 
-import { PEOPLE_PER_SHIFT_MAX } from '../../../../commands/on-call/schedules.ts';
-import { DAY_MS, durationText, SECOND_MS } from '../../../base/lib/time/durations.ts';
-import { offsetAt } from '../../../base/lib/time/zone.ts';
+import { DAY_MS, durationText, SECOND_MS } from '#base/lib/time/durations.ts';
+import { offsetAt } from '#base/lib/time/zone.ts';
+import { PEOPLE_PER_SHIFT_MAX } from '#commands/on-call/schedules.ts';
 import type { Hours } from '../account.ts';
 import { WEEK_MS } from '../calendar.ts';
 import type { Definition } from '../conversion.ts';

@@ -1,7 +1,7 @@
 /** What the report says about schedules that were not carried over exactly. */
 
-import { OVERRIDES_PER_SCHEDULE_MAX } from '../../../../commands/on-call/overrides.ts';
-import { withCommas } from '../../../base/lib/text/counted.ts';
+import { withCommas } from '#base/lib/text/counted.ts';
+import { OVERRIDES_PER_SCHEDULE_MAX } from '#commands/on-call/overrides.ts';
 import type { Note } from '../notes.ts';
 
 const DATED =

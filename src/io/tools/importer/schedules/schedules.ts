@@ -3,9 +3,9 @@
  * these shifts, the shifts themselves are written, as rotations with dates.
  */
 
-import { OVERRIDES_PER_SCHEDULE_MAX } from '../../../../commands/on-call/overrides.ts';
-import { DAY_MS } from '../../../base/lib/time/durations.ts';
-import { zoneNamed } from '../../../base/lib/time/zone.ts';
+import { DAY_MS } from '#base/lib/time/durations.ts';
+import { zoneNamed } from '#base/lib/time/zone.ts';
+import { OVERRIDES_PER_SCHEDULE_MAX } from '#commands/on-call/overrides.ts';
 import type { Period, Schedule } from '../account.ts';
 import { dateText } from '../calendar.ts';
 import type { Definition, Difference, Override, Verdict } from '../conversion.ts';

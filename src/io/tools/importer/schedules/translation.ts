@@ -1,7 +1,7 @@
 /** Translates the rotations of a vendor into a draft. */
 
-import { TURNS_MAX } from '../../../../commands/on-call/schedules.ts';
-import { MINUTE_MS } from '../../../base/lib/time/durations.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
+import { TURNS_MAX } from '#commands/on-call/schedules.ts';
 import type { Hours, Member, Rotation } from '../account.ts';
 import { greatestDivisor, minuteOfWeek, modulo, WEEK_MINUTES, WEEK_MS } from '../calendar.ts';
 import { localTimeOf, type Draft, type DraftRotation } from './draft.ts';

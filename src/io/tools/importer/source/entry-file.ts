@@ -5,12 +5,12 @@
 
 import path from 'node:path';
 import { isMap, isSeq, parseDocument, YAMLSeq, type Document } from 'yaml';
-import { LIMITS } from '../../../../commands/limits.ts';
-import { decodeText, textProblemLine } from '../../../base/lib/text/text.ts';
-import { fields, maybe, text } from '../../../base/schema/fields.ts';
-import type { Path } from '../../../base/schema/tree.ts';
-import { problemText } from '../../../config/problems.ts';
-import { Reader } from '../../../config/reader.ts';
+import { decodeText, textProblemLine } from '#base/lib/text/text.ts';
+import { fields, maybe, text } from '#base/schema/fields.ts';
+import type { Path } from '#base/schema/tree.ts';
+import { LIMITS } from '#commands/limits.ts';
+import { problemText } from '#config/problems.ts';
+import { Reader } from '#config/reader.ts';
 import { ImportFailure } from '../vendor.ts';
 import { readIfThere, writePrivateFile } from './files.ts';
 

@@ -6,7 +6,7 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { Keys } from '../../../config/sections/keys.ts';
+import { Keys } from '#config/sections/keys.ts';
 import type { Account } from '../account.ts';
 import type { Note } from '../notes.ts';
 import { EntryFile } from './entry-file.ts';

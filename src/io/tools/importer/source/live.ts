@@ -1,9 +1,9 @@
 /** Runs a reader against the vendor, and saves every response. It continues a recent fetch that was not finished. */
 
 import type { z } from 'zod';
-import { isHttpsOrLoopback } from '../../../base/lib/net/loopback.ts';
-import { HOUR_MS } from '../../../base/lib/time/durations.ts';
-import { spanText, timeText } from '../../../base/lib/time/time-text.ts';
+import { isHttpsOrLoopback } from '#base/lib/net/loopback.ts';
+import { HOUR_MS } from '#base/lib/time/durations.ts';
+import { spanText, timeText } from '#base/lib/time/time-text.ts';
 import { ImportFailure } from '../vendor.ts';
 import { makePrivateFolder, readJsonIfIntact, sha256, writeJsonFile } from './files.ts';
 import {

@@ -3,10 +3,10 @@
  * definitions. A user may edit a name there.
  */
 
-import { HEARTBEAT_NAME_MAX } from '../../../../commands/input/heartbeats.ts';
-import { INTAKE_NAME_MAX } from '../../../../commands/input/intakes.ts';
-import { printable } from '../../../base/lib/text/characters.ts';
-import type { Path } from '../../../base/schema/tree.ts';
+import { printable } from '#base/lib/text/characters.ts';
+import type { Path } from '#base/schema/tree.ts';
+import { HEARTBEAT_NAME_MAX } from '#commands/input/heartbeats.ts';
+import { INTAKE_NAME_MAX } from '#commands/input/intakes.ts';
 import type { Subject, SubjectKind } from '../notes.ts';
 import type { NameMap, SavedNames } from '../write/names.ts';
 import { EntryFile } from './entry-file.ts';

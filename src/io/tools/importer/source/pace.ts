@@ -1,6 +1,6 @@
 /** Decides when the next request may start: within the vendor's rate limit, and not while the vendor asks for a pause. */
 
-import { MINUTE_MS } from '../../../base/lib/time/durations.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
 
 /** The time in which an import waits. Tests replace it with a virtual time. */
 export interface Timer {

@@ -1,9 +1,9 @@
 /** One response of a vendor, as it is saved, and its validation against the schema of a reader. */
 
 import { z } from 'zod';
-import { bad, good, type Parsed } from '../../../base/lib/parsed.ts';
-import type { Path } from '../../../base/schema/tree.ts';
-import { pathText } from '../../../config/problems.ts';
+import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import type { Path } from '#base/schema/tree.ts';
+import { pathText } from '#config/problems.ts';
 
 export const responseSchema = z.object({
   /** The path below the address of the API, and the query. */

@@ -7,8 +7,8 @@
 
 import path from 'node:path';
 import { z } from 'zod';
-import { shellQuoted } from '../../../base/lib/text/text.ts';
-import { timeText } from '../../../base/lib/time/time-text.ts';
+import { shellQuoted } from '#base/lib/text/text.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
 import type { Conversion, Override } from '../conversion.ts';
 import { ImportFailure, type Vendor } from '../vendor.ts';
 import { readJsonFile, writeJsonFile } from './files.ts';

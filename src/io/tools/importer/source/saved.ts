@@ -1,7 +1,7 @@
 /** Runs a reader against saved responses. It opens no socket, reads no clock, and writes no file. */
 
 import type { z } from 'zod';
-import { shellQuoted } from '../../../base/lib/text/text.ts';
+import { shellQuoted } from '#base/lib/text/text.ts';
 import type { Account } from '../account.ts';
 import { distinctNotes } from '../notes.ts';
 import { ImportFailure, type Vendor } from '../vendor.ts';

@@ -4,8 +4,8 @@
  */
 
 import type { z } from 'zod';
-import { withCommas } from '../../../base/lib/text/counted.ts';
-import { MINUTE_MS, YEAR_MS } from '../../../base/lib/time/durations.ts';
+import { withCommas } from '#base/lib/text/counted.ts';
+import { MINUTE_MS, YEAR_MS } from '#base/lib/time/durations.ts';
 import { ImportFailure, type Query, type Source, type Vendor } from '../vendor.ts';
 import { Gaps } from './gaps.ts';
 

@@ -1,6 +1,6 @@
 /** Keeps the vendor's token out of saved responses and messages, even if the vendor sends the token back. */
 
-import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
+import { quoteMeta } from '#base/lib/text/quote-meta.ts';
 
 const MASK = '<token>';
 /** A shorter token is masked only as a whole word, because it could be part of a name by chance. Real tokens are longer. */

@@ -6,20 +6,20 @@
  */
 
 import { bulkhead } from 'cockatiel';
-import { CONNECT_MS_MAX, type Route } from '../../../base/http-client/connection.ts';
-import { HttpClientError } from '../../../base/http-client/errors.ts';
-import { exchange, type ExchangeResult } from '../../../base/http-client/exchange.ts';
-import { KeptConnections } from '../../../base/http-client/kept-connections.ts';
-import type { HttpResponse } from '../../../base/http-client/response-reader.ts';
-import { retryAfterMs } from '../../../base/http-client/retry-after.ts';
-import type { ReusableConnection } from '../../../base/http-client/reusable-connection.ts';
-import { proxyOf } from '../../../base/http-client/settings.ts';
-import { proxyFor } from '../../../base/lib/net/proxy.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { fits, inUnits, truncate } from '../../../base/lib/text/truncate.ts';
-import { MINUTE_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
-import { spanText } from '../../../base/lib/time/time-text.ts';
-import type { Clock } from '../../../base/ports/system.ts';
+import { CONNECT_MS_MAX, type Route } from '#base/http-client/connection.ts';
+import { HttpClientError } from '#base/http-client/errors.ts';
+import { exchange, type ExchangeResult } from '#base/http-client/exchange.ts';
+import { KeptConnections } from '#base/http-client/kept-connections.ts';
+import type { HttpResponse } from '#base/http-client/response-reader.ts';
+import { retryAfterMs } from '#base/http-client/retry-after.ts';
+import type { ReusableConnection } from '#base/http-client/reusable-connection.ts';
+import { proxyOf } from '#base/http-client/settings.ts';
+import { proxyFor } from '#base/lib/net/proxy.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { fits, inUnits, truncate } from '#base/lib/text/truncate.ts';
+import { MINUTE_MS, SECOND_MS } from '#base/lib/time/durations.ts';
+import { spanText } from '#base/lib/time/time-text.ts';
+import type { Clock } from '#base/ports/system.ts';
 import { ImportFailure, type Vendor } from '../vendor.ts';
 import { Pace, type Timer } from './pace.ts';
 import { isSuccess, type VendorResponse } from './response.ts';

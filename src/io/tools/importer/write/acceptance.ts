@@ -3,14 +3,14 @@
  * limits of the configuration.
  */
 
-import type { DefinitionKind } from '../../../../commands/config/definitions.ts';
-import { SECOND_MS, YEAR_MS } from '../../../base/lib/time/durations.ts';
+import { SECOND_MS, YEAR_MS } from '#base/lib/time/durations.ts';
+import type { DefinitionKind } from '#commands/config/definitions.ts';
 import {
   readDefinition,
   type DefinitionContext,
   type DefinitionProblem,
-} from '../../../config/definitions/read.ts';
-import { readConfig } from '../../../config/read.ts';
+} from '#config/definitions/read.ts';
+import { readConfig } from '#config/read.ts';
 import type { Definition } from '../conversion.ts';
 
 type Surroundings = Pick<DefinitionContext, 'coming' | 'global'>;

@@ -3,12 +3,12 @@
  * so a node may refuse one of them. Such a part is left out with a note, and the rest is written.
  */
 
-import { OWN_ROUTES_MAX } from '../../../../commands/config/definitions.ts';
-import { writtenMatcher } from '../../../../commands/matchers.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import type { JsonObject } from '../../../base/lib/text/json-values.ts';
-import { inUnits, fits, truncate } from '../../../base/lib/text/truncate.ts';
-import { durationText } from '../../../base/lib/time/durations.ts';
+import type { JsonObject } from '#base/lib/text/json-values.ts';
+import { inUnits, fits, truncate } from '#base/lib/text/truncate.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { OWN_ROUTES_MAX } from '#commands/config/definitions.ts';
+import { writtenMatcher } from '#commands/matchers.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 import type { Condition, Heartbeat, Intake, Route } from '../account.ts';
 import type { Definition } from '../conversion.ts';
 import { notesAbout, subjectOf, type AddNote, type Note } from '../notes.ts';

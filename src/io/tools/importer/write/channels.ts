@@ -6,12 +6,12 @@
  * quote, backslash or space.
  */
 
-import { phoneNumber } from '../../../../projections/fold/alerting/reload/phone-number.ts';
-import { isObject, type JsonObject } from '../../../base/lib/text/json-values.ts';
-import { GLOBAL_DEFAULTS } from '../../../base/schema/global.ts';
-import { Scalar } from '../../../base/schema/tree.ts';
-import type { DefinitionProblem } from '../../../config/definitions/read.ts';
-import { IDENTITY_FIELDS } from '../../../config/sections/identities.ts';
+import { isObject, type JsonObject } from '#base/lib/text/json-values.ts';
+import { GLOBAL_DEFAULTS } from '#base/schema/global.ts';
+import { Scalar } from '#base/schema/tree.ts';
+import type { DefinitionProblem } from '#config/definitions/read.ts';
+import { IDENTITY_FIELDS } from '#config/sections/identities.ts';
+import { phoneNumber } from '#fold/alerting/reload/phone-number.ts';
 import { problemsOf } from './acceptance.ts';
 
 export const PLACEHOLDERS = ['email', 'phone', 'name', 'slack_id', 'secret'] as const;

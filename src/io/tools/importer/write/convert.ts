@@ -5,11 +5,11 @@
  * vendor lists its items.
  */
 
-import { DEFINITIONS_MAX, TEAMS_MAX } from '../../../../commands/config/definitions.ts';
-import { ESCALATIONS_MAX } from '../../../../commands/on-call/escalations.ts';
-import { SCHEDULES_MAX } from '../../../../commands/on-call/schedules.ts';
-import { uniqueBy } from '../../../../projections/fold/state/store/collections.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
+import { DEFINITIONS_MAX, TEAMS_MAX } from '#commands/config/definitions.ts';
+import { ESCALATIONS_MAX } from '#commands/on-call/escalations.ts';
+import { SCHEDULES_MAX } from '#commands/on-call/schedules.ts';
+import { uniqueBy } from '#state/store/collections.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 import type { Account, Target } from '../account.ts';
 import type { Conversion, Definition } from '../conversion.ts';
 import { distinctNotes, type Note, type SubjectKind } from '../notes.ts';

@@ -3,9 +3,9 @@
  * `tocsin definition apply` as in the configuration file.
  */
 
-import { isObject } from '../../../base/lib/text/json-values.ts';
-import { fits, inUnits, truncate } from '../../../base/lib/text/truncate.ts';
-import { KEY_LENGTH_MAX, scalarOf } from '../../../config/definitions/yaml-text.ts';
+import { isObject } from '#base/lib/text/json-values.ts';
+import { fits, inUnits, truncate } from '#base/lib/text/truncate.ts';
+import { KEY_LENGTH_MAX, scalarOf } from '#config/definitions/yaml-text.ts';
 import type { Conversion, Definition } from '../conversion.ts';
 
 /** A list or a map is written in one line if that line has at most this many characters. */

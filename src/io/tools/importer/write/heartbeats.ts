@@ -4,11 +4,11 @@
  * it must follow the name of the intake.
  */
 
-import { HEARTBEAT_NAME_MAX } from '../../../../commands/input/heartbeats.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import { fits, inUnits, truncate } from '../../../base/lib/text/truncate.ts';
-import { durationText, SECOND_MS, YEAR_MS } from '../../../base/lib/time/durations.ts';
-import { heartbeatNameOf } from '../../../connectors/intakes/opsgenie.ts';
+import { fits, inUnits, truncate } from '#base/lib/text/truncate.ts';
+import { durationText, SECOND_MS, YEAR_MS } from '#base/lib/time/durations.ts';
+import { HEARTBEAT_NAME_MAX } from '#commands/input/heartbeats.ts';
+import { heartbeatNameOf } from '#connectors/intakes/opsgenie.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 import type { Heartbeat } from '../account.ts';
 import type { Definition, UrlChange } from '../conversion.ts';
 import { notesAbout, subjectOf } from '../notes.ts';

@@ -1,8 +1,8 @@
 /** Writes the intakes of an account. An intake keeps the vendor's key where it can, so its tool needs only a new URL. */
 
-import { bad, type Parsed } from '../../../base/lib/parsed.ts';
-import { durationText } from '../../../base/lib/time/durations.ts';
-import { Keys } from '../../../config/sections/keys.ts';
+import { bad, type Parsed } from '#base/lib/parsed.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { Keys } from '#config/sections/keys.ts';
 import type { Intake } from '../account.ts';
 import { instantText } from '../calendar.ts';
 import type { Definition, UrlChange } from '../conversion.ts';

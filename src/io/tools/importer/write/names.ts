@@ -7,7 +7,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 import type { Account, Person } from '../account.ts';
 import { subjectOf, type Note, type Subject, type SubjectKind } from '../notes.ts';
 

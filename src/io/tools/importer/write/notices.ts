@@ -1,7 +1,7 @@
 /** Gives a person the messages that are not pages: shift notices and resolutions. */
 
-import { sendsMessages } from '../../../../projections/fold/alerting/notifications/notices.ts';
-import { durationText, MINUTE_MS } from '../../../base/lib/time/durations.ts';
+import { durationText, MINUTE_MS } from '#base/lib/time/durations.ts';
+import { sendsMessages } from '#fold/alerting/notifications/notices.ts';
 import { METHODS, type Method, type Person } from '../account.ts';
 import { notesAbout, subjectOf, type AddNote, type Note } from '../notes.ts';
 import { acceptedDuration } from './acceptance.ts';

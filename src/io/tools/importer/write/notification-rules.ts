@@ -5,10 +5,10 @@
  * person needs a channel that takes urgent pages at once, and a policy of low urgency uses no call and no `after`.
  */
 
-import { DEFINITION_TEXT_MAX } from '../../../../commands/config/definitions.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
-import type { JsonObject } from '../../../base/lib/text/json-values.ts';
-import { durationText } from '../../../base/lib/time/durations.ts';
+import type { JsonObject } from '#base/lib/text/json-values.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { DEFINITION_TEXT_MAX } from '#commands/config/definitions.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 import { METHODS, type Method, type NotificationRule, type Person } from '../account.ts';
 import { subjectOf, type Note } from '../notes.ts';
 import { acceptedDuration } from './acceptance.ts';

@@ -1,7 +1,7 @@
 /** Writes the people of an account, with their identities and channels. */
 
-import { groupBy } from '../../../../projections/fold/state/store/collections.ts';
-import { durationText } from '../../../base/lib/time/durations.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import { groupBy } from '#state/store/collections.ts';
 import { membersOf, type Account, type Person, type Schedule } from '../account.ts';
 import type { Definition } from '../conversion.ts';
 import { notesAbout, subjectOf, type Note } from '../notes.ts';

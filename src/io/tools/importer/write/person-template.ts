@@ -5,20 +5,16 @@
  * Each channel is tried with made-up addresses. So a mistake is reported with its line before anything is fetched.
  */
 
-import type { JsonObject } from '../../../base/lib/text/json-values.ts';
-import { maybe } from '../../../base/schema/fields.ts';
-import { isFields, Scalar, type Fields, type Path, type Value } from '../../../base/schema/tree.ts';
-import {
-  FILE_REFUSED,
-  NAMES_FILE,
-  type DefinitionProblem,
-} from '../../../config/definitions/read.ts';
-import { formsBelow, formsOf, typedValue } from '../../../config/definitions/tree.ts';
-import { didYouMean } from '../../../config/nearest.ts';
-import { pathText, type Problem } from '../../../config/problems.ts';
-import { Reader } from '../../../config/reader.ts';
-import { period, urgencyField } from '../../../config/sections/on-call-fields.ts';
-import { INTEGRATION_TYPES } from '../../../config/sections/receivers.ts';
+import type { JsonObject } from '#base/lib/text/json-values.ts';
+import { maybe } from '#base/schema/fields.ts';
+import { isFields, Scalar, type Fields, type Path, type Value } from '#base/schema/tree.ts';
+import { FILE_REFUSED, NAMES_FILE, type DefinitionProblem } from '#config/definitions/read.ts';
+import { formsBelow, formsOf, typedValue } from '#config/definitions/tree.ts';
+import { didYouMean } from '#config/nearest.ts';
+import { pathText, type Problem } from '#config/problems.ts';
+import { Reader } from '#config/reader.ts';
+import { period, urgencyField } from '#config/sections/on-call-fields.ts';
+import { INTEGRATION_TYPES } from '#config/sections/receivers.ts';
 import { METHODS, type Method } from '../account.ts';
 import {
   filled,

@@ -3,10 +3,10 @@
  * time or earlier. Names beyond the limits of a policy are left out, and the report lists each of these names.
  */
 
-import { DEFINITION_TEXT_MAX } from '../../../../commands/config/definitions.ts';
-import { NAMES_PER_STEP_MAX, STEPS_MAX } from '../../../../commands/on-call/escalations.ts';
-import { counted } from '../../../base/lib/text/counted.ts';
-import { durationText, MINUTE_MS } from '../../../base/lib/time/durations.ts';
+import { counted } from '#base/lib/text/counted.ts';
+import { durationText, MINUTE_MS } from '#base/lib/time/durations.ts';
+import { DEFINITION_TEXT_MAX } from '#commands/config/definitions.ts';
+import { NAMES_PER_STEP_MAX, STEPS_MAX } from '#commands/on-call/escalations.ts';
 import type { Policy, Target } from '../account.ts';
 import type { Definition } from '../conversion.ts';
 import { notesAbout, subjectOf, type AddNote, type Note } from '../notes.ts';

@@ -1,8 +1,8 @@
 /** Writes the teams of an account, and decides which team owns each of its items. */
 
-import { TEAM_PEOPLE_MAX } from '../../../../commands/config/teams.ts';
-import { addToList } from '../../../../projections/fold/state/store/collections.ts';
-import { compareStrings } from '../../../../projections/fold/state/store/compare-strings.ts';
+import { TEAM_PEOPLE_MAX } from '#commands/config/teams.ts';
+import { addToList } from '#state/store/collections.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 import type { Account } from '../account.ts';
 import type { Definition } from '../conversion.ts';
 import { notesAbout, subjectOf, type Note, type SubjectKind } from '../notes.ts';

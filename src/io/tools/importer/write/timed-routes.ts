@@ -7,7 +7,7 @@
  * so each route names its own.
  */
 
-import { OWN_ROUTES_MAX } from '../../../../commands/config/definitions.ts';
+import { OWN_ROUTES_MAX } from '#commands/config/definitions.ts';
 import type { Hours } from '../account.ts';
 import type { Intervals } from '../schedules/draft.ts';
 import { minutesOf } from '../schedules/hours.ts';

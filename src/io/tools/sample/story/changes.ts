@@ -1,17 +1,13 @@
 /** Plays what people change: the file, definitions, silences, overrides and the members of teams. */
 
-import { actorOf } from '../../../../commands/actor.ts';
-import {
-  hasIntegrations,
-  type Define,
-  type Definition,
-} from '../../../../commands/config/definitions.ts';
-import { OVERRIDE_KEEP_MS } from '../../../../commands/on-call/overrides.ts';
-import { wasDefined } from '../../../../projections/fold/admin/definitions/define.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import { readDefinition } from '../../../config/definitions/read.ts';
-import { readConfig } from '../../../config/read.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import { actorOf } from '#commands/actor.ts';
+import { hasIntegrations, type Define, type Definition } from '#commands/config/definitions.ts';
+import { OVERRIDE_KEEP_MS } from '#commands/on-call/overrides.ts';
+import { readDefinition } from '#config/definitions/read.ts';
+import { readConfig } from '#config/read.ts';
+import { wasDefined } from '#fold/admin/definitions/define.ts';
+import { hasRule } from '#state/fold-rules.ts';
 import {
   checkDraft,
   CONFIG_FILE,

@@ -3,9 +3,9 @@
  * Schedules, policies and subscriptions are what the guided setup makes, narrowed to the label `team`.
  */
 
-import type { DefinitionKind } from '../../../../commands/config/definitions.ts';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import { offsetAt } from '../../../base/lib/time/zone.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import { offsetAt } from '#base/lib/time/zone.ts';
+import type { DefinitionKind } from '#commands/config/definitions.ts';
 
 export interface Team {
   readonly name: string;

@@ -1,8 +1,8 @@
 /** Plays what goes wrong, and how the people on call answer: ordinary incidents from four sources, and a storm. */
 
-import { actorOf } from '../../../../commands/actor.ts';
-import { labelsFrom } from '../../../../commands/labels.ts';
-import { DAY_MS, MINUTE_MS, SECOND_MS, YEAR_MS } from '../../../base/lib/time/durations.ts';
+import { DAY_MS, MINUTE_MS, SECOND_MS, YEAR_MS } from '#base/lib/time/durations.ts';
+import { actorOf } from '#commands/actor.ts';
+import { labelsFrom } from '#commands/labels.ts';
 import { requestOfEvent } from '../../pipeline-test/intake-requests.ts';
 import type { Team } from './company.ts';
 import type { Firing, LabelMap } from './ledger.ts';

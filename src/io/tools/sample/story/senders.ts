@@ -1,10 +1,10 @@
 /** Plays the programs that send input: Prometheus, the queues' reporters, cron jobs, and the hosts of the fleet. */
 
-import type { PushedAlert } from '../../../../commands/input/alerts.ts';
-import { timesField } from '../../../../commands/input/observe.ts';
-import { annotationsFrom, fingerprint, labelsFrom } from '../../../../commands/labels.ts';
-import { SeededRandom } from '../../../base/lib/seeded-random.ts';
-import { SECOND_MS } from '../../../base/lib/time/durations.ts';
+import { SeededRandom } from '#base/lib/seeded-random.ts';
+import { SECOND_MS } from '#base/lib/time/durations.ts';
+import type { PushedAlert } from '#commands/input/alerts.ts';
+import { timesField } from '#commands/input/observe.ts';
+import { annotationsFrom, fingerprint, labelsFrom } from '#commands/labels.ts';
 import type { Team } from './company.ts';
 import type { LabelMap } from './ledger.ts';
 import type { Script, Stage } from './stage.ts';

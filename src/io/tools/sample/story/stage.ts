@@ -3,17 +3,17 @@
  * appends the decisions and deliveries. The stage also plays the receivers, and notes who was paged.
  */
 
-import type { Command } from '../../../../commands/command.ts';
-import { labelPairs, labelValue } from '../../../../commands/labels.ts';
-import { isQuiet } from '../../../../projections/fold/alerting/on-call/urgency.ts';
-import { hasRule } from '../../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../../projections/fold/state/state.ts';
-import type { Transition } from '../../../../projections/fold/state/transitions.ts';
-import { SeededRandom } from '../../../base/lib/seeded-random.ts';
-import { HOUR_MS, MINUTE_MS } from '../../../base/lib/time/durations.ts';
-import { localTimeIn } from '../../../base/lib/time/zone.ts';
-import type { ModelledAttempt, ModelledOutcome } from '../../../replay/what-if/outcome-models.ts';
-import { VirtualLeader, type VirtualLog } from '../../../replay/what-if/virtual-leader.ts';
+import { SeededRandom } from '#base/lib/seeded-random.ts';
+import { HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import type { Command } from '#commands/command.ts';
+import { labelPairs, labelValue } from '#commands/labels.ts';
+import { isQuiet } from '#fold/alerting/on-call/urgency.ts';
+import type { ModelledAttempt, ModelledOutcome } from '#replay/what-if/outcome-models.ts';
+import { VirtualLeader, type VirtualLog } from '#replay/what-if/virtual-leader.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import type { Transition } from '#state/transitions.ts';
 import { foundingTeams, type Job, type Team } from './company.ts';
 import type { Firing, LabelMap } from './ledger.ts';
 

@@ -3,7 +3,7 @@
  * this folder uses a clock or writes a file: the caller supplies the log.
  */
 
-import { DAY_MS, MINUTE_MS, SECOND_MS } from '../../../base/lib/time/durations.ts';
+import { DAY_MS, MINUTE_MS, SECOND_MS } from '#base/lib/time/durations.ts';
 import { setUp, startChanges } from './changes.ts';
 import type { Team } from './company.ts';
 import {

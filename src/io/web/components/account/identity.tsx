@@ -4,7 +4,7 @@
  */
 
 import { useEffect } from 'preact/hooks';
-import type { DirectoryAnswer } from '../../../service/api/definitions.ts';
+import type { DirectoryAnswer } from '#service/api/definitions.ts';
 import { access, loadAccess } from '../../core/access.ts';
 import { useData } from '../../core/data.ts';
 import { directory } from '../../core/integrations.ts';

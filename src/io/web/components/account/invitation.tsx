@@ -1,7 +1,7 @@
 /** The page `#/invitation/SECRET`, on which a person chooses a password. It needs no credentials. */
 
 import { useEffect, useState } from 'preact/hooks';
-import type { AccountRow } from '../../../service/api/people/accounts.ts';
+import type { AccountRow } from '#service/api/people/accounts.ts';
 import { signedInName } from '../../core/access.ts';
 import { signOut } from '../../core/credentials.ts';
 import { messageOf } from '../../core/data.ts';

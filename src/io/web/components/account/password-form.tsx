@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from 'preact';
 import { useId, useState } from 'preact/hooks';
-import { PASSWORD_CHARACTERS_MIN } from '../../../base/lib/text/password-length.ts';
+import { PASSWORD_CHARACTERS_MIN } from '#base/lib/text/password-length.ts';
 import { serverUrl } from '../../core/address.ts';
 import {
   foreignError,

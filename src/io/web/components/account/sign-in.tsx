@@ -4,8 +4,8 @@
  */
 
 import { useEffect, useState } from 'preact/hooks';
-import { withQuery } from '../../../base/lib/text/request-path.ts';
-import type { SignInMethods } from '../../../service/api/administration.ts';
+import { withQuery } from '#base/lib/text/request-path.ts';
+import type { SignInMethods } from '#service/api/administration.ts';
 import { access } from '../../core/access.ts';
 import { serverUrl } from '../../core/address.ts';
 import { credentials, refusal, signIn } from '../../core/credentials.ts';

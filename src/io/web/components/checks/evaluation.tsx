@@ -1,8 +1,8 @@
 /** Renders the evaluation of one instance of a check: its state, and the values that led to that state. */
 
 import type { ComponentChildren } from 'preact';
-import type { EvaluationAnswer } from '../../../service/api/evaluations.ts';
-import type { Points } from '../../../service/api/watched.ts';
+import type { EvaluationAnswer } from '#service/api/evaluations.ts';
+import type { Points } from '#service/api/watched.ts';
 import { counted } from '../../core/counted.ts';
 import { numberText } from '../../core/numbers.ts';
 import { linkTo } from '../../core/router.ts';

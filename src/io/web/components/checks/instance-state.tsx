@@ -1,6 +1,6 @@
 /** Renders the state of one instance of a check. */
 
-import type { EvaluationAnswer, InstanceState } from '../../../service/api/evaluations.ts';
+import type { EvaluationAnswer, InstanceState } from '#service/api/evaluations.ts';
 import { toneOfSeverity } from '../../core/tones.ts';
 import type { IconName } from '../icon.tsx';
 import { Mark, SEVERITY_ICONS, type Tone } from '../mark.tsx';

@@ -1,6 +1,6 @@
 /** Adds and removes acknowledgements through the API, and shows the user the result. */
 
-import type { AckAnswer, AckRequest } from '../../../service/api/acks.ts';
+import type { AckAnswer, AckRequest } from '#service/api/acks.ts';
 import { call, RequestError } from '../../core/request.ts';
 import { withAuthor } from '../account/author.tsx';
 import { showMessage } from '../messages.tsx';

@@ -1,6 +1,6 @@
 /** Says whose an alert is. One row or one entry of the palette stands only for alerts of the same owner. */
 
-import type { AlertAnswer } from '../../../service/api/alertmanager.ts';
+import type { AlertAnswer } from '#service/api/alertmanager.ts';
 import { isPageByHand } from './alert-names.ts';
 
 /** Returns the policies of an alert, or its receivers if it has no policy. */

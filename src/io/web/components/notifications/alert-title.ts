@@ -1,7 +1,7 @@
 /** Names alerts in a confirmation as messages do, so that the user notices a slip such as `web-10` for `web-1`. */
 
-import { labelsFrom } from '../../../../commands/labels.ts';
-import { alertTitle } from '../../../base/lib/text/alert-title.ts';
+import { alertTitle } from '#base/lib/text/alert-title.ts';
+import { labelsFrom } from '#commands/labels.ts';
 
 type Texts = Readonly<Record<string, string>>;
 

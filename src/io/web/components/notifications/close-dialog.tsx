@@ -1,6 +1,6 @@
 /** The dialog that asks before a person closes alerts of intakes or pages by hand, and the request that closes them. */
 
-import type { AlertAnswer } from '../../../service/api/alertmanager.ts';
+import type { AlertAnswer } from '#service/api/alertmanager.ts';
 import { counted } from '../../core/counted.ts';
 import { closing } from '../../core/dialogs.ts';
 import { call } from '../../core/request.ts';

@@ -1,6 +1,6 @@
 /** Says why a notification was sent, and what has become of it. */
 
-import type { NotificationAnswer } from '../../../service/api/notifications.ts';
+import type { NotificationAnswer } from '#service/api/notifications.ts';
 import { counted } from '../../core/counted.ts';
 import { momentText } from '../../core/days.ts';
 import { Mark, type MarkProps } from '../mark.tsx';

@@ -1,6 +1,6 @@
 /** Takes the next escalation step, or closes a page by hand, through the API, and shows the user the result. */
 
-import type { EscalationAnswer } from '../../../service/api/acks.ts';
+import type { EscalationAnswer } from '#service/api/acks.ts';
 import { counted } from '../../core/counted.ts';
 import { call } from '../../core/request.ts';
 import { withAuthor } from '../account/author.tsx';

@@ -1,6 +1,6 @@
 /** Builds the link from an incident to its own timeline. */
 
-import type { IncidentAnswer } from '../../../service/api/incidents.ts';
+import type { IncidentAnswer } from '#service/api/incidents.ts';
 import { linkTo } from '../../core/router.ts';
 
 /** If the end of an incident is not known, its timeline covers this long a time. */

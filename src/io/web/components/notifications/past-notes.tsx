@@ -1,6 +1,6 @@
 /** Lists the notes of a past incident, each with its author and its time. */
 
-import type { IncidentAnswer } from '../../../service/api/incidents.ts';
+import type { IncidentAnswer } from '#service/api/incidents.ts';
 import { Time } from '../time/time.tsx';
 import { WithdrawNote } from './withdraw-note.tsx';
 import './past-notes.css';

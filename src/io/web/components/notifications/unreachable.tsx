@@ -1,14 +1,14 @@
 /** Shows that a person or receiver has a channel that no message can get through: why, and what to do. */
 
-import { capitalized } from '../../../base/lib/text/capitalized.ts';
+import { capitalized } from '#base/lib/text/capitalized.ts';
 import {
   affectedText,
   byOtherChannels,
   causesOf,
   isOnCall,
   type SharedCause,
-} from '../../../base/lib/text/shared-causes.ts';
-import type { Unreachable } from '../../../service/api/unreachable.ts';
+} from '#base/lib/text/shared-causes.ts';
+import type { Unreachable } from '#service/api/unreachable.ts';
 import { missingScopeMessage } from '../../core/access.ts';
 import { downConnections, unreachable, watchedLink } from '../../core/attention.ts';
 import { channelName } from '../../core/integrations.ts';

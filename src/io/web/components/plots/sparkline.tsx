@@ -3,7 +3,7 @@
  * them has the same information.
  */
 
-import type { Points } from '../../../service/api/watched.ts';
+import type { Points } from '#service/api/watched.ts';
 import type { Line } from '../../core/thresholds.ts';
 
 const [WIDTH, HEIGHT, EDGE] = [160, 36, 3];

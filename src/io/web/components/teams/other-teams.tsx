@@ -1,6 +1,6 @@
 /** Warns that a silence mutes alerts of teams to which the user does not belong. */
 
-import type { SilencePreview } from '../../../service/api/silences.ts';
+import type { SilencePreview } from '#service/api/silences.ts';
 import { counted } from '../../core/counted.ts';
 import { myTeams } from './my-teams.tsx';
 

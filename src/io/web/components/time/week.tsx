@@ -1,6 +1,6 @@
 /** Shows the shifts of one week as a time line, for the calendars that preview a change. */
 
-import type { ListedShift } from '../../../service/api/schedules.ts';
+import type { ListedShift } from '#service/api/schedules.ts';
 import { dayOf, daysAfter, dayText, momentText, startOf } from '../../core/days.ts';
 import { now } from '../../core/time.ts';
 import './week.css';

@@ -1,6 +1,6 @@
 /** The card that leads from the Alerts view of a new node to the guided setup. */
 
-import type { SetupAnswer } from '../../../service/api/forms.ts';
+import type { SetupAnswer } from '#service/api/forms.ts';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { applied } from '../../core/live.ts';
 import { linkTo } from '../../core/router.ts';

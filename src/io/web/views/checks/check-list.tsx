@@ -1,8 +1,8 @@
 /** The list of all checks with their conditions and counts. Firing checks come first, and then checks that cannot fire. */
 
 import { useMemo } from 'preact/hooks';
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
-import { SEVERITY_RANKS, severityOf } from '../../../service/api/severity.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
+import { SEVERITY_RANKS, severityOf } from '#service/api/severity.ts';
 import { Icon } from '../../components/icon.tsx';
 import { counted } from '../../core/counted.ts';
 import { linkTo } from '../../core/router.ts';

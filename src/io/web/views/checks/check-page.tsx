@@ -1,9 +1,9 @@
 /** The page of one check, with its status, its instances and its definition. */
 
 import { useEffect, useMemo } from 'preact/hooks';
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
-import type { EvaluationAnswer } from '../../../service/api/evaluations.ts';
-import type { InstancesAnswer } from '../../../service/api/watched.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
+import type { EvaluationAnswer } from '#service/api/evaluations.ts';
+import type { InstancesAnswer } from '#service/api/watched.ts';
 import { ButtonLink } from '../../components/button.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { resource } from '../../core/api.ts';

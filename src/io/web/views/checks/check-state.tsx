@@ -3,7 +3,7 @@
  * value.
  */
 
-import type { CheckStatus } from '../../../service/api/definitions.ts';
+import type { CheckStatus } from '#service/api/definitions.ts';
 import { InstanceMark } from '../../components/checks/instance-state.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Mark } from '../../components/mark.tsx';

@@ -2,7 +2,7 @@
  * The list of heartbeats. It shows when each job last pinged, when its next ping is due, and how a job sends a ping.
  */
 
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
 import { Fact } from '../../components/fact.tsx';
 import { Mark, type MarkProps } from '../../components/mark.tsx';
 import { Time } from '../../components/time/time.tsx';

@@ -4,8 +4,8 @@
  */
 
 import { useMemo } from 'preact/hooks';
-import type { EvaluationAnswer } from '../../../service/api/evaluations.ts';
-import type { Points } from '../../../service/api/watched.ts';
+import type { EvaluationAnswer } from '#service/api/evaluations.ts';
+import type { Points } from '#service/api/watched.ts';
 import { Evaluation, Value } from '../../components/checks/evaluation.tsx';
 import { Fires } from '../../components/checks/fires.tsx';
 import { InstanceMark } from '../../components/checks/instance-state.tsx';

@@ -1,8 +1,8 @@
 /** The list of intakes. It shows what each tool last sent, whom its alerts notify, and how to connect the tool. */
 
 import { useEffect } from 'preact/hooks';
-import { isWarning, refusalText } from '../../../base/lib/text/refusal-text.ts';
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
+import { isWarning, refusalText } from '#base/lib/text/refusal-text.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
 import { Fact } from '../../components/fact.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { NameLink } from '../../components/name-link.tsx';

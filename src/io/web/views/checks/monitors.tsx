@@ -1,6 +1,6 @@
 /** The list of monitors. It shows the result of each monitor's last poll, and which members run it. */
 
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
 import { Fact } from '../../components/fact.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { Time } from '../../components/time/time.tsx';

@@ -1,6 +1,6 @@
 /** Lists the most recent pings of one heartbeat, each with its kind, its duration and the end of the job's output. */
 
-import type { PingAnswer } from '../../../service/api/definitions.ts';
+import type { PingAnswer } from '#service/api/definitions.ts';
 import { Mark } from '../../components/mark.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time/time.tsx';

@@ -3,7 +3,7 @@
  */
 
 import { useMemo } from 'preact/hooks';
-import type { RuleAnswer as Rule, RuleGroupAnswer as Group } from '../../../service/api/rules.ts';
+import type { RuleAnswer as Rule, RuleGroupAnswer as Group } from '#service/api/rules.ts';
 import { Value } from '../../components/checks/evaluation.tsx';
 import { Fires } from '../../components/checks/fires.tsx';
 import { InstanceMark } from '../../components/checks/instance-state.tsx';

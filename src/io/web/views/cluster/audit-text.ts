@@ -1,6 +1,6 @@
 /** Words the object of an event in the audit trail. */
 
-import type { AuditAnswer } from '../../../service/api/administration.ts';
+import type { AuditAnswer } from '#service/api/administration.ts';
 
 type Event = Pick<AuditAnswer['events'][number], 'action' | 'detail' | 'subject'>;
 

@@ -1,6 +1,6 @@
 /** Lists recent entries of the audit trail: who did what, and when. */
 
-import type { AuditAction, AuditAnswer } from '../../../service/api/administration.ts';
+import type { AuditAction, AuditAnswer } from '#service/api/administration.ts';
 import { Time } from '../../components/time/time.tsx';
 import { access } from '../../core/access.ts';
 import { resource } from '../../core/api.ts';

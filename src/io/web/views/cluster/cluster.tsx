@@ -3,8 +3,8 @@
  * active configuration.
  */
 
-import { isMissed, toleranceSentence, votersOf } from '../../../base/lib/text/failure-tolerance.ts';
-import type { NodeStatusAnswer } from '../../../service/api/status.ts';
+import { isMissed, toleranceSentence, votersOf } from '#base/lib/text/failure-tolerance.ts';
+import type { NodeStatusAnswer } from '#service/api/status.ts';
 import { Button } from '../../components/button.tsx';
 import { Fact } from '../../components/fact.tsx';
 import { Icon } from '../../components/icon.tsx';

@@ -3,7 +3,7 @@
  */
 
 import { useState } from 'preact/hooks';
-import type { NodeStatusAnswer } from '../../../service/api/status.ts';
+import type { NodeStatusAnswer } from '#service/api/status.ts';
 import { Button } from '../../components/button.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time/time.tsx';

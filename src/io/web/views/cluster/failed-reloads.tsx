@@ -1,6 +1,6 @@
 /** Says which reloads have failed on the member that serves this page, and why. */
 
-import type { NodeStatusAnswer } from '../../../service/api/status.ts';
+import type { NodeStatusAnswer } from '#service/api/status.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Time } from '../../components/time/time.tsx';
 

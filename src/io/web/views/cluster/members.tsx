@@ -1,8 +1,8 @@
 /** The table of members, with their state and the buttons to transfer leadership or remove a member. */
 
 import { useState } from 'preact/hooks';
-import { failureTolerance } from '../../../base/lib/text/failure-tolerance.ts';
-import type { NodeStatusAnswer } from '../../../service/api/status.ts';
+import { failureTolerance } from '#base/lib/text/failure-tolerance.ts';
+import type { NodeStatusAnswer } from '#service/api/status.ts';
 import { Button } from '../../components/button.tsx';
 import { Confirm } from '../../components/confirm.tsx';
 import { Mark, type MarkProps } from '../../components/mark.tsx';

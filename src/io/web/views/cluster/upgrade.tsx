@@ -3,7 +3,7 @@
  * and how the upgrade is finalized.
  */
 
-import type { NodeStatusAnswer } from '../../../service/api/status.ts';
+import type { NodeStatusAnswer } from '#service/api/status.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Time } from '../../components/time/time.tsx';
 

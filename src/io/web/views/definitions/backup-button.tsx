@@ -1,6 +1,6 @@
 /** The button that adds the key `backs_up` to a schedule, beside the warning that somebody is their own backup. */
 
-import type { BackupOffer } from '../../../service/api/schedules.ts';
+import type { BackupOffer } from '#service/api/schedules.ts';
 import { Button } from '../../components/button.tsx';
 import { showMessage } from '../../components/messages.tsx';
 import { showError } from '../../components/show-error.ts';

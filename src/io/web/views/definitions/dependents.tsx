@@ -1,6 +1,6 @@
 /** Loads and lists the definitions and overrides that use a definition. */
 
-import type { DefinitionKind, Dependents } from '../../../service/api/definitions.ts';
+import type { DefinitionKind, Dependents } from '#service/api/definitions.ts';
 import { resource } from '../../core/api.ts';
 import { useData, type Data } from '../../core/data.ts';
 import { momentText } from '../../core/days.ts';

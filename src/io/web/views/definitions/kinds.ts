@@ -1,11 +1,11 @@
 /** The kinds of definitions, and the links to their editors. */
 
-import type { DefinitionKind } from '../../../service/api/definitions.ts';
+import type { DefinitionKind } from '#service/api/definitions.ts';
 import { watchedLink } from '../../core/attention.ts';
 import { viewOfTab } from '../../core/places.ts';
 import { linkTo, route } from '../../core/router.ts';
 
-export { isKind, KINDS } from '../../../../commands/config/kinds.ts';
+export { isKind, KINDS } from '#commands/config/kinds.ts';
 
 /**
  * Returns the link to the editor. For an existing definition, `query` has its `name`, and possibly its `position`. For

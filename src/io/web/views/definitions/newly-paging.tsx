@@ -3,7 +3,7 @@
  * a policy of low urgency sends only quiet messages.
  */
 
-import type { SubscriptionPreview } from '../../../service/api/routing.ts';
+import type { SubscriptionPreview } from '#service/api/routing.ts';
 import { NameList, Note } from '../../components/signs.tsx';
 
 /** Shows nothing if there is no such alert, or while `preview` is null. */

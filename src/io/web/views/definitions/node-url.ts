@@ -1,6 +1,6 @@
 /** Works out the URL at which other programs reach this node, and quotes it for a shell. */
 
-import type { Reach } from '../../../service/api/forms.ts';
+import type { Reach } from '#service/api/forms.ts';
 
 /** Whether only the machine itself can open this URL. */
 export function isLocalUrl(url: string): boolean {

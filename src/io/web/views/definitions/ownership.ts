@@ -1,6 +1,6 @@
 /** Says in advance what a team's ownership lets the user change. The server decides. */
 
-import { KINDS, type DefinitionKind } from '../../../../commands/config/kinds.ts';
+import { KINDS, type DefinitionKind } from '#commands/config/kinds.ts';
 import { access, missingScopeMessage } from '../../core/access.ts';
 
 /** Whether `team` is a team whose definitions the user may not change. Undefined stands for a definition without a team. */

@@ -1,6 +1,6 @@
 /** Shows the commands with which a job pings its heartbeat. */
 
-import { curlLine } from '../../../base/lib/text/curl-line.ts';
+import { curlLine } from '#base/lib/text/curl-line.ts';
 import { Command } from '../../components/command.tsx';
 import { serverUrl } from '../../core/address.ts';
 import type { Definition } from './words.ts';

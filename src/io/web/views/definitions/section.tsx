@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from 'preact';
 import { useEffect } from 'preact/hooks';
-import type { DefinitionKind } from '../../../service/api/definitions.ts';
+import type { DefinitionKind } from '#service/api/definitions.ts';
 import { ButtonLink } from '../../components/button.tsx';
 import { lazy } from '../../components/lazy.tsx';
 import { Empty } from '../../components/notices.tsx';

@@ -1,7 +1,7 @@
 /** Describes receivers, people, schedules, policies and time intervals in words. No function here returns a secret. */
 
-import { channelTraits } from '../../../../commands/config/channel-traits.ts';
-import { capitalized } from '../../../base/lib/text/capitalized.ts';
+import { capitalized } from '#base/lib/text/capitalized.ts';
+import { channelTraits } from '#commands/config/channel-traits.ts';
 import { isMap, textOf, type Definition } from './words.ts';
 
 export function mapsOf(value: unknown): readonly Definition[] {

@@ -1,7 +1,7 @@
 /** The tab Incidents of History. Its address has the parameters of `GET /history/incidents`, so other views can link to it. */
 
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
-import type { FoundIncidents, IncidentAnswer } from '../../../service/api/incidents.ts';
+import type { FoundIncidents, IncidentAnswer } from '#service/api/incidents.ts';
 import { Button } from '../../components/button.tsx';
 import { DownloadLink } from '../../components/download.tsx';
 import { Icon } from '../../components/icon.tsx';

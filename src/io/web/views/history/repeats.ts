@@ -1,6 +1,6 @@
 /** Collapses the repeated events of a range into one entry each. */
 
-import type { IntakeStatus } from '../../../service/api/definitions.ts';
+import type { IntakeStatus } from '#service/api/definitions.ts';
 import { alertName, isPageByHand } from '../../components/notifications/alert-names.ts';
 import { counted } from '../../core/counted.ts';
 

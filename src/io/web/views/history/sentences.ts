@@ -1,6 +1,6 @@
 /** Describes the events of the History view for a person, with the channels, numbers and times in the form that the page uses. */
 
-import { failureReason } from '../../../base/lib/text/failure-text.ts';
+import { failureReason } from '#base/lib/text/failure-text.ts';
 import { channelName } from '../../core/integrations.ts';
 import { numberText } from '../../core/numbers.ts';
 import { inPageZone, spanText } from '../../core/time.ts';

@@ -4,9 +4,9 @@
  */
 
 import { useState } from 'preact/hooks';
-import { answerText } from '../../../base/lib/text/failure-text.ts';
-import type { IntegrationAnswer } from '../../../service/api/notifications.ts';
-import type { ReceiverTestAnswer } from '../../../service/api/receivers.ts';
+import { answerText } from '#base/lib/text/failure-text.ts';
+import type { IntegrationAnswer } from '#service/api/notifications.ts';
+import type { ReceiverTestAnswer } from '#service/api/receivers.ts';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { Mark } from '../../components/mark.tsx';

@@ -1,8 +1,8 @@
 /** One notification in the list. Its line expands to show the attempts and the message itself. */
 
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { answerText } from '../../../base/lib/text/failure-text.ts';
-import type { NotificationAnswer } from '../../../service/api/notifications.ts';
+import { answerText } from '#base/lib/text/failure-text.ts';
+import type { NotificationAnswer } from '#service/api/notifications.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { equalTo } from '../../components/matchers/equal-to.ts';

@@ -3,7 +3,7 @@
  * present and the future are then shown without waiting for it.
  */
 
-import type { ListedShift, ScheduleDetails } from '../../../service/api/schedules.ts';
+import type { ListedShift, ScheduleDetails } from '#service/api/schedules.ts';
 import { resource } from '../../core/api.ts';
 import { useData } from '../../core/data.ts';
 import { pastPoint } from '../../core/past.ts';

@@ -2,7 +2,7 @@
 
 import { computed } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { ScheduleDetails } from '../../../service/api/schedules.ts';
+import type { ScheduleDetails } from '#service/api/schedules.ts';
 import { mayChange } from '../../components/account/may-change.ts';
 import { Button } from '../../components/button.tsx';
 import { DownloadLink } from '../../components/download.tsx';

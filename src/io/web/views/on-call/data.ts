@@ -1,8 +1,8 @@
 /** Loads who is on call, and the running escalations. */
 
 import { useEffect } from 'preact/hooks';
-import type { EscalationAnswer } from '../../../service/api/acks.ts';
-import type { ListedShift, OnCallAnswer, ScheduleDetails } from '../../../service/api/schedules.ts';
+import type { EscalationAnswer } from '#service/api/acks.ts';
+import type { ListedShift, OnCallAnswer, ScheduleDetails } from '#service/api/schedules.ts';
 import { resource, type QueryAt, type Resource } from '../../core/api.ts';
 import { useData, usePolling, type Data } from '../../core/data.ts';
 import { pastPoint } from '../../core/past.ts';

@@ -1,8 +1,8 @@
 /** Lists a person's pages from the journal, which keeps them long after the state has dropped their notifications. */
 
 import { useState } from 'preact/hooks';
-import type { RecordedPages } from '../../../service/api/history.ts';
-import type { NotificationAnswer } from '../../../service/api/notifications.ts';
+import type { RecordedPages } from '#service/api/history.ts';
+import type { NotificationAnswer } from '#service/api/notifications.ts';
 import { Button } from '../../components/button.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { DeliveryStatus } from '../../components/notifications/delivery-status.tsx';

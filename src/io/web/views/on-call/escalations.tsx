@@ -1,6 +1,6 @@
 /** Lists the running escalations: urgent escalations first, and otherwise by when their next step is due. */
 
-import type { EscalationAnswer } from '../../../service/api/acks.ts';
+import type { EscalationAnswer } from '#service/api/acks.ts';
 import { Button } from '../../components/button.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { equalTo } from '../../components/matchers/equal-to.ts';

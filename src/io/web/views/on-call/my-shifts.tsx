@@ -1,6 +1,6 @@
 /** Lists the next shifts of a person: on their page, and for the signed-in person at the top of the On call view. */
 
-import type { ScheduleDetails } from '../../../service/api/schedules.ts';
+import type { ScheduleDetails } from '#service/api/schedules.ts';
 import { Mark } from '../../components/mark.tsx';
 import { useData } from '../../core/data.ts';
 import { momentText } from '../../core/days.ts';

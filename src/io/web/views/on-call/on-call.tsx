@@ -4,7 +4,7 @@
  */
 
 import { useState } from 'preact/hooks';
-import type { ScheduleDetails } from '../../../service/api/schedules.ts';
+import type { ScheduleDetails } from '#service/api/schedules.ts';
 import { knownAuthor } from '../../components/account/author.tsx';
 import { ButtonLink } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';

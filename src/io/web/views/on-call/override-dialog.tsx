@@ -1,11 +1,7 @@
 /** The dialog that creates an override of a schedule. */
 
 import { useState } from 'preact/hooks';
-import type {
-  AddedOverride,
-  ListedShift,
-  ScheduleDetails,
-} from '../../../service/api/schedules.ts';
+import type { AddedOverride, ListedShift, ScheduleDetails } from '#service/api/schedules.ts';
 import { knownAuthor, withAuthor } from '../../components/account/author.tsx';
 import { Button } from '../../components/button.tsx';
 import { Dialog } from '../../components/dialog.tsx';

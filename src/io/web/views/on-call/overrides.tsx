@@ -1,12 +1,8 @@
 /** Creates and cancels the overrides of a schedule, and lists the current and future overrides. */
 
-import { authorText } from '../../../base/lib/text/author-text.ts';
-import type { FormMessage } from '../../../service/api/problems.ts';
-import type {
-  AddedOverride,
-  ListedOverride,
-  ScheduleDetails,
-} from '../../../service/api/schedules.ts';
+import { authorText } from '#base/lib/text/author-text.ts';
+import type { FormMessage } from '#service/api/problems.ts';
+import type { AddedOverride, ListedOverride, ScheduleDetails } from '#service/api/schedules.ts';
 import { Button } from '../../components/button.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { showMessage } from '../../components/messages.tsx';

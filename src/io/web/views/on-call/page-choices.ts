@@ -1,6 +1,6 @@
 /** Orders and names the choices of the dialog that pages by hand. Teams come first, because their policies escalate. */
 
-import type { PageList } from '../../../service/api/pages.ts';
+import type { PageList } from '#service/api/pages.ts';
 import { byTeam } from '../../components/teams/by-team.tsx';
 
 type Target = PageList['targets'][number];

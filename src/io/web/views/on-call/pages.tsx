@@ -1,7 +1,7 @@
 /** The button and the dialog that page somebody by hand, and the list of open pages. */
 
 import { useState } from 'preact/hooks';
-import type { PageList } from '../../../service/api/pages.ts';
+import type { PageList } from '#service/api/pages.ts';
 import { withAuthor } from '../../components/account/author.tsx';
 import { Button } from '../../components/button.tsx';
 import { Dialog } from '../../components/dialog.tsx';

@@ -1,8 +1,8 @@
 /** The tab People. Each row leads to the page of a person. */
 
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
-import type { SetupProgress } from '../../../service/api/forms.ts';
-import type { OnCallAnswer } from '../../../service/api/schedules.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
+import type { SetupProgress } from '#service/api/forms.ts';
+import type { OnCallAnswer } from '#service/api/schedules.ts';
 import { Icon } from '../../components/icon.tsx';
 import { lazy } from '../../components/lazy.tsx';
 import { Mark } from '../../components/mark.tsx';

@@ -1,6 +1,6 @@
 /** Joins the shifts of a person, who may share them with changing colleagues, into periods. */
 
-import type { ListedShift } from '../../../service/api/schedules.ts';
+import type { ListedShift } from '#service/api/schedules.ts';
 
 type Period = Pick<ListedShift, 'people' | 'startsAt' | 'endsAt'>;
 

@@ -1,7 +1,7 @@
 /** The page of a person: their channels, their next shifts, where they are used, what they hold now, and their recent pages. */
 
 import { useLayoutEffect, useState } from 'preact/hooks';
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { lazy } from '../../components/lazy.tsx';

@@ -1,9 +1,9 @@
 /** The tab Policies. Each row has the steps of a policy as sentences, and says which alerts lead to the policy. */
 
 import type { ComponentChildren } from 'preact';
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
-import type { ListedRoute, RoutingAnswer } from '../../../service/api/routing.ts';
-import type { ScheduleDetails } from '../../../service/api/schedules.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
+import type { ListedRoute, RoutingAnswer } from '#service/api/routing.ts';
+import type { ScheduleDetails } from '#service/api/schedules.ts';
 import { ButtonLink } from '../../components/button.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { NameLink } from '../../components/name-link.tsx';

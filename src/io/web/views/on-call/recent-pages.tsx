@@ -1,7 +1,7 @@
 /** Lists what a person was notified of in the last 24 hours, and whether each message arrived. Earlier pages follow. */
 
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
-import type { NotificationAnswer } from '../../../service/api/notifications.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
+import type { NotificationAnswer } from '#service/api/notifications.ts';
 import { Problem } from '../../components/notices.tsx';
 import { DeliveryStatus, reasonText } from '../../components/notifications/delivery-status.tsx';
 import { Time } from '../../components/time/time.tsx';

@@ -1,7 +1,7 @@
 /** The cards that say who is on call in a schedule, now and next. */
 
 import { useState } from 'preact/hooks';
-import type { ScheduleDetails } from '../../../service/api/schedules.ts';
+import type { ScheduleDetails } from '#service/api/schedules.ts';
 import { Button } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Mark } from '../../components/mark.tsx';

@@ -5,8 +5,8 @@ import type {
   CreatedCalendarLink,
   ListedCalendarLink,
   PostedCalendarLink,
-} from '../../../service/api/calendar-links.ts';
-import type { ScheduleDetails } from '../../../service/api/schedules.ts';
+} from '#service/api/calendar-links.ts';
+import type { ScheduleDetails } from '#service/api/schedules.ts';
 import { withAuthor } from '../../components/account/author.tsx';
 import { Button } from '../../components/button.tsx';
 import { Confirm } from '../../components/confirm.tsx';

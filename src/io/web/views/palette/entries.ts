@@ -1,7 +1,7 @@
 /** Builds the entries of the palette from the views, and from the answers of the server. */
 
-import type { AlertAnswer } from '../../../service/api/alertmanager.ts';
-import type { DefinitionKind } from '../../../service/api/definitions.ts';
+import type { AlertAnswer } from '#service/api/alertmanager.ts';
+import type { DefinitionKind } from '#service/api/definitions.ts';
 import { waitingForAuthor } from '../../components/account/author.tsx';
 import { mayChange } from '../../components/account/may-change.ts';
 import type { IconName } from '../../components/icon.tsx';

@@ -5,7 +5,7 @@
 
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import type { ReviewPeriod } from '../../../service/api/review.ts';
+import type { ReviewPeriod } from '#service/api/review.ts';
 import { counted } from '../../core/counted.ts';
 import { dayText } from '../../core/days.ts';
 import { go } from '../../core/router.ts';

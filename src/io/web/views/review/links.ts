@@ -1,7 +1,7 @@
 /** Builds the links from the figures of a review to their incidents, and to its tables as CSV. */
 
-import { withQuery } from '../../../base/lib/text/request-path.ts';
-import type { Review, ReviewPeriod, ReviewTable } from '../../../service/api/review.ts';
+import { withQuery } from '#base/lib/text/request-path.ts';
+import type { Review, ReviewPeriod, ReviewTable } from '#service/api/review.ts';
 import { resource, type Resource } from '../../core/api.ts';
 import { linkTo } from '../../core/router.ts';
 

@@ -1,7 +1,7 @@
 /** What the sections of the review share: the card with its download, and a figure beside the period before. */
 
 import type { ComponentChildren } from 'preact';
-import type { Compared, Review, ReviewTable } from '../../../service/api/review.ts';
+import type { Compared, Review, ReviewTable } from '#service/api/review.ts';
 import { DownloadLink } from '../../components/download.tsx';
 import { spanText } from '../../core/time.ts';
 import { csvPath, incidentsLink, type Selection } from './links.ts';

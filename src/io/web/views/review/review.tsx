@@ -1,7 +1,7 @@
 /** The Review view. It shows the incidents, interruptions and hours on call of a period, beside the period before. */
 
 import { useRef } from 'preact/hooks';
-import type { Review as Answer, ReviewPeriod } from '../../../service/api/review.ts';
+import type { Review as Answer, ReviewPeriod } from '#service/api/review.ts';
 import { Button } from '../../components/button.tsx';
 import { Help } from '../../components/help.tsx';
 import { Empty, Loading, Outages, Problem } from '../../components/notices.tsx';

@@ -1,7 +1,7 @@
 /** The tables of the review: the summary, the teams, the load of each person, and the alerts that woke people most. */
 
 import type { ComponentChildren } from 'preact';
-import type { Compared, LoadFigures, Review, Totals } from '../../../service/api/review.ts';
+import type { Compared, LoadFigures, Review, Totals } from '#service/api/review.ts';
 import { isPageByHand } from '../../components/notifications/alert-names.ts';
 import { Table, type Column } from '../../components/table.tsx';
 import { counted } from '../../core/counted.ts';

@@ -1,11 +1,6 @@
 /** Says who would be notified on each route that an alert takes, and what would mute the alert. */
 
-import type {
-  ListedPolicy,
-  ListedRoute,
-  RoutingAnswer,
-  TakenRoute,
-} from '../../../service/api/routing.ts';
+import type { ListedPolicy, ListedRoute, RoutingAnswer, TakenRoute } from '#service/api/routing.ts';
 import { Fact } from '../../components/fact.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { Mark } from '../../components/mark.tsx';

@@ -1,6 +1,6 @@
 /** The parts that the tree and the outcome share: the matchers of a route, and a receiver or person with its health. */
 
-import type { ListedRoute, RoutingAnswer } from '../../../service/api/routing.ts';
+import type { ListedRoute, RoutingAnswer } from '#service/api/routing.ts';
 import { Mark } from '../../components/mark.tsx';
 import { filterText } from '../../core/filters.ts';
 import { receiverText } from '../../core/integrations.ts';

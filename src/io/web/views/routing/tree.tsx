@@ -1,6 +1,6 @@
 /** Shows the routing tree, the subscriptions and the own routes of checks as nested lists, and marks the routes of an alert. */
 
-import type { ListedRoute, RoutingAnswer, TakenRoute } from '../../../service/api/routing.ts';
+import type { ListedRoute, RoutingAnswer, TakenRoute } from '#service/api/routing.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { NameLink } from '../../components/name-link.tsx';

@@ -1,6 +1,6 @@
 /** Works out the addresses and the lines that the user pastes into other programs. */
 
-import type { Reach, SetupProgress, StartCommand } from '../../../service/api/forms.ts';
+import type { Reach, SetupProgress, StartCommand } from '#service/api/forms.ts';
 import { isLocalUrl, shellWord } from '../definitions/node-url.ts';
 
 /** Flags with their values, under the names of `tocsin start`. */

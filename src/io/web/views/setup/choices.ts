@@ -1,7 +1,7 @@
 /** The setup's choices of which alerts page, and the subscriptions that stand for them. */
 
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
-import type { Warning } from '../../../service/api/problems.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
+import type { Warning } from '#service/api/problems.ts';
 import { warningsIn } from '../definitions/warnings/words.ts';
 import type { Cluster } from './cluster.ts';
 import { EARLIER, GAPS, URGENT, WARNINGS } from './matchers.ts';

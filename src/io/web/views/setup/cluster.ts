@@ -1,8 +1,8 @@
 /** Reads what the cluster has. The setup derives the state of every step from it, and remembers nothing itself. */
 
-import type { DefinitionItem, DefinitionKind } from '../../../service/api/definitions.ts';
-import type { SetupProgress } from '../../../service/api/forms.ts';
-import type { OnCallNow } from '../../../service/api/schedules.ts';
+import type { DefinitionItem, DefinitionKind } from '#service/api/definitions.ts';
+import type { SetupProgress } from '#service/api/forms.ts';
+import type { OnCallNow } from '#service/api/schedules.ts';
 import { knownAuthor } from '../../components/account/author.tsx';
 import { missingScopeMessage } from '../../core/access.ts';
 import { useData, type Data, usePolling } from '../../core/data.ts';

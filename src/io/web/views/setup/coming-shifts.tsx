@@ -1,6 +1,6 @@
 /** The calendar that saving the step Team would give: who is on call from when, and who is the backup. */
 
-import type { ListedShift } from '../../../service/api/schedules.ts';
+import type { ListedShift } from '#service/api/schedules.ts';
 import { Mark } from '../../components/mark.tsx';
 import { Note } from '../../components/signs.tsx';
 import '../../components/table.css';

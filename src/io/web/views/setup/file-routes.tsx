@@ -1,7 +1,7 @@
 /** Tells what the routes of the file already do with the alerts that the setup is about to page for. */
 
 import { useState } from 'preact/hooks';
-import type { ListedRoute, RoutingAnswer } from '../../../service/api/routing.ts';
+import type { ListedRoute, RoutingAnswer } from '#service/api/routing.ts';
 import { NameList, Note } from '../../components/signs.tsx';
 import { resource } from '../../core/api.ts';
 import { messageOf, useData, usePolling } from '../../core/data.ts';

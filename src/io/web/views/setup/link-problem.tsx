@@ -1,8 +1,8 @@
 /** Tells the user, before a page is sent, whether its button Acknowledge can work on a phone. */
 
 import { useState } from 'preact/hooks';
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
-import type { SetupProgress } from '../../../service/api/forms.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
+import type { SetupProgress } from '#service/api/forms.ts';
 import { SelectField } from '../../components/fields.tsx';
 import { Help } from '../../components/help.tsx';
 import { Note } from '../../components/signs.tsx';

@@ -1,7 +1,7 @@
 /** Finds a definition by its name, and gives a new definition its name, its team and the mark of the setup. */
 
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
-import type { SetupProgress } from '../../../service/api/forms.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
+import type { SetupProgress } from '#service/api/forms.ts';
 import type { Own } from './own.ts';
 
 type Items = readonly DefinitionItem[];

@@ -1,7 +1,7 @@
 /** Asks the server who would be on call with some turns, so that overrides and absences count. */
 
-import type { Warning } from '../../../service/api/problems.ts';
-import type { ListedShift } from '../../../service/api/schedules.ts';
+import type { Warning } from '#service/api/problems.ts';
+import type { ListedShift } from '#service/api/schedules.ts';
 import { call } from '../../core/request.ts';
 import { useAnswer, type Answer } from '../definitions/editor/use-answer.ts';
 import type { Cluster } from './cluster.ts';

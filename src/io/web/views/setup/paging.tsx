@@ -1,8 +1,8 @@
 /** Lets the user choose which alerts page, and saves the choice as a subscription. */
 
 import { useState } from 'preact/hooks';
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
-import type { Warning } from '../../../service/api/problems.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
+import type { Warning } from '#service/api/problems.ts';
 import { Button } from '../../components/button.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { Note, Sign } from '../../components/signs.tsx';

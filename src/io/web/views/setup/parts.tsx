@@ -1,7 +1,7 @@
 /** The parts that the steps of the setup share. */
 
 import type { ComponentChildren } from 'preact';
-import type { DefinitionKind } from '../../../service/api/definitions.ts';
+import type { DefinitionKind } from '#service/api/definitions.ts';
 import { ButtonLink } from '../../components/button.tsx';
 import { editLink, setupLink, setupTarget } from '../definitions/kinds.ts';
 

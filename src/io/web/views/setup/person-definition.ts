@@ -1,6 +1,6 @@
 /** Builds the definition of a person from the few fields of the setup. */
 
-import type { SetupProgress } from '../../../service/api/forms.ts';
+import type { SetupProgress } from '#service/api/forms.ts';
 import {
   withSafeDefaults,
   withUpdatedDefaults,

@@ -3,7 +3,7 @@
 import { signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
 import { Button } from '../../components/button.tsx';
 import { Command } from '../../components/command.tsx';
 import { Confirm } from '../../components/confirm.tsx';

@@ -1,7 +1,7 @@
 /** Asks for the number at which a person gets SMS and calls. Everything else comes from Twilio's keys in `global`. */
 
 import { useState } from 'preact/hooks';
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
 import { Button } from '../../components/button.tsx';
 import { TextField } from '../../components/fields.tsx';
 import { Problem } from '../../components/notices.tsx';

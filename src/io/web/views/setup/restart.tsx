@@ -1,7 +1,7 @@
 /** Says how to start the node again with further flags. A restart that opens the HTTP port also makes it ask for a login. */
 
 import { useEffect } from 'preact/hooks';
-import type { SetupProgress } from '../../../service/api/forms.ts';
+import type { SetupProgress } from '#service/api/forms.ts';
 import { knownAuthor } from '../../components/account/author.tsx';
 import { interruptedSetup } from '../../components/account/interrupted-setup.ts';
 import { Command } from '../../components/command.tsx';

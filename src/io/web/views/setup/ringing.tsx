@@ -1,6 +1,6 @@
 /** The help for a test page that made no sound, or showed no button. It says which channels can ring on a muted phone. */
 
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
 import { channelKindsOf } from './cluster.ts';
 
 /** For each kind of channel that can make a sound on a muted phone, the setting of the phone that allows it. */

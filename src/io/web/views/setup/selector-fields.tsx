@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
+import { quoteMeta } from '#base/lib/text/quote-meta.ts';
 import { TextField } from '../../components/fields.tsx';
 import { resource } from '../../core/api.ts';
 import { useData } from '../../core/data.ts';

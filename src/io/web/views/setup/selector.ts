@@ -1,6 +1,6 @@
 /** Converts between the label and the values that select a team's alerts, and the matcher that they stand for. */
 
-import { quoteMeta } from '../../../base/lib/text/quote-meta.ts';
+import { quoteMeta } from '#base/lib/text/quote-meta.ts';
 import { filterText } from '../../core/filters.ts';
 
 /** Returns the matcher for the alerts whose `label` has one of the `values`. */

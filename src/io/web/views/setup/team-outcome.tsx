@@ -1,6 +1,6 @@
 /** Says in the step Team whom a page would reach with the edited turns. */
 
-import type { ListedShift } from '../../../service/api/schedules.ts';
+import type { ListedShift } from '#service/api/schedules.ts';
 import { Time } from '../../components/time/time.tsx';
 import { lengthText, namesText } from '../definitions/sentences.ts';
 import type { Step } from './own.ts';

@@ -1,7 +1,7 @@
 /** The third step: the colleagues, the order of their shifts, and who is paged if the person on call does not answer. */
 
 import { useState } from 'preact/hooks';
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { SelectField, TextField } from '../../components/fields.tsx';
 import { Mark } from '../../components/mark.tsx';

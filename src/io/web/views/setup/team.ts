@@ -1,6 +1,6 @@
 /** Finds the setup's rotation among the definitions of the cluster, and saves it. */
 
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
 import { withSafeDefaults } from '../definitions/forms/safe-defaults.ts';
 import { namesText, textsOf } from '../definitions/sentences.ts';
 import type { Cluster } from './cluster.ts';

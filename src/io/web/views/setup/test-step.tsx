@@ -2,9 +2,9 @@
 
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { TEST_PAGE_SUMMARY } from '../../../base/lib/text/test-page.ts';
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
-import type { PageList } from '../../../service/api/pages.ts';
+import { TEST_PAGE_SUMMARY } from '#base/lib/text/test-page.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
+import type { PageList } from '#service/api/pages.ts';
 import { knownAuthor } from '../../components/account/author.tsx';
 import { Button } from '../../components/button.tsx';
 import { SelectField } from '../../components/fields.tsx';

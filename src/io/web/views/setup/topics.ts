@@ -1,7 +1,7 @@
 /** Saves the ntfy channel of a person, and remembers its topic, which the server never shows again. */
 
 import { signal } from '@preact/signals';
-import type { DefinitionItem } from '../../../service/api/definitions.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
 import { readItem, renameItem, writeItem } from '../definitions/editor/requests.ts';
 import { useAnswer } from '../definitions/editor/use-answer.ts';
 import type { Definition } from '../definitions/words.ts';

@@ -1,6 +1,6 @@
 /** Creates, extends and expires silences through API v2, and shows the user the result. */
 
-import type { SilenceAnswer } from '../../../service/api/alertmanager.ts';
+import type { SilenceAnswer } from '#service/api/alertmanager.ts';
 import { showMessage } from '../../components/messages.tsx';
 import { messageOf } from '../../core/data.ts';
 import { filterText, filtersText, type Filter } from '../../core/filters.ts';

@@ -3,8 +3,8 @@
  * it.
  */
 
-import { authorText } from '../../../base/lib/text/author-text.ts';
-import type { SilenceDetails } from '../../../service/api/silences.ts';
+import { authorText } from '#base/lib/text/author-text.ts';
+import type { SilenceDetails } from '#service/api/silences.ts';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { Loading, Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time/time.tsx';

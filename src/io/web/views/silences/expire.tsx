@@ -1,8 +1,8 @@
 /** The button that expires silences. It asks for confirmation, because an expired silence cannot be resumed. */
 
 import { useState } from 'preact/hooks';
-import { authorText } from '../../../base/lib/text/author-text.ts';
-import type { ListedSilence } from '../../../service/api/silences.ts';
+import { authorText } from '#base/lib/text/author-text.ts';
+import type { ListedSilence } from '#service/api/silences.ts';
 import { Button } from '../../components/button.tsx';
 import { Confirm } from '../../components/confirm.tsx';
 import { expire } from './actions.ts';

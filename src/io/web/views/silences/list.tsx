@@ -1,8 +1,8 @@
 /** The list of silences, with a tab for each state, a search field, and actions for several silences at once. */
 
 import { useRef, useState } from 'preact/hooks';
-import { authorText } from '../../../base/lib/text/author-text.ts';
-import type { ListedSilence } from '../../../service/api/silences.ts';
+import { authorText } from '#base/lib/text/author-text.ts';
+import type { ListedSilence } from '#service/api/silences.ts';
 import { Button, ButtonLink } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Empty, Problem, NotLoaded } from '../../components/notices.tsx';

@@ -1,7 +1,7 @@
 /** The input fields for the matchers of a silence, one row for each. An alert is silenced only if all of them match. */
 
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { SilencePreview } from '../../../service/api/silences.ts';
+import type { SilencePreview } from '#service/api/silences.ts';
 import { Button } from '../../components/button.tsx';
 import { MatcherRows } from '../../components/matchers/matcher-rows.tsx';
 import type { Filter } from '../../core/filters.ts';

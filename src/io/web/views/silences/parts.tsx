@@ -1,6 +1,6 @@
 /** Components that the list of silences and the page of one silence share. */
 
-import type { ListedSilence } from '../../../service/api/silences.ts';
+import type { ListedSilence } from '#service/api/silences.ts';
 import { Mark, type MarkProps } from '../../components/mark.tsx';
 import { counted } from '../../core/counted.ts';
 import { filterOf, type Silence } from './actions.ts';

@@ -1,6 +1,6 @@
 /** Shows the alerts that a silence would match, according to the server. */
 
-import type { MatchedAlert, SilencePreview } from '../../../service/api/silences.ts';
+import type { MatchedAlert, SilencePreview } from '#service/api/silences.ts';
 import { Problem } from '../../components/notices.tsx';
 import { OtherTeams } from '../../components/teams/other-teams.tsx';
 import { Time } from '../../components/time/time.tsx';

@@ -5,7 +5,7 @@
  * removes the person or the password also removes what depended on it.
  */
 
-import type { Actor } from '../../../../commands/actor.ts';
+import type { Actor } from '#commands/actor.ts';
 import {
   ACCOUNTS_MAX,
   TOKENS_MAX,
@@ -15,16 +15,16 @@ import {
   type Invite,
   type SetPassword,
   type SetRole,
-} from '../../../../commands/cluster/accounts.ts';
-import { DEFAULT_ROLE, type Role } from '../../../../commands/cluster/roles.ts';
-import type { DefinitionChange } from '../../../../commands/config/definitions.ts';
+} from '#commands/cluster/accounts.ts';
+import { DEFAULT_ROLE, type Role } from '#commands/cluster/roles.ts';
+import type { DefinitionChange } from '#commands/config/definitions.ts';
+import { admin } from '#state/audit.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import { issuerOf, type Account } from '#state/tables/accounts.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { hasPerson } from '../../alerting/on-call/directory.ts';
-import { admin } from '../../state/audit.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import { issuerOf, type Account } from '../../state/tables/accounts.ts';
-import type { Transaction } from '../../state/transaction.ts';
 import { endSession } from './sessions.ts';
 
 export function* foldCredential(tx: Transaction, command: CredentialCommand): Interruptible<void> {

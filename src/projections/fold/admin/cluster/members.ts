@@ -5,11 +5,11 @@
  * A removed node id cannot become a member again for as long as it is among the most recently removed ids.
  */
 
-import type { ForgetMember, SetMember } from '../../../../commands/cluster/membership.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import type { Member } from '../../state/state.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { ForgetMember, SetMember } from '#commands/cluster/membership.ts';
+import { LIMITS } from '#commands/limits.ts';
+import type { Member } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import type { Transaction } from '#state/transaction.ts';
 
 /** Folds a node's announcement, which replaces its previous announcement. */
 export function setMember(tx: Transaction, command: SetMember): void {

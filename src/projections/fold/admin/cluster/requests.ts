@@ -7,10 +7,10 @@
  * client waits for it.
  */
 
-import type { BeginRequest } from '../../../../commands/cluster/membership.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import type { Requests } from '../../state/state.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { BeginRequest } from '#commands/cluster/membership.ts';
+import { LIMITS } from '#commands/limits.ts';
+import type { Requests } from '#state/state.ts';
+import type { Transaction } from '#state/transaction.ts';
 
 /** Identifies a request among the requests of one node. */
 export type RequestNumber = Pick<BeginRequest, 'incarnation' | 'sequence'>;

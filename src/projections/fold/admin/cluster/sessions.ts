@@ -4,21 +4,16 @@
  * A sign-in is never refused for lack of capacity. At a limit, the oldest session ends instead.
  */
 
-import {
-  SESSION_MS,
-  SESSIONS_MAX,
-  SESSIONS_PER_USER_MAX,
-  type SignIn,
-} from '../../../../commands/actor.ts';
-import type { Config } from '../../../../commands/config/config.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { configOf } from '../../state/match/routing.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import { lowerAscii } from '../../state/store/lower-ascii.ts';
-import { isOfAccount, issuerOf } from '../../state/tables/accounts.ts';
-import type { Session } from '../../state/tables/sessions.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { SESSION_MS, SESSIONS_MAX, SESSIONS_PER_USER_MAX, type SignIn } from '#commands/actor.ts';
+import type { Config } from '#commands/config/config.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf } from '#state/match/routing.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import { lowerAscii } from '#state/store/lower-ascii.ts';
+import { isOfAccount, issuerOf } from '#state/tables/accounts.ts';
+import type { Session } from '#state/tables/sessions.ts';
+import type { Transaction } from '#state/transaction.ts';
 
 type Entry = readonly [id: string, session: Session];
 

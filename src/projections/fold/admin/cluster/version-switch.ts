@@ -1,14 +1,14 @@
 /** Folds the command `reducers`: switches the version, and converts the rows that new fold rules read differently. */
 
-import type { SetReducers } from '../../../../commands/cluster/membership.ts';
+import type { SetReducers } from '#commands/cluster/membership.ts';
+import { hasRule, type FoldRule } from '#state/fold-rules.ts';
+import { setReducers, type Build } from '#state/reducers.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { countCheckAlerts } from '../../alerting/alerts/deferrals.ts';
 import { shortenImported } from '../../alerting/notifications/imported.ts';
 import { narrowHolds } from '../../alerting/on-call/ack-holds.ts';
 import { upgradeConditions } from '../../sources/legacy/upgrade.ts';
-import { hasRule, type FoldRule } from '../../state/fold-rules.ts';
-import { setReducers, type Build } from '../../state/reducers.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Transaction } from '../../state/transaction.ts';
 
 export function* switchVersion(
   tx: Transaction,

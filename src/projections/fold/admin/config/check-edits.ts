@@ -11,18 +11,18 @@
  * Recording an edit reads and writes no series.
  */
 
-import type { Condition } from '../../../../commands/config/config.ts';
+import type { Condition } from '#commands/config/config.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { checksOf } from '#state/match/checks.ts';
+import type { Glob } from '#state/match/glob.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { listChanges } from '#state/store/list-changes.ts';
+import { listeningTime } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
 import type { AnyCheck } from '../../sources/conditions/check-census.ts';
 import { expressionChecksOf, type Configured } from '../../sources/conditions/compiled-checks.ts';
 import { meaningOf } from '../../sources/conditions/kept-history.ts';
 import { staleAfterOf } from '../../sources/series/read-times.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { checksOf } from '../../state/match/checks.ts';
-import type { Glob } from '../../state/match/glob.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { listChanges } from '../../state/store/list-changes.ts';
-import { listeningTime } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
 
 /** Runs `change`, which changes the configuration, and records the edits of checks that it makes. */
 export function* withCheckEdits(tx: Transaction, change: Interruptible<void>): Interruptible<void> {

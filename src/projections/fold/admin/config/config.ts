@@ -6,7 +6,18 @@
  * the new condition.
  */
 
-import type { ApplyConfig, Check, Config } from '../../../../commands/config/config.ts';
+import type { ApplyConfig, Check, Config } from '#commands/config/config.ts';
+import { audit } from '#state/audit.ts';
+import { intakesOf } from '#state/config/intakes.ts';
+import { fileConfigOf } from '#state/config/lists.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { checkKey, checksOf, recompileChecks, type Checks } from '#state/match/checks.ts';
+import { patternKey } from '#state/match/exclusions.ts';
+import { shardOf, shardText } from '#state/match/ownership.ts';
+import { routingInterruptibly } from '#state/match/routing.ts';
+import type { Facts, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { regroup } from '../../alerting/alerts/regroup.ts';
 import { forgetFailures } from '../../alerting/notifications/failures.ts';
 import { reloadWatches } from '../../alerting/on-call/schedules/watches.ts';
@@ -24,17 +35,6 @@ import { ruleIndexOf } from '../../sources/prometheus/definitions.ts';
 import { reloadRules } from '../../sources/prometheus/evaluations.ts';
 import { MISSING_TIMER, requireSeries, watch, watchers } from '../../sources/series/series.ts';
 import { releaseMoved, requireOwnSeries } from '../../sources/shards/release.ts';
-import { audit } from '../../state/audit.ts';
-import { intakesOf } from '../../state/config/intakes.ts';
-import { fileConfigOf } from '../../state/config/lists.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { checkKey, checksOf, recompileChecks, type Checks } from '../../state/match/checks.ts';
-import { patternKey } from '../../state/match/exclusions.ts';
-import { shardOf, shardText } from '../../state/match/ownership.ts';
-import { routingInterruptibly } from '../../state/match/routing.ts';
-import type { Facts, State } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Transaction } from '../../state/transaction.ts';
 import { followPeople } from '../cluster/accounts.ts';
 import { definitionsOf, withDefinitions } from '../definitions/claims.ts';
 import { refusalOfFile } from '../definitions/refusals.ts';

@@ -1,10 +1,10 @@
 /** Notes in the audit that an edit or a reload has changed no channel of a person, so that a tested phone stays tested. */
 
-import type { Receiver } from '../../../../commands/config/config.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { isSameList } from '../../state/store/collections.ts';
-import { SAME_CHANNELS } from '../../state/tables/audit.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { Receiver } from '#commands/config/config.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { isSameList } from '#state/store/collections.ts';
+import { SAME_CHANNELS } from '#state/tables/audit.ts';
+import type { Transaction } from '#state/transaction.ts';
 
 /**
  * Returns the detail for the audit, before `receivers` are applied. It is {@link SAME_CHANNELS} if they include existing

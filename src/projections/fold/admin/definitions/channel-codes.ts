@@ -6,9 +6,9 @@ import {
   CODES_MAX,
   type IssueCode,
   type TryCode,
-} from '../../../../commands/on-call/channel-codes.ts';
-import type { ChannelCode } from '../../state/tables/on-call/channel-codes.ts';
-import type { Transaction } from '../../state/transaction.ts';
+} from '#commands/on-call/channel-codes.ts';
+import type { ChannelCode } from '#state/tables/on-call/channel-codes.ts';
+import type { Transaction } from '#state/transaction.ts';
 
 /** Returns the log times of a person's codes that still count towards {@link CODES_MAX} at the log time `at`. */
 export function recentCodes(row: ChannelCode | undefined, at: number): readonly number[] {

@@ -5,16 +5,16 @@
  * definitions stay with the API, and their routes inherit from the file's new root route.
  */
 
-import type { ApplyConfig, Config } from '../../../../commands/config/config.ts';
-import { definitionKey } from '../../../../commands/config/definitions.ts';
-import { countsOf, isInFile } from '../../state/config/lists.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { RouteResolver, withoutUnusedRoutes } from '../../state/match/own-routes.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { MergedConfig, OwnRoutes } from '../../state/tables/config.ts';
-import type { DefinitionRow } from '../../state/tables/definitions.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { ApplyConfig, Config } from '#commands/config/config.ts';
+import { definitionKey } from '#commands/config/definitions.ts';
+import { countsOf, isInFile } from '#state/config/lists.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { RouteResolver, withoutUnusedRoutes } from '#state/match/own-routes.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { MergedConfig, OwnRoutes } from '#state/tables/config.ts';
+import type { DefinitionRow } from '#state/tables/definitions.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { fileComparison } from './file-comparison.ts';
 import { withRemaining, type DefinitionsView } from './refusals.ts';
 

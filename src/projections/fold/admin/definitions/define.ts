@@ -14,7 +14,28 @@ import {
   type Define,
   type DefinitionChange,
   type DefinitionKind,
-} from '../../../../commands/config/definitions.ts';
+} from '#commands/config/definitions.ts';
+import { audit } from '#state/audit.ts';
+import { intakesOf } from '#state/config/intakes.ts';
+import {
+  changedLists,
+  countsOf,
+  fileConfigOf,
+  LATER_LISTS,
+  withLists,
+} from '#state/config/lists.ts';
+import {
+  FIRST_DEFINED_ROUTE,
+  groupAlike,
+  RouteResolver,
+  withoutUnusedRoutes,
+} from '#state/match/own-routes.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import { isSameList } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Defined, DefinedRoute, MergedConfig } from '#state/tables/config.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { forgetFailures } from '../../alerting/notifications/failures.ts';
 import { reloadWatches } from '../../alerting/on-call/schedules/watches.ts';
 import { NOTHING_CHANGED } from '../../alerting/reload/pairing.ts';
@@ -24,27 +45,6 @@ import { heartbeatsOf } from '../../sources/heartbeats/definitions.ts';
 import { endHeartbeats, reloadHeartbeats } from '../../sources/heartbeats/heartbeats.ts';
 import { followIntakes } from '../../sources/intakes/edits.ts';
 import { reloadPolls } from '../../sources/monitors/polls.ts';
-import { audit } from '../../state/audit.ts';
-import { intakesOf } from '../../state/config/intakes.ts';
-import {
-  changedLists,
-  countsOf,
-  fileConfigOf,
-  LATER_LISTS,
-  withLists,
-} from '../../state/config/lists.ts';
-import {
-  FIRST_DEFINED_ROUTE,
-  groupAlike,
-  RouteResolver,
-  withoutUnusedRoutes,
-} from '../../state/match/own-routes.ts';
-import { configOf } from '../../state/match/routing.ts';
-import type { State } from '../../state/state.ts';
-import { isSameList } from '../../state/store/collections.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Defined, DefinedRoute, MergedConfig } from '../../state/tables/config.ts';
-import type { Transaction } from '../../state/transaction.ts';
 import { followPeople } from '../cluster/accounts.ts';
 import { channelsDetail } from '../config/same-channels.ts';
 import { definitionsOf } from './claims.ts';

@@ -5,25 +5,22 @@
  * expressions, and whether defaults are written out.
  */
 
-import type { ApplyConfig, Config, Receiver, Route } from '../../../../commands/config/config.ts';
-import { isRouted, KINDS, type ListName } from '../../../../commands/config/definitions.ts';
-import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
-import type { Heartbeat } from '../../../../commands/input/heartbeats.ts';
-import type { Labels } from '../../../../commands/labels.ts';
-import { matcherText } from '../../../../commands/matchers.ts';
-import {
-  RESUME_WITHIN_MS_DEFAULT,
-  type EscalationPolicy,
-} from '../../../../commands/on-call/escalations.ts';
+import type { ApplyConfig, Config, Receiver, Route } from '#commands/config/config.ts';
+import { isRouted, KINDS, type ListName } from '#commands/config/definitions.ts';
+import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
+import type { Heartbeat } from '#commands/input/heartbeats.ts';
+import type { Labels } from '#commands/labels.ts';
+import { matcherText } from '#commands/matchers.ts';
+import { RESUME_WITHIN_MS_DEFAULT, type EscalationPolicy } from '#commands/on-call/escalations.ts';
+import { definedIn, itemsIn, LIST_NAMES } from '#state/config/lists.ts';
+import { RouteResolver } from '#state/match/own-routes.ts';
+import { nodeOf, type RouteNode } from '#state/match/route-nodes.ts';
+import { addToList, isSameData } from '#state/store/collections.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { DefinedRoute, MergedConfig } from '#state/tables/config.ts';
+import type { DefinitionRow } from '#state/tables/definitions.ts';
 import { compileFormula } from '../../sources/conditions/formula.ts';
-import { definedIn, itemsIn, LIST_NAMES } from '../../state/config/lists.ts';
-import { RouteResolver } from '../../state/match/own-routes.ts';
-import { nodeOf, type RouteNode } from '../../state/match/route-nodes.ts';
-import { addToList, isSameData } from '../../state/store/collections.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { DefinedRoute, MergedConfig } from '../../state/tables/config.ts';
-import type { DefinitionRow } from '../../state/tables/definitions.ts';
 import { teamInFile } from './teams.ts';
 
 interface Named {

@@ -6,8 +6,17 @@
  * leaver in rotations and policies.
  */
 
-import type { Actor } from '../../../../commands/actor.ts';
-import { OVERRIDE_KEEP_MS, peopleOfOverride } from '../../../../commands/on-call/overrides.ts';
+import type { Actor } from '#commands/actor.ts';
+import { OVERRIDE_KEEP_MS, peopleOfOverride } from '#commands/on-call/overrides.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { Alert, State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import { lowerAscii } from '#state/store/lower-ascii.ts';
+import type { CalendarLink } from '#state/tables/on-call/calendar-links.ts';
+import type { Override } from '#state/tables/on-call/overrides.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { unacknowledge } from '../../alerting/on-call/ack-commands.ts';
 import { followHoldAuthors, setHolds } from '../../alerting/on-call/ack-holds.ts';
 import { suspendedAck } from '../../alerting/on-call/dips.ts';
@@ -15,15 +24,6 @@ import { directoryOf, hasPerson } from '../../alerting/on-call/directory.ts';
 import { revokeCalendarLink } from '../../alerting/on-call/schedules/calendar-links.ts';
 import { handOverOverrides } from '../../alerting/on-call/schedules/overrides.ts';
 import { redirectPage } from '../../alerting/reload/renamed-pages.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { configOf } from '../../state/match/routing.ts';
-import type { Alert, State } from '../../state/state.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import { lowerAscii } from '../../state/store/lower-ascii.ts';
-import type { CalendarLink } from '../../state/tables/on-call/calendar-links.ts';
-import type { Override } from '../../state/tables/on-call/overrides.ts';
-import type { Transaction } from '../../state/transaction.ts';
 
 /** Whether an override names the person, and has not ended at the log time `now`. An ended override stays as it was. */
 export function isOverrideOf(person: string, override: Override, now: number): boolean {

@@ -3,15 +3,15 @@
  * page by hand names that person. Routes and fallbacks need no check, because they cannot name a person.
  */
 
-import { lacksChannels, type Config } from '../../../../commands/config/config.ts';
-import { ABSENCES, OVERRIDE_KEEP_MS } from '../../../../commands/on-call/overrides.ts';
+import { lacksChannels, type Config } from '#commands/config/config.ts';
+import { ABSENCES, OVERRIDE_KEEP_MS } from '#commands/on-call/overrides.ts';
+import type { Alert } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import type { Override } from '#state/tables/on-call/overrides.ts';
 import { directoryOf, isPersonIn } from '../../alerting/on-call/directory.ts';
 import { absentPerson } from '../../alerting/on-call/schedules/stand-ins.ts';
 import { peopleNamedBy } from '../../alerting/on-call/without-channels.ts';
-import type { Alert } from '../../state/state.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import type { Override } from '../../state/tables/on-call/overrides.ts';
 import { titleOf } from './references.ts';
 
 /** Read access to the rows that can name a person, either in a state or in a transaction. */

@@ -3,7 +3,7 @@
  * like the key of a definition, such as `receivers/team`.
  */
 
-import type { Config } from '../../../../commands/config/config.ts';
+import type { Config } from '#commands/config/config.ts';
 import {
   DEFINITION_KINDS,
   definitionKey,
@@ -12,8 +12,8 @@ import {
   type Definition,
   type DefinitionKind,
   type WrittenRoute,
-} from '../../../../commands/config/definitions.ts';
-import { hasItem } from '../../state/config/lists.ts';
+} from '#commands/config/definitions.ts';
+import { hasItem } from '#state/config/lists.ts';
 
 /** Stands in place of the kind in the use of an escalation step, because a step names any of {@link NOTIFIED_KINDS}. */
 const NOTIFIED = 'notified';

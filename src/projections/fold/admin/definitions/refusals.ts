@@ -7,7 +7,7 @@
  * Each refusal names what the change conflicts with.
  */
 
-import type { Config } from '../../../../commands/config/config.ts';
+import type { Config } from '#commands/config/config.ts';
 import {
   DEFINITION_KINDS,
   definitionKey,
@@ -20,10 +20,8 @@ import {
   type Define,
   type DefinitionChange,
   type DefinitionKind,
-} from '../../../../commands/config/definitions.ts';
-import { firstChainedBackup } from '../../../../commands/on-call/schedules.ts';
-import { refusalIfNoChannel } from '../../alerting/on-call/without-channels.ts';
-import { SPREAD_HINT, whySpread } from '../../sources/conditions/check-placement.ts';
+} from '#commands/config/definitions.ts';
+import { firstChainedBackup } from '#commands/on-call/schedules.ts';
 import {
   changedLists,
   definedIn,
@@ -34,12 +32,14 @@ import {
   isOfKind,
   itemsIn,
   withLists,
-} from '../../state/config/lists.ts';
-import type { State } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { entries, get } from '../../state/store/table.ts';
-import type { AppliedConfig, MergedConfig } from '../../state/tables/config.ts';
-import type { DefinitionRow } from '../../state/tables/definitions.ts';
+} from '#state/config/lists.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
+import type { AppliedConfig, MergedConfig } from '#state/tables/config.ts';
+import type { DefinitionRow } from '#state/tables/definitions.ts';
+import { refusalIfNoChannel } from '../../alerting/on-call/without-channels.ts';
+import { SPREAD_HINT, whySpread } from '../../sources/conditions/check-placement.ts';
 import { refusalIfChannelNeeded, type DutiesView } from './needed-channels.ts';
 import {
   keysOfUse,

@@ -6,18 +6,12 @@
  * alert stays in the group that owes its resolution, until it fires again.
  */
 
-import type { Config, Route } from '../../../../commands/config/config.ts';
-import { INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
-import { labelValue, type Labels } from '../../../../commands/labels.ts';
-import { joinGroup } from '../../alerting/alerts/groups.ts';
-import { countAwaited } from '../../alerting/on-call/departed.ts';
-import { withDeparted } from '../../alerting/on-call/group-parts.ts';
-import { leave } from '../../alerting/reload/leave-group.ts';
-import { moveDips } from '../../alerting/reload/rerouted-dips.ts';
-import { moveNotified } from '../../alerting/reload/rerouted.ts';
-import { matchesAll } from '../../state/match/matching.ts';
-import { FIRST_DEFINED_ROUTE } from '../../state/match/own-routes.ts';
-import { PREPARED_PER_YIELD } from '../../state/match/route-nodes.ts';
+import type { Config, Route } from '#commands/config/config.ts';
+import { INTAKE_LABEL } from '#commands/input/intakes.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
+import { matchesAll } from '#state/match/matching.ts';
+import { FIRST_DEFINED_ROUTE } from '#state/match/own-routes.ts';
+import { PREPARED_PER_YIELD } from '#state/match/route-nodes.ts';
 import {
   configOf,
   groupOf,
@@ -26,11 +20,17 @@ import {
   routesOfAlert,
   routingInterruptibly,
   routingOf,
-} from '../../state/match/routing.ts';
-import { addToList } from '../../state/store/collections.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import type { Transaction } from '../../state/transaction.ts';
+} from '#state/match/routing.ts';
+import { addToList } from '#state/store/collections.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import type { Transaction } from '#state/transaction.ts';
+import { joinGroup } from '../../alerting/alerts/groups.ts';
+import { countAwaited } from '../../alerting/on-call/departed.ts';
+import { withDeparted } from '../../alerting/on-call/group-parts.ts';
+import { leave } from '../../alerting/reload/leave-group.ts';
+import { moveDips } from '../../alerting/reload/rerouted-dips.ts';
+import { moveNotified } from '../../alerting/reload/rerouted.ts';
 
 /** Says which alerts a change of definitions may route differently. */
 export interface Rerouted {

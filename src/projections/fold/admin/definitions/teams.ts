@@ -1,11 +1,11 @@
 /** Looks up the team that owns a definition, and the teams of a user. Each lookup takes constant time. */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import { definitionKey, type DefinitionKind } from '../../../../commands/config/definitions.ts';
-import type { Ownership, Team } from '../../../../commands/config/teams.ts';
-import type { State } from '../../state/state.ts';
-import { addToList } from '../../state/store/collections.ts';
-import { get } from '../../state/store/table.ts';
+import type { Config } from '#commands/config/config.ts';
+import { definitionKey, type DefinitionKind } from '#commands/config/definitions.ts';
+import type { Ownership, Team } from '#commands/config/teams.ts';
+import type { State } from '#state/state.ts';
+import { addToList } from '#state/store/collections.ts';
+import { get } from '#state/store/table.ts';
 
 /** Returns the name of the team that owns a definition of the file or of the API. Undefined if it has no team. */
 export function teamOf(

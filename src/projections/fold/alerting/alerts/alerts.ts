@@ -7,23 +7,23 @@
  * rows directly.
  */
 
-import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../../../commands/input/alerts.ts';
-import { fingerprint, sameLabels, type Labels } from '../../../../commands/labels.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { alertsPerYield } from '../../state/match/routing.ts';
-import type { Alert } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { withFields } from '../../state/store/with-fields.ts';
+import type { PushAlerts, PushedAlert, RefreshAlerts } from '#commands/input/alerts.ts';
+import { fingerprint, sameLabels, type Labels } from '#commands/labels.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { alertsPerYield } from '#state/match/routing.ts';
+import type { Alert } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { withFields } from '#state/store/with-fields.ts';
 import {
   byClientClock,
   clientTimeOf,
   logTimeOf,
   postponeRow,
   type ByClientClock,
-} from '../../state/time/client-time.ts';
-import { lostSince } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { ResolvedCause, Transition } from '../../state/transitions.ts';
+} from '#state/time/client-time.ts';
+import { lostSince } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { ResolvedCause, Transition } from '#state/transitions.ts';
 import { passToNextSource, withPushInFront } from '../life-cycle/shared-alerts.ts';
 import {
   isOver,

@@ -3,7 +3,7 @@
  * any machine for any other machine. Later versions use `same-problem.ts`, and use this file only to order a bundle's lines.
  */
 
-import { labelPairs, labelValue, type Labels } from '../../../../commands/labels.ts';
+import { labelPairs, labelValue, type Labels } from '#commands/labels.ts';
 import {
   firstPodOf,
   HOST_FOLDERS,

@@ -5,15 +5,15 @@
  * A deferred breach has no timer. It costs no work until it ends or capacity becomes available.
  */
 
-import type { SetCapacity } from '../../../../commands/cluster/capacity.ts';
-import { textLengthOf } from '../../../../commands/labels.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { stateLimitsOf } from '../../state/state-limits.ts';
-import type { Alert, AlertingState, State } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { isDeferred } from '../../state/tables/series.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { AlertLimit } from '../../state/transitions.ts';
+import type { SetCapacity } from '#commands/cluster/capacity.ts';
+import { textLengthOf } from '#commands/labels.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { stateLimitsOf } from '#state/state-limits.ts';
+import type { Alert, AlertingState, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { isDeferred } from '#state/tables/series.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { AlertLimit } from '#state/transitions.ts';
 
 type Limited = Pick<State, 'config' | 'facts' | 'reducers'>;
 

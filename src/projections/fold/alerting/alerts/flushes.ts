@@ -5,17 +5,17 @@
  * its decision is ignored. For speed, each decision writes rows directly.
  */
 
-import { integrationKey } from '../../../../commands/config/config.ts';
-import { subscriptionOfReceiver } from '../../../../commands/config/subscriptions.ts';
-import { COVERED, type Flush, type Verdict } from '../../../../commands/notifications/decisions.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { configOf, integrationsOf, routeOfGroup, routingOf } from '../../state/match/routing.ts';
-import { offTickAt } from '../../state/off-ticks.ts';
-import type { Alert, Group, LastNotified } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { gapsSince } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { GivenUp } from '../../state/transitions.ts';
+import { integrationKey } from '#commands/config/config.ts';
+import { subscriptionOfReceiver } from '#commands/config/subscriptions.ts';
+import { COVERED, type Flush, type Verdict } from '#commands/notifications/decisions.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf, integrationsOf, routeOfGroup, routingOf } from '#state/match/routing.ts';
+import { offTickAt } from '#state/off-ticks.ts';
+import type { Alert, Group, LastNotified } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { gapsSince } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { GivenUp } from '#state/transitions.ts';
 import { isOver } from '../life-cycle/successors.ts';
 import { countWithheld } from '../muting/withheld.ts';
 import { announceAckEnds } from '../notifications/ack-end-notices.ts';

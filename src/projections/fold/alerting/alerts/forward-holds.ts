@@ -7,12 +7,12 @@
  * after its last refresh.
  */
 
-import { SENDER_KEEP_MS, senderOf } from '../../../../commands/input/senders.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import type { Alert } from '../../state/state.ts';
-import type { ForwardingShard } from '../../state/tables/senders.ts';
-import { gapsSince, listeningTime } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { SENDER_KEEP_MS, senderOf } from '#commands/input/senders.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { Alert } from '#state/state.ts';
+import type { ForwardingShard } from '#state/tables/senders.ts';
+import { gapsSince, listeningTime } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { isMoving } from './shard-moves.ts';
 
 /** The shortest time between two checks of a held alert. It limits the work while a forwarding shard stays down. */

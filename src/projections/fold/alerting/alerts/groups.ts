@@ -9,9 +9,9 @@
  */
 
 import { castDraft } from 'immer';
-import { integrationKey } from '../../../../commands/config/config.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { PAGE_ROUTE, pageFieldsOf } from '../../state/match/page-routes.ts';
+import { integrationKey } from '#commands/config/config.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { PAGE_ROUTE, pageFieldsOf } from '#state/match/page-routes.ts';
 import {
   configOf,
   groupOf,
@@ -20,7 +20,7 @@ import {
   routesOfAlert,
   routingOf,
   type RouteNode,
-} from '../../state/match/routing.ts';
+} from '#state/match/routing.ts';
 import type {
   Alert,
   UncertainDelivery,
@@ -28,12 +28,12 @@ import type {
   Notification,
   LastNotified,
   State,
-} from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { isEmpty } from '../../state/store/paged-table.ts';
-import { withFields } from '../../state/store/with-fields.ts';
-import { logTimeOf } from '../../state/time/client-time.ts';
-import type { Transaction } from '../../state/transaction.ts';
+} from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { isEmpty } from '#state/store/paged-table.ts';
+import { withFields } from '#state/store/with-fields.ts';
+import { logTimeOf } from '#state/time/client-time.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { isOver } from '../life-cycle/successors.ts';
 import { onlyForwards } from '../notifications/forwards.ts';
 import { forgetImported, wasNotifiedBefore, withImported } from '../notifications/imported.ts';

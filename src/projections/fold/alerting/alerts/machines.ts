@@ -1,8 +1,8 @@
 /** Finds the labels and annotations in which an alert names its machine or its pod. */
 
-import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
-import { labelValue, type Labels } from '../../../../commands/labels.ts';
-import type { Alert } from '../../state/state.ts';
+import { INTAKE_ID_LABEL, INTAKE_LABEL } from '#commands/input/intakes.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
+import type { Alert } from '#state/state.ts';
 
 export type AlertTexts = Pick<Alert, 'annotations' | 'labels'>;
 

@@ -7,9 +7,9 @@
  * tick.
  */
 
-import { hasRule } from '../../state/fold-rules.ts';
-import type { Group } from '../../state/state.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { Group } from '#state/state.ts';
+import type { Transaction } from '#state/transaction.ts';
 
 /** The reason of a verdict that skips an integration because an attempt is running. */
 export const STILL_SENDING = 'the last notification is still being sent';

@@ -5,8 +5,8 @@
  * The tolerances cover any lag that a healthy cluster can have, so a resolution is never mistaken for a renewal.
  */
 
-import { hasRule } from '../../state/fold-rules.ts';
-import type { State } from '../../state/state.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
 
 /**
  * An `endsAt` up to this far in the future counts as now. A push does not record a smaller offset between the believed

@@ -4,10 +4,10 @@
  * If {@link isRefreshOf} returns true, folding the refresh gives the same state as folding the full push.
  */
 
-import { NO_TIMES, type PushedAlert } from '../../../../commands/input/alerts.ts';
-import { sameLabels } from '../../../../commands/labels.ts';
-import type { Alert } from '../../state/state.ts';
-import { clientTimeOf } from '../../state/time/client-time.ts';
+import { NO_TIMES, type PushedAlert } from '#commands/input/alerts.ts';
+import { sameLabels } from '#commands/labels.ts';
+import type { Alert } from '#state/state.ts';
+import { clientTimeOf } from '#state/time/client-time.ts';
 
 /**
  * Whether the fold applies a refresh to this row. The node that proposed the refresh may have seen an older row. So a

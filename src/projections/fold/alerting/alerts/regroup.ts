@@ -10,10 +10,10 @@
  *   is folded, so the new rows share their strings, and an alert that stays in its groups is not copied.
  */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { formerGroupKey } from '../../state/match/group-identity.ts';
-import { FIRST_DEFINED_ROUTE } from '../../state/match/own-routes.ts';
+import type { Config } from '#commands/config/config.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { formerGroupKey } from '#state/match/group-identity.ts';
+import { FIRST_DEFINED_ROUTE } from '#state/match/own-routes.ts';
 import {
   configOf,
   groupOf,
@@ -23,13 +23,13 @@ import {
   type GroupIdentity,
   type RouteNode,
   type Routing,
-} from '../../state/match/routing.ts';
-import type { Alert, Group } from '../../state/state.ts';
-import { isSameList } from '../../state/store/collections.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { LargeMap } from '../../state/store/large-map.ts';
-import { get } from '../../state/store/table.ts';
-import type { Transaction } from '../../state/transaction.ts';
+} from '#state/match/routing.ts';
+import type { Alert, Group } from '#state/state.ts';
+import { isSameList } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { LargeMap } from '#state/store/large-map.ts';
+import { get } from '#state/store/table.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import {
   awaitedOf,

@@ -5,8 +5,8 @@
  * `web-2`. This file lists what may differ. So a label that nobody thought of makes two problems, which costs a page too many.
  */
 
-import { INTAKE_ID_LABEL } from '../../../../commands/input/intakes.ts';
-import { labelPairs, labelValue, type Labels } from '../../../../commands/labels.ts';
+import { INTAKE_ID_LABEL } from '#commands/input/intakes.ts';
+import { labelPairs, labelValue, type Labels } from '#commands/labels.ts';
 import {
   firstPodOf,
   HOST_FOLDERS,

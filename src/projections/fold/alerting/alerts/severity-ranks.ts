@@ -1,6 +1,6 @@
 /** Ranks the words that senders use for severities. */
 
-import { lowerAscii } from '../../state/store/lower-ascii.ts';
+import { lowerAscii } from '#state/store/lower-ascii.ts';
 
 /**
  * The usual severities, from the lowest rank to the highest. A slash joins the spellings of one severity. The fold reads

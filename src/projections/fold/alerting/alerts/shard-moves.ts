@@ -6,10 +6,10 @@
  * number of shards changes.
  */
 
-import { marksOf } from '../../../../commands/input/senders.ts';
-import type { Alert } from '../../state/state.ts';
-import { get, type Table } from '../../state/store/table.ts';
-import type { ForwardingShard } from '../../state/tables/senders.ts';
+import { marksOf } from '#commands/input/senders.ts';
+import type { Alert } from '#state/state.ts';
+import { get, type Table } from '#state/store/table.ts';
+import type { ForwardingShard } from '#state/tables/senders.ts';
 
 /** Caches the result of `settledMs` for each table and shard, because one entry may ask for every alert of a shard. */
 const known = new WeakMap<Table<ForwardingShard>, Map<string, number>>();

@@ -6,13 +6,13 @@
  * version 8 that table is empty, so the value is the reading that began the breach.
  */
 
-import { sameLabels } from '../../../../commands/labels.ts';
-import { alertLabels, checksOf } from '../../state/match/checks.ts';
-import type { Alert, AlertingState, State } from '../../state/state.ts';
-import { rowAt } from '../../state/store/paged-table.ts';
-import { hasTemplates } from '../../state/tables/alerts.ts';
-import type { Breach, SeriesBreaches } from '../../state/tables/series.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { sameLabels } from '#commands/labels.ts';
+import { alertLabels, checksOf } from '#state/match/checks.ts';
+import type { Alert, AlertingState, State } from '#state/state.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import { hasTemplates } from '#state/tables/alerts.ts';
+import type { Breach, SeriesBreaches } from '#state/tables/series.ts';
+import type { Transaction } from '#state/transaction.ts';
 
 type Configured = Pick<State, 'config' | 'facts'>;
 

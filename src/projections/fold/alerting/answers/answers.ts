@@ -1,7 +1,7 @@
 /** Folds the command `answer`, which lets an answer from a chat or a phone take effect only once. */
 
-import type { TakeAnswer } from '../../../../commands/on-call/acks.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { TakeAnswer } from '#commands/on-call/acks.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { addCopy, recordKey } from './messages.ts';
 
 /** The most answers that are remembered. A further answer takes effect, but a replay of it would not be noticed. */

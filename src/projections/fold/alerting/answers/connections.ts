@@ -1,10 +1,10 @@
 /** Folds the leader's report of the connections over which answers arrive, and lists the connections that are down. */
 
-import type { ReportConnections } from '../../../../commands/notifications/delivery.ts';
-import type { State } from '../../state/state.ts';
-import { entries } from '../../state/store/table.ts';
-import type { Connection } from '../../state/tables/on-call/answers.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { ReportConnections } from '#commands/notifications/delivery.ts';
+import type { State } from '#state/state.ts';
+import { entries } from '#state/store/table.ts';
+import type { Connection } from '#state/tables/on-call/answers.ts';
+import type { Transaction } from '#state/transaction.ts';
 
 /** Replaces the table `connections` with the reported list, and notes each connection that went down or came back. */
 export function reportConnections(tx: Transaction, { connections }: ReportConnections): void {

@@ -3,13 +3,9 @@
  * integrations of people. The index is built once for each configuration.
  */
 
-import {
-  integrationKey,
-  type Config,
-  type Integration,
-} from '../../../../commands/config/config.ts';
-import { settingsOf } from '../../state/config/settings.ts';
-import type { Message } from '../../state/tables/on-call/answers.ts';
+import { integrationKey, type Config, type Integration } from '#commands/config/config.ts';
+import { settingsOf } from '#state/config/settings.ts';
+import type { Message } from '#state/tables/on-call/answers.ts';
 import { labelHash } from '../notifications/label-hash.ts';
 import { destinationOf } from '../reload/destinations.ts';
 

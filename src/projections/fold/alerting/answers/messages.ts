@@ -6,14 +6,14 @@
  * sent it died before it could record the outcome.
  */
 
-import { BUNDLE, isNotice } from '../../../../commands/notifications/decisions.ts';
-import type { Edited, Outcome, Receipt } from '../../../../commands/notifications/delivery.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { configOf } from '../../state/match/routing.ts';
-import type { Notification } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Message } from '../../state/tables/on-call/answers.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { BUNDLE, isNotice } from '#commands/notifications/decisions.ts';
+import type { Edited, Outcome, Receipt } from '#commands/notifications/delivery.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { Notification } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Message } from '#state/tables/on-call/answers.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { isOccurrenceBefore } from '../on-call/acks.ts';
 import { rememberedIntegrations } from './interactive.ts';
 

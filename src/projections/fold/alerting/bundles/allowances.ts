@@ -6,15 +6,15 @@
  * notifications together. A page without news waits longer, so that a long incident does not ring every minute.
  */
 
-import { channelTraits } from '../../../../commands/config/channel-traits.ts';
-import type { Integration } from '../../../../commands/config/config.ts';
-import { BUNDLE, type Reason } from '../../../../commands/notifications/decisions.ts';
-import { settingsOf } from '../../state/config/settings.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { configOf } from '../../state/match/routing.ts';
-import type { Notification, State } from '../../state/state.ts';
-import type { Allowance, Allowances } from '../../state/tables/on-call/allowances.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { channelTraits } from '#commands/config/channel-traits.ts';
+import type { Integration } from '#commands/config/config.ts';
+import { BUNDLE, type Reason } from '#commands/notifications/decisions.ts';
+import { settingsOf } from '#state/config/settings.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { Notification, State } from '#state/state.ts';
+import type { Allowance, Allowances } from '#state/tables/on-call/allowances.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { recipientOf } from '../on-call/directory.ts';
 import { isCall, isSilent } from '../on-call/urgency.ts';
 import { hasNews, NAMED_KEEP_MS, namedAfter } from './news.ts';

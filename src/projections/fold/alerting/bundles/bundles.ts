@@ -10,13 +10,13 @@
  */
 
 import { castDraft } from 'immer';
-import type { Attempt, Outcome } from '../../../../commands/notifications/delivery.ts';
-import type { Notification, State } from '../../state/state.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import { get } from '../../state/store/table.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { GivenUp } from '../../state/transitions.ts';
+import type { Attempt, Outcome } from '#commands/notifications/delivery.ts';
+import type { Notification, State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { GivenUp } from '#state/transitions.ts';
 import { markFailed } from '../alerts/groups.ts';
 import { isOver } from '../life-cycle/successors.ts';
 import { oweNotification } from '../notifications/creation.ts';

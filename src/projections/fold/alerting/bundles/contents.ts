@@ -3,19 +3,19 @@
  * counts the other alerts.
  */
 
-import { hasBorrowedName } from '../../../../commands/input/intakes.ts';
-import { labelValue } from '../../../../commands/labels.ts';
-import { BUNDLE } from '../../../../commands/notifications/decisions.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import type { Notification, NotifiedAlert } from '../../state/state.ts';
-import { groupByInterruptibly } from '../../state/store/collections.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
+import { hasBorrowedName } from '#commands/input/intakes.ts';
+import { labelValue } from '#commands/labels.ts';
+import { BUNDLE } from '#commands/notifications/decisions.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { Notification, NotifiedAlert } from '#state/state.ts';
+import { groupByInterruptibly } from '#state/store/collections.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
 import {
   BUNDLED_STATES,
   type BundledSet,
   type OnCallContext,
-} from '../../state/tables/notifications.ts';
-import type { Transaction } from '../../state/transaction.ts';
+} from '#state/tables/notifications.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { summaryWithoutMachine } from '../alerts/any-machine.ts';
 import { rankOfSeverity } from '../alerts/severity-ranks.ts';
 import { isOver } from '../life-cycle/successors.ts';

@@ -1,9 +1,9 @@
 /** Remembers which problems a channel has named. A problem is news to a channel that has not named it in the last hour. */
 
-import { fingerprint as hashOf } from '../../../../commands/labels.ts';
-import type { NotifiedAlert, State } from '../../state/state.ts';
-import type { Allowance, NamedProblem } from '../../state/tables/on-call/allowances.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { fingerprint as hashOf } from '#commands/labels.ts';
+import type { NotifiedAlert, State } from '#state/state.ts';
+import type { Allowance, NamedProblem } from '#state/tables/on-call/allowances.ts';
+import type { Transaction } from '#state/transaction.ts';
 import type { AlertTexts } from '../alerts/machines.ts';
 import { problemKeyOf } from './problems.ts';
 

@@ -3,13 +3,13 @@
  * the problems that the fold has chosen here. So each of them has a shortest line, for which the channel has space.
  */
 
-import type { Integration } from '../../../../commands/config/config.ts';
-import { INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
-import { labelPairs, labelValue, type Labels } from '../../../../commands/labels.ts';
-import { PAGE_ALERT_NAME } from '../../../../commands/on-call/pages.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import type { State } from '../../state/state.ts';
-import type { BundledSet } from '../../state/tables/notifications.ts';
+import type { Integration } from '#commands/config/config.ts';
+import { INTAKE_LABEL } from '#commands/input/intakes.ts';
+import { labelPairs, labelValue, type Labels } from '#commands/labels.ts';
+import { PAGE_ALERT_NAME } from '#commands/on-call/pages.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import type { BundledSet } from '#state/tables/notifications.ts';
 import { summaryWithoutMachine } from '../alerts/any-machine.ts';
 import {
   HOST_LABELS,

@@ -9,14 +9,14 @@
  * breach.
  */
 
-import type { Check } from '../../../../commands/config/config.ts';
-import { fingerprint, sameLabels, type Labels } from '../../../../commands/labels.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { alertLabels } from '../../state/match/checks.ts';
-import { hasTemplates, NO_SERIES, type Origin } from '../../state/tables/alerts.ts';
-import { integrationOfSeries } from '../../state/tables/failures.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { EndCause } from '../../state/transitions.ts';
+import type { Check } from '#commands/config/config.ts';
+import { fingerprint, sameLabels, type Labels } from '#commands/labels.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { alertLabels } from '#state/match/checks.ts';
+import { hasTemplates, NO_SERIES, type Origin } from '#state/tables/alerts.ts';
+import { integrationOfSeries } from '#state/tables/failures.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { EndCause } from '#state/transitions.ts';
 import { hasObstacle } from '../notifications/obstacles.ts';
 import { raiseAlert, withdrawAlert, type RaisedAlert, type RaiseOptions } from './raised-alerts.ts';
 import type { SourceId } from './shared-alerts.ts';

@@ -3,13 +3,13 @@
  * fires until its source withdraws it. For speed, each evaluation writes rows directly.
  */
 
-import { fingerprint } from '../../../../commands/labels.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import type { Alert } from '../../state/state.ts';
-import type { SourceContent } from '../../state/tables/alerts.ts';
-import { clientTimeOf } from '../../state/time/client-time.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { AlertLimit, ResolvedCause } from '../../state/transitions.ts';
+import { fingerprint } from '#commands/labels.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { Alert } from '#state/state.ts';
+import type { SourceContent } from '#state/tables/alerts.ts';
+import { clientTimeOf } from '#state/time/client-time.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { AlertLimit, ResolvedCause } from '#state/transitions.ts';
 import { beginFiring, resolveAlert, reuseIfEqual, withLinks } from '../alerts/alerts.ts';
 import { chargeLargeAlert, countCheckAlert, limitReachedIn } from '../alerts/deferrals.ts';
 import {

@@ -6,11 +6,11 @@
  * fired it, and resolves when the last source stops. For speed, each push or evaluation writes rows directly.
  */
 
-import { ownerOf } from '../../state/match/routing.ts';
-import type { Alert } from '../../state/state.ts';
-import type { SourceContent, Origin } from '../../state/tables/alerts.ts';
-import { logTimeOf } from '../../state/time/client-time.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { ownerOf } from '#state/match/routing.ts';
+import type { Alert } from '#state/state.ts';
+import type { SourceContent, Origin } from '#state/tables/alerts.ts';
+import { logTimeOf } from '#state/time/client-time.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { countCheckAlert } from '../alerts/deferrals.ts';
 import { joinGroups } from '../alerts/groups.ts';
 

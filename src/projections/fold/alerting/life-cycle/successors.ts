@@ -9,13 +9,13 @@
  */
 
 import { castDraft } from 'immer';
-import { labelValue } from '../../../../commands/labels.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import type { Alert } from '../../state/state.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import { LargeMap } from '../../state/store/large-map.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { labelValue } from '#commands/labels.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { Alert } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import { LargeMap } from '#state/store/large-map.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { endAck, passAck } from '../on-call/acks.ts';
 import { passNotes } from '../on-call/work/notes.ts';
 

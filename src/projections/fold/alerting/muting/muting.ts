@@ -5,8 +5,8 @@
  * used for decisions, but never in the fold.
  */
 
-import type { Config, IntervalPart, TimeInterval } from '../../../../commands/config/config.ts';
-import type { RouteNode } from '../../state/match/routing.ts';
+import type { Config, IntervalPart, TimeInterval } from '#commands/config/config.ts';
+import type { RouteNode } from '#state/match/routing.ts';
 
 /** An instant, expressed in the local time of a time zone. */
 export interface LocalTime {

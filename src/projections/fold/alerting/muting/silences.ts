@@ -4,21 +4,16 @@
  */
 
 import type { Draft } from 'immer';
-import type { Actor } from '../../../../commands/actor.ts';
-import { matcherText, type Matcher } from '../../../../commands/matchers.ts';
-import type { ExpireSilence, SetSilence } from '../../../../commands/notifications/silences.ts';
-import { audit, verifiedUser } from '../../state/audit.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import type { Silence, State } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { get } from '../../state/store/table.ts';
-import {
-  byClientClock,
-  clientTimeOf,
-  logTimeOf,
-  postponeRow,
-} from '../../state/time/client-time.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { Actor } from '#commands/actor.ts';
+import { matcherText, type Matcher } from '#commands/matchers.ts';
+import type { ExpireSilence, SetSilence } from '#commands/notifications/silences.ts';
+import { audit, verifiedUser } from '#state/audit.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { Silence, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import { byClientClock, clientTimeOf, logTimeOf, postponeRow } from '#state/time/client-time.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { forgetWithheld } from './withheld.ts';
 
 /** How long an expired silence is kept, and can be recreated. It is 120 hours, as in Alertmanager. */

@@ -6,14 +6,14 @@
  * is written directly.
  */
 
-import { labelsText } from '../../../../commands/labels.ts';
-import { causeFrom } from '../../../../commands/notifications/causes.ts';
-import type { Flush, Muted } from '../../../../commands/notifications/decisions.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { routeOfGroup } from '../../state/match/routing.ts';
-import type { Group, Withheld, WithheldAlert } from '../../state/state.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { labelsText } from '#commands/labels.ts';
+import { causeFrom } from '#commands/notifications/causes.ts';
+import type { Flush, Muted } from '#commands/notifications/decisions.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { routeOfGroup } from '#state/match/routing.ts';
+import type { Group, Withheld, WithheldAlert } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import type { Transaction } from '#state/transaction.ts';
 
 /** The number of most recently withheld alerts that a row lists. */
 export const WITHHELD_NAMED = 20;

@@ -6,13 +6,13 @@
  * author, who then needs no notice.
  */
 
-import { integrationKey } from '../../../../commands/config/config.ts';
-import { ACK_ENDED, type Flush } from '../../../../commands/notifications/decisions.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { configOf, routingOf } from '../../state/match/routing.ts';
-import type { Group } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { integrationKey } from '#commands/config/config.ts';
+import { ACK_ENDED, type Flush } from '#commands/notifications/decisions.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf, routingOf } from '#state/match/routing.ts';
+import type { Group } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { MEMBERS_PER_YIELD } from '../alerts/groups.ts';
 import { isOver } from '../life-cycle/successors.ts';
 import { announcedTo } from '../on-call/announced.ts';

@@ -6,14 +6,14 @@
  * them.
  */
 
-import { integrationKey, type Config, type Receiver } from '../../../../commands/config/config.ts';
-import { labelsFrom } from '../../../../commands/labels.ts';
-import { routeOfGroup, routingOf } from '../../state/match/routing.ts';
-import type { Group } from '../../state/state.ts';
-import { addToList } from '../../state/store/collections.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Ack } from '../../state/tables/on-call/acks.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { integrationKey, type Config, type Receiver } from '#commands/config/config.ts';
+import { labelsFrom } from '#commands/labels.ts';
+import { routeOfGroup, routingOf } from '#state/match/routing.ts';
+import type { Group } from '#state/state.ts';
+import { addToList } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Ack } from '#state/tables/on-call/acks.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { recordedKeys } from '../on-call/announced.ts';
 import { directoryOf, escalatesIn, policyOfGroup } from '../on-call/directory.ts';
 import { serves } from '../on-call/urgency.ts';

@@ -23,18 +23,13 @@
  * the last groups. A new leader starts with the order of the timers.
  */
 
-import type { Flush } from '../../../../commands/notifications/decisions.ts';
-import { UNREADABLE_DETAIL, type Attempt } from '../../../../commands/notifications/delivery.ts';
-import type { Failure, Notification, State } from '../../state/state.ts';
-import { DueHeap, type Waiting } from '../../state/store/due-heap.ts';
-import { runToCompletion, type Interruptible } from '../../state/store/interruptible.ts';
-import { emptyTable, existing, get } from '../../state/store/table.ts';
-import {
-  byTimeThenKey,
-  changesOfTimers,
-  type Timer,
-  type Timers,
-} from '../../state/store/timers.ts';
+import type { Flush } from '#commands/notifications/decisions.ts';
+import { UNREADABLE_DETAIL, type Attempt } from '#commands/notifications/delivery.ts';
+import type { Failure, Notification, State } from '#state/state.ts';
+import { DueHeap, type Waiting } from '#state/store/due-heap.ts';
+import { runToCompletion, type Interruptible } from '#state/store/interruptible.ts';
+import { emptyTable, existing, get } from '#state/store/table.ts';
+import { byTimeThenKey, changesOfTimers, type Timer, type Timers } from '#state/store/timers.ts';
 import { isRateLimited, isUrgent, SharedQueues, type SharedQueue } from './shared-queues.ts';
 
 /** The limits of concurrent attempts. */

@@ -1,9 +1,9 @@
 /** Computes how long a notification waits between two delivery attempts. */
 
-import { hasRule } from '../../state/fold-rules.ts';
-import type { Notification } from '../../state/state.ts';
-import { hashOf } from '../../state/store/table.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { Notification } from '#state/state.ts';
+import { hashOf } from '#state/store/table.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { hasMissedTick } from '../alerts/missed-ticks.ts';
 
 /** The back-off before the second attempt. It grows with each further attempt. */

@@ -8,13 +8,13 @@ import {
   type Flush,
   type Reason,
   type Verdict,
-} from '../../../../commands/notifications/decisions.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { configOf } from '../../state/match/routing.ts';
-import type { Alert, Group, NotifiedAlert } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { byClientClock } from '../../state/time/client-time.ts';
-import type { Transaction } from '../../state/transaction.ts';
+} from '#commands/notifications/decisions.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { Alert, Group, NotifiedAlert } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { byClientClock } from '#state/time/client-time.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { MEMBERS_PER_YIELD } from '../alerts/groups.ts';
 import { valueIn } from '../alerts/values.ts';
 import { isOver } from '../life-cycle/successors.ts';

@@ -1,10 +1,10 @@
 /** Creates owed notifications. `notifications.ts` folds the rest of their life cycle. */
 
-import { integrationKey } from '../../../../commands/config/config.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { configOf, integrationsOf, routingOf } from '../../state/match/routing.ts';
-import type { Notification, NotificationKey, UncertainDelivery } from '../../state/state.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { integrationKey } from '#commands/config/config.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf, integrationsOf, routingOf } from '#state/match/routing.ts';
+import type { Notification, NotificationKey, UncertainDelivery } from '#state/state.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { chargeAllowance } from '../bundles/allowances.ts';
 import { backoffMs, UNREADABLE_COPIES_MAX } from './back-off.ts';
 import { repeatsContent, reusableKey } from './uncertain-deliveries.ts';

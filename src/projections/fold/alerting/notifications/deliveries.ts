@@ -6,13 +6,13 @@
  * alert storm all pages change between two calls, so the computation also yields to the event loop.
  */
 
-import { integrationKey } from '../../../../commands/config/config.ts';
-import { UNDELIVERED_DETAIL } from '../../../../commands/notifications/delivery.ts';
-import type { Failure, Notification, State } from '../../state/state.ts';
-import { runToCompletion, type Interruptible } from '../../state/store/interruptible.ts';
-import type { RowPage } from '../../state/store/row-page.ts';
-import { get } from '../../state/store/table.ts';
-import { visitRows } from '../../state/store/visited.ts';
+import { integrationKey } from '#commands/config/config.ts';
+import { UNDELIVERED_DETAIL } from '#commands/notifications/delivery.ts';
+import type { Failure, Notification, State } from '#state/state.ts';
+import { runToCompletion, type Interruptible } from '#state/store/interruptible.ts';
+import type { RowPage } from '#state/store/row-page.ts';
+import { get } from '#state/store/table.ts';
+import { visitRows } from '#state/store/visited.ts';
 import { pausedUntil } from './attempt-queue.ts';
 
 export interface DeliveryView {

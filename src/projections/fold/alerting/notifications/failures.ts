@@ -8,24 +8,24 @@
  * A reload that moves or removes the integration also moves or removes the row.
  */
 
-import { integrationKey, type Config } from '../../../../commands/config/config.ts';
-import { labelValue } from '../../../../commands/labels.ts';
-import { UNDELIVERED_DETAIL, type Outcome } from '../../../../commands/notifications/delivery.ts';
-import type { ReportObstacle } from '../../../../commands/notifications/obstacles.ts';
-import { expressionChecksOf } from '../../sources/conditions/compiled-checks.ts';
-import { observeOwn } from '../../sources/series/series.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { checksOf, checksOfSeries } from '../../state/match/checks.ts';
-import { integrationsOf, routingOf } from '../../state/match/routing.ts';
-import type { Failure, Notification, State } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { get } from '../../state/store/table.ts';
+import { integrationKey, type Config } from '#commands/config/config.ts';
+import { labelValue } from '#commands/labels.ts';
+import { UNDELIVERED_DETAIL, type Outcome } from '#commands/notifications/delivery.ts';
+import type { ReportObstacle } from '#commands/notifications/obstacles.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { checksOf, checksOfSeries } from '#state/match/checks.ts';
+import { integrationsOf, routingOf } from '#state/match/routing.ts';
+import type { Failure, Notification, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
 import {
   FAILURES_ALERT_NAME,
   FAILURES_SERIES,
   integrationOfSeries,
-} from '../../state/tables/failures.ts';
-import type { Transaction } from '../../state/transaction.ts';
+} from '#state/tables/failures.ts';
+import type { Transaction } from '#state/transaction.ts';
+import { expressionChecksOf } from '../../sources/conditions/compiled-checks.ts';
+import { observeOwn } from '../../sources/series/series.ts';
 import type { Pairing } from '../reload/pairing.ts';
 import { isUnansweredCall } from './deliveries.ts';
 import {

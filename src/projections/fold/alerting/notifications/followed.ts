@@ -11,13 +11,13 @@ import {
   OWN_FAULT_STATUS,
   type FinalOutcome,
   type Receipt,
-} from '../../../../commands/notifications/delivery.ts';
-import type { Alert, Group, LastNotified, Notification } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { FOLLOWED_MAX } from '../../state/tables/followed.ts';
-import type { Unconfirmed } from '../../state/tables/groups.ts';
-import { attemptResult } from '../../state/tables/notifications.ts';
-import type { Transaction } from '../../state/transaction.ts';
+} from '#commands/notifications/delivery.ts';
+import type { Alert, Group, LastNotified, Notification } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { FOLLOWED_MAX } from '#state/tables/followed.ts';
+import type { Unconfirmed } from '#state/tables/groups.ts';
+import { attemptResult } from '#state/tables/notifications.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { recordRejection } from '../on-call/escalations.ts';
 import { expireDeadline, withDeadline, withoutDeadline } from '../on-call/fallbacks.ts';
 

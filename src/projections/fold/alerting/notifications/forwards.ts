@@ -7,8 +7,8 @@ import {
   type Config,
   type Integration,
   type Route,
-} from '../../../../commands/config/config.ts';
-import { allRoutes, routingOf } from '../../state/match/routing.ts';
+} from '#commands/config/config.ts';
+import { allRoutes, routingOf } from '#state/match/routing.ts';
 
 export const FORWARD = 'forward';
 

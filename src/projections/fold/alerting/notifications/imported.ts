@@ -6,12 +6,12 @@
  * themselves arrive. When an alert joins its group and the import lists its hash, the alert counts as notified.
  */
 
-import type { Imported } from '../../../../commands/notifications/imported.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { groupKeyOf, routingOf } from '../../state/match/routing.ts';
-import type { Alert, Group, LastNotified } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { Imported } from '#commands/notifications/imported.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { groupKeyOf, routingOf } from '#state/match/routing.ts';
+import type { Alert, Group, LastNotified } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { labelHash } from './label-hash.ts';
 
 /** The notification id that {@link LastNotified} stores for a notification that another alerter sent. */

@@ -3,7 +3,7 @@
  * 0xFF, value, 0xFF for each label, sorted by name (`notify.hashAlert`; xxHash specification 0.1.1).
  */
 
-import type { Labels } from '../../../../commands/labels.ts';
+import type { Labels } from '#commands/labels.ts';
 
 const PRIME_1 = 0x9e3779b185ebca87n;
 const PRIME_2 = 0xc2b2ae3d27d4eb4fn;

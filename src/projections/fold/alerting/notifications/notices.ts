@@ -6,10 +6,10 @@
  * digest, and moves no timer of a group. It is given up when its `expiresAt` has passed.
  */
 
-import { channelTraits } from '../../../../commands/config/channel-traits.ts';
-import type { Integration } from '../../../../commands/config/config.ts';
-import { configOf } from '../../state/match/routing.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { channelTraits } from '#commands/config/channel-traits.ts';
+import type { Integration } from '#commands/config/config.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { isCall } from '../on-call/urgency.ts';
 import { oweNotification, type NotificationContent } from './creation.ts';
 import { isForward } from './forwards.ts';

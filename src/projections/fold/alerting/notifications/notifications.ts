@@ -9,7 +9,7 @@
  * rows directly, for speed in a storm.
  */
 
-import { isNotice } from '../../../../commands/notifications/decisions.ts';
+import { isNotice } from '#commands/notifications/decisions.ts';
 import {
   isFinalOutcome,
   OWN_FAULT_STATUS,
@@ -18,16 +18,16 @@ import {
   type FinalOutcome,
   type Outcome,
   type Receipt,
-} from '../../../../commands/notifications/delivery.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { configOf, routeOfGroup } from '../../state/match/routing.ts';
-import type { Notification, NotificationStatus, State } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { get } from '../../state/store/table.ts';
-import { withFields } from '../../state/store/with-fields.ts';
-import { attemptResult } from '../../state/tables/notifications.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { GivenUp } from '../../state/transitions.ts';
+} from '#commands/notifications/delivery.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf, routeOfGroup } from '#state/match/routing.ts';
+import type { Notification, NotificationStatus, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import { withFields } from '#state/store/with-fields.ts';
+import { attemptResult } from '#state/tables/notifications.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { GivenUp } from '#state/transitions.ts';
 import { markUncertain, markFailed, markNotified } from '../alerts/groups.ts';
 import { catchUp } from '../alerts/missed-ticks.ts';
 import { forgetMessage, rememberMessage, settleMessage } from '../answers/messages.ts';

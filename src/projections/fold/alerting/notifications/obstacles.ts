@@ -6,16 +6,16 @@
  * the settings that the obstacle is about. Refused pages are then sent again: see `on-call/refused-pages.ts`.
  */
 
-import { channelTraits } from '../../../../commands/config/channel-traits.ts';
-import type { Config, Integration } from '../../../../commands/config/config.ts';
-import type { Outcome } from '../../../../commands/notifications/delivery.ts';
-import { OBSTACLES, type Obstacle } from '../../../../commands/notifications/obstacles.ts';
-import { settingsOf } from '../../state/config/settings.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import type { State } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { get } from '../../state/store/table.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { channelTraits } from '#commands/config/channel-traits.ts';
+import type { Config, Integration } from '#commands/config/config.ts';
+import type { Outcome } from '#commands/notifications/delivery.ts';
+import { OBSTACLES, type Obstacle } from '#commands/notifications/obstacles.ts';
+import { settingsOf } from '#state/config/settings.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { recipientOf } from '../on-call/directory.ts';
 import { destinationOf } from '../reload/destinations.ts';
 import { labelHash } from './label-hash.ts';

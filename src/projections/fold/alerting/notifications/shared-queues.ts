@@ -6,10 +6,10 @@
  * that an urgent notification is waiting for.
  */
 
-import { channelTraits } from '../../../../commands/config/channel-traits.ts';
-import type { Config } from '../../../../commands/config/config.ts';
-import { settingsOf } from '../../state/config/settings.ts';
-import type { Failure, Notification } from '../../state/state.ts';
+import { channelTraits } from '#commands/config/channel-traits.ts';
+import type { Config } from '#commands/config/config.ts';
+import { settingsOf } from '#state/config/settings.ts';
+import type { Failure, Notification } from '#state/state.ts';
 import { recipientOf } from '../on-call/directory.ts';
 
 /** After an HTTP 429, a queue allows only one attempt at a time for this long. */

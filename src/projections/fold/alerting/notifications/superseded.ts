@@ -1,14 +1,9 @@
 /** Decides whether a notification is still worth an attempt. */
 
-import {
-  ACK_ENDED,
-  BUNDLE,
-  isAckNotice,
-  isNotice,
-} from '../../../../commands/notifications/decisions.ts';
-import type { Notification } from '../../state/state.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { GivenUp } from '../../state/transitions.ts';
+import { ACK_ENDED, BUNDLE, isAckNotice, isNotice } from '#commands/notifications/decisions.ts';
+import type { Notification } from '#state/state.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { GivenUp } from '#state/transitions.ts';
 
 export const NOTICE_OUTDATED: GivenUp = { cause: 'notice outdated', replacedBy: null };
 

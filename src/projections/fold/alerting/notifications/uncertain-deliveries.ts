@@ -12,9 +12,9 @@ import type {
   Notification,
   NotificationKey,
   LastNotified,
-} from '../../state/state.ts';
-import { isSameList } from '../../state/store/collections.ts';
-import { logTimeOf } from '../../state/time/client-time.ts';
+} from '#state/state.ts';
+import { isSameList } from '#state/store/collections.ts';
+import { logTimeOf } from '#state/time/client-time.ts';
 
 /** Returns the record of uncertain deliveries, updated with one more attempt whose outcome is unknown. */
 export function withUncertain(

@@ -3,14 +3,14 @@
  * only that author can change the acknowledgement, until somebody takes it over.
  */
 
-import type { Acknowledge, Unacknowledge } from '../../../../commands/on-call/acks.ts';
-import { audit } from '../../state/audit.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import type { Alert } from '../../state/state.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import type { Ack } from '../../state/tables/on-call/acks.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { Acknowledge, Unacknowledge } from '#commands/on-call/acks.ts';
+import { audit } from '#state/audit.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { Alert } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import type { Ack } from '#state/tables/on-call/acks.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { beginHolds, endHoldsBegunBy } from './ack-holds.ts';
 import {
   ackTimeoutMsOf,

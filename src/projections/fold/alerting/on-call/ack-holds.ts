@@ -8,16 +8,16 @@
  */
 
 import { castDraft } from 'immer';
-import type { Flush } from '../../../../commands/notifications/decisions.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { groupOf } from '../../state/match/routing.ts';
-import type { Alert, Group } from '../../state/state.ts';
-import { addToList } from '../../state/store/collections.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import type { AckHold } from '../../state/tables/groups.ts';
-import type { Ack } from '../../state/tables/on-call/acks.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { Flush } from '#commands/notifications/decisions.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { groupOf } from '#state/match/routing.ts';
+import type { Alert, Group } from '#state/state.ts';
+import { addToList } from '#state/store/collections.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import type { AckHold } from '#state/tables/groups.ts';
+import type { Ack } from '#state/tables/on-call/acks.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { isOccurrenceBefore } from './acks.ts';
 import {
   directoryOf,

@@ -6,18 +6,18 @@
  */
 
 import { castDraft } from 'immer';
-import { labelsText } from '../../../../commands/labels.ts';
-import type { SetLinkKey, Unacknowledge } from '../../../../commands/on-call/acks.ts';
-import { definedRecipients } from '../../state/config/lists.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import type { Alert, State } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { get } from '../../state/store/table.ts';
-import type { HandBack } from '../../state/tables/alerts.ts';
-import type { Ack } from '../../state/tables/on-call/acks.ts';
-import { LINK_KEY } from '../../state/tables/secrets.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { AckEndCause } from '../../state/transitions.ts';
+import { labelsText } from '#commands/labels.ts';
+import type { SetLinkKey, Unacknowledge } from '#commands/on-call/acks.ts';
+import { definedRecipients } from '#state/config/lists.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { Alert, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import type { HandBack } from '#state/tables/alerts.ts';
+import type { Ack } from '#state/tables/on-call/acks.ts';
+import { LINK_KEY } from '#state/tables/secrets.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { AckEndCause } from '#state/transitions.ts';
 import { interactiveIntegrations } from '../answers/interactive.ts';
 import { dipEndOf, isExpectedToReturn, suspendedAck } from './dips.ts';
 import { canEscalate, directoryOf, escalatingRoutesOf, hasPerson, policyOf } from './directory.ts';

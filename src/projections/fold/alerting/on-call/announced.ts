@@ -6,9 +6,9 @@
  * The leader and the fold both compute this here, so a decision does not have to list alerts for each integration.
  */
 
-import type { Config, Receiver } from '../../../../commands/config/config.ts';
-import type { Reach } from '../../../../commands/notifications/decisions.ts';
-import type { Group, LastNotified } from '../../state/state.ts';
+import type { Config, Receiver } from '#commands/config/config.ts';
+import type { Reach } from '#commands/notifications/decisions.ts';
+import type { Group, LastNotified } from '#state/state.ts';
 import { certainlyNotified } from '../notifications/uncertain-deliveries.ts';
 import { keepsIncidents } from '../reload/destinations.ts';
 import { recipientOf, type Recipient } from './directory.ts';

@@ -6,12 +6,12 @@
  * The alert's `awaitedBy` counts the groups that list it as departed. Its row is kept while that count is not 0.
  */
 
-import { hasRule } from '../../state/fold-rules.ts';
-import { configOf, ownerOf } from '../../state/match/routing.ts';
-import type { Alert, Group } from '../../state/state.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf, ownerOf } from '#state/match/routing.ts';
+import type { Alert, Group } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { announcedTo, isGuaranteedResolutions, recordedKeys } from './announced.ts';
 import { recipientOf } from './directory.ts';
 

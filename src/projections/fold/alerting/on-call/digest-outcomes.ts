@@ -1,10 +1,10 @@
 /** Applies the outcome of sending a digest to the groups in it. The digest counts as a notification of each group. */
 
-import type { Outcome } from '../../../../commands/notifications/delivery.ts';
-import type { Notification } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { DigestWindow } from '../../state/tables/digests.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { Outcome } from '#commands/notifications/delivery.ts';
+import type { Notification } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { DigestWindow } from '#state/tables/digests.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { markNotified, markUncertain } from '../alerts/groups.ts';
 import { asUnconfirmed } from '../notifications/followed.ts';
 import { announcedTo } from './announced.ts';

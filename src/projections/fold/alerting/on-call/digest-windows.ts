@@ -6,12 +6,12 @@
  * So no held group is forgotten. A row that may be new is written directly.
  */
 
-import type { Flush } from '../../../../commands/notifications/decisions.ts';
-import { configOf } from '../../state/match/routing.ts';
-import type { Group } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { DigestWindow } from '../../state/tables/digests.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { Flush } from '#commands/notifications/decisions.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { Group } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { DigestWindow } from '#state/tables/digests.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { receiverOfKey, recipientOf } from './directory.ts';
 import { withPart } from './group-parts.ts';
 

@@ -10,11 +10,11 @@
  * `returns.ts` applies it when the alert fires again.
  */
 
-import { hasRule } from '../../state/fold-rules.ts';
-import type { Alert } from '../../state/state.ts';
-import type { Dip, HandBack } from '../../state/tables/alerts.ts';
-import type { Ack } from '../../state/tables/on-call/acks.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { Alert } from '#state/state.ts';
+import type { Dip, HandBack } from '#state/tables/alerts.ts';
+import type { Ack } from '#state/tables/on-call/acks.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { resumeWithinMsOf } from './pauses.ts';
 
 /**

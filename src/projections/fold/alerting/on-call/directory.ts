@@ -8,9 +8,9 @@ import {
   type Config,
   type Integration,
   type Receiver,
-} from '../../../../commands/config/config.ts';
-import type { EscalationPolicy } from '../../../../commands/on-call/escalations.ts';
-import type { OnCallSchedule } from '../../../../commands/on-call/schedules.ts';
+} from '#commands/config/config.ts';
+import type { EscalationPolicy } from '#commands/on-call/escalations.ts';
+import type { OnCallSchedule } from '#commands/on-call/schedules.ts';
 import {
   configOf,
   routeOfGroup,
@@ -18,8 +18,8 @@ import {
   routesOfAlert,
   routingOf,
   type RouteNode,
-} from '../../state/match/routing.ts';
-import type { Alert, Group, State } from '../../state/state.ts';
+} from '#state/match/routing.ts';
+import type { Alert, Group, State } from '#state/state.ts';
 
 export interface Directory {
   readonly schedules: ReadonlyMap<string, OnCallSchedule>;

@@ -6,9 +6,9 @@
  * the next alert waits for `group_wait` and is sent as a first notification.
  */
 
-import type { Group } from '../../state/state.ts';
-import { isEmpty } from '../../state/store/paged-table.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { Group } from '#state/state.ts';
+import { isEmpty } from '#state/store/paged-table.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { receiverOfKey } from './directory.ts';
 import { withAllDeadlinesPaused } from './fallbacks.ts';
 import { filterRecord, withPart } from './group-parts.ts';

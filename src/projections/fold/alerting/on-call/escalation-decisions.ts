@@ -2,13 +2,13 @@
  * Folds the part of a decision that changes the group's escalation: it starts, takes a step, pauses, resumes or ends.
  */
 
-import { LIMITS } from '../../../../commands/limits.ts';
-import type { Flush } from '../../../../commands/notifications/decisions.ts';
-import type { Group } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Escalation } from '../../state/tables/groups.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { EscalationEndCause } from '../../state/transitions.ts';
+import { LIMITS } from '#commands/limits.ts';
+import type { Flush } from '#commands/notifications/decisions.ts';
+import type { Group } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Escalation } from '#state/tables/groups.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { EscalationEndCause } from '#state/transitions.ts';
 import { isOver } from '../life-cycle/successors.ts';
 import { isOccurrenceBefore } from './acks.ts';
 import { isExpectedToReturn } from './dips.ts';

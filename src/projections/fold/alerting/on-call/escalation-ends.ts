@@ -3,12 +3,12 @@
  * unacknowledged) alert is acknowledged or resolves, or when the route no longer has an escalation policy.
  */
 
-import { routeOfGroup } from '../../state/match/routing.ts';
-import type { Group } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Pause } from '../../state/tables/groups.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { EscalationEndCause } from '../../state/transitions.ts';
+import { routeOfGroup } from '#state/match/routing.ts';
+import type { Group } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Pause } from '#state/tables/groups.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { EscalationEndCause } from '#state/transitions.ts';
 import { removeUnlessPaused } from '../alerts/groups.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import { isExpectedToReturn } from './dips.ts';

@@ -6,14 +6,14 @@
  * open alert.
  */
 
-import type { Flush } from '../../../../commands/notifications/decisions.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { configOf } from '../../state/match/routing.ts';
-import type { Group, Notification, State } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Escalation, LastStep } from '../../state/tables/groups.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { EscalationEndCause } from '../../state/transitions.ts';
+import type { Flush } from '#commands/notifications/decisions.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { Group, Notification, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Escalation, LastStep } from '#state/tables/groups.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { EscalationEndCause } from '#state/transitions.ts';
 import { isOccurrenceBefore } from './acks.ts';
 import { directoryOf, escalatesIn, hasPerson, policyOf, receiverOfKey } from './directory.ts';
 import { updateEscalation } from './group-parts.ts';

@@ -7,13 +7,13 @@
  * recipient of the group. A deadline is paused while no alert fires, so that several short occurrences add up.
  */
 
-import { integrationKey, type Config } from '../../../../commands/config/config.ts';
-import type { Flush, Reach } from '../../../../commands/notifications/decisions.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { configOf, integrationsOf, routingOf } from '../../state/match/routing.ts';
-import type { Group } from '../../state/state.ts';
-import { logTimeOf } from '../../state/time/client-time.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { integrationKey, type Config } from '#commands/config/config.ts';
+import type { Flush, Reach } from '#commands/notifications/decisions.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf, integrationsOf, routingOf } from '#state/match/routing.ts';
+import type { Group } from '#state/state.ts';
+import { logTimeOf } from '#state/time/client-time.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { isNotifiedOfNewAlerts } from './announced.ts';
 import { DIP_MS_MAX } from './dips.ts';
 import { policyOf, receiverOfKey, recipientOf } from './directory.ts';

@@ -4,11 +4,11 @@
  */
 
 import type { Draft } from 'immer';
-import type { Config } from '../../../../commands/config/config.ts';
-import type { Group } from '../../state/state.ts';
-import { isEmpty } from '../../state/store/paged-table.ts';
-import type { Escalation } from '../../state/tables/groups.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { Config } from '#commands/config/config.ts';
+import type { Group } from '#state/state.ts';
+import { isEmpty } from '#state/store/paged-table.ts';
+import type { Escalation } from '#state/tables/groups.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { directoryOf } from './directory.ts';
 
 type Part = 'deadlines' | 'pausedDeadlines' | 'fallbacks' | 'held' | 'departed';

@@ -3,7 +3,7 @@
  * its groups that has a policy holds it. `ack-holds.ts` begins and ends the holds.
  */
 
-import { INTAKE_ID_LABEL } from '../../../../commands/input/intakes.ts';
+import { INTAKE_ID_LABEL } from '#commands/input/intakes.ts';
 import {
   fingerprint as hashOf,
   labelPairs,
@@ -11,15 +11,15 @@ import {
   labelValue,
   sameLabels,
   type Labels,
-} from '../../../../commands/labels.ts';
-import { openAlertKey } from '../../state/config/intakes.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import type { Alert, Group, State } from '../../state/state.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import type { AckHold } from '../../state/tables/groups.ts';
-import type { Ack } from '../../state/tables/on-call/acks.ts';
-import type { Transaction } from '../../state/transaction.ts';
+} from '#commands/labels.ts';
+import { openAlertKey } from '#state/config/intakes.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { Alert, Group, State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import type { AckHold } from '#state/tables/groups.ts';
+import type { Ack } from '#state/tables/on-call/acks.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { problemOnAnyMachine } from '../alerts/any-machine.ts';
 import { isOfIntake, type AlertTexts } from '../alerts/machines.ts';
 import { problemOf, TEXT_LABELS, type Problem } from '../alerts/same-problem.ts';

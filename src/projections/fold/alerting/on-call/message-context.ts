@@ -3,12 +3,12 @@
  * acknowledged its alerts, and which integration it is the fallback for.
  */
 
-import type { Receiver } from '../../../../commands/config/config.ts';
-import { COVERED, type Verdict } from '../../../../commands/notifications/decisions.ts';
-import { configOf, routeOfGroup } from '../../state/match/routing.ts';
-import type { Group } from '../../state/state.ts';
-import type { OnCallContext } from '../../state/tables/notifications.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { Receiver } from '#commands/config/config.ts';
+import { COVERED, type Verdict } from '#commands/notifications/decisions.ts';
+import { configOf, routeOfGroup } from '#state/match/routing.ts';
+import type { Group } from '#state/state.ts';
+import type { OnCallContext } from '#state/tables/notifications.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { alertsKnownTo } from './announced.ts';
 import { policyOfGroup, receiverOfKey } from './directory.ts';
 import { endingHolds } from './held-alerts.ts';

@@ -3,9 +3,9 @@
  * the person goes off call.
  */
 
-import type { Group, Notification } from '../../state/state.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { GivenUp } from '../../state/transitions.ts';
+import type { Group, Notification } from '#state/state.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { GivenUp } from '#state/transitions.ts';
 
 export const ESCALATION_ENDED: GivenUp = { cause: 'escalation ended', replacedBy: null };
 const ESCALATION_PAUSED: GivenUp = { cause: 'escalation paused', replacedBy: null };

@@ -3,16 +3,12 @@
  * from there escalates like any other alert. It resolves when it is closed, or by the timer of its alert after a day.
  */
 
-import { annotationsFrom, fingerprint } from '../../../../commands/labels.ts';
-import {
-  PAGE_LASTS_MS,
-  type ClosePage,
-  type OpenPage,
-} from '../../../../commands/on-call/pages.ts';
+import { annotationsFrom, fingerprint } from '#commands/labels.ts';
+import { PAGE_LASTS_MS, type ClosePage, type OpenPage } from '#commands/on-call/pages.ts';
+import { audit } from '#state/audit.ts';
+import type { Alert } from '#state/state.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { closeByHand } from '../../sources/intakes/events.ts';
-import { audit } from '../../state/audit.ts';
-import type { Alert } from '../../state/state.ts';
-import type { Transaction } from '../../state/transaction.ts';
 import { beginFiring, resolveAlert } from '../alerts/alerts.ts';
 import { tickNow } from '../alerts/groups.ts';
 import { intakeOriginOf } from '../life-cycle/shared-alerts.ts';

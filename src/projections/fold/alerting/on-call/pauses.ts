@@ -5,16 +5,16 @@
  * are muted and who is on call. So the fold wakes an escalation whenever one of its alerts may need attention again.
  */
 
-import { causeFrom } from '../../../../commands/notifications/causes.ts';
-import type { Muted, Verdict } from '../../../../commands/notifications/decisions.ts';
-import { RESUME_WITHIN_MS_DEFAULT } from '../../../../commands/on-call/escalations.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { configOf, routeOfGroup } from '../../state/match/routing.ts';
-import type { Group, State } from '../../state/state.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import type { Escalation } from '../../state/tables/groups.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { causeFrom } from '#commands/notifications/causes.ts';
+import type { Muted, Verdict } from '#commands/notifications/decisions.ts';
+import { RESUME_WITHIN_MS_DEFAULT } from '#commands/on-call/escalations.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf, routeOfGroup } from '#state/match/routing.ts';
+import type { Group, State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import type { Escalation } from '#state/tables/groups.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { addExtraTick } from '../alerts/missed-ticks.ts';
 import { directoryOf } from './directory.ts';
 import { updateEscalation } from './group-parts.ts';

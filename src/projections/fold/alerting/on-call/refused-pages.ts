@@ -3,16 +3,16 @@
  * next round, which can be hours away. When an obstacle begins, makes the leader review the escalations that it affects.
  */
 
-import { channelTraits } from '../../../../commands/config/channel-traits.ts';
-import type { Integration } from '../../../../commands/config/config.ts';
-import type { Reach } from '../../../../commands/notifications/decisions.ts';
-import { settingsOf } from '../../state/config/settings.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import type { Group, State } from '../../state/state.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import { get } from '../../state/store/table.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { channelTraits } from '#commands/config/channel-traits.ts';
+import type { Integration } from '#commands/config/config.ts';
+import type { Reach } from '#commands/notifications/decisions.ts';
+import { settingsOf } from '#state/config/settings.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { Group, State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { hasObstacle, rowKeyOf } from '../notifications/obstacles.ts';
 import { recipientOf } from './directory.ts';
 import { updateEscalation } from './group-parts.ts';

@@ -9,15 +9,15 @@
  */
 
 import { castDraft, type Draft } from 'immer';
-import type { Escalate } from '../../../../commands/on-call/acks.ts';
-import { audit } from '../../state/audit.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { groupOf, routeOfGroup } from '../../state/match/routing.ts';
-import type { Alert, Group, State } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Escalation, LastStep } from '../../state/tables/groups.ts';
-import type { Ack } from '../../state/tables/on-call/acks.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { Escalate } from '#commands/on-call/acks.ts';
+import { audit } from '#state/audit.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { groupOf, routeOfGroup } from '#state/match/routing.ts';
+import type { Alert, Group, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Escalation, LastStep } from '#state/tables/groups.ts';
+import type { Ack } from '#state/tables/on-call/acks.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { markEscalatedSirens } from '../answers/messages.ts';
 import { endHolds } from './ack-holds.ts';
 import { endAck, handBackInDip, isOccurrenceBefore, subjectOf } from './acks.ts';

@@ -5,9 +5,9 @@
  * speed, that row is written directly.
  */
 
-import { hasRule } from '../../state/fold-rules.ts';
-import type { Alert } from '../../state/state.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { Alert } from '#state/state.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { announcedBySteps } from './ack-holds.ts';
 import { markExpiredAck, restoreAck } from './acks.ts';
 import { isExpectedToReturn, suspendedAck } from './dips.ts';

@@ -5,12 +5,12 @@ import {
   type Config,
   type Integration,
   type Receiver,
-} from '../../../../commands/config/config.ts';
-import type { EscalationPolicy } from '../../../../commands/on-call/escalations.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { configOf, integrationsOf, routingOf } from '../../state/match/routing.ts';
-import type { AlertingState } from '../../state/state.ts';
-import { get } from '../../state/store/table.ts';
+} from '#commands/config/config.ts';
+import type { EscalationPolicy } from '#commands/on-call/escalations.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf, integrationsOf, routingOf } from '#state/match/routing.ts';
+import type { AlertingState } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import { takesNotices } from '../notifications/notices.ts';
 import { obstaclesOf } from '../notifications/obstacles.ts';
 import { directoryOf, isPersonIn } from './directory.ts';

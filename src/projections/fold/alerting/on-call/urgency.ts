@@ -3,13 +3,13 @@
  * no call, uses no integration with `after`, and makes no sound where the service allows that.
  */
 
-import type { Config, Integration } from '../../../../commands/config/config.ts';
-import { COVERED, isNotice } from '../../../../commands/notifications/decisions.ts';
-import type { EscalationPolicy } from '../../../../commands/on-call/escalations.ts';
-import { textSetting } from '../../state/config/settings.ts';
-import { routingOf } from '../../state/match/routing.ts';
-import type { Group, Notification, State } from '../../state/state.ts';
-import { get } from '../../state/store/table.ts';
+import type { Config, Integration } from '#commands/config/config.ts';
+import { COVERED, isNotice } from '#commands/notifications/decisions.ts';
+import type { EscalationPolicy } from '#commands/on-call/escalations.ts';
+import { textSetting } from '#state/config/settings.ts';
+import { routingOf } from '#state/match/routing.ts';
+import type { Group, Notification, State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
 import { receiverOfKey } from './directory.ts';
 
 export function isCall(integration: Integration): boolean {

@@ -3,10 +3,10 @@
  * person. `admin/definitions/needed-channels.ts` enforces the same rule for a change of the configuration.
  */
 
-import { lacksChannels } from '../../../../commands/config/config.ts';
-import { peopleOfOverride, type SetOverride } from '../../../../commands/on-call/overrides.ts';
-import { routingOf } from '../../state/match/routing.ts';
-import type { State } from '../../state/state.ts';
+import { lacksChannels } from '#commands/config/config.ts';
+import { peopleOfOverride, type SetOverride } from '#commands/on-call/overrides.ts';
+import { routingOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
 
 export const NO_CHANNEL_HINT = 'first give this person a channel, or name somebody else';
 

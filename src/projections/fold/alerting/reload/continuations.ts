@@ -3,10 +3,10 @@
  * on-call is configured.
  */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import type { Labels } from '../../../../commands/labels.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { pageFieldsOf } from '../../state/match/page-routes.ts';
+import type { Config } from '#commands/config/config.ts';
+import type { Labels } from '#commands/labels.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { pageFieldsOf } from '#state/match/page-routes.ts';
 import {
   configOf,
   groupOf,
@@ -15,11 +15,11 @@ import {
   routesOf,
   routingOf,
   type RouteNode,
-} from '../../state/match/routing.ts';
-import type { Group } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { LargeMap } from '../../state/store/large-map.ts';
-import type { Transaction } from '../../state/transaction.ts';
+} from '#state/match/routing.ts';
+import type { Group } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { LargeMap } from '#state/store/large-map.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { removeUnlessPaused } from '../alerts/groups.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import { directoryOf } from '../on-call/directory.ts';

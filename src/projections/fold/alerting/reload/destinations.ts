@@ -4,9 +4,9 @@
  * file is identified by its path.
  */
 
-import { channelTraits } from '../../../../commands/config/channel-traits.ts';
-import type { Integration } from '../../../../commands/config/config.ts';
-import { settingsOf } from '../../state/config/settings.ts';
+import { channelTraits } from '#commands/config/channel-traits.ts';
+import type { Integration } from '#commands/config/config.ts';
+import { settingsOf } from '#state/config/settings.ts';
 import { phoneNumber } from './phone-number.ts';
 
 /**

@@ -1,8 +1,8 @@
 /** Takes alerts out of a group whose route no longer takes them, after an edit or a reassignment. */
 
-import { configOf } from '../../state/match/routing.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { removeGroup, withoutMembers } from '../alerts/groups.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import { awaitedOf, countAwaited, withOwedResolutions } from '../on-call/departed.ts';

@@ -7,13 +7,13 @@
  * under that key. Each other open incident stays with a leftover row of its old group, which closes it later.
  */
 
-import { REACHED_MAX } from '../../../../commands/notifications/decisions.ts';
-import type { Group, LastNotified, UncertainDelivery } from '../../state/state.ts';
-import { addToList } from '../../state/store/collections.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Escalation } from '../../state/tables/groups.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { GivenUp } from '../../state/transitions.ts';
+import { REACHED_MAX } from '#commands/notifications/decisions.ts';
+import type { Group, LastNotified, UncertainDelivery } from '#state/state.ts';
+import { addToList } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Escalation } from '#state/tables/groups.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { GivenUp } from '#state/transitions.ts';
 import { confirmedAlerts, UNCONFIRMED_KEPT } from '../notifications/followed.ts';
 import { withUncertain } from '../notifications/uncertain-deliveries.ts';
 import { recordedKeys } from '../on-call/announced.ts';

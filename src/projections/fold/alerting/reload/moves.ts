@@ -9,12 +9,12 @@
  * a new group, as in Alertmanager.
  */
 
-import type { Route } from '../../../../commands/config/config.ts';
-import { configOf, routeOfGroup, routingOf } from '../../state/match/routing.ts';
-import type { Group } from '../../state/state.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { Route } from '#commands/config/config.ts';
+import { configOf, routeOfGroup, routingOf } from '#state/match/routing.ts';
+import type { Group } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { firingSuccessors } from '../life-cycle/successors.ts';
 import { receiverOfKey } from '../on-call/directory.ts';
 import { withoutOwedSteps } from '../on-call/escalation-ends.ts';

@@ -3,11 +3,11 @@
  * alerts.
  */
 
-import type { Group } from '../../state/state.ts';
-import { isEmpty } from '../../state/store/paged-table.ts';
-import { get } from '../../state/store/table.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { GivenUp } from '../../state/transitions.ts';
+import type { Group } from '#state/state.ts';
+import { isEmpty } from '#state/store/paged-table.ts';
+import { get } from '#state/store/table.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { GivenUp } from '#state/transitions.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 
 /**

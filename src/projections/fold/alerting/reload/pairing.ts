@@ -12,12 +12,12 @@ import {
   type Integration,
   type Receiver,
   type Route,
-} from '../../../../commands/config/config.ts';
-import type { EscalationPolicy } from '../../../../commands/on-call/escalations.ts';
-import { peopleOfTurn, type OnCallSchedule } from '../../../../commands/on-call/schedules.ts';
-import { fileConfigOf } from '../../state/config/lists.ts';
-import { addToList } from '../../state/store/collections.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
+} from '#commands/config/config.ts';
+import type { EscalationPolicy } from '#commands/on-call/escalations.ts';
+import { peopleOfTurn, type OnCallSchedule } from '#commands/on-call/schedules.ts';
+import { fileConfigOf } from '#state/config/lists.ts';
+import { addToList } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import { destinationOf } from './destinations.ts';
 import { stepPositions, type StepNames, type StepPositions } from './step-positions.ts';
 

@@ -1,11 +1,11 @@
 /** Keeps pages by hand and reassigned alerts on their way after an edit has renamed, removed or restored the paged name. */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { configOf, routingOf } from '../../state/match/routing.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { Config } from '#commands/config/config.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf, routingOf } from '#state/match/routing.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { directoryOf } from '../on-call/directory.ts';
 import { updateEscalation } from '../on-call/group-parts.ts';
 import { newName, type Pairing } from './pairing.ts';

@@ -7,18 +7,18 @@
  */
 
 import { castDraft } from 'immer';
-import type { Config } from '../../../../commands/config/config.ts';
-import type { Reach, Verdict } from '../../../../commands/notifications/decisions.ts';
-import { withRenamedOverridePeople } from '../../../../commands/on-call/overrides.ts';
+import type { Config } from '#commands/config/config.ts';
+import type { Reach, Verdict } from '#commands/notifications/decisions.ts';
+import { withRenamedOverridePeople } from '#commands/on-call/overrides.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { Group, Notification, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { DigestWindow } from '#state/tables/digests.ts';
+import type { OnCallContext } from '#state/tables/notifications.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { GivenUp } from '#state/transitions.ts';
 import { endSessionsOfDeletedPeople } from '../../admin/cluster/sessions.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { configOf } from '../../state/match/routing.ts';
-import type { Group, Notification, State } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { DigestWindow } from '../../state/tables/digests.ts';
-import type { OnCallContext } from '../../state/tables/notifications.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { GivenUp } from '../../state/transitions.ts';
 import { withdrawNotice } from '../notifications/notices.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import { followHoldAuthors } from '../on-call/ack-holds.ts';

@@ -1,9 +1,9 @@
 /** Renumbers the steps in escalations, acknowledgements and dips, after an edit has moved the steps of a policy. */
 
-import type { Group } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Ack } from '../../state/tables/on-call/acks.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { Group } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Ack } from '#state/tables/on-call/acks.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { updateEscalation } from '../on-call/group-parts.ts';
 import type { Pairing } from './pairing.ts';
 import type { StepPositions } from './step-positions.ts';

@@ -3,11 +3,11 @@
  * The integrations that it has not reached yet take over, as if the removed integration had got a new destination.
  */
 
-import { integrationKey } from '../../../../commands/config/config.ts';
-import { REACHED_MAX, type Reach } from '../../../../commands/notifications/decisions.ts';
-import { configOf, routingOf } from '../../state/match/routing.ts';
-import type { Group } from '../../state/state.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { integrationKey } from '#commands/config/config.ts';
+import { REACHED_MAX, type Reach } from '#commands/notifications/decisions.ts';
+import { configOf, routingOf } from '#state/match/routing.ts';
+import type { Group } from '#state/state.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { receiverOfKey } from '../on-call/directory.ts';
 import { withOpenAlertsDue } from './notified.ts';
 import { newKey, newName, type Pairing } from './pairing.ts';

@@ -6,13 +6,13 @@
  * policy. The old group still sends the resolutions that it owes.
  */
 
-import { hasRule } from '../../state/fold-rules.ts';
-import { configOf, routesOfAlert, routingOf } from '../../state/match/routing.ts';
-import type { Alert, Group, LastNotified } from '../../state/state.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import type { Escalation } from '../../state/tables/groups.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf, routesOfAlert, routingOf } from '#state/match/routing.ts';
+import type { Alert, Group, LastNotified } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import type { Escalation } from '#state/tables/groups.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { isExpectedToReturn } from '../on-call/dips.ts';
 import { recipientOf } from '../on-call/directory.ts';
 import { withoutOwedSteps } from '../on-call/escalation-ends.ts';

@@ -3,12 +3,12 @@
  * routed these alerts to other groups.
  */
 
-import { hasRule } from '../../state/fold-rules.ts';
-import { configOf, routeOfGroup } from '../../state/match/routing.ts';
-import type { Group } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { get } from '../../state/store/table.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf, routeOfGroup } from '#state/match/routing.ts';
+import type { Group } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { inherit } from '../alerts/regroup.ts';
 import { directoryOf } from '../on-call/directory.ts';
 import { mergeShares } from './merges.ts';

@@ -5,10 +5,10 @@
  * primary share. It alone gets what cannot be split: the owed notifications, the receipts and the departed alerts.
  */
 
-import type { Group, LastNotified, UncertainDelivery } from '../../state/state.ts';
-import { addToList, mapValues } from '../../state/store/collections.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { Group, LastNotified, UncertainDelivery } from '#state/state.ts';
+import { addToList, mapValues } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { withUncertain } from '../notifications/uncertain-deliveries.ts';
 import { filterRecord, withPart } from '../on-call/group-parts.ts';
 import { owedSteps, withDoubts } from './notified.ts';

@@ -5,7 +5,7 @@
  * step in front would page the same person twice.
  */
 
-import { isSameList } from '../../state/store/collections.ts';
+import { isSameList } from '#state/store/collections.ts';
 
 /** The names that each step of a policy notifies, sorted. */
 export type StepNames = readonly (readonly string[])[];

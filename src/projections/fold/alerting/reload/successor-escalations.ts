@@ -5,11 +5,11 @@
  * The group of the replaced alert keeps its record of past notifications, and later sends the resolution.
  */
 
-import { hasRule } from '../../state/fold-rules.ts';
-import type { Group } from '../../state/state.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { Group } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { firingSuccessors } from '../life-cycle/successors.ts';
 import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
 import { DEADLINE_MISSED } from '../on-call/fallbacks.ts';

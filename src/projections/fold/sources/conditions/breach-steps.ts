@@ -1,8 +1,8 @@
 /** Counts `for` in closed steps. A pending alert has a `breachStep` until a step in breach completes `for`. */
 
-import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
-import { withFields } from '../../state/store/with-fields.ts';
-import type { LevelAlert } from '../../state/tables/conditions.ts';
+import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
+import { withFields } from '#state/store/with-fields.ts';
+import type { LevelAlert } from '#state/tables/conditions.ts';
 import type { Evaluation } from './evaluation.ts';
 
 /** `evaluation` is null if `for` counts listening time. `isBreach` says whether the evaluated step is in breach. */

@@ -6,18 +6,15 @@
  * not change the state.
  */
 
-import {
-  STALE_AFTER_MS,
-  type ExpressionCheck,
-} from '../../../../commands/config/expression-checks.ts';
-import { fingerprint, labelValue, type Labels } from '../../../../commands/labels.ts';
+import { STALE_AFTER_MS, type ExpressionCheck } from '#commands/config/expression-checks.ts';
+import { fingerprint, labelValue, type Labels } from '#commands/labels.ts';
+import { alertLabels, inBreach, type CompiledCheck } from '#state/match/checks.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Instance, NamedInstance, Track } from '#state/tables/conditions.ts';
+import { breachOf } from '#state/tables/series.ts';
+import { listeningTime } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { makePending, type Phase } from '../../alerting/life-cycle/life-cycle.ts';
-import { alertLabels, inBreach, type CompiledCheck } from '../../state/match/checks.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Instance, NamedInstance, Track } from '../../state/tables/conditions.ts';
-import { breachOf } from '../../state/tables/series.ts';
-import { listeningTime } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
 import { adoptBreach, dropBreach, phaseOfBreach, plainAlert } from '../series/breaches.ts';
 import { seriesName } from '../series/series-ids.ts';
 import { NEVER, READ_AT, READING, type Samples } from '../windows/samples.ts';

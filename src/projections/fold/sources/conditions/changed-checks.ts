@@ -5,19 +5,19 @@
  * read or written, and the timers of other checks are not touched.
  */
 
-import type { Check } from '../../../../commands/config/config.ts';
-import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
+import type { Check } from '#commands/config/config.ts';
+import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
 import {
   checkKey,
   checksOf,
   compileChangedChecks,
   type Checks,
   type CompiledCheck,
-} from '../../state/match/checks.ts';
-import type { AppliedConfig, Facts } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { listChanges } from '../../state/store/list-changes.ts';
-import type { Transaction } from '../../state/transaction.ts';
+} from '#state/match/checks.ts';
+import type { AppliedConfig, Facts } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { listChanges } from '#state/store/list-changes.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { seriesMatching } from '../series/matching-series.ts';
 import { requireSeries, watch, watchers } from '../series/series.ts';
 import {

@@ -12,20 +12,20 @@ import {
   type Checks,
   type CompiledCheck,
   type Watching,
-} from '../../state/match/checks.ts';
-import type { Glob } from '../../state/match/glob.ts';
-import { shardOf } from '../../state/match/ownership.ts';
-import type { AppliedConfig, State } from '../../state/state.ts';
-import { addToList } from '../../state/store/collections.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { listChanges } from '../../state/store/list-changes.ts';
-import { comparedRows, pagesIn, rowAt } from '../../state/store/paged-table.ts';
-import { EMPTY_LIST, itemsOf } from '../../state/store/sorted-list.ts';
-import { get, pagesOf } from '../../state/store/table.ts';
-import { rowsVisited } from '../../state/store/visited.ts';
-import type { Instance, Track } from '../../state/tables/conditions.ts';
-import { FAILURES_SERIES } from '../../state/tables/failures.ts';
-import type { SeriesBreaches } from '../../state/tables/series.ts';
+} from '#state/match/checks.ts';
+import type { Glob } from '#state/match/glob.ts';
+import { shardOf } from '#state/match/ownership.ts';
+import type { AppliedConfig, State } from '#state/state.ts';
+import { addToList } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { listChanges } from '#state/store/list-changes.ts';
+import { comparedRows, pagesIn, rowAt } from '#state/store/paged-table.ts';
+import { EMPTY_LIST, itemsOf } from '#state/store/sorted-list.ts';
+import { get, pagesOf } from '#state/store/table.ts';
+import { rowsVisited } from '#state/store/visited.ts';
+import type { Instance, Track } from '#state/tables/conditions.ts';
+import { FAILURES_SERIES } from '#state/tables/failures.ts';
+import type { SeriesBreaches } from '#state/tables/series.ts';
 import { forCandidates, SEARCHED_MAX } from '../series/matching-series.ts';
 import { isElsewhere } from './check-placement.ts';
 import {

@@ -5,9 +5,9 @@
  * path, or if their paths have no wildcards and happen to have the same owner.
  */
 
-import type { Shard } from '../../../../commands/config/config.ts';
-import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
-import { ownerOf, owns } from '../../state/match/ownership.ts';
+import type { Shard } from '#commands/config/config.ts';
+import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
+import { ownerOf, owns } from '#state/match/ownership.ts';
 
 const WILDCARD = /[*?[{]/;
 const CAPTURE = /</;

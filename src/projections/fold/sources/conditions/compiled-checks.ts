@@ -4,16 +4,16 @@
  * The result depends only on the configuration and on the ids of its checks. The cache never changes a result.
  */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
-import { labelPairs, labelsFrom, labelsText, type Labels } from '../../../../commands/labels.ts';
-import { byIdOf } from '../../state/match/checks.ts';
-import { GlobList } from '../../state/match/glob-list.ts';
-import type { Glob } from '../../state/match/glob.ts';
-import type { AppliedConfig, Facts, State } from '../../state/state.ts';
-import { isSameData } from '../../state/store/collections.ts';
-import { runToCompletion, type Interruptible } from '../../state/store/interruptible.ts';
-import { positionsIn } from '../../state/store/list-changes.ts';
+import type { Config } from '#commands/config/config.ts';
+import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
+import { labelPairs, labelsFrom, labelsText, type Labels } from '#commands/labels.ts';
+import { byIdOf } from '#state/match/checks.ts';
+import { GlobList } from '#state/match/glob-list.ts';
+import type { Glob } from '#state/match/glob.ts';
+import type { AppliedConfig, Facts, State } from '#state/state.ts';
+import { isSameData } from '#state/store/collections.ts';
+import { runToCompletion, type Interruptible } from '#state/store/interruptible.ts';
+import { positionsIn } from '#state/store/list-changes.ts';
 import { compileFormula, type Formula } from './formula.ts';
 import { quietRangeOf, type QuietRange } from './quiet-range.ts';
 

@@ -1,8 +1,8 @@
 /** Evaluates a composite alert of Hosted Graphite's API, and gives its alert the cause that `composites.ts` finds. */
 
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { NamedInstance } from '../../state/tables/conditions.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { NamedInstance } from '#state/tables/conditions.ts';
+import type { Transaction } from '#state/transaction.ts';
 import type { CompiledExpressionCheck } from './compiled-checks.ts';
 import { withCause } from './composites.ts';
 import type { Evaluation } from './evaluation.ts';

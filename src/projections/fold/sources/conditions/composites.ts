@@ -12,11 +12,11 @@ import {
   labelPairs,
   labelValue,
   type Labels,
-} from '../../../../commands/labels.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { nameInPart } from '../../state/match/one-part.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Transaction } from '../../state/transaction.ts';
+} from '#commands/labels.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { nameInPart } from '#state/match/one-part.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { seriesName } from '../series/series-ids.ts';
 import { labelsOfLevel, type CompiledExpressionCheck } from './compiled-checks.ts';
 import type { Evaluation, SeriesOfInput } from './evaluation.ts';

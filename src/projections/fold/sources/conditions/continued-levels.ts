@@ -1,10 +1,10 @@
 /** Continues the alerts of expression checks that were firing on the previous shard of a series. */
 
-import type { MovedSeries } from '../../../../commands/input/senders.ts';
-import { fingerprint } from '../../../../commands/labels.ts';
+import type { MovedSeries } from '#commands/input/senders.ts';
+import { fingerprint } from '#commands/labels.ts';
+import type { Instance, LevelAlert } from '#state/tables/conditions.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { makePending } from '../../alerting/life-cycle/life-cycle.ts';
-import type { Instance, LevelAlert } from '../../state/tables/conditions.ts';
-import type { Transaction } from '../../state/transaction.ts';
 import { NEVER, READ_AT } from '../windows/samples.ts';
 import { checkWithId, expressionChecksOf } from './compiled-checks.ts';
 import { subjectOf } from './instance-rows.ts';

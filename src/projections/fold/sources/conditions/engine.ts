@@ -3,10 +3,10 @@
  * is evaluated. `engines.ts` selects the engine of the reducer version.
  */
 
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Instance, NamedInstance, Track } from '../../state/tables/conditions.ts';
-import type { Resumptions } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Instance, NamedInstance, Track } from '#state/tables/conditions.ts';
+import type { Resumptions } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
 import type { Point } from '../windows/point.ts';
 import type { Samples } from '../windows/samples.ts';
 import type { CompiledExpressionCheck } from './compiled-checks.ts';

@@ -5,8 +5,8 @@
  * An evaluation does not change the state, so queries can use it too.
  */
 
-import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
-import type { Instance, LevelAlert } from '../../state/tables/conditions.ts';
+import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
+import type { Instance, LevelAlert } from '#state/tables/conditions.ts';
 import type { Horizon, Samples, Window } from '../windows/samples.ts';
 import type { FormulaResult } from './formula-result.ts';
 import type { Formula, Term } from './formula.ts';

@@ -5,13 +5,13 @@
  * its alert would otherwise fire for ever.
  */
 
-import { fingerprint } from '../../../../commands/labels.ts';
+import { fingerprint } from '#commands/labels.ts';
+import { exclusionOf } from '#state/match/exclusions.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { LargeMap } from '#state/store/large-map.ts';
+import { itemsOf } from '#state/store/sorted-list.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { endAlert } from '../../alerting/life-cycle/life-cycle.ts';
-import { exclusionOf } from '../../state/match/exclusions.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { LargeMap } from '../../state/store/large-map.ts';
-import { itemsOf } from '../../state/store/sorted-list.ts';
-import type { Transaction } from '../../state/transaction.ts';
 import { seriesName } from '../series/series-ids.ts';
 import { namedCandidate } from './candidates.ts';
 import type { CompiledExpressionCheck } from './compiled-checks.ts';

@@ -5,8 +5,8 @@
  * accepts.
  */
 
-import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
-import { withExclusions } from '../../state/match/exclusions.ts';
+import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
+import { withExclusions } from '#state/match/exclusions.ts';
 import { POINTS_MAX, pointsMaxOf } from '../windows/layout.ts';
 import type { Retention } from '../windows/point.ts';
 import type { Window } from '../windows/samples.ts';

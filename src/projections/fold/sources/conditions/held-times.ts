@@ -3,7 +3,7 @@
  * list consists of pairs of a key and a start time.
  */
 
-import type { Interruptible } from '../../state/store/interruptible.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import { TIME_FUNCTIONS_MAX } from './expression.ts';
 
 /** The number of pairs to read between two yields. They take about a millisecond. */

@@ -3,9 +3,9 @@
  * A partial capture has plain text before or after it, as in `df-<mount>`, and takes the rest of the part.
  */
 
-import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
-import { parseGlob, tagValues, type Glob, type Part } from '../../state/match/glob.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
+import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
+import { parseGlob, tagValues, type Glob, type Part } from '#state/match/glob.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
 import { Mistake } from './expression.ts';
 
 /** A capture, with the plain text that stands before and after it in the same part or tag value. */

@@ -7,12 +7,12 @@
  * instances that use its series, and passes its readings on to them. For speed, series join and leave by direct writes.
  */
 
+import { EMPTY_LIST, withItem, withoutItem } from '#state/store/sorted-list.ts';
+import { newInstance, type NamedInstance } from '#state/tables/conditions.ts';
+import { listeningTime } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { RemovalCause } from '#state/transitions.ts';
 import { endAlert } from '../../alerting/life-cycle/life-cycle.ts';
-import { EMPTY_LIST, withItem, withoutItem } from '../../state/store/sorted-list.ts';
-import { newInstance, type NamedInstance } from '../../state/tables/conditions.ts';
-import { listeningTime } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { RemovalCause } from '../../state/transitions.ts';
 import {
   checkWithId,
   expressionChecksOf,

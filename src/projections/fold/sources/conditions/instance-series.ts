@@ -1,13 +1,13 @@
 /** Finds the series of an instance of named inputs, in the rows of a state or of a transaction. */
 
-import type { State } from '../../state/state.ts';
-import { rowAt } from '../../state/store/paged-table.ts';
-import { EMPTY_LIST, itemsOf } from '../../state/store/sorted-list.ts';
-import { get } from '../../state/store/table.ts';
-import { visitRow } from '../../state/store/visited.ts';
-import type { NamedInstance, Track } from '../../state/tables/conditions.ts';
-import type { Resumptions } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { State } from '#state/state.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import { EMPTY_LIST, itemsOf } from '#state/store/sorted-list.ts';
+import { get } from '#state/store/table.ts';
+import { visitRow } from '#state/store/visited.ts';
+import type { NamedInstance, Track } from '#state/tables/conditions.ts';
+import type { Resumptions } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
 import type { Samples } from '../windows/samples.ts';
 import type { CompiledExpressionCheck } from './compiled-checks.ts';
 import type { SeriesOfInput } from './evaluation.ts';

@@ -5,9 +5,9 @@
  * readings change no timer.
  */
 
-import type { Instance } from '../../state/tables/conditions.ts';
-import { gapsSince } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { Instance } from '#state/tables/conditions.ts';
+import { gapsSince } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
 
 /** How late a result can be, because some instances of named inputs are evaluated only once a second. */
 export const EVALUATION_MARGIN_MS = 2_000;

@@ -5,7 +5,7 @@
  * Expressions are compared by their meaning, so their spelling and the names of their inputs do not matter.
  */
 
-import type { Instance } from '../../state/tables/conditions.ts';
+import type { Instance } from '#state/tables/conditions.ts';
 import { canFill } from '../windows/conversion.ts';
 import { EMPTY_STEP_WINDOW } from '../windows/layout.ts';
 import { needsFullWindow, type Window } from '../windows/samples.ts';

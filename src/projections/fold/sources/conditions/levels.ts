@@ -5,11 +5,14 @@
  * To save memory, a level has a row only while its state differs from the state of a level that was never in breach.
  */
 
-import {
-  STALE_AFTER_MS,
-  type ExpressionCheck,
-} from '../../../../commands/config/expression-checks.ts';
-import type { Labels } from '../../../../commands/labels.ts';
+import { STALE_AFTER_MS, type ExpressionCheck } from '#commands/config/expression-checks.ts';
+import type { Labels } from '#commands/labels.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { inBreach } from '#state/match/checks.ts';
+import type { Facts } from '#state/state.ts';
+import type { Instance, LevelAlert } from '#state/tables/conditions.ts';
+import { gapsSince, listeningTime } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
 import {
   DEFERRED_RETRY_MS,
   endAlert,
@@ -19,12 +22,6 @@ import {
   type AlertContent,
   type SourceAlert,
 } from '../../alerting/life-cycle/life-cycle.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { inBreach } from '../../state/match/checks.ts';
-import type { Facts } from '../../state/state.ts';
-import type { Instance, LevelAlert } from '../../state/tables/conditions.ts';
-import { gapsSince, listeningTime } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
 import { seriesName } from '../series/series-ids.ts';
 import { expectsHandOvers, hasRecover } from '../series/undecided.ts';
 import { withBreachStep } from './breach-steps.ts';

@@ -6,12 +6,12 @@
  * passes its readings on at most once a second. For speed, each evaluation writes rows directly.
  */
 
-import { hasRule } from '../../state/fold-rules.ts';
-import { shardOf } from '../../state/match/ownership.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { EMPTY_LIST, itemsOf } from '../../state/store/sorted-list.ts';
-import type { NamedInstance } from '../../state/tables/conditions.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { shardOf } from '#state/match/ownership.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { EMPTY_LIST, itemsOf } from '#state/store/sorted-list.ts';
+import type { NamedInstance } from '#state/tables/conditions.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { isHomeOf } from './check-placement.ts';
 import {
   checkWithId,

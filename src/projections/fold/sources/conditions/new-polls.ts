@@ -3,13 +3,13 @@
  * first poll. Until then it is unknown whether the problem that the old query reported still exists.
  */
 
-import type { Monitor } from '../../../../commands/config/config.ts';
+import type { Monitor } from '#commands/config/config.ts';
+import { textSetting } from '#state/config/settings.ts';
+import { checksOf } from '#state/match/checks.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Transaction } from '#state/transaction.ts';
 import type { Replacement } from '../../alerting/life-cycle/life-cycle.ts';
-import { textSetting } from '../../state/config/settings.ts';
-import { checksOf } from '../../state/match/checks.ts';
-import type { State } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Transaction } from '../../state/transaction.ts';
 import { expressionChecksOf } from './compiled-checks.ts';
 
 /** How many polls to wait for. One poll may fail, and a value may need two successful polls. */

@@ -3,15 +3,15 @@
  * each orphan is either continued by a check of the new configuration, or resolved.
  */
 
-import type { Check, Condition } from '../../../../commands/config/config.ts';
-import type { Labels } from '../../../../commands/labels.ts';
+import type { Check, Condition } from '#commands/config/config.ts';
+import type { Labels } from '#commands/labels.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { SortedList } from '#state/store/sorted-list.ts';
+import type { Instance, LevelAlert } from '#state/tables/conditions.ts';
+import type { Breach } from '#state/tables/series.ts';
+import { gapsSince, listeningTime } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { labelsOfAlert, type SourceAlert } from '../../alerting/life-cycle/life-cycle.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import type { SortedList } from '../../state/store/sorted-list.ts';
-import type { Instance, LevelAlert } from '../../state/tables/conditions.ts';
-import type { Breach } from '../../state/tables/series.ts';
-import { gapsSince, listeningTime } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
 import { phaseOfBreach, plainAlert } from '../series/breaches.ts';
 import type { CompiledExpressionCheck } from './compiled-checks.ts';
 import { silentSince } from './evaluation.ts';

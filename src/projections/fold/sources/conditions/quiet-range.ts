@@ -3,7 +3,7 @@
  * or one window with thresholds.
  */
 
-import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
+import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
 import type { Bounds, Window } from '../windows/samples.ts';
 import type { Formula } from './formula.ts';
 

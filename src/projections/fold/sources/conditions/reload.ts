@@ -7,28 +7,28 @@
  * alerts are passed to `succession.ts`.
  */
 
-import type { Check } from '../../../../commands/config/config.ts';
-import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
-import { fingerprint, labelValue, sameLabels } from '../../../../commands/labels.ts';
-import { endAlert } from '../../alerting/life-cycle/life-cycle.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { alertLabels } from '../../state/match/checks.ts';
-import { isSameData } from '../../state/store/collections.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import { LargeMap } from '../../state/store/large-map.ts';
-import { listChanges } from '../../state/store/list-changes.ts';
-import { EMPTY_LIST, itemsOf } from '../../state/store/sorted-list.ts';
+import type { Check } from '#commands/config/config.ts';
+import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
+import { fingerprint, labelValue, sameLabels } from '#commands/labels.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { alertLabels } from '#state/match/checks.ts';
+import { isSameData } from '#state/store/collections.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import { LargeMap } from '#state/store/large-map.ts';
+import { listChanges } from '#state/store/list-changes.ts';
+import { EMPTY_LIST, itemsOf } from '#state/store/sorted-list.ts';
 import {
   newInstance,
   type Instance,
   type LevelAlert,
   type NamedInstance,
   type Track,
-} from '../../state/tables/conditions.ts';
-import type { Breach } from '../../state/tables/series.ts';
-import { listeningTime } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
+} from '#state/tables/conditions.ts';
+import type { Breach } from '#state/tables/series.ts';
+import { listeningTime } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
+import { endAlert } from '../../alerting/life-cycle/life-cycle.ts';
 import { emptySamples } from '../legacy/buckets.ts';
 import { adoptBreach, dropBreach, endBreach } from '../series/breaches.ts';
 import { requireSeries, watchers } from '../series/series.ts';

@@ -9,14 +9,14 @@
  * breach in complete data.
  */
 
-import { fingerprint } from '../../../../commands/labels.ts';
+import { fingerprint } from '#commands/labels.ts';
+import { checksOf, type Checks, type CompiledCheck } from '#state/match/checks.ts';
+import { isSameData } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { LargeMap } from '#state/store/large-map.ts';
+import { itemsOf } from '#state/store/sorted-list.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { endAlert, replaceAlert, type Replacement } from '../../alerting/life-cycle/life-cycle.ts';
-import { checksOf, type Checks, type CompiledCheck } from '../../state/match/checks.ts';
-import { isSameData } from '../../state/store/collections.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { LargeMap } from '../../state/store/large-map.ts';
-import { itemsOf } from '../../state/store/sorted-list.ts';
-import type { Transaction } from '../../state/transaction.ts';
 import { watchers } from '../series/series.ts';
 import type { Samples } from '../windows/samples.ts';
 import {

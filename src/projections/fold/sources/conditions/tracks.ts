@@ -4,15 +4,15 @@
  * reading writes rows directly.
  */
 
+import { hasRule } from '#state/fold-rules.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import { visitRows } from '#state/store/visited.ts';
+import { newInstance, type Instance, type Track } from '#state/tables/conditions.ts';
+import { listeningTime } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { RemovalCause } from '#state/transitions.ts';
 import { endAlert } from '../../alerting/life-cycle/life-cycle.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { rowAt } from '../../state/store/paged-table.ts';
-import { visitRows } from '../../state/store/visited.ts';
-import { newInstance, type Instance, type Track } from '../../state/tables/conditions.ts';
-import { listeningTime } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { RemovalCause } from '../../state/transitions.ts';
 import { emptySamples } from '../legacy/buckets.ts';
 import { seriesName } from '../series/series-ids.ts';
 import { steadyRangeAfter } from '../steps/steady.ts';

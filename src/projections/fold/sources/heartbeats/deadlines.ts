@@ -3,10 +3,10 @@
  * towards neither `interval` nor `grace`.
  */
 
-import type { Heartbeat } from '../../../../commands/input/heartbeats.ts';
-import type { Facts } from '../../state/state.ts';
-import type { HeartbeatRow, Instant } from '../../state/tables/heartbeats.ts';
-import { endOfWait, gapsSince } from '../../state/time/gaps.ts';
+import type { Heartbeat } from '#commands/input/heartbeats.ts';
+import type { Facts } from '#state/state.ts';
+import type { HeartbeatRow, Instant } from '#state/tables/heartbeats.ts';
+import { endOfWait, gapsSince } from '#state/time/gaps.ts';
 
 /**
  * Returns when the next ping is due, ignoring `grace` and gaps. With `cron`, returns 0 until the leader has recorded

@@ -1,8 +1,8 @@
 /** Looks up the heartbeats of the applied configuration by name, and by the hash of their ping key. */
 
-import type { Heartbeat } from '../../../../commands/input/heartbeats.ts';
-import { keyedIndexOf } from '../../state/config/keyed-definitions.ts';
-import type { State } from '../../state/state.ts';
+import type { Heartbeat } from '#commands/input/heartbeats.ts';
+import { keyedIndexOf } from '#state/config/keyed-definitions.ts';
+import type { State } from '#state/state.ts';
 
 type Configured = Pick<State, 'config'>;
 

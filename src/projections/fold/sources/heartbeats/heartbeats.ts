@@ -11,13 +11,16 @@ import {
   type Heartbeat,
   type Ping,
   type Schedule,
-} from '../../../../commands/input/heartbeats.ts';
-import {
-  annotationsFrom,
-  fingerprint,
-  labelPairs,
-  sameLabels,
-} from '../../../../commands/labels.ts';
+} from '#commands/input/heartbeats.ts';
+import { annotationsFrom, fingerprint, labelPairs, sameLabels } from '#commands/labels.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { owns, shardOf } from '#state/match/ownership.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import type { Down, DownReason, HeartbeatRow, Instant } from '#state/tables/heartbeats.ts';
+import { listeningTime } from '#state/time/gaps.ts';
+import type { TimersName, Transaction } from '#state/transaction.ts';
 import {
   DEFERRED_RETRY_MS,
   endAlert,
@@ -27,14 +30,6 @@ import {
   type SourceAlert,
 } from '../../alerting/life-cycle/life-cycle.ts';
 import { asTemplate } from '../../alerting/life-cycle/raised-alerts.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { owns, shardOf } from '../../state/match/ownership.ts';
-import type { State } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { get } from '../../state/store/table.ts';
-import type { Down, DownReason, HeartbeatRow, Instant } from '../../state/tables/heartbeats.ts';
-import { listeningTime } from '../../state/time/gaps.ts';
-import type { TimersName, Transaction } from '../../state/transaction.ts';
 import { deadlineOf, dueAtOf } from './deadlines.ts';
 import { heartbeatsOf } from './definitions.ts';
 import { withRecentPing } from './recent-pings.ts';

@@ -5,8 +5,8 @@
  * many heartbeats only the last characters of an older output are kept.
  */
 
-import { lastCharacters } from '../../../../commands/input/heartbeats.ts';
-import type { RecentPing } from '../../state/tables/heartbeats.ts';
+import { lastCharacters } from '#commands/input/heartbeats.ts';
+import type { RecentPing } from '#state/tables/heartbeats.ts';
 
 const RECENT_PINGS_MAX = 20;
 

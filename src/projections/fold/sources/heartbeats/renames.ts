@@ -1,9 +1,9 @@
 /** Detects renamed heartbeats: it pairs the heartbeats that an edit removes with the heartbeats that it adds. */
 
-import type { Heartbeat } from '../../../../commands/input/heartbeats.ts';
-import { labelPairs } from '../../../../commands/labels.ts';
-import { addToList } from '../../state/store/collections.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
+import type { Heartbeat } from '#commands/input/heartbeats.ts';
+import { labelPairs } from '#commands/labels.ts';
+import { addToList } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 
 function scheduleOf({ cron, intervalMs }: Heartbeat): unknown {
   return [intervalMs, cron?.expression, cron?.zone];

@@ -7,8 +7,8 @@
  * id.
  */
 
-import type { Ping } from '../../../../commands/input/heartbeats.ts';
-import type { HeartbeatRow, OpenRun } from '../../state/tables/heartbeats.ts';
+import type { Ping } from '#commands/input/heartbeats.ts';
+import type { HeartbeatRow, OpenRun } from '#state/tables/heartbeats.ts';
 
 /**
  * The most unfinished runs that a heartbeat remembers. Beyond that the oldest run is forgotten, and no duration is

@@ -1,12 +1,12 @@
 /** Follows an edit of the intakes, by a reload or through the API, in their open alerts. */
 
-import { INTAKE_LABEL, type Intake } from '../../../../commands/input/intakes.ts';
-import { labelPairs, labelsFrom, labelValue, type Labels } from '../../../../commands/labels.ts';
-import { intakesOf, intakeWithKey } from '../../state/config/intakes.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import type { OpenAlert } from '../../state/tables/intakes.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { INTAKE_LABEL, type Intake } from '#commands/input/intakes.ts';
+import { labelPairs, labelsFrom, labelValue, type Labels } from '#commands/labels.ts';
+import { intakesOf, intakeWithKey } from '#state/config/intakes.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import type { OpenAlert } from '#state/tables/intakes.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { closeAlert, replaceWith, statusOf, store } from './open-alerts.ts';
 
 /**

@@ -1,12 +1,12 @@
 /** Folds what the sender of an intake says about its alerts, and the close of such an alert by a person. */
 
-import { actorOf } from '../../../../commands/actor.ts';
+import { actorOf } from '#commands/actor.ts';
 import {
   INTAKE_ID_LABEL,
   type Intake,
   type IntakeEvent,
   type IntakeRequest,
-} from '../../../../commands/input/intakes.ts';
+} from '#commands/input/intakes.ts';
 import {
   annotationsFrom,
   fingerprint,
@@ -15,22 +15,22 @@ import {
   labelValue,
   sameLabels,
   type Labels,
-} from '../../../../commands/labels.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import type { ClosePage } from '../../../../commands/on-call/pages.ts';
+} from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
+import type { ClosePage } from '#commands/on-call/pages.ts';
+import { audit } from '#state/audit.ts';
+import { intakesOf, openAlertKey } from '#state/config/intakes.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { alertsPerYield } from '#state/match/routing.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Origin } from '#state/tables/alerts.ts';
+import type { IntakeEffect, OpenAlert } from '#state/tables/intakes.ts';
+import { listeningTime } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { reuseIfEqual } from '../../alerting/alerts/alerts.ts';
 import { rankOfSeverity } from '../../alerting/alerts/severity-ranks.ts';
 import { acknowledge, unacknowledge } from '../../alerting/on-call/ack-commands.ts';
 import { addNote } from '../../alerting/on-call/work/note-commands.ts';
-import { audit } from '../../state/audit.ts';
-import { intakesOf, openAlertKey } from '../../state/config/intakes.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { alertsPerYield } from '../../state/match/routing.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Origin } from '../../state/tables/alerts.ts';
-import type { IntakeEffect, OpenAlert } from '../../state/tables/intakes.ts';
-import { listeningTime } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
 import {
   closeAlert,
   notifyNow,

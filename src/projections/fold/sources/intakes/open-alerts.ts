@@ -5,8 +5,14 @@
  * For speed, each event writes rows directly.
  */
 
-import { INTAKE_ID_LABEL, type Intake } from '../../../../commands/input/intakes.ts';
-import { fingerprint, labelValue, withLabel } from '../../../../commands/labels.ts';
+import { INTAKE_ID_LABEL, type Intake } from '#commands/input/intakes.ts';
+import { fingerprint, labelValue, withLabel } from '#commands/labels.ts';
+import { intakesOf, openAlertKey } from '#state/config/intakes.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { Facts } from '#state/state.ts';
+import type { IntakeRow, OpenAlert } from '#state/tables/intakes.ts';
+import { endOfWait, gapsSince } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { tickNow } from '../../alerting/alerts/groups.ts';
 import {
   DEFERRED_RETRY_MS,
@@ -17,12 +23,6 @@ import {
 } from '../../alerting/life-cycle/life-cycle.ts';
 import { withdrawAlert, type Withdrawal } from '../../alerting/life-cycle/raised-alerts.ts';
 import { intakeOriginOf } from '../../alerting/life-cycle/shared-alerts.ts';
-import { intakesOf, openAlertKey } from '../../state/config/intakes.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import type { Facts } from '../../state/state.ts';
-import type { IntakeRow, OpenAlert } from '../../state/tables/intakes.ts';
-import { endOfWait, gapsSince } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
 
 const NO_STATUS: IntakeRow = { open: 0, lastEvent: null, lastRefusal: null };
 

@@ -4,15 +4,15 @@
  * reports a higher severity that is no label, or a new member of its group, even after a short recovery.
  */
 
-import type { Intake, IntakeEvent } from '../../../../commands/input/intakes.ts';
-import { fingerprint, labelValue } from '../../../../commands/labels.ts';
+import type { Intake, IntakeEvent } from '#commands/input/intakes.ts';
+import { fingerprint, labelValue } from '#commands/labels.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { OpenAlert } from '#state/tables/intakes.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { endHolds } from '../../alerting/on-call/ack-holds.ts';
 import { endAck } from '../../alerting/on-call/acks.ts';
 import { DIP_MS_MAX } from '../../alerting/on-call/dips.ts';
 import { scheduleExtraTick } from '../../alerting/on-call/pauses.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { OpenAlert } from '../../state/tables/intakes.ts';
-import type { Transaction } from '../../state/transaction.ts';
 import { notifyNow, openAlert } from './open-alerts.ts';
 
 /** Two starts that differ by at most this much belong to one problem, because replicas evaluate at different times. */

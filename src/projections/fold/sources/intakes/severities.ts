@@ -1,12 +1,12 @@
 /** Decides whether a repeated trigger is worse than the open alert, whatever words its sender uses for severities. */
 
-import { RANKED_SEVERITIES } from '../../../../commands/input/intakes.ts';
-import { fingerprint, labelValue, withLabel, type Labels } from '../../../../commands/labels.ts';
+import { RANKED_SEVERITIES } from '#commands/input/intakes.ts';
+import { fingerprint, labelValue, withLabel, type Labels } from '#commands/labels.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf, routesOf, routingOf, type RouteNode } from '#state/match/routing.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { rankOfSeverity, spellingOf } from '../../alerting/alerts/severity-ranks.ts';
 import { policyOf } from '../../alerting/on-call/directory.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { configOf, routesOf, routingOf, type RouteNode } from '../../state/match/routing.ts';
-import type { Transaction } from '../../state/transaction.ts';
 
 /**
  * The most times that unknown words raise an alert on the same routes. Otherwise a sender that gives a score as its

@@ -5,10 +5,10 @@
  * expressions from its step onwards, but `N of M` does not count it.
  */
 
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { NamedInstance } from '../../state/tables/conditions.ts';
-import { listeningTime } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { NamedInstance } from '#state/tables/conditions.ts';
+import { listeningTime } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import { subjectOf } from '../conditions/instance-rows.ts';
 import { rowsIn, type SharedResults } from '../conditions/instance-series.ts';

@@ -5,10 +5,10 @@
  * because each `held` must see every result, and each term must report when its value will change.
  */
 
-import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import type { Instance, LevelAlert } from '../../state/tables/conditions.ts';
-import { endOfWait, RETURN_MS, type Resumptions } from '../../state/time/gaps.ts';
+import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import type { Instance, LevelAlert } from '#state/tables/conditions.ts';
+import { endOfWait, RETURN_MS, type Resumptions } from '#state/time/gaps.ts';
 import { silentSince, type Evaluation, type SeriesOfInput } from '../conditions/evaluation.ts';
 import { TIME_FUNCTIONS_MAX } from '../conditions/expression.ts';
 import { DOUBTS } from '../conditions/formula-result.ts';

@@ -5,9 +5,9 @@
  * are at the same step.
  */
 
-import { hasRule } from '../../state/fold-rules.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { NamedInstance } from '../../state/tables/conditions.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { NamedInstance } from '#state/tables/conditions.ts';
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import type { SeriesOfInput } from '../conditions/evaluation.ts';
 import type { Aggregate, Formula } from '../conditions/formula.ts';

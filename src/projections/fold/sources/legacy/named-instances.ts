@@ -1,11 +1,11 @@
 /** Marks and evaluates instances of named inputs under reducer versions 8 and 9. */
 
-import { hasRule } from '../../state/fold-rules.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { itemsOf } from '../../state/store/sorted-list.ts';
-import type { NamedInstance } from '../../state/tables/conditions.ts';
-import { listeningTime } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { itemsOf } from '#state/store/sorted-list.ts';
+import type { NamedInstance } from '#state/tables/conditions.ts';
+import { listeningTime } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import { evaluateComposite } from '../conditions/composite-alerts.ts';
 import { isComposite } from '../conditions/composites.ts';

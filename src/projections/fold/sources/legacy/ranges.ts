@@ -6,8 +6,8 @@
  * up below 100. An open result carries the range of values that it may still take.
  */
 
-import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
-import type { LevelAlert } from '../../state/tables/conditions.ts';
+import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
+import type { LevelAlert } from '#state/tables/conditions.ts';
 import type { Operator } from '../conditions/expression.ts';
 import type { FormulaResult } from '../conditions/formula-result.ts';
 import { wasInBreach } from '../conditions/levels.ts';

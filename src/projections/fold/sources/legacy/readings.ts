@@ -3,12 +3,12 @@
  * reading. A reading of a named input only marks its instance.
  */
 
-import { hasRule } from '../../state/fold-rules.ts';
-import { runToCompletion } from '../../state/store/interruptible.ts';
-import { visitRows } from '../../state/store/visited.ts';
-import type { Instance, Track } from '../../state/tables/conditions.ts';
-import { listeningTime, type Resumptions } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { runToCompletion } from '#state/store/interruptible.ts';
+import { visitRows } from '#state/store/visited.ts';
+import type { Instance, Track } from '#state/tables/conditions.ts';
+import { listeningTime, type Resumptions } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import type { Input } from '../conditions/formula.ts';
 import { withDeadline } from '../conditions/instance-timers.ts';

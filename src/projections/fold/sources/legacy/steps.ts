@@ -8,7 +8,7 @@
  * other series by about one step.
  */
 
-import type { Interruptible } from '../../state/store/interruptible.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import type { InputPattern } from '../conditions/input-patterns.ts';
 import { endOfPointsUntil, newestTime, pointsAt } from '../windows/layout.ts';
 import { READ_AT, type Horizon, type Samples } from '../windows/samples.ts';

@@ -3,14 +3,11 @@
  * alerts keep their phase. The new engine only sets its timers, so the switch alone starts or ends no alert.
  */
 
-import { definitionKey } from '../../../../commands/config/definitions.ts';
-import {
-  STALE_AFTER_MS,
-  type ExpressionCheck,
-} from '../../../../commands/config/expression-checks.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Instance } from '../../state/tables/conditions.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { definitionKey } from '#commands/config/definitions.ts';
+import { STALE_AFTER_MS, type ExpressionCheck } from '#commands/config/expression-checks.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Instance } from '#state/tables/conditions.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { changeChecks } from '../conditions/changed-checks.ts';
 import { checkWithId, expressionChecksOf } from '../conditions/compiled-checks.ts';
 import type { Input } from '../conditions/formula.ts';

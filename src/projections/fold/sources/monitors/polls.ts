@@ -5,14 +5,14 @@
  * A failure keeps its start time when its error changes, or when the monitor moves to another member.
  */
 
-import type { Monitor } from '../../../../commands/config/config.ts';
-import type { ReportedPoll, ReportPolls, SetPollers } from '../../../../commands/input/polls.ts';
-import { monitorsOf, needsPollers } from '../../state/config/placement.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import type { State } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { POLL_FAILURES_MAX, type PollFailure, type PollRow } from '../../state/tables/polls.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { Monitor } from '#commands/config/config.ts';
+import type { ReportedPoll, ReportPolls, SetPollers } from '#commands/input/polls.ts';
+import { monitorsOf, needsPollers } from '#state/config/placement.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { POLL_FAILURES_MAX, type PollFailure, type PollRow } from '#state/tables/polls.ts';
+import type { Transaction } from '#state/transaction.ts';
 
 export function* setPollers(tx: Transaction, command: SetPollers): Interruptible<void> {
   tx.facts = { ...tx.facts, pollers: { voters: command.voters, learners: command.learners } };

@@ -1,10 +1,10 @@
 /** Looks up the Prometheus rule groups and alerting rules of the applied configuration by id. */
 
-import type { Config, Monitor } from '../../../../commands/config/config.ts';
-import type { AlertingRule, RuleGroup } from '../../../../commands/config/rule-groups.ts';
-import type { Labels } from '../../../../commands/labels.ts';
-import { listSetting } from '../../state/config/settings.ts';
-import type { State } from '../../state/state.ts';
+import type { Config, Monitor } from '#commands/config/config.ts';
+import type { AlertingRule, RuleGroup } from '#commands/config/rule-groups.ts';
+import type { Labels } from '#commands/labels.ts';
+import { listSetting } from '#state/config/settings.ts';
+import type { State } from '#state/state.ts';
 
 /** The settings of a monitor that affect the labels of its rules' alerts. */
 interface DataSource {

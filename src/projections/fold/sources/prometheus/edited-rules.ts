@@ -3,10 +3,10 @@
  * The new rule is called the *continuation* of the old rule.
  */
 
-import { labelPairs, sameLabels, type Labels } from '../../../../commands/labels.ts';
-import { groupByInterruptibly } from '../../state/store/collections.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { RuleEdit, RuleRow } from '../../state/tables/prometheus.ts';
+import { labelPairs, sameLabels, type Labels } from '#commands/labels.ts';
+import { groupByInterruptibly } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { RuleEdit, RuleRow } from '#state/tables/prometheus.ts';
 import type { ConfiguredRule, RuleIndex } from './definitions.ts';
 import { bySimilarity, similarityOf, queryOf } from './similarity.ts';
 

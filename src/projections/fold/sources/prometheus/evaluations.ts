@@ -6,18 +6,18 @@
  * even if no further evaluation arrives.
  */
 
-import type { Evaluation, RuleResult } from '../../../../commands/input/evaluation.ts';
+import type { Evaluation, RuleResult } from '#commands/input/evaluation.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { alertsPerYield } from '#state/match/routing.ts';
+import { stateLimitsOf } from '#state/state-limits.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { LargeMap } from '#state/store/large-map.ts';
+import { EMPTY_LIST, itemsOf } from '#state/store/sorted-list.ts';
+import type { RuleRow } from '#state/tables/prometheus.ts';
+import { listeningTime } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { EndCause } from '#state/transitions.ts';
 import { duringEdit } from '../../alerting/life-cycle/successors.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { alertsPerYield } from '../../state/match/routing.ts';
-import { stateLimitsOf } from '../../state/state-limits.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { LargeMap } from '../../state/store/large-map.ts';
-import { EMPTY_LIST, itemsOf } from '../../state/store/sorted-list.ts';
-import type { RuleRow } from '../../state/tables/prometheus.ts';
-import { listeningTime } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { EndCause } from '../../state/transitions.ts';
 import { ruleIndexOf, type ConfiguredRule, type RuleIndex } from './definitions.ts';
 import { editOf, continuationsOf } from './edited-rules.ts';
 import { RuleLabelSets } from './label-sets.ts';

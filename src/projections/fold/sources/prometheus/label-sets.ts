@@ -6,8 +6,12 @@
  * rules stops firing it. For speed, each evaluation writes rows directly.
  */
 
-import type { RuleResult } from '../../../../commands/input/evaluation.ts';
-import { fingerprint, labelValue, type Labels } from '../../../../commands/labels.ts';
+import type { RuleResult } from '#commands/input/evaluation.ts';
+import { fingerprint, labelValue, type Labels } from '#commands/labels.ts';
+import { withItem, withoutItem } from '#state/store/sorted-list.ts';
+import type { LabelSet, RuleAlert, RuleRow } from '#state/tables/prometheus.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { EndCause } from '#state/transitions.ts';
 import {
   endAlert,
   fireAlert,
@@ -15,10 +19,6 @@ import {
   replaceAlert,
   type SourceAlert,
 } from '../../alerting/life-cycle/life-cycle.ts';
-import { withItem, withoutItem } from '../../state/store/sorted-list.ts';
-import type { LabelSet, RuleAlert, RuleRow } from '../../state/tables/prometheus.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { EndCause } from '../../state/transitions.ts';
 import type { ConfiguredRule } from './definitions.ts';
 import { isConfirmed, withLacking } from './replicas.ts';
 import { firesAtOf } from './rule-time.ts';

@@ -6,8 +6,8 @@
  * replicas before reducer version 9.
  */
 
-import type { ReplicaStatus } from '../../../../commands/input/evaluation.ts';
-import type { RuleAlert, RuleRow } from '../../state/tables/prometheus.ts';
+import type { ReplicaStatus } from '#commands/input/evaluation.ts';
+import type { RuleAlert, RuleRow } from '#state/tables/prometheus.ts';
 
 /**
  * The number of evaluation intervals for which Alertmanager keeps the alerts of a Prometheus that has stopped sending

@@ -5,8 +5,8 @@
  * evaluations anyway, so a change of leader that is shorter than the interval delays no alert.
  */
 
-import type { Facts } from '../../state/state.ts';
-import type { RuleAlert, RuleRow } from '../../state/tables/prometheus.ts';
+import type { Facts } from '#state/state.ts';
+import type { RuleAlert, RuleRow } from '#state/tables/prometheus.ts';
 import type { ConfiguredRule } from './definitions.ts';
 
 /** Returns the rule time of an evaluation at `at`, given the previous evaluation in `row`. */

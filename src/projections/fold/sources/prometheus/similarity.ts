@@ -1,7 +1,7 @@
 /** Measures how similar a Prometheus rule after a reload is to a rule before it. */
 
-import type { AlertingRule } from '../../../../commands/config/rule-groups.ts';
-import { labelPairs } from '../../../../commands/labels.ts';
+import type { AlertingRule } from '#commands/config/rule-groups.ts';
+import { labelPairs } from '#commands/labels.ts';
 import type { ConfiguredRule } from './definitions.ts';
 
 interface Query {

@@ -6,12 +6,12 @@
  * links grow with the sum of the old and new label sets, not with their product.
  */
 
-import { fingerprint, labelPairs, type Labels } from '../../../../commands/labels.ts';
-import { groupByInterruptibly } from '../../state/store/collections.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { itemsOf } from '../../state/store/sorted-list.ts';
-import type { RuleAlert, RuleEdit } from '../../state/tables/prometheus.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { fingerprint, labelPairs, type Labels } from '#commands/labels.ts';
+import { groupByInterruptibly } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { itemsOf } from '#state/store/sorted-list.ts';
+import type { RuleAlert, RuleEdit } from '#state/tables/prometheus.ts';
+import type { Transaction } from '#state/transaction.ts';
 import type { ConfiguredRule } from './definitions.ts';
 import type { RuleLabelSets } from './label-sets.ts';
 import { isConfirmed, isHeld } from './replicas.ts';

@@ -13,8 +13,16 @@ import {
   SENDERS_MAX,
   type SenderSignal,
   type SenderTerms,
-} from '../../../../commands/input/senders.ts';
-import { annotationsFrom, labelsFrom, type Labels } from '../../../../commands/labels.ts';
+} from '#commands/input/senders.ts';
+import { annotationsFrom, labelsFrom, type Labels } from '#commands/labels.ts';
+import { audit } from '#state/audit.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { ForwardingShard } from '#state/tables/senders.ts';
+import { listeningTime } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { SenderChange } from '#state/transitions.ts';
 import { isSilent } from '../../alerting/alerts/forward-holds.ts';
 import { isMoving } from '../../alerting/alerts/shard-moves.ts';
 import {
@@ -24,14 +32,6 @@ import {
   type SourceAlert,
 } from '../../alerting/life-cycle/life-cycle.ts';
 import { asTemplate } from '../../alerting/life-cycle/raised-alerts.ts';
-import { audit } from '../../state/audit.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { compareStrings } from '../../state/store/compare-strings.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { ForwardingShard } from '../../state/tables/senders.ts';
-import { listeningTime } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { SenderChange } from '../../state/transitions.ts';
 
 export const SHARD_DOWN = 'TocsinShardDown';
 export const SHARD_DOWN_SEVERITY = 'critical';

@@ -2,7 +2,16 @@
  * Maintains the breaches of plain checks and their timers, from the first reading in breach until the alert resolves.
  */
 
-import type { Check } from '../../../../commands/config/config.ts';
+import type { Check } from '#commands/config/config.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { checksOf, type CompiledCheck } from '#state/match/checks.ts';
+import { alertsPerYield } from '#state/match/routing.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { rowsOf } from '#state/store/paged-table.ts';
+import { breachOf, isDeferred, DEFERRED_FIRES_AT, type Breach } from '#state/tables/series.ts';
+import { firesAt, gapsSince } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { EndCause } from '#state/transitions.ts';
 import { countDeferred, limitReachedIn } from '../../alerting/alerts/deferrals.ts';
 import { valueOfBreach } from '../../alerting/alerts/values.ts';
 import {
@@ -12,15 +21,6 @@ import {
   type Phase,
   type SourceAlert,
 } from '../../alerting/life-cycle/life-cycle.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { checksOf, type CompiledCheck } from '../../state/match/checks.ts';
-import { alertsPerYield } from '../../state/match/routing.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { rowsOf } from '../../state/store/paged-table.ts';
-import { breachOf, isDeferred, DEFERRED_FIRES_AT, type Breach } from '../../state/tables/series.ts';
-import { firesAt, gapsSince } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { EndCause } from '../../state/transitions.ts';
 import { seriesName } from './series-ids.ts';
 
 /** Identifies the alert of a plain check on series `id`. */

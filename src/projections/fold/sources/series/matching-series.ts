@@ -5,12 +5,12 @@
  * The caches in this file never affect a result, and do not keep pages from being garbage-collected.
  */
 
-import { GlobIndex } from '../../state/match/glob-index.ts';
-import { globMatches, literalOfTokens, type Glob } from '../../state/match/glob.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { idAt, pagesIn, type StorePage, type PagedTable } from '../../state/store/paged-table.ts';
-import { rowsVisited, visitNodes, visitRow } from '../../state/store/visited.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { GlobIndex } from '#state/match/glob-index.ts';
+import { globMatches, literalOfTokens, type Glob } from '#state/match/glob.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { idAt, pagesIn, type StorePage, type PagedTable } from '#state/store/paged-table.ts';
+import { rowsVisited, visitNodes, visitRow } from '#state/store/visited.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { mayHave, neededBitsOf, summarize, summaryOf, type NeededBits } from './name-summaries.ts';
 
 /**

@@ -5,10 +5,10 @@
  * A filter can give a false positive, but never rules out a name that matches.
  */
 
-import { literalOfTokens, type Glob, type Part } from '../../state/match/glob.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { isFull, pagesIn, type StorePage, type PagedTable } from '../../state/store/paged-table.ts';
-import { visitNodes } from '../../state/store/visited.ts';
+import { literalOfTokens, type Glob, type Part } from '#state/match/glob.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { isFull, pagesIn, type StorePage, type PagedTable } from '#state/store/paged-table.ts';
+import { visitNodes } from '#state/store/visited.ts';
 
 /** A page's filter has 2^BITS bits. If every name has one unique part, about one page in sixty is a false positive. */
 const BITS = 14;

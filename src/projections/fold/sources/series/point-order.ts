@@ -6,17 +6,12 @@
  * as new. A healthy series has no row here, so its readings cost nothing. Other readings write directly, for speed.
  */
 
-import {
-  NO_TIME,
-  sentTimes,
-  timeOrArrival,
-  type Observe,
-} from '../../../../commands/input/observe.ts';
-import { inBreach, type CompiledCheck } from '../../state/match/checks.ts';
-import type { NewestPoint } from '../../state/tables/newest-points.ts';
-import { breachOf, type SeriesBreaches } from '../../state/tables/series.ts';
-import { listeningTime } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { NO_TIME, sentTimes, timeOrArrival, type Observe } from '#commands/input/observe.ts';
+import { inBreach, type CompiledCheck } from '#state/match/checks.ts';
+import type { NewestPoint } from '#state/tables/newest-points.ts';
+import { breachOf, type SeriesBreaches } from '#state/tables/series.ts';
+import { listeningTime } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
 
 /**
  * Points may arrive out of order for two steps of their series, and at least for this long. After that, the sender's

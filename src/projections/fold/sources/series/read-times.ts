@@ -6,16 +6,16 @@
  * costs only the test of one bit in a cache. The cache never affects a result.
  */
 
-import type { Check } from '../../../../commands/config/config.ts';
-import { STALE_AFTER_MS } from '../../../../commands/config/expression-checks.ts';
-import type { Observe } from '../../../../commands/input/observe.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { checksOf, type Checks } from '../../state/match/checks.ts';
-import type { State } from '../../state/state.ts';
-import { rowAt } from '../../state/store/paged-table.ts';
-import type { ReadTimeBlock } from '../../state/tables/read-times.ts';
-import { listeningTime } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { Check } from '#commands/config/config.ts';
+import { STALE_AFTER_MS } from '#commands/config/expression-checks.ts';
+import type { Observe } from '#commands/input/observe.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { checksOf, type Checks } from '#state/match/checks.ts';
+import type { State } from '#state/state.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import type { ReadTimeBlock } from '#state/tables/read-times.ts';
+import { listeningTime } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { isFreedSince, seriesGenerationOf } from './series-ids.ts';
 
 const BLOCK_BITS = 5;

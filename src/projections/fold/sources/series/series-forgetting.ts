@@ -5,16 +5,16 @@
  * that a `missing` check names without wildcards is required to exist, and is never removed.
  */
 
-import type { ByHand, ForgetSeries } from '../../../../commands/input/series.ts';
+import type { ByHand, ForgetSeries } from '#commands/input/series.ts';
+import { audit } from '#state/audit.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { checksOf, checksOfSeries, type CompiledCheck } from '#state/match/checks.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { RemovalCause } from '#state/transitions.ts';
 import { countsFailures } from '../../alerting/notifications/failures.ts';
-import { audit } from '../../state/audit.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { checksOf, checksOfSeries, type CompiledCheck } from '../../state/match/checks.ts';
-import type { State } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { rowAt } from '../../state/store/paged-table.ts';
-import type { Transaction } from '../../state/transaction.ts';
-import type { RemovalCause } from '../../state/transitions.ts';
 import {
   checkWithId,
   expressionChecksOf,

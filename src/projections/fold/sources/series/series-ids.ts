@@ -7,11 +7,11 @@
  * is at least that.
  */
 
-import type { Facts, State } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { NameIndex } from '../../state/store/name-index.ts';
-import { idAt, pagesIn, rowsOf } from '../../state/store/paged-table.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { Facts, State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { NameIndex } from '#state/store/name-index.ts';
+import { idAt, pagesIn, rowsOf } from '#state/store/paged-table.ts';
+import type { Transaction } from '#state/transaction.ts';
 
 /** Builds the index from series names to series ids. */
 export function* seriesIdsOf(state: State): Interruptible<NameIndex> {

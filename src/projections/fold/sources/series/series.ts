@@ -5,14 +5,9 @@
  * timestamp during a breach, and the approximate time of the last reading (see also `read-times.ts`).
  */
 
-import {
-  NO_TIME,
-  sentTimes,
-  timeOrArrival,
-  type Observe,
-} from '../../../../commands/input/observe.ts';
-import { monitorsOf } from '../../state/config/placement.ts';
-import { hasRule } from '../../state/fold-rules.ts';
+import { NO_TIME, sentTimes, timeOrArrival, type Observe } from '#commands/input/observe.ts';
+import { monitorsOf } from '#state/config/placement.ts';
+import { hasRule } from '#state/fold-rules.ts';
 import {
   checksOf,
   inBreach,
@@ -21,17 +16,17 @@ import {
   type Checks,
   type CompiledCheck,
   type Watchers,
-} from '../../state/match/checks.ts';
-import { owns, refusesFrom, shardOf } from '../../state/match/ownership.ts';
-import { alertsPerYield } from '../../state/match/routing.ts';
-import { stateLimitsOf } from '../../state/state-limits.ts';
-import type { IdSet } from '../../state/store/id-set.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { rowAt } from '../../state/store/paged-table.ts';
-import { rowsVisited } from '../../state/store/visited.ts';
-import { breachOf, type SeriesBreaches } from '../../state/tables/series.ts';
-import { listeningTime, missingAt } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
+} from '#state/match/checks.ts';
+import { owns, refusesFrom, shardOf } from '#state/match/ownership.ts';
+import { alertsPerYield } from '#state/match/routing.ts';
+import { stateLimitsOf } from '#state/state-limits.ts';
+import type { IdSet } from '#state/store/id-set.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import { rowsVisited } from '#state/store/visited.ts';
+import { breachOf, type SeriesBreaches } from '#state/tables/series.ts';
+import { listeningTime, missingAt } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { expressionChecksOf } from '../conditions/compiled-checks.ts';
 import { trackReading, trackSeries } from '../conditions/tracks.ts';
 import { pointWithoutTime } from '../windows/point.ts';

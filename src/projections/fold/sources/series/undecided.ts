@@ -6,11 +6,11 @@
  * A check is undecided from the creation of the series until the first reading outside that range, and never again.
  */
 
-import type { Condition } from '../../../../commands/config/config.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { isShortOfRecover, type CompiledCheck } from '../../state/match/checks.ts';
-import { shardOf } from '../../state/match/ownership.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { Condition } from '#commands/config/config.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { isShortOfRecover, type CompiledCheck } from '#state/match/checks.ts';
+import { shardOf } from '#state/match/ownership.ts';
+import type { Transaction } from '#state/transaction.ts';
 
 /** Whether a condition has a `recover` level that differs from its threshold. */
 export function hasRecover({ high, low, recoverHigh, recoverLow }: Condition): boolean {

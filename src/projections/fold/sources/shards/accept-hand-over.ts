@@ -4,14 +4,14 @@
  * No alert is started if the readings on this shard have already shown its recovery, so the command is safe to repeat.
  */
 
-import type { MovedSeries, HandOverSeries } from '../../../../commands/input/senders.ts';
-import { fingerprint } from '../../../../commands/labels.ts';
-import { hasRule } from '../../state/fold-rules.ts';
-import { alertLabels, checksOf, checksOfSeries } from '../../state/match/checks.ts';
-import { stateLimitsOf } from '../../state/state-limits.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { breachOf } from '../../state/tables/series.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import type { MovedSeries, HandOverSeries } from '#commands/input/senders.ts';
+import { fingerprint } from '#commands/labels.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { alertLabels, checksOf, checksOfSeries } from '#state/match/checks.ts';
+import { stateLimitsOf } from '#state/state-limits.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { breachOf } from '#state/tables/series.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { expressionChecksOf } from '../conditions/compiled-checks.ts';
 import { continueLevels } from '../conditions/continued-levels.ts';
 import { seriesTotal } from '../series/series-ids.ts';

@@ -5,19 +5,19 @@
  * still be firing on their new shard. For whatever moves here, the wait for readings or pings starts at the reload.
  */
 
-import type { Shard } from '../../../../commands/config/config.ts';
+import type { Shard } from '#commands/config/config.ts';
+import { owns, shardOf } from '#state/match/ownership.ts';
+import type { Group } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { LargeMap } from '#state/store/large-map.ts';
+import { integrationOfSeries } from '#state/tables/failures.ts';
+import { breachOf } from '#state/tables/series.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { countCheckAlert } from '../../alerting/alerts/deferrals.ts';
 import { withoutMembers } from '../../alerting/alerts/groups.ts';
 import { endAlert } from '../../alerting/life-cycle/life-cycle.ts';
 import { withPart } from '../../alerting/on-call/group-parts.ts';
 import { removeNotes } from '../../alerting/on-call/work/notes.ts';
-import { owns, shardOf } from '../../state/match/ownership.ts';
-import type { Group } from '../../state/state.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { LargeMap } from '../../state/store/large-map.ts';
-import { integrationOfSeries } from '../../state/tables/failures.ts';
-import { breachOf } from '../../state/tables/series.ts';
-import type { Transaction } from '../../state/transaction.ts';
 import { isHomeOf } from '../conditions/check-placement.ts';
 import { expressionChecksOf, requiredSeries } from '../conditions/compiled-checks.ts';
 import { ensureInstance, instanceKey, removeInstance } from '../conditions/instance-rows.ts';

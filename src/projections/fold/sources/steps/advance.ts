@@ -5,18 +5,13 @@
  * that begins and ends within one batch notifies nobody.
  */
 
+import { isSameData } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { visitRows } from '#state/store/visited.ts';
+import { withFields } from '#state/store/with-fields.ts';
+import { newInstance, type Instance, type Progress, type Wait } from '#state/tables/conditions.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { endAlert } from '../../alerting/life-cycle/life-cycle.ts';
-import { isSameData } from '../../state/store/collections.ts';
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import { visitRows } from '../../state/store/visited.ts';
-import { withFields } from '../../state/store/with-fields.ts';
-import {
-  newInstance,
-  type Instance,
-  type Progress,
-  type Wait,
-} from '../../state/tables/conditions.ts';
-import type { Transaction } from '../../state/transaction.ts';
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import { heldShiftedBy } from '../conditions/held-times.ts';
 import {

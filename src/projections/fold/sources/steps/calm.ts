@@ -4,7 +4,7 @@
  * `stale_after` is shorter than two steps.
  */
 
-import type { Instance } from '../../state/tables/conditions.ts';
+import type { Instance } from '#state/tables/conditions.ts';
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import type { Term } from '../conditions/formula.ts';
 import { resultOfLevel } from '../conditions/levels.ts';

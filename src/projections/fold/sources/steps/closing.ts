@@ -5,9 +5,9 @@
  * T − step ≤ time < T.
  */
 
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Progress, Wait } from '../../state/tables/conditions.ts';
-import { RETURN_MS, type Resumptions } from '../../state/time/gaps.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Progress, Wait } from '#state/tables/conditions.ts';
+import { RETURN_MS, type Resumptions } from '#state/time/gaps.ts';
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import { newestTime } from '../windows/layout.ts';
 import { READ_AT, type Samples } from '../windows/samples.ts';

@@ -1,7 +1,7 @@
 /** Declares what the evaluation of a step reads, and the results that evaluations share. */
 
-import type { Instance } from '../../state/tables/conditions.ts';
-import type { Resumptions } from '../../state/time/gaps.ts';
+import type { Instance } from '#state/tables/conditions.ts';
+import type { Resumptions } from '#state/time/gaps.ts';
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import type { OpenCause, StepInfo } from '../conditions/evaluation.ts';
 import type { InputSeries, Pace } from './input-series.ts';

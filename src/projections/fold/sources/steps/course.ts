@@ -3,9 +3,9 @@
  * state, so the fold and all views see the same steps.
  */
 
-import type { Interruptible } from '../../state/store/interruptible.ts';
-import type { Instance, Progress } from '../../state/tables/conditions.ts';
-import type { Resumptions } from '../../state/time/gaps.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Instance, Progress } from '#state/tables/conditions.ts';
+import type { Resumptions } from '#state/time/gaps.ts';
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import type { Aggregate } from '../conditions/formula.ts';
 import { resultOfLevel } from '../conditions/levels.ts';

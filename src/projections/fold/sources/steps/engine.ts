@@ -6,13 +6,13 @@
  * one series take a fast path, which gives the same results. For speed, each reading writes rows directly.
  */
 
-import { hasRule } from '../../state/fold-rules.ts';
-import { runToCompletion, type Interruptible } from '../../state/store/interruptible.ts';
-import { itemsOf } from '../../state/store/sorted-list.ts';
-import { visitRows } from '../../state/store/visited.ts';
-import type { Instance, NamedInstance, Track } from '../../state/tables/conditions.ts';
-import { listeningTime, type Resumptions } from '../../state/time/gaps.ts';
-import type { Transaction } from '../../state/transaction.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { runToCompletion, type Interruptible } from '#state/store/interruptible.ts';
+import { itemsOf } from '#state/store/sorted-list.ts';
+import { visitRows } from '#state/store/visited.ts';
+import type { Instance, NamedInstance, Track } from '#state/tables/conditions.ts';
+import { listeningTime, type Resumptions } from '#state/time/gaps.ts';
+import type { Transaction } from '#state/transaction.ts';
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import { evaluateComposite } from '../conditions/composite-alerts.ts';
 import { isComposite } from '../conditions/composites.ts';

@@ -7,14 +7,11 @@
  * Both sides of an operator are always evaluated, because each `held` must see every result.
  */
 
-import {
-  STALE_AFTER_MS,
-  type ExpressionCheck,
-} from '../../../../commands/config/expression-checks.ts';
-import { isSameList } from '../../state/store/collections.ts';
-import { sortInterruptibly, type Interruptible } from '../../state/store/interruptible.ts';
-import type { LevelAlert } from '../../state/tables/conditions.ts';
-import { endOfWait, RETURN_MS } from '../../state/time/gaps.ts';
+import { STALE_AFTER_MS, type ExpressionCheck } from '#commands/config/expression-checks.ts';
+import { isSameList } from '#state/store/collections.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import type { LevelAlert } from '#state/tables/conditions.ts';
+import { endOfWait, RETURN_MS } from '#state/time/gaps.ts';
 import { silentSince, type Evaluation, type OpenCause } from '../conditions/evaluation.ts';
 import { TIME_FUNCTIONS_MAX } from '../conditions/expression.ts';
 import { DOUBTS, type FormulaResult } from '../conditions/formula-result.ts';

@@ -4,7 +4,7 @@
  * All instances of a check use the same survey of an input without captures, so each of its results is cached.
  */
 
-import type { Interruptible } from '../../state/store/interruptible.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
 import {
   endOfPointsUntil,
   newestTime,

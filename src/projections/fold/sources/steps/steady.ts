@@ -9,10 +9,10 @@
  * half an entry. But a state shares its steady windows with all later states: see `Projection.keep`.
  */
 
-import type { SteadySeries, SteadyRange } from '../../state/series-index.ts';
-import type { State } from '../../state/state.ts';
-import { rowAt } from '../../state/store/paged-table.ts';
-import type { Track } from '../../state/tables/conditions.ts';
+import type { SteadySeries, SteadyRange } from '#state/series-index.ts';
+import type { State } from '#state/state.ts';
+import { rowAt } from '#state/store/paged-table.ts';
+import type { Track } from '#state/tables/conditions.ts';
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import type { QuietRange } from '../conditions/quiet-range.ts';
 import { FIRST_SECTION, newestTime, pointsAt, SUMMARIES } from '../windows/layout.ts';

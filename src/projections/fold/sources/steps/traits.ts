@@ -1,7 +1,7 @@
 /** Derives from a check what the rules of steps need to know about it. */
 
-import { STALE_AFTER_MS } from '../../../../commands/config/expression-checks.ts';
-import { labelValue } from '../../../../commands/labels.ts';
+import { STALE_AFTER_MS } from '#commands/config/expression-checks.ts';
+import { labelValue } from '#commands/labels.ts';
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import { ID_ANNOTATION } from '../conditions/composites.ts';
 import { isNumber, type Term } from '../conditions/formula.ts';

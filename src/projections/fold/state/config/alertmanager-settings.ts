@@ -1,7 +1,7 @@
 /** Finds the settings of Alertmanager 0.33 to 0.35 that a build before reducer version 11 cannot read or apply. */
 
-import type { Command } from '../../../../commands/command.ts';
-import type { ApplyConfig, Receiver } from '../../../../commands/config/config.ts';
+import type { Command } from '#commands/command.ts';
+import type { ApplyConfig, Receiver } from '#commands/config/config.ts';
 import { withChangedChecks } from './changed-models.ts';
 import { settingsOf } from './settings.ts';
 

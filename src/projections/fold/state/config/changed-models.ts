@@ -1,7 +1,7 @@
 /** Changes the checks of one kind, or the receivers, in a `config` command and in a `define` command alike. */
 
-import type { Command } from '../../../../commands/command.ts';
-import type { Model } from '../../../../commands/config/definitions.ts';
+import type { Command } from '#commands/command.ts';
+import type { Model } from '#commands/config/definitions.ts';
 
 type CheckList = 'checks' | 'expressionChecks' | 'receivers';
 type Item<List extends CheckList> = NonNullable<Model[List]>;

@@ -1,7 +1,7 @@
 /** Looks up the intakes of the applied configuration by name, and by the hash of their key, and facts about their alerts. */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import type { Intake } from '../../../../commands/input/intakes.ts';
+import type { Config } from '#commands/config/config.ts';
+import type { Intake } from '#commands/input/intakes.ts';
 import type { State } from '../state.ts';
 import { get } from '../store/table.ts';
 import { keyedIndexOf } from './keyed-definitions.ts';

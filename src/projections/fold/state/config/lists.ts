@@ -5,13 +5,13 @@
  * Lists and items that do not change keep their object identity, so that caches of their compiled forms stay valid.
  */
 
-import type { ApplyConfig, Config } from '../../../../commands/config/config.ts';
+import type { ApplyConfig, Config } from '#commands/config/config.ts';
 import {
   KINDS,
   type DefinitionChange,
   type DefinitionKind,
   type ListName,
-} from '../../../../commands/config/definitions.ts';
+} from '#commands/config/definitions.ts';
 import { textHash } from '../store/text-hash.ts';
 import type { AppliedConfig, Defined, MergedConfig } from '../tables/config.ts';
 

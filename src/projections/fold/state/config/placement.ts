@@ -5,8 +5,8 @@
  * groups move. If a member is added, only the monitors and rule groups that it takes move.
  */
 
-import type { Monitor } from '../../../../commands/config/config.ts';
-import type { Pollers } from '../../../../commands/input/polls.ts';
+import type { Monitor } from '#commands/config/config.ts';
+import type { Pollers } from '#commands/input/polls.ts';
 import type { State } from '../state.ts';
 import { textHash } from '../store/text-hash.ts';
 

@@ -3,8 +3,8 @@
  * and cannot decode it in a command.
  */
 
-import type { Command } from '../../../../commands/command.ts';
-import type { Check } from '../../../../commands/config/config.ts';
+import type { Command } from '#commands/command.ts';
+import type { Check } from '#commands/config/config.ts';
 import { withChangedChecks } from './changed-models.ts';
 
 export function hasStaleAfter(check: Check | undefined): check is Check {

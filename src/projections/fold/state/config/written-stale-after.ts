@@ -1,7 +1,7 @@
 /** Strips the mark of a written `stale_after: 10m` from commands. Builds before reducer version 10 cannot decode it. */
 
-import type { Command } from '../../../../commands/command.ts';
-import type { ExpressionCheck } from '../../../../commands/config/expression-checks.ts';
+import type { Command } from '#commands/command.ts';
+import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
 import { withChangedChecks } from './changed-models.ts';
 
 export function keepsLastValue(check: ExpressionCheck | undefined): check is ExpressionCheck {

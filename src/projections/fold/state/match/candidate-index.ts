@@ -6,9 +6,9 @@
  * for all of them.
  */
 
-import { labelValue, type Labels } from '../../../../commands/labels.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
-import type { Matcher } from '../../../../commands/matchers.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
+import type { Matcher } from '#commands/matchers.ts';
 import { toCaseless } from './branches.ts';
 import { ByDemand, guardKey, type Demand, type NeedCounts } from './demands.ts';
 import { matches } from './matching.ts';

@@ -6,8 +6,8 @@
  * because two histories that branch from the same state may give the same id to different names.
  */
 
-import type { Check, Condition } from '../../../../commands/config/config.ts';
-import { labelsText, withLabel, type Labels } from '../../../../commands/labels.ts';
+import type { Check, Condition } from '#commands/config/config.ts';
+import { labelsText, withLabel, type Labels } from '#commands/labels.ts';
 import { ROW_BYTES } from '../row-bytes.ts';
 import type { AppliedConfig, Facts } from '../state.ts';
 import { runToCompletion, type Interruptible } from '../store/interruptible.ts';

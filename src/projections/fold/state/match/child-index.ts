@@ -1,6 +1,6 @@
 /** Finds the routes in a long list that may match an alert, without testing each route. */
 
-import type { Labels } from '../../../../commands/labels.ts';
+import type { Labels } from '#commands/labels.ts';
 import type { Interruptible } from '../store/interruptible.ts';
 import { CandidateIndex } from './candidate-index.ts';
 import { NeedCounts, needsOf, type Needs } from './demands.ts';

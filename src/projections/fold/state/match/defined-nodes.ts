@@ -5,7 +5,7 @@
  * A change of one definition rebuilds only that definition's nodes. The caches never affect a result.
  */
 
-import { definitionKey } from '../../../../commands/config/definitions.ts';
+import { definitionKey } from '#commands/config/definitions.ts';
 import type { Interruptible } from '../store/interruptible.ts';
 import { listChanges } from '../store/list-changes.ts';
 import type { OwnRoutes } from '../tables/config.ts';

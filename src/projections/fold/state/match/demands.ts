@@ -5,7 +5,7 @@
  * If a list matches some labels, these labels satisfy all its demands and guards. Routing in the fold relies on this.
  */
 
-import type { Matcher } from '../../../../commands/matchers.ts';
+import type { Matcher } from '#commands/matchers.ts';
 import { branchesOf } from './branches.ts';
 import { literalsOf } from './regexps.ts';
 

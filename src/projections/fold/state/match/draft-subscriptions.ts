@@ -1,10 +1,10 @@
 /** Builds the routing that would apply if some subscriptions were saved or deleted, for previews, warnings and estimates. */
 
-import type { Config } from '../../../../commands/config/config.ts';
-import type { DefinitionChange, WrittenRoute } from '../../../../commands/config/definitions.ts';
-import { routeOfSubscription } from '../../../../commands/config/route-inheritance.ts';
-import type { Subscription } from '../../../../commands/config/subscriptions.ts';
-import type { Labels } from '../../../../commands/labels.ts';
+import type { Config } from '#commands/config/config.ts';
+import type { DefinitionChange, WrittenRoute } from '#commands/config/definitions.ts';
+import { routeOfSubscription } from '#commands/config/route-inheritance.ts';
+import type { Subscription } from '#commands/config/subscriptions.ts';
+import type { Labels } from '#commands/labels.ts';
 import { runToCompletion } from '../store/interruptible.ts';
 import { nodeOf, type RouteNode } from './route-nodes.ts';
 import { routingOf, type Routing } from './routing.ts';

@@ -1,7 +1,7 @@
 /** Guesses the labels of an alert that satisfies some matchers, so that a warning can name an example. */
 
-import { labelPairs, labelsFrom, type Labels } from '../../../../commands/labels.ts';
-import type { Matcher } from '../../../../commands/matchers.ts';
+import { labelPairs, labelsFrom, type Labels } from '#commands/labels.ts';
+import type { Matcher } from '#commands/matchers.ts';
 import { groupBy } from '../store/collections.ts';
 import { matches } from './matching.ts';
 import type { RouteNode } from './route-nodes.ts';

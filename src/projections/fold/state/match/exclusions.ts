@@ -3,7 +3,7 @@
  * glob leaves the excluded series out.
  */
 
-import type { Check } from '../../../../commands/config/config.ts';
+import type { Check } from '#commands/config/config.ts';
 import { globMatches, globProblem, parseGlob, type Glob } from './glob.ts';
 
 /** Caches the parsed patterns of each `exclude` list, which all inputs of a check share. */

@@ -9,7 +9,7 @@
  * proportional to its length: braces that would expand too much are matched without being expanded.
  */
 
-import { LIMITS } from '../../../../commands/limits.ts';
+import { LIMITS } from '#commands/limits.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import { visitNodes } from '../store/visited.ts';
 

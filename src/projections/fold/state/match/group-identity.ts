@@ -10,8 +10,8 @@ import {
   labelValue,
   labelsText,
   type Labels,
-} from '../../../../commands/labels.ts';
-import { LIMITS } from '../../../../commands/limits.ts';
+} from '#commands/labels.ts';
+import { LIMITS } from '#commands/limits.ts';
 import type { RouteNode } from './route-nodes.ts';
 
 export interface GroupIdentity {

@@ -10,8 +10,8 @@
  * that checks many alerts must call {@link MatcherIndex.lookInto} before each query, which yields to the event loop.
  */
 
-import type { Labels } from '../../../../commands/labels.ts';
-import type { Matcher } from '../../../../commands/matchers.ts';
+import type { Labels } from '#commands/labels.ts';
+import type { Matcher } from '#commands/matchers.ts';
 import type { Interruptible } from '../store/interruptible.ts';
 import { CandidateIndex } from './candidate-index.ts';
 import { NeedCounts, needsOf, type Demand, type Needs } from './demands.ts';

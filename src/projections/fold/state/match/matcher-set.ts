@@ -3,8 +3,8 @@
  * automaton for each label. The result is exactly the lists whose matchers all match.
  */
 
-import { labelValue, type Labels } from '../../../../commands/labels.ts';
-import type { Matcher } from '../../../../commands/matchers.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
+import type { Matcher } from '#commands/matchers.ts';
 import type { Interruptible } from '../store/interruptible.ts';
 import { matchesAll } from './matching.ts';
 import type { CombinedRegexps } from './regexps.ts';

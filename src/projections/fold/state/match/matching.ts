@@ -8,8 +8,8 @@
  */
 
 import type { RE2JS } from 're2js';
-import { labelValue, type Labels } from '../../../../commands/labels.ts';
-import type { Matcher } from '../../../../commands/matchers.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
+import type { Matcher } from '#commands/matchers.ts';
 import { compileRegexp } from './regexps.ts';
 
 export function matchesAll(matchers: readonly Matcher[], labels: Labels): boolean {

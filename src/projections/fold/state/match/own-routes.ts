@@ -6,16 +6,16 @@
  * removed route is kept while it has a group, so that its receiver still gets the resolutions.
  */
 
-import type { Route } from '../../../../commands/config/config.ts';
-import type { WrittenRoute } from '../../../../commands/config/definitions.ts';
+import type { Route } from '#commands/config/config.ts';
+import type { WrittenRoute } from '#commands/config/definitions.ts';
 import {
   inheritSettings,
   parentOfIntakeRoutes,
   routeOfSubscription,
   type Inherited,
-} from '../../../../commands/config/route-inheritance.ts';
-import { INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
-import { matcherText } from '../../../../commands/matchers.ts';
+} from '#commands/config/route-inheritance.ts';
+import { INTAKE_LABEL } from '#commands/input/intakes.ts';
+import { matcherText } from '#commands/matchers.ts';
 import type { Interruptible } from '../store/interruptible.ts';
 import type { DefinedRoute, OwnRoutes } from '../tables/config.ts';
 import type { Transaction } from '../transaction.ts';

@@ -3,7 +3,7 @@
  * setting owns every name.
  */
 
-import type { Shard } from '../../../../commands/config/config.ts';
+import type { Shard } from '#commands/config/config.ts';
 import { monitorsOf } from '../config/placement.ts';
 import type { State } from '../state.ts';
 import { jumpPosition } from './jump-hash.ts';

@@ -3,8 +3,8 @@
  * reach it by its labels. It has no integrations of its own, and only escalates.
  */
 
-import type { Config, Route } from '../../../../commands/config/config.ts';
-import { PAGE_ALERT_NAME } from '../../../../commands/on-call/pages.ts';
+import type { Config, Route } from '#commands/config/config.ts';
+import { PAGE_ALERT_NAME } from '#commands/on-call/pages.ts';
 import type { Group } from '../state.ts';
 import type { RouteNode } from './route-nodes.ts';
 

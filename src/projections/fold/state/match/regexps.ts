@@ -7,8 +7,8 @@
  */
 
 import { RE2JS, RE2Set } from 're2js';
-import { LIMITS } from '../../../../commands/limits.ts';
-import type { Matcher } from '../../../../commands/matchers.ts';
+import { LIMITS } from '#commands/limits.ts';
+import type { Matcher } from '#commands/matchers.ts';
 import { isSameList } from '../store/collections.ts';
 
 /** Returns why a regular expression is refused, or null if it is valid and within the limits. */

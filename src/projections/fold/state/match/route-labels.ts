@@ -1,7 +1,7 @@
 /** Finds the labels that a notification gets from its route (`labels` of a route in Alertmanager 0.34). */
 
-import type { ApplyConfig } from '../../../../commands/config/config.ts';
-import { annotationsFromList, type Labels } from '../../../../commands/labels.ts';
+import type { ApplyConfig } from '#commands/config/config.ts';
+import { annotationsFromList, type Labels } from '#commands/labels.ts';
 import type { Notification } from '../state.ts';
 import type { DefinedRoute } from '../tables/config.ts';
 import { allRoutes, routeAt, routingOf, type RouteNode } from './routing.ts';

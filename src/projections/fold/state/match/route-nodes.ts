@@ -1,7 +1,7 @@
 /** Builds the nodes of the routing tree. Each node has a route, its position and its key. */
 
-import type { Route } from '../../../../commands/config/config.ts';
-import { matcherText } from '../../../../commands/matchers.ts';
+import type { Route } from '#commands/config/config.ts';
+import { matcherText } from '#commands/matchers.ts';
 import type { Interruptible } from '../store/interruptible.ts';
 import type { DefinedRoute } from '../tables/config.ts';
 

@@ -7,10 +7,10 @@
  * An alert also takes each subscription that it matches, unless an own route of its source replaces the tree.
  */
 
-import type { Config, Integration, Receiver, Route } from '../../../../commands/config/config.ts';
-import { definitionKey } from '../../../../commands/config/definitions.ts';
-import { INTAKE_LABEL, type Intake } from '../../../../commands/input/intakes.ts';
-import { labelValue, type Labels } from '../../../../commands/labels.ts';
+import type { Config, Integration, Receiver, Route } from '#commands/config/config.ts';
+import { definitionKey } from '#commands/config/definitions.ts';
+import { INTAKE_LABEL, type Intake } from '#commands/input/intakes.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
 import { intakesIn } from '../config/intakes.ts';
 import type { Alert, AppliedConfig, Group } from '../state.ts';
 import { runToCompletion, type Interruptible } from '../store/interruptible.ts';

@@ -5,9 +5,9 @@
  * A subscription takes every alert that it matches, unless it has `otherwise`: see `yielding.ts`.
  */
 
-import { definitionKey } from '../../../../commands/config/definitions.ts';
-import { INTAKE_ID_LABEL } from '../../../../commands/input/intakes.ts';
-import type { Labels } from '../../../../commands/labels.ts';
+import { definitionKey } from '#commands/config/definitions.ts';
+import { INTAKE_ID_LABEL } from '#commands/input/intakes.ts';
+import type { Labels } from '#commands/labels.ts';
 import { isSameList } from '../store/collections.ts';
 import type { Interruptible } from '../store/interruptible.ts';
 import { INDEXED_MIN, indexOf, type ChildIndex } from './child-index.ts';

@@ -9,9 +9,9 @@
  * catch-all too: see `on-call/work/catch-alls.ts`.
  */
 
-import type { Config, Receiver } from '../../../../commands/config/config.ts';
-import { INTAKE_ID_LABEL, INTAKE_LABEL } from '../../../../commands/input/intakes.ts';
-import type { EscalationPolicy } from '../../../../commands/on-call/escalations.ts';
+import type { Config, Receiver } from '#commands/config/config.ts';
+import { INTAKE_ID_LABEL, INTAKE_LABEL } from '#commands/input/intakes.ts';
+import type { EscalationPolicy } from '#commands/on-call/escalations.ts';
 import { itemNamed } from '../config/lists.ts';
 import { sourceOfRoute } from './own-routes.ts';
 import type { RouteNode } from './route-nodes.ts';

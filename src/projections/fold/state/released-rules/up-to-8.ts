@@ -1,6 +1,6 @@
 /** Lists the fold rules of reducer versions 2 to 8. These rules are released, and never change. */
 
-import type { ApplyConfig } from '../../../../commands/config/config.ts';
+import type { ApplyConfig } from '#commands/config/config.ts';
 import { hasSetting } from '../config/settings.ts';
 import type { FoldRuleDefinition } from '../fold-rule-definition.ts';
 import { FAILURES_SERIES } from '../tables/failures.ts';

@@ -1,13 +1,13 @@
 /** Lists the fold rules of reducer version 10. These rules are released, and never change. */
 
-import { isEmptyTurn } from '../../../../commands/on-call/schedules.ts';
+import { isEmptyTurn } from '#commands/on-call/schedules.ts';
 import {
   interactiveIntegrations,
   isForKnownPeopleOnly,
   isInteractive,
-} from '../../alerting/answers/interactive.ts';
-import { usesPercentile } from '../../sources/conditions/formula.ts';
-import { hasPartialCaptures } from '../../sources/conditions/input-patterns.ts';
+} from '#fold/alerting/answers/interactive.ts';
+import { usesPercentile } from '#fold/sources/conditions/formula.ts';
+import { hasPartialCaptures } from '#fold/sources/conditions/input-patterns.ts';
 import { hasSetting } from '../config/settings.ts';
 import { keepsLastValue, withoutKeptValues } from '../config/written-stale-after.ts';
 import type { FoldRuleDefinition } from '../fold-rule-definition.ts';

@@ -1,6 +1,6 @@
 /** Lists the fold rules of reducer version 11. These rules are released, and never change. */
 
-import { withoutSenderFields } from '../../../../commands/input/intakes.ts';
+import { withoutSenderFields } from '#commands/input/intakes.ts';
 import {
   callsAddDuration,
   hasLabels,

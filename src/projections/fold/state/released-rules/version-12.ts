@@ -1,7 +1,7 @@
 /** Lists the fold rules of reducer version 12. These rules are released, and never change. */
 
-import { lacksChannels } from '../../../../commands/config/config.ts';
-import { withoutFallMarks } from '../../../../commands/input/intakes.ts';
+import { lacksChannels } from '#commands/config/config.ts';
+import { withoutFallMarks } from '#commands/input/intakes.ts';
 import type { FoldRuleDefinition } from '../fold-rule-definition.ts';
 
 export const RULES_OF_12 = {

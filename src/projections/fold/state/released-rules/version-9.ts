@@ -1,7 +1,7 @@
 /** Lists the fold rules of reducer version 9. These rules are released, and never change. */
 
-import { interactiveIntegrations } from '../../alerting/answers/interactive.ts';
-import { needsPointTimes } from '../../sources/conditions/formula.ts';
+import { interactiveIntegrations } from '#fold/alerting/answers/interactive.ts';
+import { needsPointTimes } from '#fold/sources/conditions/formula.ts';
 import { hasStaleAfter, withoutStaleAfter } from '../config/plain-stale-after.ts';
 import type { FoldRuleDefinition } from '../fold-rule-definition.ts';
 

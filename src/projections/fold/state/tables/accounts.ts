@@ -1,8 +1,8 @@
 /** The table of accounts, keyed by the person's name, and the table of the API's tokens, keyed by the token's name. */
 
-import { actorText, type Actor } from '../../../../commands/actor.ts';
-import type { CreateToken } from '../../../../commands/cluster/accounts.ts';
-import { scopesOfStored, type Role } from '../../../../commands/cluster/roles.ts';
+import { actorText, type Actor } from '#commands/actor.ts';
+import type { CreateToken } from '#commands/cluster/accounts.ts';
+import { scopesOfStored, type Role } from '#commands/cluster/roles.ts';
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 

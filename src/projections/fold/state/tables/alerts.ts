@@ -3,8 +3,8 @@
  * as breaches.
  */
 
-import type { ForgottenBy } from '../../../../commands/input/series.ts';
-import { labelsText, type Labels } from '../../../../commands/labels.ts';
+import type { ForgottenBy } from '#commands/input/series.ts';
+import { labelsText, type Labels } from '#commands/labels.ts';
 import { entries, type Table } from '../store/table.ts';
 import type { ByClientClock } from '../time/client-time.ts';
 import type { LastStep } from './groups.ts';

@@ -1,8 +1,8 @@
 /** The audit table: the most recent actions of users and who performed them, keyed by sequence number. */
 
-import { actorText, type Actor } from '../../../../commands/actor.ts';
-import type { AuditAction } from '../../../../commands/cluster/audit-actions.ts';
-import { shownDetail } from '../../../../commands/cluster/roles.ts';
+import { actorText, type Actor } from '#commands/actor.ts';
+import type { AuditAction } from '#commands/cluster/audit-actions.ts';
+import { shownDetail } from '#commands/cluster/roles.ts';
 import { rowsOf, type PagedTable } from '../store/paged-table.ts';
 import { numbered, section } from './layout.ts';
 

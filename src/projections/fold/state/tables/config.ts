@@ -1,8 +1,8 @@
 /** The table that holds the applied configuration: the configuration file merged with the definitions of the API. */
 
-import type { ApplyConfig, Config, Route } from '../../../../commands/config/config.ts';
-import type { ListName, RoutedKind } from '../../../../commands/config/definitions.ts';
-import type { Labels } from '../../../../commands/labels.ts';
+import type { ApplyConfig, Config, Route } from '#commands/config/config.ts';
+import type { ListName, RoutedKind } from '#commands/config/definitions.ts';
+import type { Labels } from '#commands/labels.ts';
 import { section, type TimeText, type WholeLayout } from './layout.ts';
 
 export interface AppliedConfig {

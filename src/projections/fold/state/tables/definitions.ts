@@ -3,7 +3,7 @@
  * configuration.
  */
 
-import type { Definition, DefinitionKind } from '../../../../commands/config/definitions.ts';
+import type { Definition, DefinitionKind } from '#commands/config/definitions.ts';
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 

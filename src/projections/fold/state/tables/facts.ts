@@ -1,7 +1,7 @@
 /** The table `facts`: a single row of counters and other small values that belong to no other table. */
 
-import type { DefinitionKind } from '../../../../commands/config/definitions.ts';
-import type { Pollers } from '../../../../commands/input/polls.ts';
+import type { DefinitionKind } from '#commands/config/definitions.ts';
+import type { Pollers } from '#commands/input/polls.ts';
 import type { WholeLayout } from './layout.ts';
 
 export interface Facts {

@@ -2,7 +2,7 @@
  * The table of notifications that a service has accepted and whose status the leader polls, keyed by notification id.
  */
 
-import type { Receipt } from '../../../../commands/notifications/delivery.ts';
+import type { Receipt } from '#commands/notifications/delivery.ts';
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 

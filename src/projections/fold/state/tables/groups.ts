@@ -3,13 +3,9 @@
  * integration last received.
  */
 
-import type { Labels } from '../../../../commands/labels.ts';
-import type {
-  EscalationChange,
-  Muted,
-  Reason,
-} from '../../../../commands/notifications/decisions.ts';
-import type { Receipt } from '../../../../commands/notifications/delivery.ts';
+import type { Labels } from '#commands/labels.ts';
+import type { EscalationChange, Muted, Reason } from '#commands/notifications/decisions.ts';
+import type { Receipt } from '#commands/notifications/delivery.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import { sortInterruptibly } from '../store/interruptible.ts';
 import { entries, type Table } from '../store/table.ts';

@@ -1,6 +1,6 @@
 /** The table that holds the status of each heartbeat's job, keyed by the name of the heartbeat. */
 
-import type { Ping } from '../../../../commands/input/heartbeats.ts';
+import type { Ping } from '#commands/input/heartbeats.ts';
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 

@@ -1,7 +1,7 @@
 /** The tables of intakes: the status of each intake by its name, and the alerts that senders have opened. */
 
-import type { IntakeEvent, IntakeFormat } from '../../../../commands/input/intakes.ts';
-import { labelsText } from '../../../../commands/labels.ts';
+import type { IntakeEvent, IntakeFormat } from '#commands/input/intakes.ts';
+import { labelsText } from '#commands/labels.ts';
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 

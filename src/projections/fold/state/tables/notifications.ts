@@ -2,10 +2,10 @@
  * The table of notifications, keyed by id. It has the owed notifications, and keeps finished notifications for a day.
  */
 
-import type { Labels } from '../../../../commands/labels.ts';
-import type { Reason } from '../../../../commands/notifications/decisions.ts';
-import type { OverridePeople } from '../../../../commands/on-call/overrides.ts';
-import type { Period } from '../../../../commands/on-call/schedules.ts';
+import type { Labels } from '#commands/labels.ts';
+import type { Reason } from '#commands/notifications/decisions.ts';
+import type { OverridePeople } from '#commands/on-call/overrides.ts';
+import type { Period } from '#commands/on-call/schedules.ts';
 import { entries, type Table } from '../store/table.ts';
 import type { ByClientClock } from '../time/client-time.ts';
 import { keyed, section } from './layout.ts';

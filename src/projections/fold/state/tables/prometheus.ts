@@ -6,8 +6,8 @@
  * running.
  */
 
-import type { ReplicaStatus } from '../../../../commands/input/evaluation.ts';
-import { labelsText, type Labels } from '../../../../commands/labels.ts';
+import type { ReplicaStatus } from '#commands/input/evaluation.ts';
+import { labelsText, type Labels } from '#commands/labels.ts';
 import type { SortedList } from '../store/sorted-list.ts';
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';

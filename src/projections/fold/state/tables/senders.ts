@@ -3,7 +3,7 @@
  * forwards its alerts to this cluster.
  */
 
-import type { SenderTerms } from '../../../../commands/input/senders.ts';
+import type { SenderTerms } from '#commands/input/senders.ts';
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
 

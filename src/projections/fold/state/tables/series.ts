@@ -1,6 +1,6 @@
 /** The tables of series and plain checks: the names of series, their breaches, and their last readings. */
 
-import { labelsText } from '../../../../commands/labels.ts';
+import { labelsText } from '#commands/labels.ts';
 import { rowAt, rowsOf, type PagedTable } from '../store/paged-table.ts';
 import type { AppliedConfig } from './config.ts';
 import type { Facts } from './facts.ts';

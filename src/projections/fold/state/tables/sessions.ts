@@ -3,7 +3,7 @@
  * cookie itself is stored nowhere, so neither a backup nor an export lets anybody use a session.
  */
 
-import type { SignIn } from '../../../../commands/actor.ts';
+import type { SignIn } from '#commands/actor.ts';
 import { keyed } from './layout.ts';
 
 export interface Session extends Omit<SignIn, 'id' | 'kind'> {

@@ -1,7 +1,7 @@
 /** The table of silences, keyed by id. */
 
-import type { Labels } from '../../../../commands/labels.ts';
-import { matcherText, type Matcher } from '../../../../commands/matchers.ts';
+import type { Labels } from '#commands/labels.ts';
+import { matcherText, type Matcher } from '#commands/matchers.ts';
 import { entries, type Table } from '../store/table.ts';
 import type { ByClientClock } from '../time/client-time.ts';
 import { keyed, section } from './layout.ts';

@@ -7,7 +7,7 @@
  * can make a deadline later but never earlier.
  */
 
-import type { Lead } from '../../../../commands/cluster/leadership.ts';
+import type { Lead } from '#commands/cluster/leadership.ts';
 import { hasRule } from '../fold-rules.ts';
 import type { Breach, Facts, Gap, State } from '../state.ts';
 import type { Transaction } from '../transaction.ts';

@@ -1,14 +1,14 @@
 /** Binds the routes for people who are away or leave, and for the sessions of users. */
 
 import type { Context } from 'hono';
-import { hasPerson } from '../../../../../projections/fold/alerting/on-call/directory.ts';
-import { storedIn } from '../../../../../projections/fold/alerting/on-call/schedules/overrides.ts';
-import { configOf } from '../../../../../projections/fold/state/match/routing.ts';
-import { endAbsence, enterAbsence } from '../../../../service/actions/people/absences.ts';
-import { leave } from '../../../../service/actions/people/leave.ts';
-import { API } from '../../../../service/api/operations.ts';
-import { absenceJson, comingAbsences } from '../../../../service/queries/on-call/absences.ts';
-import { unknownPerson } from '../../../../service/queries/on-call/schedules.ts';
+import { hasPerson } from '#fold/alerting/on-call/directory.ts';
+import { storedIn } from '#fold/alerting/on-call/schedules/overrides.ts';
+import { endAbsence, enterAbsence } from '#service/actions/people/absences.ts';
+import { leave } from '#service/actions/people/leave.ts';
+import { API } from '#service/api/operations.ts';
+import { absenceJson, comingAbsences } from '#service/queries/on-call/absences.ts';
+import { unknownPerson } from '#service/queries/on-call/schedules.ts';
+import { configOf } from '#state/match/routing.ts';
 import type { WebSettings } from '../../auth/web-settings.ts';
 import { problem } from '../../body/responses.ts';
 import type { HttpEnv } from '../../env.ts';

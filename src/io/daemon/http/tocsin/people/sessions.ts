@@ -1,22 +1,19 @@
 /** Serves the routes with which an admin lists the users who are signed in, and ends the sessions of one user. */
 
 import type { Context } from 'hono';
-import { auditText } from '../../../../../commands/cluster/admin.ts';
-import { ruleRefusal } from '../../../../../projections/fold/state/fold-rules.ts';
-import type { State } from '../../../../../projections/fold/state/state.ts';
-import { compareStrings } from '../../../../../projections/fold/state/store/compare-strings.ts';
-import {
-  sortInterruptibly,
-  type Interruptible,
-} from '../../../../../projections/fold/state/store/interruptible.ts';
-import { lowerAscii } from '../../../../../projections/fold/state/store/lower-ascii.ts';
-import { entries } from '../../../../../projections/fold/state/store/table.ts';
-import { isOfAccount } from '../../../../../projections/fold/state/tables/accounts.ts';
-import type { Session } from '../../../../../projections/fold/state/tables/sessions.ts';
-import { warningFields } from '../../../../base/lib/text/form-messages.ts';
-import { timeText } from '../../../../base/lib/time/time-text.ts';
-import type { EndedSessions, SignedInUser } from '../../../../service/api/people/sessions.ts';
-import { personOf, sessionsWhere } from '../../../../service/queries/accounts.ts';
+import { warningFields } from '#base/lib/text/form-messages.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { auditText } from '#commands/cluster/admin.ts';
+import type { EndedSessions, SignedInUser } from '#service/api/people/sessions.ts';
+import { personOf, sessionsWhere } from '#service/queries/accounts.ts';
+import { ruleRefusal } from '#state/fold-rules.ts';
+import type { State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import { lowerAscii } from '#state/store/lower-ascii.ts';
+import { entries } from '#state/store/table.ts';
+import { isOfAccount } from '#state/tables/accounts.ts';
+import type { Session } from '#state/tables/sessions.ts';
 import type { WebSettings } from '../../auth/web-settings.ts';
 import { jsonList, problem, refusalResponse } from '../../body/responses.ts';
 import type { HttpEnv } from '../../env.ts';

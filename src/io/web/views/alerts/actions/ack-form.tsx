@@ -1,8 +1,8 @@
 /** Acknowledges alerts with a comment or an end: in a form, or with one press until the morning. */
 
 import { useState } from 'preact/hooks';
-import { MORNING } from '../../../../base/lib/text/morning.ts';
-import type { AckAnswer } from '../../../../service/api/acks.ts';
+import { MORNING } from '#base/lib/text/morning.ts';
+import type { AckAnswer } from '#service/api/acks.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
 import { Button } from '../../../components/button.tsx';
 import { Dialog } from '../../../components/dialog.tsx';

@@ -1,6 +1,6 @@
 /** Finds the acknowledgements of some rows, and renders the terms of an acknowledgement. */
 
-import type { AckAnswer } from '../../../../service/api/acks.ts';
+import type { AckAnswer } from '#service/api/acks.ts';
 import type { AckAction } from '../../../components/notifications/acknowledge.ts';
 import { Time } from '../../../components/time/time.tsx';
 import { isUnacked, type Row } from '../list/rows.ts';

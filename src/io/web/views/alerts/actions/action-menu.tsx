@@ -1,7 +1,7 @@
 /** The menu of an alert, a group or a selection, with every action but the main action. A form takes the place of the menu. */
 
 import { useState } from 'preact/hooks';
-import type { AlertDetails } from '../../../../service/api/alert-details.ts';
+import type { AlertDetails } from '#service/api/alert-details.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
 import { Button } from '../../../components/button.tsx';
 import { Dialog } from '../../../components/dialog.tsx';

@@ -1,6 +1,6 @@
 /** The dialog that ends an alert whose series have stopped reporting, by forgetting these series. */
 
-import type { AlertAnswer } from '../../../../service/api/alertmanager.ts';
+import type { AlertAnswer } from '#service/api/alertmanager.ts';
 import { withAuthor } from '../../../components/account/author.tsx';
 import { Confirm } from '../../../components/confirm.tsx';
 import { showMessage } from '../../../components/messages.tsx';

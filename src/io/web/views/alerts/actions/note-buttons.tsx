@@ -1,7 +1,7 @@
 /** The form that writes a note on alerts or reassigns them, and the button that opens it for a past incident. */
 
 import { useState } from 'preact/hooks';
-import type { PageList } from '../../../../service/api/pages.ts';
+import type { PageList } from '#service/api/pages.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
 import { Button } from '../../../components/button.tsx';
 import { Dialog } from '../../../components/dialog.tsx';

@@ -1,7 +1,7 @@
 /** The dialog in which one tap on a duration silences an alert, a group, a host, or all alerts with a name. */
 
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import type { SilencePreview } from '../../../../service/api/silences.ts';
+import type { SilencePreview } from '#service/api/silences.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
 import { Button } from '../../../components/button.tsx';
 import { Dialog } from '../../../components/dialog.tsx';

@@ -1,6 +1,6 @@
 /** Builds the link to the form for a new silence that covers the given alerts. */
 
-import type { AlertAnswer } from '../../../../service/api/alertmanager.ts';
+import type { AlertAnswer } from '#service/api/alertmanager.ts';
 import { filtersText } from '../../../core/filters.ts';
 import { linkTo } from '../../../core/router.ts';
 import { narrowMatchers } from './silence-matchers.ts';

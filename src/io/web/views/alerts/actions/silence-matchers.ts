@@ -3,9 +3,9 @@
  * that differs becomes a regular expression of its values.
  */
 
-import { LIMITS } from '../../../../../commands/limits.ts';
-import { quoteMeta } from '../../../../base/lib/text/quote-meta.ts';
-import type { AlertAnswer } from '../../../../service/api/alertmanager.ts';
+import { quoteMeta } from '#base/lib/text/quote-meta.ts';
+import { LIMITS } from '#commands/limits.ts';
+import type { AlertAnswer } from '#service/api/alertmanager.ts';
 import { isNamedAfterIntake } from '../../../components/notifications/alert-names.ts';
 import type { Filter } from '../../../core/filters.ts';
 

@@ -1,6 +1,6 @@
 /** The annotations of an alert, as rows of a description list, and the choice of what the alert's page shows first. */
 
-import type { AlertAnswer } from '../../../../service/api/alertmanager.ts';
+import type { AlertAnswer } from '#service/api/alertmanager.ts';
 import { safeUrl } from '../../../core/address.ts';
 import { indentedJson } from '../../definitions/intakes/indented-json.ts';
 

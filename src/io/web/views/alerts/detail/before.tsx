@@ -3,7 +3,7 @@
  * what was noted. If the alert's labels are new, it describes the alike alerts.
  */
 
-import type { FoundIncidents } from '../../../../service/api/incidents.ts';
+import type { FoundIncidents } from '#service/api/incidents.ts';
 import { equalTo } from '../../../components/matchers/equal-to.ts';
 import { Problem } from '../../../components/notices.tsx';
 import { isPageByHand } from '../../../components/notifications/alert-names.ts';

@@ -1,7 +1,7 @@
 /** The panel with the details of one alert, shown below its row. */
 
-import { unreachedSentence } from '../../../../base/lib/text/failure-text.ts';
-import type { AlertDetails } from '../../../../service/api/alert-details.ts';
+import { unreachedSentence } from '#base/lib/text/failure-text.ts';
+import type { AlertDetails } from '#service/api/alert-details.ts';
 import { Button, ButtonLink } from '../../../components/button.tsx';
 import { Fact } from '../../../components/fact.tsx';
 import { Icon } from '../../../components/icon.tsx';

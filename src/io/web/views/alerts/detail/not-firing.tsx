@@ -3,7 +3,7 @@
  * resolved or replaced. The state soon forgets a resolved alert, and then everything comes from the journal.
  */
 
-import type { Story } from '../../../../service/api/stories.ts';
+import type { Story } from '#service/api/stories.ts';
 import { Fact } from '../../../components/fact.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import { titleOf } from '../../../components/notifications/alert-title.ts';

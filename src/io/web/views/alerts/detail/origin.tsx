@@ -2,7 +2,7 @@
  * Shows the origin of an alert, such as a check, a heartbeat, an intake or a Prometheus rule, and the values that made it fire.
  */
 
-import type { ExplainedAlert, PendingAlert } from '../../../../service/api/notifications.ts';
+import type { ExplainedAlert, PendingAlert } from '#service/api/notifications.ts';
 import { Evaluation, Value } from '../../../components/checks/evaluation.tsx';
 import { Fires } from '../../../components/checks/fires.tsx';
 import { Fact } from '../../../components/fact.tsx';

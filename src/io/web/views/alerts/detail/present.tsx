@@ -4,10 +4,10 @@
  */
 
 import { useEffect, useRef } from 'preact/hooks';
-import { authorText } from '../../../../base/lib/text/author-text.ts';
-import { unreachedText } from '../../../../base/lib/text/failure-text.ts';
-import type { AlertDetails } from '../../../../service/api/alert-details.ts';
-import type { ExplainedAlert } from '../../../../service/api/notifications.ts';
+import { authorText } from '#base/lib/text/author-text.ts';
+import { unreachedText } from '#base/lib/text/failure-text.ts';
+import type { AlertDetails } from '#service/api/alert-details.ts';
+import type { ExplainedAlert } from '#service/api/notifications.ts';
 import { Labels } from '../../../components/labels.tsx';
 import { resource } from '../../../core/api.ts';
 import { useData } from '../../../core/data.ts';

@@ -1,7 +1,7 @@
 /** Shows the readings around the breach of an alert, as text and as a plot. */
 
 import { useMemo } from 'preact/hooks';
-import type { ReadingsAnswer } from '../../../../service/api/history.ts';
+import type { ReadingsAnswer } from '#service/api/history.ts';
 import { Problem } from '../../../components/notices.tsx';
 import { LazyPlot } from '../../../components/plots/lazy-plot.tsx';
 import { Time } from '../../../components/time/time.tsx';

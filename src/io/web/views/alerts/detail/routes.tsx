@@ -1,6 +1,6 @@
 /** The routes of an alert, for the details of its timeline: each route's group, receiver and escalation. */
 
-import type { ExplainedAlert, ExplainedGroup } from '../../../../service/api/notifications.ts';
+import type { ExplainedAlert, ExplainedGroup } from '#service/api/notifications.ts';
 import { Fact } from '../../../components/fact.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import { Time } from '../../../components/time/time.tsx';

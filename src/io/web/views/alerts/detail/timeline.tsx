@@ -5,7 +5,7 @@
 
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import type { Stories, StoryLine } from '../../../../service/api/stories.ts';
+import type { Stories, StoryLine } from '#service/api/stories.ts';
 import { Button } from '../../../components/button.tsx';
 import type { IconName } from '../../../components/icon.tsx';
 import type { Tone } from '../../../components/mark.tsx';

@@ -1,8 +1,8 @@
 /** Words the answer of `tocsin explain --why-not` for the web interface, and adds whom the alert's policies page. */
 
-import { capitalized } from '../../../../base/lib/text/capitalized.ts';
-import type { ListedPolicy } from '../../../../service/api/routing.ts';
-import type { Story } from '../../../../service/api/stories.ts';
+import { capitalized } from '#base/lib/text/capitalized.ts';
+import type { ListedPolicy } from '#service/api/routing.ts';
+import type { Story } from '#service/api/stories.ts';
 import { receiverText } from '../../../core/integrations.ts';
 
 type Answer = NonNullable<Story['whyNot']>;

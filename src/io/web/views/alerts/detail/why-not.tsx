@@ -1,8 +1,8 @@
 /** The question "Why was somebody not paged?" of an open alert. The answer is read from the journal, on demand. */
 
 import { useState } from 'preact/hooks';
-import type { ExplainedAlert } from '../../../../service/api/notifications.ts';
-import type { RoutingAnswer } from '../../../../service/api/routing.ts';
+import type { ExplainedAlert } from '#service/api/notifications.ts';
+import type { RoutingAnswer } from '#service/api/routing.ts';
 import { Problem } from '../../../components/notices.tsx';
 import { OptionGroup } from '../../../components/options.tsx';
 import { resource } from '../../../core/api.ts';

@@ -5,7 +5,7 @@
 
 import type { RefObject } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import type { AlertDetails } from '../../../../service/api/alert-details.ts';
+import type { AlertDetails } from '#service/api/alert-details.ts';
 import { useKeys } from '../../../core/keys.ts';
 import { rowAt, useVisibleRows, type RowRange } from '../../../core/windowed.ts';
 import { runAction } from '../actions/action-buttons.tsx';

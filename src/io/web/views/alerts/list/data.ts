@@ -4,9 +4,9 @@
  */
 
 import { useMemo, useRef, useState } from 'preact/hooks';
-import type { AckAnswer } from '../../../../service/api/acks.ts';
-import type { AlertAnswer } from '../../../../service/api/alertmanager.ts';
-import type { Changed } from '../../../../service/api/events.ts';
+import type { AckAnswer } from '#service/api/acks.ts';
+import type { AlertAnswer } from '#service/api/alertmanager.ts';
+import type { Changed } from '#service/api/events.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
 import { resource } from '../../../core/api.ts';
 import { useData, type Patch } from '../../../core/data.ts';

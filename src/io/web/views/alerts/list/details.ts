@@ -1,7 +1,7 @@
 /** Loads what API v2 cannot say about alerts: whom they page, which deliveries fail, and whether they reach nobody. */
 
 import { useMemo } from 'preact/hooks';
-import type { AlertDetails } from '../../../../service/api/alert-details.ts';
+import type { AlertDetails } from '#service/api/alert-details.ts';
 import { resource, type QueryAt } from '../../../core/api.ts';
 import { useData, usePolling } from '../../../core/data.ts';
 import type { Topic } from '../../../core/live.ts';

@@ -1,8 +1,8 @@
 /** A row of the table of alerts. The row of a group has the same parts as the row of one alert. */
 
 import { useMemo, useRef } from 'preact/hooks';
-import { withoutStatusTag } from '../../../../base/lib/text/status-tag.ts';
-import type { AlertDetails } from '../../../../service/api/alert-details.ts';
+import { withoutStatusTag } from '#base/lib/text/status-tag.ts';
+import type { AlertDetails } from '#service/api/alert-details.ts';
 import { InstanceMark } from '../../../components/checks/instance-state.tsx';
 import { Icon } from '../../../components/icon.tsx';
 import { Labels } from '../../../components/labels.tsx';

@@ -1,6 +1,6 @@
 /** Orders alerts by how much they need the user. */
 
-import { SEVERITY_RANKS } from '../../../../service/api/severity.ts';
+import { SEVERITY_RANKS } from '#service/api/severity.ts';
 import { partOf, type Row } from './rows.ts';
 
 /** What the order depends on, apart from the alerts themselves. Each set has fingerprints. */

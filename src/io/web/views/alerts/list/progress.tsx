@@ -1,8 +1,8 @@
 /** The content of the Status cell of an alert or a group: who has it or is paged for it, and what keeps it from reaching people. */
 
-import { unreachedSentence } from '../../../../base/lib/text/failure-text.ts';
-import type { AckAnswer } from '../../../../service/api/acks.ts';
-import type { AlertDetails } from '../../../../service/api/alert-details.ts';
+import { unreachedSentence } from '#base/lib/text/failure-text.ts';
+import type { AckAnswer } from '#service/api/acks.ts';
+import type { AlertDetails } from '#service/api/alert-details.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
 import { Button } from '../../../components/button.tsx';
 import { Fires } from '../../../components/checks/fires.tsx';

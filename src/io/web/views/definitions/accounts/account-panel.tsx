@@ -1,8 +1,8 @@
 /** Lets an admin invite a person, change the role, and end the account. People and the guided setup both show it. */
 
 import { useEffect, useState } from 'preact/hooks';
-import type { AccountRow, InvitationAnswer } from '../../../../service/api/people/accounts.ts';
-import type { Warning } from '../../../../service/api/problems.ts';
+import type { AccountRow, InvitationAnswer } from '#service/api/people/accounts.ts';
+import type { Warning } from '#service/api/problems.ts';
 import { Button } from '../../../components/button.tsx';
 import { Command } from '../../../components/command.tsx';
 import { Confirm } from '../../../components/confirm.tsx';

@@ -1,9 +1,9 @@
 /** Finds out how each person signs in: with an account, with a password of the file, or with single sign-on. */
 
 import { signal } from '@preact/signals';
-import type { DefinitionItem } from '../../../../service/api/definitions.ts';
-import type { SetupProgress } from '../../../../service/api/forms.ts';
-import type { AccountRow } from '../../../../service/api/people/accounts.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
+import type { SetupProgress } from '#service/api/forms.ts';
+import type { AccountRow } from '#service/api/people/accounts.ts';
 import { access } from '../../../core/access.ts';
 import { useData, usePolling, type Data } from '../../../core/data.ts';
 

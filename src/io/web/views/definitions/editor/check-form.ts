@@ -1,6 +1,6 @@
 /** The titles of the fields in the editor of checks, whose form does not come from the server. */
 
-import type { FormField } from '../../../../service/api/forms.ts';
+import type { FormField } from '#service/api/forms.ts';
 
 /** The text fields in the "More" section, each with its key, its title and an example. */
 export const MORE = [

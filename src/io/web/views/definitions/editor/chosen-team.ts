@@ -5,9 +5,9 @@
  * A stored definition is left alone, because other labels would make its alerts new alerts. The server warns instead.
  */
 
-import { isOwnable, type DefinitionKind } from '../../../../../commands/config/kinds.ts';
-import type { DefinitionItem } from '../../../../service/api/definitions.ts';
-import type { RoutingAnswer } from '../../../../service/api/routing.ts';
+import { isOwnable, type DefinitionKind } from '#commands/config/kinds.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
+import type { RoutingAnswer } from '#service/api/routing.ts';
 import { access } from '../../../core/access.ts';
 import { selects } from '../../../core/filters.ts';
 import { call } from '../../../core/request.ts';

@@ -3,7 +3,7 @@
  * choose between the two versions.
  */
 
-import type { DefinitionItem } from '../../../../service/api/definitions.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
 import { Button } from '../../../components/button.tsx';
 import { Diff } from '../../../components/diff.tsx';
 import { missingScopeMessage } from '../../../core/access.ts';

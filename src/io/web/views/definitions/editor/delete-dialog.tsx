@@ -1,7 +1,7 @@
 /** The dialog before a deletion. It says what still uses the definition, or else what ends with it. */
 
-import type { DefinitionKind } from '../../../../service/api/definitions.ts';
-import type { MessageCode } from '../../../../service/api/problems.ts';
+import type { DefinitionKind } from '#service/api/definitions.ts';
+import type { MessageCode } from '#service/api/problems.ts';
 import { Button, ButtonLink } from '../../../components/button.tsx';
 import { Dialog } from '../../../components/dialog.tsx';
 import { Loading, Problem } from '../../../components/notices.tsx';

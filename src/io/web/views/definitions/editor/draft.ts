@@ -4,7 +4,7 @@
  * An edit changes only the keys that it concerns, so keys that have no field in the form are preserved.
  */
 
-import { capitalized } from '../../../../base/lib/text/capitalized.ts';
+import { capitalized } from '#base/lib/text/capitalized.ts';
 import { isMap, type Definition } from '../words.ts';
 
 export const CONDITIONS = ['above', 'below', 'outside', 'missing'] as const;

@@ -6,9 +6,9 @@
  */
 
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import type { DefinitionItem, DefinitionKind } from '../../../../service/api/definitions.ts';
-import type { FormField } from '../../../../service/api/forms.ts';
-import type { FormMessage, Warning } from '../../../../service/api/problems.ts';
+import type { DefinitionItem, DefinitionKind } from '#service/api/definitions.ts';
+import type { FormField } from '#service/api/forms.ts';
+import type { FormMessage, Warning } from '#service/api/problems.ts';
 import { showMessage } from '../../../components/messages.tsx';
 import { missingScopeMessage } from '../../../core/access.ts';
 import { messageOf } from '../../../core/data.ts';

@@ -5,7 +5,7 @@
  */
 
 import { useLayoutEffect, useState } from 'preact/hooks';
-import type { DefinitionItem, DefinitionKind } from '../../../../service/api/definitions.ts';
+import type { DefinitionItem, DefinitionKind } from '#service/api/definitions.ts';
 import { Loading, Problem } from '../../../components/notices.tsx';
 import { loadAccess } from '../../../core/access.ts';
 import { watchedLink } from '../../../core/attention.ts';

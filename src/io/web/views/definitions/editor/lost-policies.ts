@@ -6,7 +6,7 @@
  * itself, and a matcher on such a label counts as a matcher that may or may not match.
  */
 
-import type { ListedRoute } from '../../../../service/api/routing.ts';
+import type { ListedRoute } from '#service/api/routing.ts';
 import { parseFilters, selects, type Filter } from '../../../core/filters.ts';
 import { isMap, type Definition } from '../words.ts';
 import { boundsOf, fieldText, inputsOf, routesOf } from './draft.ts';

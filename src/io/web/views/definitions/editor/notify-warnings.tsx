@@ -1,7 +1,7 @@
 /** Warns if the own routes of a check take its alerts out of an escalation, or notify somebody whom nothing reaches. */
 
 import type { ComponentChildren } from 'preact';
-import type { RoutingAnswer } from '../../../../service/api/routing.ts';
+import type { RoutingAnswer } from '#service/api/routing.ts';
 import { Button } from '../../../components/button.tsx';
 import { Icon } from '../../../components/icon.tsx';
 import { failureText, recipientsOf } from '../../../core/recipients.ts';

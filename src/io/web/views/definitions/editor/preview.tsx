@@ -3,8 +3,8 @@
  * have fired.
  */
 
-import { capitalized } from '../../../../base/lib/text/capitalized.ts';
-import type { Preview as PreviewAnswer } from '../../../../service/api/preview.ts';
+import { capitalized } from '#base/lib/text/capitalized.ts';
+import type { Preview as PreviewAnswer } from '#service/api/preview.ts';
 import { Button } from '../../../components/button.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import { Mark } from '../../../components/mark.tsx';

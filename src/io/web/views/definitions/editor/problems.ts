@@ -1,7 +1,7 @@
 /** Turns the parts of the server's error about a definition into one problem for each key, so that each field can show its problems. */
 
-import { capitalized } from '../../../../base/lib/text/capitalized.ts';
-import type { FormMessage, ProblemParts } from '../../../../service/api/problems.ts';
+import { capitalized } from '#base/lib/text/capitalized.ts';
+import type { FormMessage, ProblemParts } from '#service/api/problems.ts';
 
 export interface KeyProblem {
   /** The top-level key of the definition that the problem concerns, or '' if it concerns the whole definition. */

@@ -7,11 +7,7 @@
  */
 
 import { isPair, isScalar, parseDocument, visit } from 'yaml';
-import {
-  leadingSignProblem,
-  QUOTES_HINT,
-  yamlLosses,
-} from '../../../../base/lib/text/yaml-losses.ts';
+import { leadingSignProblem, QUOTES_HINT, yamlLosses } from '#base/lib/text/yaml-losses.ts';
 import { isMap, type Definition } from '../words.ts';
 
 type ReadText = { readonly definition: Definition } | { readonly problem: string };

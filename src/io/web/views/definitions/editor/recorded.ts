@@ -1,8 +1,8 @@
 /** Loads the recorded data for a draft check: the series that it matches, their readings, and its preview. */
 
-import type { ReadingsAnswer } from '../../../../service/api/history.ts';
-import type { Preview as PreviewAnswer } from '../../../../service/api/preview.ts';
-import type { SeriesSearchAnswer } from '../../../../service/api/watched.ts';
+import type { ReadingsAnswer } from '#service/api/history.ts';
+import type { Preview as PreviewAnswer } from '#service/api/preview.ts';
+import type { SeriesSearchAnswer } from '#service/api/watched.ts';
 import { resource } from '../../../core/api.ts';
 import { pastPoint, shownAt } from '../../../core/past.ts';
 import { call, hasStatus, read } from '../../../core/request.ts';

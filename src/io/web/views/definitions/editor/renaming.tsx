@@ -1,6 +1,6 @@
 /** Says what saving a definition under a new name does, before the user saves. */
 
-import type { DefinitionKind } from '../../../../service/api/definitions.ts';
+import type { DefinitionKind } from '#service/api/definitions.ts';
 import { Icon } from '../../../components/icon.tsx';
 import type { Editing } from './editing.ts';
 

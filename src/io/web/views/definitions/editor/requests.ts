@@ -1,14 +1,14 @@
 /** The API requests of the editor. They always concern the current definitions, even on a page that shows the past. */
 
-import { unknownConsequencesWarning } from '../../../../base/lib/text/unknown-consequences.ts';
+import { unknownConsequencesWarning } from '#base/lib/text/unknown-consequences.ts';
 import type {
   ChangeWarnings,
   DefinitionItem,
   DefinitionKind,
   PlannedChange,
-} from '../../../../service/api/definitions.ts';
-import type { FormMessage } from '../../../../service/api/problems.ts';
-import type { SubscriptionPreview } from '../../../../service/api/routing.ts';
+} from '#service/api/definitions.ts';
+import type { FormMessage } from '#service/api/problems.ts';
+import type { SubscriptionPreview } from '#service/api/routing.ts';
 import { nameError, requireName } from '../../../core/name-error.ts';
 import { nounOf } from '../../../core/nouns.ts';
 import { call, hasStatus, RequestError } from '../../../core/request.ts';

@@ -1,7 +1,7 @@
 /** The input field for a series pattern. It offers completions, and shows how many series match. */
 
 import { useEffect, useId, useMemo, useRef, useState } from 'preact/hooks';
-import type { SeriesSearchAnswer } from '../../../../service/api/watched.ts';
+import type { SeriesSearchAnswer } from '#service/api/watched.ts';
 import { resource } from '../../../core/api.ts';
 import { counted } from '../../../core/counted.ts';
 import { read } from '../../../core/request.ts';

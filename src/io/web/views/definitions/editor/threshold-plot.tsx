@@ -4,7 +4,7 @@
  */
 
 import { useMemo, useRef, useState } from 'preact/hooks';
-import type { ReadingsAnswer } from '../../../../service/api/history.ts';
+import type { ReadingsAnswer } from '#service/api/history.ts';
 import { numberText } from '../../../core/numbers.ts';
 import { zone } from '../../../core/settings.ts';
 import { dateTimeText } from '../../../core/time.ts';

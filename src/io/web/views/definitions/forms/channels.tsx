@@ -2,8 +2,8 @@
 
 import type { ComponentChildren } from 'preact';
 import { useRef, useState } from 'preact/hooks';
-import { answerText } from '../../../../base/lib/text/failure-text.ts';
-import type { FormField } from '../../../../service/api/forms.ts';
+import { answerText } from '#base/lib/text/failure-text.ts';
+import type { FormField } from '#service/api/forms.ts';
 import { Button } from '../../../components/button.tsx';
 import { useData } from '../../../core/data.ts';
 import { storedPosition } from '../editor/masks.ts';

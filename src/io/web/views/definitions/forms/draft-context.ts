@@ -2,8 +2,8 @@
 
 import { createContext, type ComponentChildren } from 'preact';
 import { useContext } from 'preact/hooks';
-import type { DefinitionKind } from '../../../../service/api/definitions.ts';
-import type { FormField } from '../../../../service/api/forms.ts';
+import type { DefinitionKind } from '#service/api/definitions.ts';
+import type { FormField } from '#service/api/forms.ts';
 import type { Owned } from '../../../components/teams/by-team.tsx';
 import type { Editing } from '../editor/editing.ts';
 import type { Definition } from '../words.ts';

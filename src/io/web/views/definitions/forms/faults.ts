@@ -1,6 +1,6 @@
 /** Assigns each of the server's errors about a definition to the field of the form that is at fault. */
 
-import type { FormField } from '../../../../service/api/forms.ts';
+import type { FormField } from '#service/api/forms.ts';
 import { CHANNELS_KEY, sentence, sentencesOf, type KeyProblem } from '../editor/problems.ts';
 import { fits, isEmpty, valueAt, type Path } from './values.ts';
 

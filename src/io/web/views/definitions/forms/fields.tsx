@@ -2,8 +2,8 @@
 
 import { Fragment, type ComponentChildren } from 'preact';
 import { useRef, useState } from 'preact/hooks';
-import { capitalized } from '../../../../base/lib/text/capitalized.ts';
-import type { FormField } from '../../../../service/api/forms.ts';
+import { capitalized } from '#base/lib/text/capitalized.ts';
+import type { FormField } from '#service/api/forms.ts';
 import { Button } from '../../../components/button.tsx';
 import { NotifyField } from '../editor/notify-field.tsx';
 import { IntakeNotify } from '../intakes/intake-notify.tsx';

@@ -5,10 +5,10 @@
  */
 
 import { useMemo } from 'preact/hooks';
-import type { DefinitionKind, ReferredKind } from '../../../../../commands/config/kinds.ts';
-import type { DefinitionItem, IntakeStatus } from '../../../../service/api/definitions.ts';
-import type { FormField, FormKind } from '../../../../service/api/forms.ts';
-import type { MessageCode } from '../../../../service/api/problems.ts';
+import type { DefinitionKind, ReferredKind } from '#commands/config/kinds.ts';
+import type { DefinitionItem, IntakeStatus } from '#service/api/definitions.ts';
+import type { FormField, FormKind } from '#service/api/forms.ts';
+import type { MessageCode } from '#service/api/problems.ts';
 import { Loading, Problem } from '../../../components/notices.tsx';
 import { TestPanel } from '../../../components/notifications/test-panel.tsx';
 import { Note } from '../../../components/signs.tsx';

@@ -1,7 +1,7 @@
 /** The fields for single values: text, secrets, numbers, times, choices, and names of other definitions. */
 
 import { useId, useRef, useState } from 'preact/hooks';
-import type { FormField } from '../../../../service/api/forms.ts';
+import type { FormField } from '#service/api/forms.ts';
 import { Button } from '../../../components/button.tsx';
 import { TeamOptions } from '../../../components/teams/by-team.tsx';
 import { fieldText } from '../editor/draft.ts';

@@ -4,9 +4,9 @@
  */
 
 import { useState } from 'preact/hooks';
-import type { DefinitionItem } from '../../../../service/api/definitions.ts';
-import type { FormKind, MovedShift, OnCallPreview } from '../../../../service/api/forms.ts';
-import type { BackupOffer } from '../../../../service/api/schedules.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
+import type { FormKind, MovedShift, OnCallPreview } from '#service/api/forms.ts';
+import type { BackupOffer } from '#service/api/schedules.ts';
 import { Icon } from '../../../components/icon.tsx';
 import type { BodyAt } from '../../../core/api.ts';
 import { momentText } from '../../../core/days.ts';

@@ -3,8 +3,8 @@
  * them from here. They are written into the definition, so the user sees them and can change them.
  */
 
-import { CHAT_TYPES } from '../../../../../commands/config/channel-traits.ts';
-import type { FormKind, SetupProgress } from '../../../../service/api/forms.ts';
+import { CHAT_TYPES } from '#commands/config/channel-traits.ts';
+import type { FormKind, SetupProgress } from '#service/api/forms.ts';
 import { isMap, type Definition } from '../words.ts';
 import { listOf, valueAt, withValue, type Path } from './values.ts';
 

@@ -1,7 +1,7 @@
 /** The field for the matchers of a subscription. It offers the labels of the alerts that fire now. */
 
 import { useContext, useRef } from 'preact/hooks';
-import type { OfferedLabel } from '../../../../service/api/routing.ts';
+import type { OfferedLabel } from '#service/api/routing.ts';
 import { Button } from '../../../components/button.tsx';
 import { MatcherRows } from '../../../components/matchers/matcher-rows.tsx';
 import type { Filter } from '../../../core/filters.ts';

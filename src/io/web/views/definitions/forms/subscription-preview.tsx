@@ -1,9 +1,9 @@
 /** Shows which alerts of the last day a subscription would have taken, and who would have been notified. */
 
 import { createContext } from 'preact';
-import { worded } from '../../../../base/lib/text/form-messages.ts';
-import type { DefinitionItem } from '../../../../service/api/definitions.ts';
-import type { SubscriptionPreview } from '../../../../service/api/routing.ts';
+import { worded } from '#base/lib/text/form-messages.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
+import type { SubscriptionPreview } from '#service/api/routing.ts';
 import { Button } from '../../../components/button.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import { Problem } from '../../../components/notices.tsx';

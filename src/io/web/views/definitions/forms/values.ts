@@ -4,7 +4,7 @@
  * A change touches only its own path. So keys that have no field, and values that no field can show, are kept.
  */
 
-import type { FormField } from '../../../../service/api/forms.ts';
+import type { FormField } from '#service/api/forms.ts';
 import { isMap } from '../words.ts';
 
 export type Path = readonly (string | number)[];

@@ -1,8 +1,8 @@
 /** The panel beside the form of an intake. It shows a body, and the alerts that the draft would make of that body. */
 
 import { useId, useState } from 'preact/hooks';
-import { worded } from '../../../../base/lib/text/form-messages.ts';
-import type { IntakePreview, LastBodyAnswer } from '../../../../service/api/intakes.ts';
+import { worded } from '#base/lib/text/form-messages.ts';
+import type { IntakePreview, LastBodyAnswer } from '#service/api/intakes.ts';
 import { Button } from '../../../components/button.tsx';
 import { Fact } from '../../../components/fact.tsx';
 import { Labels } from '../../../components/labels.tsx';

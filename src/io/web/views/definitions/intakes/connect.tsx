@@ -2,9 +2,9 @@
 
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { refusalText } from '../../../../base/lib/text/refusal-text.ts';
-import type { DefinitionItem } from '../../../../service/api/definitions.ts';
-import type { Reach } from '../../../../service/api/forms.ts';
+import { refusalText } from '#base/lib/text/refusal-text.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
+import type { Reach } from '#service/api/forms.ts';
 import { Button } from '../../../components/button.tsx';
 import { Command } from '../../../components/command.tsx';
 import { Confirm } from '../../../components/confirm.tsx';

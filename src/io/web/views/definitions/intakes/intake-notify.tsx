@@ -1,6 +1,6 @@
 /** The fields that choose whom an intake notifies, and which of its severities page. */
 
-import type { DefinitionItem } from '../../../../service/api/definitions.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
 import { Note } from '../../../components/signs.tsx';
 import { useData } from '../../../core/data.ts';
 import { isQuietPolicy } from '../../setup/own.ts';

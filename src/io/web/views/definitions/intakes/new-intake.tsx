@@ -1,8 +1,8 @@
 /** The beginning of a new intake: the choice of a tool, and the draft that the editor proposes for that tool. */
 
 import { useEffect } from 'preact/hooks';
-import type { DefinitionItem, DefinitionKind } from '../../../../service/api/definitions.ts';
-import type { RoutingAnswer } from '../../../../service/api/routing.ts';
+import type { DefinitionItem, DefinitionKind } from '#service/api/definitions.ts';
+import type { RoutingAnswer } from '#service/api/routing.ts';
 import { Help, HELP_OF_KIND } from '../../../components/help.tsx';
 import { access } from '../../../core/access.ts';
 import { call } from '../../../core/request.ts';

@@ -5,7 +5,7 @@
 
 import { signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
-import type { IntakeStatus } from '../../../../service/api/definitions.ts';
+import type { IntakeStatus } from '#service/api/definitions.ts';
 import type { Tool } from './tools.ts';
 
 interface NewKey {

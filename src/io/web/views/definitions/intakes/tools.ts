@@ -1,7 +1,7 @@
 /** The tools that the page helps to connect to an intake, and the settings that a user pastes into each tool. */
 
-import { curlLine } from '../../../../base/lib/text/curl-line.ts';
-import type { IntakeStatus } from '../../../../service/api/definitions.ts';
+import { curlLine } from '#base/lib/text/curl-line.ts';
+import type { IntakeStatus } from '#service/api/definitions.ts';
 import type { Place } from '../../../components/help.tsx';
 import { shellWord } from '../node-url.ts';
 import type { Definition } from '../words.ts';

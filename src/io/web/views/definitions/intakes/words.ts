@@ -1,6 +1,6 @@
 /** Describes an intake in plain words: what its last event did, and whom its routes notify. */
 
-import type { IntakeStatus } from '../../../../service/api/definitions.ts';
+import type { IntakeStatus } from '#service/api/definitions.ts';
 import { equalTo } from '../../../components/matchers/equal-to.ts';
 import { filtersText } from '../../../core/filters.ts';
 import { linkTo } from '../../../core/router.ts';

@@ -1,8 +1,8 @@
 /** Shows the channels of a person or a receiver in words, each with the state of its deliveries. */
 
-import { answerText } from '../../../../base/lib/text/failure-text.ts';
-import type { DefinitionItem } from '../../../../service/api/definitions.ts';
-import type { IntegrationAnswer } from '../../../../service/api/notifications.ts';
+import { answerText } from '#base/lib/text/failure-text.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
+import type { IntegrationAnswer } from '#service/api/notifications.ts';
 import { Mark } from '../../../components/mark.tsx';
 import { AnswersMark } from '../../../components/notifications/answers-mark.tsx';
 import { LastTestMark } from '../../../components/notifications/test-panel.tsx';

@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from 'preact';
 import { useMemo } from 'preact/hooks';
-import type { DefinitionItem, DefinitionKind } from '../../../../service/api/definitions.ts';
+import type { DefinitionItem, DefinitionKind } from '#service/api/definitions.ts';
 import { counted } from '../../../core/counted.ts';
 import { useData } from '../../../core/data.ts';
 import { KINDS } from '../kinds.ts';

@@ -1,6 +1,6 @@
 /** Renders a definition as YAML, where it is edited, and the button that opens its editor. Also builds the link to the alerts of a definition. */
 
-import type { DefinitionItem, DefinitionKind } from '../../../../service/api/definitions.ts';
+import type { DefinitionItem, DefinitionKind } from '#service/api/definitions.ts';
 import { ButtonLink } from '../../../components/button.tsx';
 import { equalTo } from '../../../components/matchers/equal-to.ts';
 import { filtersText } from '../../../core/filters.ts';

@@ -1,8 +1,8 @@
 /** Shows the server's warnings: as notes in a form, as a question before saving, or in a dialog after saving. */
 
 import { render } from 'preact';
-import type { FormField } from '../../../../service/api/forms.ts';
-import type { FormMessage, Warning } from '../../../../service/api/problems.ts';
+import type { FormField } from '#service/api/forms.ts';
+import type { FormMessage, Warning } from '#service/api/problems.ts';
 import { Button } from '../../../components/button.tsx';
 import { Dialog } from '../../../components/dialog.tsx';
 import { Note } from '../../../components/signs.tsx';

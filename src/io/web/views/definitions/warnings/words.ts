@@ -1,10 +1,10 @@
 /** Finds the field, the text and the button of a warning, from the parts that the server has sent. */
 
-import { capitalized } from '../../../../base/lib/text/capitalized.ts';
-import { worded } from '../../../../base/lib/text/form-messages.ts';
-import type { ChangeWarnings } from '../../../../service/api/definitions.ts';
-import type { FormField } from '../../../../service/api/forms.ts';
-import type { FormMessage, MessageCode, Warning } from '../../../../service/api/problems.ts';
+import { capitalized } from '#base/lib/text/capitalized.ts';
+import { worded } from '#base/lib/text/form-messages.ts';
+import type { ChangeWarnings } from '#service/api/definitions.ts';
+import type { FormField } from '#service/api/forms.ts';
+import type { FormMessage, MessageCode, Warning } from '#service/api/problems.ts';
 import { sentencesOf } from '../editor/problems.ts';
 import type { Path } from '../forms/values.ts';
 

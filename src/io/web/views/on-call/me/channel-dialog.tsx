@@ -1,11 +1,7 @@
 /** The dialog that adds, changes or removes one of the user's own channels. */
 
 import { useState } from 'preact/hooks';
-import type {
-  ChangedChannels,
-  OwnChannel,
-  OwnOverview,
-} from '../../../../service/api/people/me.ts';
+import type { ChangedChannels, OwnChannel, OwnOverview } from '#service/api/people/me.ts';
 import { Button } from '../../../components/button.tsx';
 import { Confirm } from '../../../components/confirm.tsx';
 import { Dialog } from '../../../components/dialog.tsx';

@@ -1,7 +1,7 @@
 /** The tab Me, which is made for a phone: the user's own channels, shifts and calendar links, and "I am away". */
 
 import { useState } from 'preact/hooks';
-import type { ScheduleDetails } from '../../../../service/api/schedules.ts';
+import type { ScheduleDetails } from '#service/api/schedules.ts';
 import { knownAuthor, waitingForAuthor } from '../../../components/account/author.tsx';
 import { Button, ButtonLink } from '../../../components/button.tsx';
 import { lazy } from '../../../components/lazy.tsx';

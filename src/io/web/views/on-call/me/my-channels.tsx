@@ -1,13 +1,9 @@
 /** The card with the user's own channels, in the order in which a page uses them. Each can be tested, and most changed. */
 
 import { useState } from 'preact/hooks';
-import type {
-  ChangedChannels,
-  OwnOverview,
-  PendingCode,
-} from '../../../../service/api/people/me.ts';
-import type { Warning } from '../../../../service/api/problems.ts';
-import type { ReceiverTestAnswer } from '../../../../service/api/receivers.ts';
+import type { ChangedChannels, OwnOverview, PendingCode } from '#service/api/people/me.ts';
+import type { Warning } from '#service/api/problems.ts';
+import type { ReceiverTestAnswer } from '#service/api/receivers.ts';
 import { Button, ButtonLink } from '../../../components/button.tsx';
 import { Help } from '../../../components/help.tsx';
 import { showMessage } from '../../../components/messages.tsx';

@@ -1,6 +1,6 @@
 /** What the card "My channels" and its dialog share: the words for each type of channel. */
 
-import type { OwnChannel } from '../../../../service/api/people/me.ts';
+import type { OwnChannel } from '#service/api/people/me.ts';
 
 interface TypeWords {
   readonly title: string;

@@ -1,6 +1,6 @@
 /** Lists the absences that have not ended, and cancels an absence. */
 
-import type { ListedAbsence, OnCallAnswer } from '../../../../service/api/schedules.ts';
+import type { ListedAbsence, OnCallAnswer } from '#service/api/schedules.ts';
 import { Button } from '../../../components/button.tsx';
 import { showMessage } from '../../../components/messages.tsx';
 import { showError } from '../../../components/show-error.ts';

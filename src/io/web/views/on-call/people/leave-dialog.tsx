@@ -1,7 +1,7 @@
 /** The dialog that deletes a person who leaves, and gives their duties to a successor. */
 
 import { useState } from 'preact/hooks';
-import type { LeaveAnswer } from '../../../../service/api/people/absences.ts';
+import type { LeaveAnswer } from '#service/api/people/absences.ts';
 import { Button } from '../../../components/button.tsx';
 import { Dialog } from '../../../components/dialog.tsx';
 import { Help } from '../../../components/help.tsx';

@@ -1,8 +1,8 @@
 /** What the dialogs for an absence and for a leaver share: the choice of a colleague, and the preview of the result. */
 
 import { useState } from 'preact/hooks';
-import type { ResultingCalendar } from '../../../../service/api/people/absences.ts';
-import type { AddedOverride, OnCallAnswer } from '../../../../service/api/schedules.ts';
+import type { ResultingCalendar } from '#service/api/people/absences.ts';
+import type { AddedOverride, OnCallAnswer } from '#service/api/schedules.ts';
 import { Button } from '../../../components/button.tsx';
 import { spanOf, Week } from '../../../components/time/week.tsx';
 import { dayOf, daysAfter, mondayOf, startOf } from '../../../core/days.ts';

@@ -1,7 +1,7 @@
 /** Lists the tokens of the API, and lets an admin make and revoke them. */
 
 import { useState } from 'preact/hooks';
-import type { CreatedToken, TokenRow } from '../../../../service/api/people/accounts.ts';
+import type { CreatedToken, TokenRow } from '#service/api/people/accounts.ts';
 import { Button } from '../../../components/button.tsx';
 import { Command } from '../../../components/command.tsx';
 import { Confirm } from '../../../components/confirm.tsx';

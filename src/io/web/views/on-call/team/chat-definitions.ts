@@ -1,7 +1,7 @@
 /** Finds and saves a team's chat. A chat is a receiver that step 1 of the team's policies names. */
 
-import { isChatChannel } from '../../../../../commands/config/channel-traits.ts';
-import type { DefinitionItem } from '../../../../service/api/definitions.ts';
+import { isChatChannel } from '#commands/config/channel-traits.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
 import { InputError } from '../../../components/use-action.ts';
 import type { Filter } from '../../../core/filters.ts';
 import { readItem, writeItem } from '../../definitions/editor/requests.ts';

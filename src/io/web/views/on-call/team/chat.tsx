@@ -2,7 +2,7 @@
 
 import { Fragment } from 'preact';
 import { useState } from 'preact/hooks';
-import type { DefinitionItem } from '../../../../service/api/definitions.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
 import { Button } from '../../../components/button.tsx';
 import { Note } from '../../../components/signs.tsx';
 import { failureText, recipientsOf } from '../../../core/recipients.ts';

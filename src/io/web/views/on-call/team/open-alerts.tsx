@@ -1,7 +1,7 @@
 /** Lists the firing alerts of a team, with one row for each name and state. The alerts that page somebody come first. */
 
-import type { AlertDetails } from '../../../../service/api/alert-details.ts';
-import type { AlertAnswer } from '../../../../service/api/alertmanager.ts';
+import type { AlertDetails } from '#service/api/alert-details.ts';
+import type { AlertAnswer } from '#service/api/alertmanager.ts';
 import { Button } from '../../../components/button.tsx';
 import { Loading, Problem } from '../../../components/notices.tsx';
 import { acknowledge } from '../../../components/notifications/acknowledge.ts';

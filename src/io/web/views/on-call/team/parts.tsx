@@ -1,9 +1,9 @@
 /** What the sections of a team's page share: their data, their frame, and the links that return to the page. */
 
 import type { ComponentChildren } from 'preact';
-import type { DefinitionItem, DefinitionKind } from '../../../../service/api/definitions.ts';
-import type { RoutingAnswer } from '../../../../service/api/routing.ts';
-import type { ScheduleDetails } from '../../../../service/api/schedules.ts';
+import type { DefinitionItem, DefinitionKind } from '#service/api/definitions.ts';
+import type { RoutingAnswer } from '#service/api/routing.ts';
+import type { ScheduleDetails } from '#service/api/schedules.ts';
 import { linkTo } from '../../../core/router.ts';
 import { editLink } from '../../definitions/kinds.ts';
 import type { Cluster } from '../../setup/cluster.ts';

@@ -1,6 +1,6 @@
 /** Finds the definitions of the first team, which so far gets every alert, and changes them when a further team is added. */
 
-import type { DefinitionItem, DefinitionKind } from '../../../../service/api/definitions.ts';
+import type { DefinitionItem, DefinitionKind } from '#service/api/definitions.ts';
 import { mapsOf, textsOf } from '../../definitions/sentences.ts';
 import { QUIET_NAME } from '../choices.ts';
 import type { Cluster } from '../cluster.ts';

@@ -1,8 +1,8 @@
 /** The lines for prometheus.yml. They always have a token, so that requiring a login later cuts off no alerts. */
 
 import { useState } from 'preact/hooks';
-import type { SetupProgress } from '../../../../service/api/forms.ts';
-import type { CreatedToken } from '../../../../service/api/people/accounts.ts';
+import type { SetupProgress } from '#service/api/forms.ts';
+import type { CreatedToken } from '#service/api/people/accounts.ts';
 import { Button } from '../../../components/button.tsx';
 import { Command } from '../../../components/command.tsx';
 import { TextField } from '../../../components/fields.tsx';

@@ -2,9 +2,9 @@
 
 import type { ComponentType } from 'preact';
 import { useState } from 'preact/hooks';
-import { curlLine } from '../../../../base/lib/text/curl-line.ts';
-import type { DefinitionItem } from '../../../../service/api/definitions.ts';
-import type { SetupProgress } from '../../../../service/api/forms.ts';
+import { curlLine } from '#base/lib/text/curl-line.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
+import type { SetupProgress } from '#service/api/forms.ts';
 import { Button, ButtonLink } from '../../../components/button.tsx';
 import { Command } from '../../../components/command.tsx';
 import { SelectField, TextField } from '../../../components/fields.tsx';

@@ -1,7 +1,7 @@
 /** The source of the setup for a tool such as Zabbix or Grafana. It makes an intake that pages the rotation. */
 
 import { useState } from 'preact/hooks';
-import type { DefinitionItem } from '../../../../service/api/definitions.ts';
+import type { DefinitionItem } from '#service/api/definitions.ts';
 import { Button } from '../../../components/button.tsx';
 import { SelectField } from '../../../components/fields.tsx';
 import { Loading, Problem } from '../../../components/notices.tsx';

@@ -8,10 +8,10 @@ import {
   CALENDAR_LINKS_MAX,
   type CreateCalendarLink,
   type RevokeCalendarLink,
-} from '../../../../../commands/on-call/schedules.ts';
-import { audit } from '../../../state/audit.ts';
-import type { CalendarLink } from '../../../state/tables/on-call/calendar-links.ts';
-import type { Transaction } from '../../../state/transaction.ts';
+} from '#commands/on-call/schedules.ts';
+import { audit } from '#state/audit.ts';
+import type { CalendarLink } from '#state/tables/on-call/calendar-links.ts';
+import type { Transaction } from '#state/transaction.ts';
 
 export function createCalendarLink(tx: Transaction, command: CreateCalendarLink): void {
   const { actor, author, comment, id, person, schedule } = command;

@@ -1,10 +1,10 @@
 /** Copies a schedule as it was before an edit, so that the leader can find out whether the edit moved the running shift. */
 
-import type { Config } from '../../../../../commands/config/config.ts';
-import { renamedTurn, type OnCallSchedule } from '../../../../../commands/on-call/schedules.ts';
-import { isSameData } from '../../../state/store/collections.ts';
-import type { Interruptible } from '../../../state/store/interruptible.ts';
-import type { FormerSchedule } from '../../../state/tables/on-call/schedule-watches.ts';
+import type { Config } from '#commands/config/config.ts';
+import { renamedTurn, type OnCallSchedule } from '#commands/on-call/schedules.ts';
+import { isSameData } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { FormerSchedule } from '#state/tables/on-call/schedule-watches.ts';
 import { newName, type Pairing } from '../../reload/pairing.ts';
 import { directoryOf } from '../directory.ts';
 

@@ -1,14 +1,9 @@
 /** Raises and resolves the alert `TocsinScheduleGap`, which warns of a near gap in a schedule. */
 
-import {
-  annotationsFrom,
-  fingerprint,
-  labelsFrom,
-  type Labels,
-} from '../../../../../commands/labels.ts';
-import type { Period } from '../../../../../commands/on-call/schedules.ts';
-import type { NearGap } from '../../../state/tables/on-call/schedule-watches.ts';
-import type { Transaction } from '../../../state/transaction.ts';
+import { annotationsFrom, fingerprint, labelsFrom, type Labels } from '#commands/labels.ts';
+import type { Period } from '#commands/on-call/schedules.ts';
+import type { NearGap } from '#state/tables/on-call/schedule-watches.ts';
+import type { Transaction } from '#state/transaction.ts';
 import {
   endAlert,
   fireAlert,

@@ -3,11 +3,11 @@
  * result is shared by all groups.
  */
 
-import { ABSENCES } from '../../../../../commands/on-call/overrides.ts';
-import type { OnCallSchedule } from '../../../../../commands/on-call/schedules.ts';
-import { configOf } from '../../../state/match/routing.ts';
-import type { AlertingState } from '../../../state/state.ts';
-import { isSameList } from '../../../state/store/collections.ts';
+import { ABSENCES } from '#commands/on-call/overrides.ts';
+import type { OnCallSchedule } from '#commands/on-call/schedules.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { AlertingState } from '#state/state.ts';
+import { isSameList } from '#state/store/collections.ts';
 import type { LocalTime, LocalTimeIn } from '../../muting/muting.ts';
 import { directoryOf } from '../directory.ts';
 import { overridesOf, storedIn } from './overrides.ts';

@@ -6,7 +6,7 @@
  * removes its schedule or person. If a reload renames the schedule or the person, the override is updated.
  */
 
-import { clockRecordOf } from '../../../../../commands/cluster/clock-records.ts';
+import { clockRecordOf } from '#commands/cluster/clock-records.ts';
 import {
   ABSENCE_ITEMS_MAX,
   ABSENCES,
@@ -18,17 +18,17 @@ import {
   type CancelOverride,
   type CoveredShift,
   type SetOverride,
-} from '../../../../../commands/on-call/overrides.ts';
-import { audit, verifiedUser } from '../../../state/audit.ts';
-import { hasRule } from '../../../state/fold-rules.ts';
-import { configOf } from '../../../state/match/routing.ts';
-import type { State } from '../../../state/state.ts';
-import type { Interruptible } from '../../../state/store/interruptible.ts';
-import { entries, get } from '../../../state/store/table.ts';
-import type { Override } from '../../../state/tables/on-call/overrides.ts';
-import { GRACE_MS, recentLeap } from '../../../state/time/leaps.ts';
-import type { Transaction } from '../../../state/transaction.ts';
-import type { Administered } from '../../../state/transitions.ts';
+} from '#commands/on-call/overrides.ts';
+import { audit, verifiedUser } from '#state/audit.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { entries, get } from '#state/store/table.ts';
+import type { Override } from '#state/tables/on-call/overrides.ts';
+import { GRACE_MS, recentLeap } from '#state/time/leaps.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { Administered } from '#state/transitions.ts';
 import { newName, type Renames } from '../../reload/pairing.ts';
 import { peopleNamedBy, refusalIfNoChannel } from '../without-channels.ts';
 import { namesText } from './names-text.ts';

@@ -3,7 +3,7 @@
  * leader has recorded the UTC offset of each end of the period.
  */
 
-import type { LocalInstant, Period } from '../../../../../commands/on-call/schedules.ts';
+import type { LocalInstant, Period } from '#commands/on-call/schedules.ts';
 
 const DAY_MS = 86_400_000;
 /** The names of the weekdays, from the weekday of 1 January 1970 on. */

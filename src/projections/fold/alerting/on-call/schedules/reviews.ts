@@ -5,25 +5,16 @@
  * A review names the version of the row that it was made from, so it takes effect only once.
  */
 
-import { integrationKey } from '../../../../../commands/config/config.ts';
-import { labelsFrom } from '../../../../../commands/labels.ts';
-import {
-  overridePeopleFields,
-  peopleOfOverride,
-} from '../../../../../commands/on-call/overrides.ts';
-import {
-  UPCOMING_SHIFTS_MAX,
-  type ScheduleReview,
-} from '../../../../../commands/on-call/schedules.ts';
-import { hasRule } from '../../../state/fold-rules.ts';
-import { configOf, routingOf } from '../../../state/match/routing.ts';
-import type { Interruptible } from '../../../state/store/interruptible.ts';
-import type { ShiftNotice } from '../../../state/tables/notifications.ts';
-import type {
-  AnnouncedShift,
-  ScheduleWatch,
-} from '../../../state/tables/on-call/schedule-watches.ts';
-import type { Transaction } from '../../../state/transaction.ts';
+import { integrationKey } from '#commands/config/config.ts';
+import { labelsFrom } from '#commands/labels.ts';
+import { overridePeopleFields, peopleOfOverride } from '#commands/on-call/overrides.ts';
+import { UPCOMING_SHIFTS_MAX, type ScheduleReview } from '#commands/on-call/schedules.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf, routingOf } from '#state/match/routing.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { ShiftNotice } from '#state/tables/notifications.ts';
+import type { AnnouncedShift, ScheduleWatch } from '#state/tables/on-call/schedule-watches.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { DEFERRED_RETRY_MS } from '../../life-cycle/life-cycle.ts';
 import { oweNotice, quietIntegrations, withdrawNotice } from '../../notifications/notices.ts';
 import { directoryOf, escalatesTo, hasPerson } from '../directory.ts';

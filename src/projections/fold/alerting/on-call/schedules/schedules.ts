@@ -6,16 +6,9 @@
  * zone rules, which may differ between nodes, so the fold itself must not use this file.
  */
 
-import type { Config } from '../../../../../commands/config/config.ts';
-import {
-  peopleOfOverride,
-  type OverridePeople,
-} from '../../../../../commands/on-call/overrides.ts';
-import {
-  peopleOfTurn,
-  type OnCallSchedule,
-  type Rotation,
-} from '../../../../../commands/on-call/schedules.ts';
+import type { Config } from '#commands/config/config.ts';
+import { peopleOfOverride, type OverridePeople } from '#commands/on-call/overrides.ts';
+import { peopleOfTurn, type OnCallSchedule, type Rotation } from '#commands/on-call/schedules.ts';
 import { intervalHolds, type LocalTimeIn } from '../../muting/muting.ts';
 import { isPersonIn } from '../directory.ts';
 

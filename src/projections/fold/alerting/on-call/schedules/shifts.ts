@@ -7,12 +7,12 @@
  * boundaries, not on the length of the range.
  */
 
-import type { Config, IntervalPart } from '../../../../../commands/config/config.ts';
-import { ABSENCES } from '../../../../../commands/on-call/overrides.ts';
-import type { OnCallSchedule, Rotation } from '../../../../../commands/on-call/schedules.ts';
-import { isSameList } from '../../../state/store/collections.ts';
-import type { Interruptible } from '../../../state/store/interruptible.ts';
-import type { Override } from '../../../state/tables/on-call/overrides.ts';
+import type { Config, IntervalPart } from '#commands/config/config.ts';
+import { ABSENCES } from '#commands/on-call/overrides.ts';
+import type { OnCallSchedule, Rotation } from '#commands/on-call/schedules.ts';
+import { isSameList } from '#state/store/collections.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Override } from '#state/tables/on-call/overrides.ts';
 import type { LocalTimeIn } from '../../muting/muting.ts';
 import { directoryOf } from '../directory.ts';
 import type { StoredOverrides } from './overrides.ts';

@@ -3,10 +3,10 @@
  * schedule with `backs_up` passes over the people who are on call in the schedule that it backs up.
  */
 
-import type { Config } from '../../../../../commands/config/config.ts';
-import { peopleOfOverride, type CoveredShift } from '../../../../../commands/on-call/overrides.ts';
-import { groupBy } from '../../../state/store/collections.ts';
-import type { Override } from '../../../state/tables/on-call/overrides.ts';
+import type { Config } from '#commands/config/config.ts';
+import { peopleOfOverride, type CoveredShift } from '#commands/on-call/overrides.ts';
+import { groupBy } from '#state/store/collections.ts';
+import type { Override } from '#state/tables/on-call/overrides.ts';
 import { isPersonIn } from '../directory.ts';
 
 /** The wall-clock time from `startsAt` up to, but without, `endsAt`. */

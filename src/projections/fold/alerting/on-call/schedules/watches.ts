@@ -5,21 +5,21 @@
  * follows from the change: see `schedule-reviews.ts`. Rows that may be new or renamed are written directly.
  */
 
-import type { Config, Receiver } from '../../../../../commands/config/config.ts';
+import type { Config, Receiver } from '#commands/config/config.ts';
 import {
   type CoveredShift,
   overridePeopleFields,
   OVERRIDES_PER_SCHEDULE_MAX,
   peopleOfOverride,
   withRenamedOverridePeople,
-} from '../../../../../commands/on-call/overrides.ts';
-import type { OnCallSchedule } from '../../../../../commands/on-call/schedules.ts';
-import { hasRule } from '../../../state/fold-rules.ts';
-import { configOf } from '../../../state/match/routing.ts';
-import type { Interruptible } from '../../../state/store/interruptible.ts';
-import type { Override } from '../../../state/tables/on-call/overrides.ts';
-import type { ScheduleWatch } from '../../../state/tables/on-call/schedule-watches.ts';
-import type { Transaction } from '../../../state/transaction.ts';
+} from '#commands/on-call/overrides.ts';
+import type { OnCallSchedule } from '#commands/on-call/schedules.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Override } from '#state/tables/on-call/overrides.ts';
+import type { ScheduleWatch } from '#state/tables/on-call/schedule-watches.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { withdrawNotice } from '../../notifications/notices.ts';
 import { newName, type Pairing } from '../../reload/pairing.ts';
 import { hasPerson } from '../directory.ts';

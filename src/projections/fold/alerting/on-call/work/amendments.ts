@@ -1,10 +1,10 @@
 /** Folds the commands `lateNote` and `withdrawNote`. The history applies their events to past incidents. */
 
-import { fingerprint, labelsText } from '../../../../../commands/labels.ts';
-import type { AddLateNote, WithdrawNote } from '../../../../../commands/on-call/amendments.ts';
-import { audit } from '../../../state/audit.ts';
-import type { Interruptible } from '../../../state/store/interruptible.ts';
-import type { Transaction } from '../../../state/transaction.ts';
+import { fingerprint, labelsText } from '#commands/labels.ts';
+import type { AddLateNote, WithdrawNote } from '#commands/on-call/amendments.ts';
+import { audit } from '#state/audit.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { notesIn, putNotes } from './notes.ts';
 
 export function addLateNote(tx: Transaction, command: AddLateNote): void {

@@ -9,9 +9,9 @@
  * The mark ends with a recovery that is no dip, or when an acknowledgement has run out and the team can wake somebody again.
  */
 
-import type { Labels } from '../../../../../commands/labels.ts';
-import type { Flush } from '../../../../../commands/notifications/decisions.ts';
-import { hasRule } from '../../../state/fold-rules.ts';
+import type { Labels } from '#commands/labels.ts';
+import type { Flush } from '#commands/notifications/decisions.ts';
+import { hasRule } from '#state/fold-rules.ts';
 import {
   configOf,
   groupOf,
@@ -19,14 +19,14 @@ import {
   routingOf,
   type RouteNode,
   type Routing,
-} from '../../../state/match/routing.ts';
-import { catchAllsOf } from '../../../state/match/subscriptions.ts';
-import type { Alert, Group, State } from '../../../state/state.ts';
-import { compareStrings } from '../../../state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../../state/store/interruptible.ts';
-import { get } from '../../../state/store/table.ts';
-import type { Escalation } from '../../../state/tables/groups.ts';
-import type { Transaction } from '../../../state/transaction.ts';
+} from '#state/match/routing.ts';
+import { catchAllsOf } from '#state/match/subscriptions.ts';
+import type { Alert, Group, State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import type { Escalation } from '#state/tables/groups.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { tickNow } from '../../alerts/groups.ts';
 import { escalatesIn, policyOf } from '../directory.ts';
 import { isBeyondFirstRound } from '../escalations.ts';

@@ -1,7 +1,7 @@
 /** Carries the notes, the reassignment and the catch-alls of an alert across a dip, and ends them after a longer recovery. */
 
-import type { Alert } from '../../../state/state.ts';
-import type { Transaction } from '../../../state/transaction.ts';
+import type { Alert } from '#state/state.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { DIP_MS_MAX, dipEndOf } from '../dips.ts';
 import { escalatingRoutesOf } from '../directory.ts';
 import { resumeWithinMsOf } from '../pauses.ts';

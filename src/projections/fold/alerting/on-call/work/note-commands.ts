@@ -1,12 +1,12 @@
 /** Folds the command `note`, and turns the comment of an acknowledgement into a note. */
 
-import type { Acknowledge, AddNote } from '../../../../../commands/on-call/acks.ts';
-import { audit } from '../../../state/audit.ts';
-import { hasRule } from '../../../state/fold-rules.ts';
-import type { Alert } from '../../../state/state.ts';
-import type { Interruptible } from '../../../state/store/interruptible.ts';
-import { logTimeOf } from '../../../state/time/client-time.ts';
-import type { Transaction } from '../../../state/transaction.ts';
+import type { Acknowledge, AddNote } from '#commands/on-call/acks.ts';
+import { audit } from '#state/audit.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import type { Alert } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { logTimeOf } from '#state/time/client-time.ts';
+import type { Transaction } from '#state/transaction.ts';
 import { subjectOf } from '../acks.ts';
 import { withWorkSuspended } from './continuation.ts';
 import { notesIn, putNotes } from './notes.ts';

@@ -1,11 +1,11 @@
 /** Stores the notes of alerts within their limits. The journal keeps every note, also after the state has dropped it. */
 
-import type { State } from '../../../state/state.ts';
-import { compareStrings } from '../../../state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../../state/store/interruptible.ts';
-import { get } from '../../../state/store/table.ts';
-import type { Note } from '../../../state/tables/on-call/notes.ts';
-import type { Transaction } from '../../../state/transaction.ts';
+import type { State } from '#state/state.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import type { Note } from '#state/tables/on-call/notes.ts';
+import type { Transaction } from '#state/transaction.ts';
 
 /** The most notes of one alert. A further note replaces the oldest. */
 export const NOTES_PER_ALERT = 20;

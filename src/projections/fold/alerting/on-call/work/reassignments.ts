@@ -5,25 +5,19 @@
  * was paged gets the resolution. But only the group of the reassignment escalates the alert: see `escalatesIn`.
  */
 
-import type { Config } from '../../../../../commands/config/config.ts';
-import type { Flush } from '../../../../../commands/notifications/decisions.ts';
-import type { Reassign } from '../../../../../commands/on-call/acks.ts';
-import type { EscalationPolicy } from '../../../../../commands/on-call/escalations.ts';
-import { audit } from '../../../state/audit.ts';
-import { hasRule } from '../../../state/fold-rules.ts';
-import {
-  configOf,
-  groupOf,
-  ownRoutesOf,
-  routingOf,
-  type RouteNode,
-} from '../../../state/match/routing.ts';
-import type { Alert, State } from '../../../state/state.ts';
-import { addToList } from '../../../state/store/collections.ts';
-import { compareStrings } from '../../../state/store/compare-strings.ts';
-import { sortInterruptibly, type Interruptible } from '../../../state/store/interruptible.ts';
-import type { Transaction } from '../../../state/transaction.ts';
-import type { ReassignmentEndCause } from '../../../state/transitions.ts';
+import type { Config } from '#commands/config/config.ts';
+import type { Flush } from '#commands/notifications/decisions.ts';
+import type { Reassign } from '#commands/on-call/acks.ts';
+import type { EscalationPolicy } from '#commands/on-call/escalations.ts';
+import { audit } from '#state/audit.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf, groupOf, ownRoutesOf, routingOf, type RouteNode } from '#state/match/routing.ts';
+import type { Alert, State } from '#state/state.ts';
+import { addToList } from '#state/store/collections.ts';
+import { compareStrings } from '#state/store/compare-strings.ts';
+import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import type { Transaction } from '#state/transaction.ts';
+import type { ReassignmentEndCause } from '#state/transitions.ts';
 import { joinGroup } from '../../alerts/groups.ts';
 import { markEscalatedSirens } from '../../answers/messages.ts';
 import { leave } from '../../reload/leave-group.ts';

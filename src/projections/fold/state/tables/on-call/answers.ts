@@ -3,8 +3,8 @@
  * the connections over which answers arrive.
  */
 
-import type { Receipt } from '../../../../../commands/notifications/delivery.ts';
-import type { TakeAnswer } from '../../../../../commands/on-call/acks.ts';
+import type { Receipt } from '#commands/notifications/delivery.ts';
+import type { TakeAnswer } from '#commands/on-call/acks.ts';
 import { entries, type Table } from '../../store/table.ts';
 import { keyed, section } from '../layout.ts';
 import type { Notification } from '../notifications.ts';

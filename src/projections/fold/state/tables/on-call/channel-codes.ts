@@ -1,6 +1,6 @@
 /** The table of the codes that verify a person's new channel, keyed by the person's name. No row contains a code. */
 
-import type { IssueCode } from '../../../../../commands/on-call/channel-codes.ts';
+import type { IssueCode } from '#commands/on-call/channel-codes.ts';
 import { keyed } from '../layout.ts';
 
 /** The newest code of a person. */

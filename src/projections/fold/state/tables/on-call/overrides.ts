@@ -8,7 +8,7 @@ import {
   type Absence,
   type CoveredShift,
   type OverridePeople,
-} from '../../../../../commands/on-call/overrides.ts';
+} from '#commands/on-call/overrides.ts';
 import { entries, type Table } from '../../store/table.ts';
 import { keyed, section } from '../layout.ts';
 

@@ -3,9 +3,9 @@
  * `announce`, or if any person has `shift_notice`. The row records which shifts were announced, and whether a gap is near.
  */
 
-import type { Config } from '../../../../../commands/config/config.ts';
-import type { OverridePeople } from '../../../../../commands/on-call/overrides.ts';
-import type { OnCallSchedule, Period } from '../../../../../commands/on-call/schedules.ts';
+import type { Config } from '#commands/config/config.ts';
+import type { OverridePeople } from '#commands/on-call/overrides.ts';
+import type { OnCallSchedule, Period } from '#commands/on-call/schedules.ts';
 import { entries, type Table } from '../../store/table.ts';
 import { keyed, section } from '../layout.ts';
 
