@@ -11,6 +11,7 @@
 
 import { expect, onTestFinished } from 'vitest';
 import type { IntakeEvent } from '../../../src/commands/input/intakes.ts';
+import { detailOf } from '../../../src/io/base/lib/text/form-messages.ts';
 import { timeZones } from '../../../src/io/base/lib/time/template-zones.ts';
 import type { Delivery, Notifier } from '../../../src/io/base/ports/notifier.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
@@ -393,7 +394,7 @@ export class Week {
       movedShiftWarnings(before.config.command.config, read.command.config, clock.now()),
       lostPolicyWarnings(before, node.view().state),
       movedStepWarnings(before, node.view().state, clock.now()),
-    ].flatMap((task) => runToCompletion(task));
+    ].flatMap((task) => runToCompletion(task).map(detailOf));
   }
 
   async #push(verb: string, alerts: readonly Alert[], endsAt: Date): Promise<void> {
