@@ -188,6 +188,9 @@ const LISTS = Object.fromEntries(
   ]),
 );
 
+/** The keys of an answer that only a form needs. The command line prints the sentences alone. */
+const FOR_FORMS = { warningParts: true } as const;
+
 /** The schema of every document, keyed by the NAME in `tocsin.NAME/1`. */
 export const DOCUMENTS: Readonly<Record<string, z.ZodType>> = {
   ...LISTS,
@@ -269,10 +272,10 @@ export const DOCUMENTS: Readonly<Record<string, z.ZodType>> = {
   preview: previewSchema.pick({ series: true, alerts: true, notifications: true }).extend({
     schema: z.literal('tocsin.preview/1'),
     checks: z
-      .array(previewSchema.extend({ name: z.string(), alerts: z.number() }))
+      .array(previewSchema.omit(FOR_FORMS).extend({ name: z.string(), alerts: z.number() }))
       .describe('Each check of the file; the other fields are their sums.'),
   }),
-  invitation: invitationSchema.extend({
+  invitation: invitationSchema.omit(FOR_FORMS).extend({
     schema: z.literal('tocsin.invitation/1'),
     person: z.string(),
   }),

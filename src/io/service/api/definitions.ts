@@ -212,9 +212,11 @@ const itemSchemaOf = <Kind extends DefinitionKind>(kind: Kind): z.ZodType<Defini
   ITEM_SCHEMAS[kind] as z.ZodType as z.ZodType<DefinitionItem<Kind>>;
 
 /** A row of `tocsin definition ls`. */
-export const listedDefinitionSchema = itemOf(z.record(z.string(), z.unknown())).extend({
-  kind: z.enum(DEFINITION_KINDS),
-});
+export const listedDefinitionSchema = itemOf(z.record(z.string(), z.unknown()))
+  .omit({ warningParts: true })
+  .extend({
+    kind: z.enum(DEFINITION_KINDS),
+  });
 
 export type DefinitionItem<Kind extends DefinitionKind = DefinitionKind> = z.infer<
   (typeof ITEM_SCHEMAS)[Kind]

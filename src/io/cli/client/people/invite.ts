@@ -48,7 +48,12 @@ async function invite(name: string, flags: Flags, io: Terminals): Promise<ExitCo
   const asked = await ask(ACCOUNT_OPERATIONS.invite, { name, body }, flags);
   if (!asked.ok) return printFailure(asked, io);
   const { expiresAt, isNewPerson, role, url, warnings } = withLocalTimes(asked.value, flags);
-  const document = { schema: 'tocsin.invitation/1', person: name, ...asked.value };
+  const document = {
+    schema: 'tocsin.invitation/1',
+    person: name,
+    ...asked.value,
+    warningParts: undefined,
+  };
   await new Output(io.stdout).lines([
     flags.output === 'json' ? JSON.stringify(document, null, 2) : url,
   ]);
