@@ -38,7 +38,7 @@ export function collectPairs(text: string, before: LabelPairs): LabelPairs {
   return [...before, [text.slice(0, separator), unquoted(text.slice(separator + 1))]];
 }
 
-/** Returns the query string with which Alertmanager's API lists only the items that match all `matchers`. */
+/** Returns the query with which Alertmanager's API lists only the items that match all `matchers`. */
 export function filterQuery(matchers: readonly Matcher[]): { readonly filter: readonly string[] } {
   return { filter: matchers.map(matcherText) };
 }
