@@ -14,8 +14,8 @@ import type { Recording } from '../recording/recording.ts';
 import type { IsOfTeam } from '../review/past-owners.ts';
 import { AlertFilter } from '../timeline/alert-filter.ts';
 import { unknownText } from '../timeline/unknown-events.ts';
-import { answerOf, durationMsOf, textsOf, type Incident } from './incident.ts';
-import { readIncidents } from './read.ts';
+import { answerOf, durationMsOf, textsOf, type Firing } from './firing.ts';
+import { readFirings } from './read-firings.ts';
 import { NEWEST_RULES, type SearchTerms } from './search-terms.ts';
 import type { SentPage } from './sent-pages.ts';
 
@@ -32,12 +32,12 @@ export async function searchIncidents(
   const { to } = question.range;
   const endsAt = to?.kind === 'time' ? recording.clock.wallTimeOf(to.at) : Infinity;
   const durationsMs: number[] = [];
-  let [newest, count] = [[] as Incident[], 0];
-  const reader = await readIncidents(recording, {
+  let [newest, count] = [[] as Firing[], 0];
+  const reader = await readFirings(recording, {
     ...question,
     alertFilter: alertFilterOf(terms),
     wantsCarried: !terms.isUrgent,
-    onIncident(incident) {
+    onFiring(incident) {
       if (isOfTeam?.(incident.policies, incident.startedAt) === false) return;
       if (!meetsTerms(incident, terms, endsAt)) return;
       count++;
@@ -64,14 +64,14 @@ function alertFilterOf({ alerts: [first], like }: SearchTerms): AlertFilter | nu
   return new AlertFilter({ kind: 'matchers', matchers });
 }
 
-function newestOf(incidents: readonly Incident[], limit: number): Incident[] {
+function newestOf(incidents: readonly Firing[], limit: number): Firing[] {
   return incidents
     .toSorted((a, b) => b.startedAt - a.startedAt || compareStrings(a.fingerprint, b.fingerprint))
     .slice(0, limit);
 }
 
 /** `endsAt` is the end of the range. The words are compared last, because that renders templates. */
-function meetsTerms(incident: Incident, terms: SearchTerms, endsAt: number): boolean {
+function meetsTerms(incident: Firing, terms: SearchTerms, endsAt: number): boolean {
   const { end, fingerprint, isUrgent, labels, pages, policies } = incident;
   const { alerts, answer, hasEnded, hours, like, weekdays } = terms;
   if (terms.isUrgent && !isUrgent) return false;
@@ -97,7 +97,7 @@ function isAnyWanted<Value>(values: readonly Value[], wanted: readonly Value[]):
   return wanted.length === 0 || values.some((value) => wanted.includes(value));
 }
 
-function peopleOf({ acknowledged, lastOwner, notes, pages }: Incident): readonly string[] {
+function peopleOf({ acknowledged, lastOwner, notes, pages }: Firing): readonly string[] {
   const owners = [acknowledged?.by ?? [], lastOwner ?? []].flat();
   return [...owners, ...pages.map(({ person }) => person), ...notes.map(({ author }) => author)];
 }
@@ -112,7 +112,7 @@ function isWantedPage(page: SentPage, { hours, people, weekdays, zone }: SearchT
   );
 }
 
-function hasWords(incident: Incident, words: readonly string[]): boolean {
+function hasWords(incident: Firing, words: readonly string[]): boolean {
   if (words.length === 0) return true;
   const text = [
     ...Object.values(textsOf(incident)),
@@ -124,7 +124,7 @@ function hasWords(incident: Incident, words: readonly string[]): boolean {
   return words.every((word) => text.includes(word));
 }
 
-function jsonOf(incident: Incident): IncidentAnswer {
+function jsonOf(incident: Firing): IncidentAnswer {
   const { acknowledged, dips, end, fingerprint, isCarried, isUrgent, lastOwner } = incident;
   const { labels, notes, pages, policies, startedAt } = incident;
   return {
@@ -152,6 +152,6 @@ function jsonOf(incident: Incident): IncidentAnswer {
   };
 }
 
-function endingOf(cause: NonNullable<Incident['end']>['cause']): string {
+function endingOf(cause: NonNullable<Firing['end']>['cause']): string {
   return cause === 'replaced' || cause === 'unknown' ? cause : ENDINGS_BY_CAUSE[cause];
 }

@@ -2,8 +2,8 @@
 
 import { labelValue } from '#commands/labels.ts';
 import type { AlertingState } from '#state/state.ts';
-import { answerOf, durationMsOf, isTestPage, type Incident } from '../incidents/incident.ts';
-import { readIncidents } from '../incidents/read.ts';
+import { answerOf, durationMsOf, isTestPage, type Firing } from '../incidents/firing.ts';
+import { readFirings } from '../incidents/read-firings.ts';
 import type { SentPage } from '../incidents/sent-pages.ts';
 import { Noise } from '../noise.ts';
 import type { Question } from '../reader/question.ts';
@@ -31,7 +31,7 @@ export async function readFacts(
   const sent: SentPage[] = [];
   /** A page itself names only its first alerts, so its incidents supply the other names. */
   const alertnames = new Map<SentPage, Set<string>>();
-  const reader = await readIncidents(recording, {
+  const reader = await readFirings(recording, {
     ...reading,
     // The first pages of a period may belong to an interruption that began just before it.
     range: {
@@ -54,7 +54,7 @@ export async function readFacts(
       // A page by hand has a group of its own, so a test page lists no other alert.
       if (!page.alerts.some(({ labels, summary }) => isTestPage(labels, summary))) sent.push(page);
     },
-    onIncident(incident) {
+    onFiring(incident) {
       const counted = countedOf(incident, owners);
       for (const page of incident.pages)
         alertnames.set(page, (alertnames.get(page) ?? new Set<string>()).add(counted.alertname));
@@ -83,7 +83,7 @@ export async function readFacts(
   return { facts: { incidents, pages, shifts, noise: noise.rows }, reader };
 }
 
-function countedOf(incident: Incident, owners: PastOwners): CountedIncident {
+function countedOf(incident: Firing, owners: PastOwners): CountedIncident {
   const { acknowledged, end, labels, policies, reassignments, startedAt } = incident;
   const added = reassignments.filter(({ isNewPolicy }) => isNewPolicy).map(({ policy }) => policy);
   const firstPolicies = policies.filter((name) => !added.includes(name));

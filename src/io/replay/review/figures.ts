@@ -12,7 +12,7 @@ import type {
 } from '#service/api/review.ts';
 import { groupBy } from '#state/store/collections.ts';
 import { compareStrings } from '#state/store/compare-strings.ts';
-import type { answerOf } from '../incidents/incident.ts';
+import type { answerOf } from '../incidents/firing.ts';
 import type { NoiseRow } from '../noise.ts';
 import type { Period } from '../shifts/served-shifts.ts';
 import { interruptionsOf, type CountedPage, type Interruption } from './interruptions.ts';

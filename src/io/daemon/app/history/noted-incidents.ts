@@ -8,7 +8,7 @@ import {
   type NotedIncident,
   type WantedIncidents,
 } from '#base/ports/noted-incidents.ts';
-import { readIncidents } from '#replay/incidents/read.ts';
+import { readFirings } from '#replay/incidents/read-firings.ts';
 import type { Question } from '#replay/reader/question.ts';
 import { BelievedClock } from '#replay/recording/believed-clock.ts';
 import type { Point } from '#replay/recording/point.ts';
@@ -80,13 +80,13 @@ async function nearestIncidents(
   const nearest = new Map<string, NotedIncident>();
   let bestFit = Infinity;
   // A clock without corrections leaves all times in log time, which the commands need.
-  await readIncidents(
+  await readFirings(
     { ...recording, clock: new BelievedClock() },
     {
       ...question,
       isQuick: true,
       wantsCarried: true,
-      onIncident({ end, fingerprint, isCarried, labels, notes: all, startedAt }) {
+      onFiring({ end, fingerprint, isCarried, labels, notes: all, startedAt }) {
         if (!('matchers' in alerts ? matchesAll(alerts.matchers, labels) : named.has(fingerprint)))
           return;
         // An incident without the note counts here too, so that a withdrawal never falls back on an incident that fits worse.

@@ -13,7 +13,7 @@ import {
   bytesOf,
   expiredAtOf,
 } from '../../../../../src/io/daemon/app/journal/retention.ts';
-import { readIncidents } from '../../../../../src/io/replay/incidents/read.ts';
+import { readFirings } from '../../../../../src/io/replay/incidents/read-firings.ts';
 import { listJournal } from '../../../../../src/io/replay/journal/files.ts';
 import {
   pendingEntryOf,
@@ -97,11 +97,11 @@ it(
     });
 
     const incidents: object[] = [];
-    await readIncidents(recording, {
+    await readFirings(recording, {
       range,
       alertFilter: null,
       onProgress,
-      onIncident({ end, fingerprint, pages, startedAt }) {
+      onFiring({ end, fingerprint, pages, startedAt }) {
         const people = pages.map(({ person }) => person);
         incidents.push({ fingerprint, firedAt: startedAt, resolvedAt: end?.at, people });
       },

@@ -1,4 +1,7 @@
-/** Defines an incident: one firing of an alert, dips included, with what people did about it. Times are epoch milliseconds. */
+/**
+ * Defines a firing: the time from when an alert fires until it ends, dips included, with what people did about it.
+ * Times are epoch milliseconds.
+ */
 
 import { alertTitle } from '#base/lib/text/alert-title.ts';
 import { isTestSummary } from '#base/lib/text/test-page.ts';
@@ -11,16 +14,16 @@ import type { AlertTexts } from '#views/views.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import type { SentPage } from './sent-pages.ts';
 
-export interface Incident {
-  /** If an edit has replaced the alert, the incident goes on with the fingerprint and the labels of the successor. */
+export interface Firing {
+  /** If an edit has replaced the alert, the firing goes on with the fingerprint and the labels of the successor. */
   fingerprint: string;
   labels: Labels;
-  /** The annotations at the last firing. They may be templates, which {@link textsOf} renders. */
+  /** The annotations with which the alert last fired. They may be templates, which {@link textsOf} renders. */
   source: Pick<AlertTexts, 'annotations' | 'value'>;
-  /** When the alert fired. For a carried incident, it is the earliest firing that is known. */
+  /** When the alert fired. For a carried firing, it is the earliest time that is known. */
   readonly startedAt: number;
   /**
-   * Whether the incident began before the range or in an unknown part, or continues another alert that is not listed.
+   * Whether the firing began before the range or in an unknown part, or continues another alert that is not listed.
    * Pages and notes from before are then missing.
    */
   readonly isCarried: boolean;
@@ -32,7 +35,7 @@ export interface Incident {
   readonly policies: string[];
   /**
    * Whether the firing began or joined an escalation of high urgency, or a hold of such a policy took it. The review
-   * counts exactly these incidents. It is false for a carried incident, and for a test page.
+   * counts exactly these firings. It is false for a carried firing, and for a test page.
    */
   isUrgent: boolean;
   /** Numbers the first escalation of high urgency that had the alert, within one reading. Null if there was none. */
@@ -43,10 +46,10 @@ export interface Incident {
   acknowledged: { readonly at: number; readonly by: string } | null;
   /** The author of the last acknowledgement, also of a hold; null if there was none. */
   lastOwner: string | null;
-  /** The pages that listed the alert and were not rejected, oldest first. Several incidents may share a page. */
+  /** The pages that listed the alert and were not rejected, oldest first. Several firings may share a page. */
   pages: SentPage[];
   /** The notes and the comments of answers, oldest first. */
-  notes: IncidentNote[];
+  notes: FiringNote[];
   /** The reassignments, oldest first. */
   readonly reassignments: Reassignment[];
 }
@@ -54,37 +57,34 @@ export interface Incident {
 interface Reassignment {
   readonly at: number;
   readonly policy: string;
-  /** Whether this reassignment added the policy to the incident's `policies`. */
+  /** Whether this reassignment added the policy to the firing's `policies`. */
   readonly isNewPolicy: boolean;
   /** When a person first acknowledged after this reassignment and before the next; null if nobody did. */
   acknowledgedAt: number | null;
 }
 
-export type IncidentNote = Pick<
-  EventOf<'noted'>,
-  'actor' | 'at' | 'author' | 'fingerprint' | 'text'
->;
+export type FiringNote = Pick<EventOf<'noted'>, 'actor' | 'at' | 'author' | 'fingerprint' | 'text'>;
 
 export function isTestPage(labels: Labels, summary: string): boolean {
   return labelValue(labels, 'alertname') === PAGE_ALERT_NAME && isTestSummary(summary);
 }
 
-/** Returns how an incident was first answered. */
-export function answerOf({ acknowledged, isHeld }: Incident): IncidentAnswer['answer'] {
+/** Returns how a firing was first answered. */
+export function answerOf({ acknowledged, isHeld }: Firing): IncidentAnswer['answer'] {
   if (isHeld) return 'held';
   return acknowledged === null ? 'unanswered' : 'acknowledged';
 }
 
 /** Returns the time from the firing to the end, or null if the alert still fires or its end is unknown. */
-export function durationMsOf({ end, startedAt }: Incident): number | null {
+export function durationMsOf({ end, startedAt }: Firing): number | null {
   return end === null || end.cause === 'unknown' ? null : Math.max(0, end.at - startedAt);
 }
 
-/** Renders the texts of an incident. That is slow for templates, so call it only for incidents that are shown or searched. */
+/** Renders the texts of a firing. That is slow for templates, so call it only for firings that are shown or searched. */
 export function textsOf({
   labels,
   source,
-}: Incident): Readonly<Record<'title' | 'summary' | 'description', string>> {
+}: Firing): Readonly<Record<'title' | 'summary' | 'description', string>> {
   const texts = alertTexts({ ...source, labels });
   const { description = '', summary = '' } = texts;
   return { title: alertTitle(labels, texts), summary, description };

@@ -1,12 +1,12 @@
-/** Reads the incidents and the pages of a range in one pass over a few small sections of the journal. */
+/** Reads the firings and the pages of a range in one pass over a few small sections of the journal. */
 
 import { sectionsOf, type Question } from '../reader/question.ts';
 import { HistoryReader } from '../reader/reader.ts';
 import type { Range } from '../recording/point.ts';
 import type { Recording } from '../recording/recording.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
-import { IncidentFollower, type IncidentListeners } from './follower.ts';
-import type { Incident } from './incident.ts';
+import type { Firing } from './firing.ts';
+import { IncidentFollower, type FiringListeners } from './follower.ts';
 
 const SECTIONS = sectionsOf(
   [
@@ -26,9 +26,9 @@ const SECTIONS = sectionsOf(
 );
 
 /** `tables` and `sections` name what the caller's own listeners need in addition. */
-export interface IncidentsQuestion
+export interface FiringsQuestion
   extends
-    IncidentListeners,
+    FiringListeners,
     Pick<
       Question,
       'isQuick' | 'journal' | 'needsOnlyIncidents' | 'onEntry' | 'onProgress' | 'onStart' | 'range'
@@ -39,18 +39,18 @@ export interface IncidentsQuestion
 }
 
 /**
- * Passes the incidents and pages of a range to the listeners. It reads on beyond the range until these incidents have
- * ended, so an incident is open only if it still fires today. Returns the reader of the range, which has its `unknown`
+ * Passes the firings and pages of a range to the listeners. It reads on beyond the range until these firings have
+ * ended, so a firing is open only if it still fires today. Returns the reader of the range, which has its `unknown`
  * parts and its end, `endsAt`.
  */
-export async function readIncidents(
+export async function readFirings(
   recording: Recording,
-  question: IncidentsQuestion,
+  question: FiringsQuestion,
 ): Promise<HistoryReader> {
   const { alertFilter, isQuick, onEvent, onProgress, onStart, range } = question;
   const follower = new IncidentFollower({
     ...question,
-    onIncident: (incident) => question.onIncident(amend(incident, reader)),
+    onFiring: (firing) => question.onFiring(amend(firing, reader)),
   });
   const reader: HistoryReader = new HistoryReader(recording, {
     ...question,
@@ -85,7 +85,7 @@ export async function readIncidents(
     });
     for await (const events of later.runs()) {
       for (const event of events) {
-        // The end of the history is no unknown part of an incident.
+        // The end of the history is no unknown part of a firing.
         if (event.what !== 'gap' || event.cause !== 'after the log')
           follower.take(event, later.annexOf(event));
       }
@@ -96,22 +96,22 @@ export async function readIncidents(
   return reader;
 }
 
-/** Adds the late notes to an incident. It also drops a withdrawn comment that the state at the start of the range still had. */
-function amend(incident: Incident, { amendments, beginsAt }: HistoryReader): Incident {
-  if (amendments === null) return incident;
-  const { end, fingerprint, notes, startedAt } = incident;
+/** Adds the late notes to a firing. It also drops a withdrawn comment that the state at the start of the range still had. */
+function amend(firing: Firing, { amendments, beginsAt }: HistoryReader): Firing {
+  if (amendments === null) return firing;
+  const { end, fingerprint, notes, startedAt } = firing;
   const endedAt = end?.at ?? Infinity;
-  // The start of a carried incident comes from the alert's sender, and may lie before an earlier incident or in the future.
+  // The start of a carried firing comes from the alert's sender, and may lie before an earlier firing or in the future.
   const written = amendments.notesOn(
     Math.min(Math.max(startedAt, beginsAt), endedAt),
     endedAt,
     fingerprint,
   );
-  incident.notes = [
+  firing.notes = [
     ...notes.filter((note) => !amendments.isWithdrawn(note)),
     ...written.filter(({ isLate }) => isLate),
   ].sort((a, b) => a.at - b.at);
-  return incident;
+  return firing;
 }
 
 /** Returns the history after a range, or null if the range reaches the end of the history. */

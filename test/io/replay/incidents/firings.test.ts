@@ -1,9 +1,9 @@
-/** What counts as an incident. Each history is read from its journal and from its log, which must agree. */
+/** What counts as a firing. Each history is read from its journal and from its log, which must agree. */
 
 import { rm } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { answerOf, textsOf, type Incident } from '../../../../src/io/replay/incidents/incident.ts';
-import { readIncidents } from '../../../../src/io/replay/incidents/read.ts';
+import { answerOf, textsOf, type Firing } from '../../../../src/io/replay/incidents/firing.ts';
+import { readFirings } from '../../../../src/io/replay/incidents/read-firings.ts';
 import type { SentPage } from '../../../../src/io/replay/incidents/sent-pages.ts';
 import { listJournal } from '../../../../src/io/replay/journal/files.ts';
 import type { Range } from '../../../../src/io/replay/recording/point.ts';
@@ -23,26 +23,26 @@ const between = (from: number, to: number): Range => ({
 });
 
 async function readFrom(recording: Recording, range: Range) {
-  const [incidents, pages]: [Incident[], SentPage[]] = [[], []];
-  const { unknown } = await readIncidents(recording, {
+  const [firings, pages]: [Firing[], SentPage[]] = [[], []];
+  const { unknown } = await readFirings(recording, {
     range,
     alertFilter: null,
     wantsCarried: true,
     onProgress: () => undefined,
-    onIncident: (incident) => incidents.push(incident),
+    onFiring: (firing) => firings.push(firing),
     onPage: (page) => pages.push(page),
   });
-  incidents.sort((a, b) => a.startedAt - b.startedAt);
-  return { incidents, lines: incidents.map(lineOf), pages, unknown };
+  firings.sort((a, b) => a.startedAt - b.startedAt);
+  return { firings, lines: firings.map(lineOf), pages, unknown };
 }
 
-function lineOf(incident: Incident): string {
-  const { end: ended, isCarried, isUrgent, pages, startedAt } = incident;
+function lineOf(firing: Firing): string {
+  const { end: ended, isCarried, isUrgent, pages, startedAt } = firing;
   return [
-    textsOf(incident).title,
+    textsOf(firing).title,
     `${isCarried ? 'carried ' : ''}${minute(startedAt)}-${ended ? minute(ended.at) : ''}`,
     isUrgent ? 'urgent' : 'not urgent',
-    answerOf(incident),
+    answerOf(firing),
     pages.map(({ at, person }) => `${person}@${minute(at)}`).join(' ') || 'no page',
   ].join(', ');
 }
@@ -60,10 +60,10 @@ it('has who was paged, who answered first, who had it last, and each comment onc
   take(acknowledge(scenario, down('h1'), 'ben', 'Restarting it').at('15:00'), down('h1'), 'ana');
   end(scenario.at('20:00'), down('h1')).at('30:00');
 
-  const { incidents, lines, pages } = await read(scenario);
+  const { firings, lines, pages } = await read(scenario);
 
   expect(lines).toEqual(['Down on h1, 1-20, urgent, acknowledged, ana@1 ben@11']);
-  expect(incidents[0]).toMatchObject({
+  expect(firings[0]).toMatchObject({
     policies: ['ops'],
     end: { cause: 'pushed' },
     acknowledged: { by: 'ben', at: START + 13 * 60_000 },
@@ -75,20 +75,20 @@ it('has who was paged, who answered first, who had it last, and each comment onc
   expect(pages).toHaveLength(noise.reduce((sum, row) => sum + (row.pages ?? 0), 0));
 });
 
-it('continues an incident through a dip, and begins another after a long recovery', async () => {
+it('continues a firing through a dip, and begins another after a long recovery', async () => {
   const scenario = end(company().at('1:00').push(down('h1')).at('2:00'), down('h1'));
   end(scenario.at('4:00').push(down('h1')).at('5:00'), down('h1'));
   scenario.at('3:00:00').push(down('h1')).wait('1m');
 
-  const { incidents } = await read(scenario);
+  const { firings } = await read(scenario);
 
-  expect(incidents.map(({ dips, end: ended, isUrgent }) => [dips, ended?.at, isUrgent])).toEqual([
+  expect(firings.map(({ dips, end: ended, isUrgent }) => [dips, ended?.at, isUrgent])).toEqual([
     [1, START + 5 * 60_000, true],
     [0, undefined, true],
   ]);
 });
 
-it('continues an acknowledged incident if its alert returns within 30 minutes', async () => {
+it('continues an acknowledged firing if its alert returns within 30 minutes', async () => {
   const scenario = acknowledge(
     company().push(down('h1')).at('1:00'),
     down('h1'),
@@ -99,20 +99,20 @@ it('continues an acknowledged incident if its alert returns within 30 minutes', 
   end(acknowledge(scenario, down('h1'), 'ben').at('20:00'), down('h1'));
   scenario.at('51:00').push(down('h1')).at('52:00');
 
-  const { incidents, lines } = await read(scenario);
+  const { firings, lines } = await read(scenario);
 
   expect(lines).toEqual([
     'Down on h1, 0-20, urgent, acknowledged, ana@0 ana@15',
     'Down on h1, 51-, urgent, unanswered, ana@51',
   ]);
-  expect(incidents[0]).toMatchObject({ dips: 1, lastOwner: 'ben', notes: [{ text: 'Restarted' }] });
-  // The review asks for no carried incidents. The return is no new incident there either.
+  expect(firings[0]).toMatchObject({ dips: 1, lastOwner: 'ben', notes: [{ text: 'Restarted' }] });
+  // The review asks for no carried firings. The return is no new firing there either.
   const counted: number[] = [];
-  await readIncidents(recordingOf(scenario.log), {
+  await readFirings(recordingOf(scenario.log), {
     range: between(3, 52),
     alertFilter: null,
     onProgress: () => undefined,
-    onIncident: ({ startedAt }) => counted.push(minute(startedAt)),
+    onFiring: ({ startedAt }) => counted.push(minute(startedAt)),
   });
   expect(counted).toEqual([51]);
 });
@@ -152,7 +152,7 @@ it('counts an alert that joins a running escalation, even if only a receiver is 
   const scenario = company().at('1:00').push(ticket('h1')).at('2:00').push(ticket('h2')).at('6:00');
   end(end(scenario, ticket('h2')).at('8:00'), ticket('h1')).at('1:00:00');
 
-  expect((await read(scenario)).incidents.map(({ isUrgent }) => isUrgent)).toEqual([true, true]);
+  expect((await read(scenario)).firings.map(({ isUrgent }) => isUrgent)).toEqual([true, true]);
 });
 
 it('counts a held alert apart, unless a silence mutes it', async () => {
@@ -160,16 +160,16 @@ it('counts a held alert apart, unless a silence mutes it', async () => {
   scenario.at('2:00').push(down('h2')).silence('s', ['host="h3"'], { until: '1:00:00' });
   scenario.at('4:00').push(down('h3')).at('10:00');
 
-  const { incidents, lines } = await read(scenario);
+  const { firings, lines } = await read(scenario);
 
   expect(lines.slice(1)).toEqual([
     'Down on h2, 2-, urgent, held, no page',
     'Down on h3, 4-, not urgent, held, no page',
   ]);
-  expect(incidents[1]).toMatchObject({ acknowledged: null, lastOwner: 'ana', notes: [] });
+  expect(firings[1]).toMatchObject({ acknowledged: null, lastOwner: 'ana', notes: [] });
 });
 
-it('has the notes, and begins no incident with a reassignment', async () => {
+it('has the notes, and begins no firing with a reassignment', async () => {
   const [ticket, warning] = [
     { ...down('h1'), team: 'desk' },
     { alertname: 'Full', severity: 'warning' },
@@ -182,19 +182,19 @@ it('has the notes, and begins no incident with a reassignment', async () => {
   );
   acknowledge(scenario.at('4:00'), ticket, 'ana', 'Ours').at('5:00');
 
-  const { incidents, lines } = await read(scenario);
+  const { firings, lines } = await read(scenario);
 
   expect(lines).toEqual([
     'Down on h1, 0-, urgent, acknowledged, ana@2',
     'Full, 1-, not urgent, unanswered, ana@2',
   ]);
-  expect(incidents[0]).toMatchObject({
+  expect(firings[0]).toMatchObject({
     policies: ['help-desk', 'ops'],
     notes: [{ text: 'Not ours' }, { text: 'Ours' }],
   });
 });
 
-it('continues an incident in the successor that an edit has given its alert', async () => {
+it('continues a firing in the successor that an edit has given its alert', async () => {
   const file = (team: string): string =>
     `${COMPANY}checks: [{name: Busy, series: 'a.cpu', above: 90, labels: {team: ${team}}}]`;
   const scenario = scenarioWith(file('web')).readings({ 'a.cpu': 95 }).at('2:00');
@@ -204,7 +204,7 @@ it('continues an incident in the successor that an edit has given its alert', as
     .readings({ 'a.cpu': 95 });
   scenario.at('4:00').readings({ 'a.cpu': 10 }).at('5:00');
 
-  expect((await read(scenario)).incidents).toMatchObject([
+  expect((await read(scenario)).firings).toMatchObject([
     {
       labels: expect.arrayContaining(['db']),
       startedAt: START,
@@ -222,7 +222,7 @@ it('lists no page that was rejected', async () => {
   ]);
 });
 
-it('carries an earlier incident into a range, and follows an incident beyond the range', async () => {
+it('carries an earlier firing into a range, and follows a firing beyond the range', async () => {
   const full = { alertname: 'Full' };
   const scenario = acknowledge(company().push(down('h1')).at('1:00'), down('h1'), 'ana');
   acknowledge(scenario.at('10:00').push(full).at('21:00'), full, 'ben');
@@ -239,14 +239,14 @@ it('carries an earlier incident into a range, and follows an incident beyond the
   expect(pages.map(({ person }) => person)).toEqual(['ana']);
 });
 
-it('begins no incident with the return from a dip that began before the range', async () => {
+it('begins no firing with the return from a dip that began before the range', async () => {
   const scenario = end(company().push(down('h1')).at('2:00'), down('h1'));
   scenario.at('6:00').push(down('h1')).at('9:00');
 
-  expect((await read(scenario, between(4, 9))).incidents).toMatchObject([
+  expect((await read(scenario, between(4, 9))).firings).toMatchObject([
     { isCarried: true, isUrgent: false, startedAt: START, end: null },
   ]);
-  expect((await read(scenario, between(3, 5))).incidents).toEqual([]);
+  expect((await read(scenario, between(3, 5))).firings).toEqual([]);
 });
 
 it('invents no end for an alert that has ended in an unknown part', async () => {
@@ -259,12 +259,8 @@ it('invents no end for an alert that has ended in an unknown part', async () => 
   await rm((await listJournal([folder])).files[1]?.path ?? '');
   const withoutLog = { ...recordingOf(scenario.log, [folder]), segments: [scenario.log.length] };
 
-  const { incidents, unknown } = await readFrom(withoutLog, ALL);
+  const { firings, unknown } = await readFrom(withoutLog, ALL);
 
   expect(unknown).toHaveLength(1);
-  expect(incidents.map(({ end: ended }) => ended?.cause)).toEqual([
-    undefined,
-    'unknown',
-    undefined,
-  ]);
+  expect(firings.map(({ end: ended }) => ended?.cause)).toEqual([undefined, 'unknown', undefined]);
 });
