@@ -4,6 +4,7 @@
  */
 
 import { alertTitle } from '#base/lib/text/alert-title.ts';
+import { INCIDENT_LABEL, parseIncidentAddress } from '#base/lib/text/incident-id.ts';
 import { isTestSummary } from '#base/lib/text/test-page.ts';
 import { alertTexts } from '#base/template/alert-texts.ts';
 import { labelValue, type Labels } from '#commands/labels.ts';
@@ -18,10 +19,14 @@ export interface Firing {
   /** If an edit has replaced the alert, the firing goes on with the fingerprint and the labels of the successor. */
   fingerprint: string;
   labels: Labels;
+  /** The fingerprint with which the alert fired, followed by the fingerprints that edits have given it. */
+  readonly fingerprints: [string, ...string[]];
   /** The annotations with which the alert last fired. They may be templates, which {@link textsOf} renders. */
   source: Pick<AlertTexts, 'annotations' | 'value'>;
   /** When the alert fired. For a carried firing, it is the earliest time that is known. */
   readonly startedAt: number;
+  /** When the reading first met the firing. It differs from `startedAt` only if the firing comes from a state. */
+  readonly seenAt: number;
   /**
    * Whether the firing began before the range or in an unknown part, or continues another alert that is not listed.
    * Pages and notes from before are then missing.
@@ -67,6 +72,13 @@ export type FiringNote = Pick<EventOf<'noted'>, 'actor' | 'at' | 'author' | 'fin
 
 export function isTestPage(labels: Labels, summary: string): boolean {
   return labelValue(labels, 'alertname') === PAGE_ALERT_NAME && isTestSummary(summary);
+}
+
+/** For a page by hand that adds a responder, returns the address of the incident. Such a page is no incident itself. */
+export function respondsTo(labels: Labels): string | null {
+  if (labelValue(labels, 'alertname') !== PAGE_ALERT_NAME) return null;
+  const address = labelValue(labels, INCIDENT_LABEL);
+  return parseIncidentAddress(address) === null ? null : address;
 }
 
 /** Returns how a firing was first answered. */

@@ -1,9 +1,10 @@
 /**
- * Turns timeline events and their annexes into firings and pages. It needs a state only at the start, and after an
- * unknown part. Its memory holds the open firings, and the firings and pages of the last two days.
+ * Turns timeline events and their annexes into firings, incidents and pages. It needs a state only at the start, and after
+ * an unknown part. Its memory holds the open incidents, and the firings and pages of the last two days.
  */
 
 import { DAY_MS } from '#base/lib/time/durations.ts';
+import type { Config } from '#commands/config/config.ts';
 import { labelValue } from '#commands/labels.ts';
 import { DIP_MS_MAX, dipEndOf } from '#fold/alerting/on-call/dips.ts';
 import { escalatingRoutesOf } from '#fold/alerting/on-call/directory.ts';
@@ -15,7 +16,10 @@ import type { AlertFilter } from '../timeline/alert-filter.ts';
 import { joinsCatchAll } from '../timeline/events/on-call.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 import { isUnknownPart } from '../timeline/unknown-events.ts';
-import { isTestPage, type Firing } from './firing.ts';
+import { isTestPage, respondsTo, type Firing } from './firing.ts';
+import { Grouping } from './grouping.ts';
+import { homeOf } from './home.ts';
+import type { Incident } from './incident.ts';
 import { SentPages, type SentPage } from './sent-pages.ts';
 
 /**
@@ -24,21 +28,32 @@ import { SentPages, type SentPage } from './sent-pages.ts';
  */
 const SETTLE_MS = DAY_MS;
 /** The most pages, reassignments and notes of one firing. It keeps its first pages and reassignments, and its newest notes. */
-const LIMITS = { pages: 1_000, reassignments: 100, notes: 100 } as const;
+const LIMITS = { pages: 1_000, reassignments: 100, notes: 100, fingerprints: 100 } as const;
 
-export interface FiringListeners {
+export interface Listeners {
   /** Selects the alerts whose firings are wanted. Null selects all alerts. */
   readonly alertFilter: AlertFilter | null;
-  /** Whether `onFiring` also gets the carried firings. Following them to their end may take long. */
+  /** Whether the carried firings and incidents are wanted too. Following them to their end may take long. */
   readonly wantsCarried?: boolean;
-  /** Called once with each firing, when it is complete. The firings come in no particular order. */
-  readonly onFiring: (firing: Firing) => void;
+  /** Called once with each firing of the range, when it is complete. The firings come in no particular order. */
+  readonly onFiring?: (firing: Firing) => void;
+  /**
+   * Called once with each incident of which an alert has fired in the range, when the incident is complete. With this
+   * listener, the reading begins on the day before the range, and a firing from that day is not carried.
+   */
+  readonly onIncident?: (incident: Incident) => void;
+  /** Called with each page by hand that has added a responder, also before and after the range. */
+  readonly onResponder?: (page: Firing) => void;
+  /** In place of the range, selects the firings whose incidents are wanted. It is asked whenever an alert fires. */
+  readonly selects?: (firing: Firing) => boolean;
   /** Called once with each page of the range that was not rejected, oldest first, whenever its alerts began. */
   readonly onPage?: (page: SentPage) => void;
 }
 
 interface Followed {
   readonly firing: Firing;
+  /** Absent if incidents are not wanted, and for a page that adds a responder. */
+  incident?: Incident;
   /** The policies of high urgency with which the firing can begin an escalation. A reassignment adds none. */
   readonly urgentPolicies: string[];
   /** Whether the alert has fired at any time of the range. It has not if the range began in its dip. */
@@ -46,7 +61,13 @@ interface Followed {
 }
 
 export class IncidentFollower {
-  readonly #listeners: FiringListeners;
+  /** The configuration that gives a firing its home. The reader keeps it current. */
+  config: Config | undefined;
+  readonly #listeners: Listeners;
+  /** Null if incidents are not wanted. */
+  readonly #grouping: Grouping | null;
+  /** The wanted incidents that are not complete yet. */
+  readonly #wanted = new Set<Incident>();
   /** The latest firing of each alert, by fingerprint. */
   readonly #latest = new Map<string, Followed>();
   /** The firings that are not complete yet, also if their alert has fired again. */
@@ -55,6 +76,8 @@ export class IncidentFollower {
   /** The numbers of the running escalations, by the key of their group. */
   readonly #escalations = new Map<string, number>();
   #escalationCount = 0;
+  /** The time at which the range has begun; Infinity while the day before the range is read. */
+  #rangeBeganAt: number;
   /** The time at which the range has ended; Infinity until then. */
   #rangeEndedAt = Infinity;
   /** The time at which the current unknown part began; null outside of such a part. */
@@ -62,13 +85,17 @@ export class IncidentFollower {
   #hasBegun = false;
   #sweptAt = 0;
 
-  constructor(listeners: FiringListeners) {
+  /** `leadIn` is the time before the range at which the reading begins. Call {@link beginRange} after that part. */
+  constructor(listeners: Listeners, leadIn: number | null) {
     this.#listeners = listeners;
+    this.#grouping = listeners.onIncident === undefined ? null : new Grouping(leadIn ?? -Infinity);
+    this.#rangeBeganAt = leadIn === null ? -Infinity : Infinity;
   }
 
-  /** Whether the range has ended, and no later event can change its firings and pages. */
+  /** Whether the range has ended, and no later event can change its firings, incidents and pages. */
   get isDone(): boolean {
-    return this.#incomplete.size === 0 && this.#sweptAt > this.#rangeEndedAt + SETTLE_MS;
+    const awaited = this.#grouping === null ? this.#incomplete : this.#wanted;
+    return awaited.size === 0 && this.#sweptAt > this.#rangeEndedAt + SETTLE_MS;
   }
 
   /** Takes the state at the time `at`, which is the start of the range or the end of an unknown part. */
@@ -76,14 +103,28 @@ export class IncidentFollower {
     if (this.#hasBegun && this.#lostAt === null) return;
     this.#endLost(state);
     this.#hasBegun = true;
+    this.config = state.config?.command.config ?? this.config;
     if (this.#rangeEndedAt < Infinity) return;
     // Carried firings are followed even if they are not wanted, so that a return from a dip begins no firing.
     const { alertFilter } = this.#listeners;
-    for (const [key, alert] of entries(state.alerts)) {
-      if (this.#latest.get(key)?.firing.end === null || alert.replacedBy !== undefined) continue;
-      if (alert.resolved && dipEndOf(alert) <= at) continue;
-      if (alertFilter?.matches(key, alert.labels) !== false) this.#carry(key, alert, state);
-    }
+    const carried = [...entries(state.alerts)].filter(([key, alert]) => {
+      if (this.#latest.get(key)?.firing.end === null || alert.replacedBy !== undefined)
+        return false;
+      if (alert.resolved && (dipEndOf(alert) <= at || this.#latest.get(key)?.incident))
+        return false;
+      return alertFilter?.matches(key, alert.labels) !== false;
+    });
+    if (this.#grouping !== null) carried.sort(([, a], [, b]) => a.startsAt - b.startsAt);
+    for (const [key, alert] of carried) this.#carry(key, alert, state, at);
+  }
+
+  /** Notes that the part before the range has been read. */
+  beginRange(at: number): void {
+    this.#rangeBeganAt = at;
+    // A thin file before the range has no alerts in its state, so the state at the start of the range may add some.
+    this.#hasBegun = false;
+    for (const followed of this.#incomplete)
+      if (followed.firing.end === null) this.#fires(followed);
   }
 
   /** Notes that the range has ended. Later events only complete the firings of the range. */
@@ -153,18 +194,39 @@ export class IncidentFollower {
     if (followed === undefined) {
       this.#latest.delete(fingerprint);
       const isCarried = isAfterDip === true || replaces.length > 0;
-      if (this.#rangeEndedAt < Infinity) return;
-      followed = this.#add({ ...alert, startedAt: at, isCarried });
+      // After the range, a new firing matters only because it may join an incident of the range.
+      if (this.#rangeEndedAt < Infinity && this.#grouping === null) return;
+      followed = this.#add({ ...alert, startedAt: at, seenAt: at, isCarried });
+      if (this.#grouping !== null && respondsTo(labels) === null) {
+        const home = homeOf(
+          this.config,
+          labels,
+          event.check === null && event.intake === undefined,
+        );
+        followed.incident = this.#grouping.add(followed.firing, home, replaces);
+      }
     }
     const { firing, urgentPolicies } = followed;
     Object.assign(firing, alert, { end: null });
-    followed.isInRange ||= this.#rangeEndedAt === Infinity;
+    const { fingerprints } = firing;
+    if (!fingerprints.includes(fingerprint) && fingerprints.length < LIMITS.fingerprints)
+      fingerprints.push(fingerprint);
+    this.#grouping?.rename(firing);
+    this.#fires(followed);
     this.#latest.set(fingerprint, followed);
     for (const { name, urgency } of policies) {
       if (firing.policies.includes(name)) continue;
       firing.policies.push(name);
       if (urgency !== 'low' && !firing.isCarried) urgentPolicies.push(name);
     }
+  }
+
+  /** Notes that an alert fires at the current point of the reading. That may make its firing and its incident wanted. */
+  #fires(followed: Followed): void {
+    const [{ firing, incident }, { selects, wantsCarried }] = [followed, this.#listeners];
+    followed.isInRange ||= this.#rangeBeganAt < Infinity && this.#rangeEndedAt === Infinity;
+    if (incident === undefined || (incident.isCarried && wantsCarried !== true)) return;
+    if (selects?.(firing) ?? followed.isInRange) this.#wanted.add(incident);
   }
 
   #onEscalation(event: EventOf<'step' | 'paused' | 'stopped'>): void {
@@ -229,25 +291,42 @@ export class IncidentFollower {
   }
 
   #add(
-    start: Pick<Firing, 'fingerprint' | 'isCarried' | 'labels' | 'source' | 'startedAt'>,
+    start: Pick<Firing, 'fingerprint' | 'isCarried' | 'labels' | 'seenAt' | 'source' | 'startedAt'>,
   ): Followed {
     const answers = { isUrgent: false, isHeld: false, acknowledged: null, lastOwner: null };
     const lists = { policies: [], pages: [], notes: [], reassignments: [] };
-    const firing = { ...start, end: null, dips: 0, escalation: null, ...answers, ...lists };
+    const fingerprints: Firing['fingerprints'] = [start.fingerprint];
+    const firing = {
+      ...start,
+      fingerprints,
+      end: null,
+      dips: 0,
+      escalation: null,
+      ...answers,
+      ...lists,
+    };
     const followed = { firing, urgentPolicies: [], isInRange: false };
     this.#latest.set(start.fingerprint, followed);
-    if (!start.isCarried || this.#listeners.wantsCarried === true) this.#incomplete.add(followed);
+    if (this.#grouping !== null || this.#isWanted(firing)) this.#incomplete.add(followed);
     return followed;
   }
 
+  #isWanted({ isCarried }: Firing): boolean {
+    return !isCarried || this.#listeners.wantsCarried === true;
+  }
+
   /** Adds the firing of an alert that fires, or is in a dip, in a state. */
-  #carry(fingerprint: string, alert: Alert, state: AlertingState): void {
+  #carry(fingerprint: string, alert: Alert, state: AlertingState, seenAt: number): void {
     const { annotations, labels, origin, resolved, startsAt: startedAt } = alert;
     const source = { annotations, value: hasTemplates(origin) ? origin.value : null };
-    const followed = this.#add({ fingerprint, labels, source, startedAt, isCarried: true });
+    const followed = this.#add({ fingerprint, labels, source, startedAt, seenAt, isCarried: true });
     const { firing } = followed;
-    followed.isInRange = !resolved;
     if (resolved) firing.end = { at: alert.endsAt, cause: 'recovered' };
+    if (this.#grouping !== null && respondsTo(labels) === null) {
+      const home = homeOf(this.config, labels, origin === null);
+      followed.incident = this.#grouping.carry(firing, home);
+    }
+    if (!resolved) this.#fires(followed);
     const routes = state.config === null ? [] : escalatingRoutesOf(state, alert);
     firing.policies.push(...new Set(routes.flatMap(({ route }) => route.escalation ?? [])));
     const ack = get(state.acks, fingerprint) ?? alert.dip?.suspended?.ack;
@@ -277,7 +356,8 @@ export class IncidentFollower {
   #sweep(at: number): void {
     this.#sweptAt = at;
     for (const page of this.#pages.closeBefore(at - SETTLE_MS))
-      if (page.at <= this.#rangeEndedAt) this.#listeners.onPage?.(page);
+      if (page.at >= this.#rangeBeganAt && page.at <= this.#rangeEndedAt)
+        this.#listeners.onPage?.(page);
     const hasSettled = ({ firing: { end } }: Followed): boolean =>
       end !== null && end.at < at - SETTLE_MS;
     for (const [key, followed] of this.#latest) if (hasSettled(followed)) this.#latest.delete(key);
@@ -292,7 +372,11 @@ export class IncidentFollower {
       firing.labels,
       labelValue(firing.source.annotations, 'summary'),
     );
-    if (isInRange) this.#listeners.onFiring(firing);
+    if (isInRange && this.#isWanted(firing)) this.#listeners.onFiring?.(firing);
+    if (respondsTo(firing.labels) !== null) this.#listeners.onResponder?.(firing);
+    const incident = this.#grouping?.complete(firing);
+    if (incident !== undefined && this.#wanted.delete(incident))
+      this.#listeners.onIncident?.(incident);
   }
 }
 

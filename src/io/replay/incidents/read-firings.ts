@@ -1,12 +1,16 @@
-/** Reads the firings and the pages of a range in one pass over a few small sections of the journal. */
+/** Reads the firings, incidents and pages of a range in one pass over a few small sections of the journal. */
 
+import { Amendments } from '../reader/amendments.ts';
+import { journalOf } from '../reader/plan.ts';
 import { sectionsOf, type Question } from '../reader/question.ts';
 import { HistoryReader } from '../reader/reader.ts';
-import type { Range } from '../recording/point.ts';
+import type { Point, Range } from '../recording/point.ts';
 import type { Recording } from '../recording/recording.ts';
+import { timeIn } from '../recording/written-range.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import type { Firing } from './firing.ts';
-import { IncidentFollower, type FiringListeners } from './follower.ts';
+import { IncidentFollower, type Listeners } from './follower.ts';
+import { leadInOf } from './grouping.ts';
 
 const SECTIONS = sectionsOf(
   [
@@ -25,10 +29,13 @@ const SECTIONS = sectionsOf(
   ['events.outcome'],
 );
 
+/** The sections that decide which incident a firing joins. */
+const GROUPING_SECTIONS = sectionsOf(['firing', 'resolved']);
+
 /** `tables` and `sections` name what the caller's own listeners need in addition. */
 export interface FiringsQuestion
   extends
-    FiringListeners,
+    Listeners,
     Pick<
       Question,
       'isQuick' | 'journal' | 'needsOnlyIncidents' | 'onEntry' | 'onProgress' | 'onStart' | 'range'
@@ -36,32 +43,99 @@ export interface FiringsQuestion
     Partial<Pick<Question, 'sections' | 'tables'>> {
   /** Called with each event that is read in the range, including the events that report unknown parts. */
   readonly onEvent?: (event: TimelineEvent, reader: HistoryReader) => void;
+  /** With `onIncident`: a time from which to read, if the incidents may have begun before the day before the range. */
+  readonly readsFrom?: number;
+  /** Reads only which firings have joined which incident by the end of the range. Pages and answers are left out. */
+  readonly isGroupingOnly?: true;
 }
 
 /**
- * Passes the firings and pages of a range to the listeners. It reads on beyond the range until these firings have
- * ended, so a firing is open only if it still fires today. Returns the reader of the range, which has its `unknown`
- * parts and its end, `endsAt`.
+ * Passes the firings, incidents and pages of a range to the listeners. It reads on beyond the range until they have ended,
+ * so a firing is open only if its alert still fires today. Returns the reader of the range, which has its `unknown` parts
+ * and its end, `endsAt`.
+ *
+ * An alert filter hides the other members of an incident. So use `readIncidents` to search for incidents.
  */
 export async function readFirings(
   recording: Recording,
   question: FiringsQuestion,
 ): Promise<HistoryReader> {
-  const { alertFilter, isQuick, onEvent, onProgress, onStart, range } = question;
-  const follower = new IncidentFollower({
-    ...question,
-    onFiring: (firing) => question.onFiring(amend(firing, reader)),
-  });
-  const reader: HistoryReader = new HistoryReader(recording, {
-    ...question,
-    tables: question.tables ?? [],
+  const { alertFilter, isGroupingOnly, isQuick, onEvent, onFiring, onIncident } = question;
+  const { needsOnlyIncidents, onEntry, onProgress, onStart, range } = question;
+  const journal = question.journal ?? (await journalOf(recording));
+  const sections = isGroupingOnly ? GROUPING_SECTIONS : SECTIONS;
+  const tables = onIncident === undefined ? [] : (['config'] as const);
+  const leadIn = onIncident === undefined ? null : await leadInBefore(recording, question);
+  /** The reader whose range begins first. */
+  let earliest: HistoryReader | undefined;
+  const amended = new WeakSet<Firing>();
+  const amendOnce = (firing: Firing): Firing => {
+    if (earliest !== undefined && !amended.has(firing)) amend(firing, earliest);
+    amended.add(firing);
+    return firing;
+  };
+  const follower = new IncidentFollower(
+    {
+      ...question,
+      ...(onFiring && { onFiring: (firing) => onFiring(amendOnce(firing)) }),
+      ...(onIncident && {
+        onIncident(incident) {
+          incident.firings.forEach(amendOnce);
+          onIncident(incident);
+        },
+      }),
+    },
+    leadIn?.from ?? null,
+  );
+  const shared: Omit<Question, 'range'> = {
+    alertFilter,
+    amendments: new Amendments(recording, journal, leadIn?.range ?? range),
+    isQuick,
+    journal,
+    needsOnlyIncidents,
+    onProgress,
+    sections,
+    tables,
     startTables: ['config', 'alerts', 'acks'],
-    sections: new Set([...SECTIONS, ...(question.sections ?? [])]),
+    onStart: ({ state }, { at }) => follower.begin(state, at),
+    onEntry: ({ config }) => (follower.config = config?.config ?? follower.config),
+  };
+  /** Follows the history before or after the range. */
+  const follow = async (outer: HistoryReader): Promise<void> => {
+    for await (const events of outer.runs()) {
+      for (const event of events) {
+        // The end of the history is no unknown part of a firing.
+        if (event.what !== 'gap' || event.cause !== 'after the log')
+          follower.take(event, outer.annexOf(event));
+      }
+      if (follower.isDone) break;
+    }
+  };
+
+  if (leadIn !== null) {
+    earliest = new HistoryReader(recording, {
+      ...shared,
+      range: leadIn.range,
+      needsOnlyIncidents: true,
+    });
+    await follow(earliest);
+    follower.beginRange(leadIn.to);
+  }
+  const reader = new HistoryReader(recording, {
+    ...shared,
+    range,
+    tables: [...tables, ...(question.tables ?? [])],
+    sections: new Set([...sections, ...(question.sections ?? [])]),
     onStart(before, entry) {
-      follower.begin(before.state, entry.at);
+      shared.onStart?.(before, entry);
       onStart?.(before, entry);
     },
+    onEntry(entry) {
+      shared.onEntry?.(entry);
+      onEntry?.(entry);
+    },
   });
+  earliest ??= reader;
   await reader.read((event) => {
     follower.take(event, reader.annexOf(event));
     onEvent?.(event, reader);
@@ -69,36 +143,33 @@ export async function readFirings(
   // A range without any entry has no start, but alerts may fire throughout it.
   if (reader.cursor.first === null && reader.state !== null)
     follower.begin(reader.state, reader.endsAt);
-  const rest = rangeAfter(reader, range);
+  const rest = isGroupingOnly ? null : rangeAfter(reader, range);
   if (rest !== null) {
     follower.endRange(reader.endsAt);
-    const later = new HistoryReader(recording, {
-      range: rest,
-      tables: [],
-      startTables: ['alerts'],
-      sections: SECTIONS,
-      alertFilter,
-      isQuick,
-      needsOnlyIncidents: question.needsOnlyIncidents,
-      onProgress,
-      onStart: ({ state }, { at }) => follower.begin(state, at),
-    });
-    for await (const events of later.runs()) {
-      for (const event of events) {
-        // The end of the history is no unknown part of a firing.
-        if (event.what !== 'gap' || event.cause !== 'after the log')
-          follower.take(event, later.annexOf(event));
-      }
-      if (follower.isDone) break;
-    }
+    await follow(new HistoryReader(recording, { ...shared, range: rest, startTables: ['alerts'] }));
   }
   follower.finish();
   return reader;
 }
 
+/** Returns the part before a range that decides its incidents, or null if the range begins with the history. */
+async function leadInBefore(
+  recording: Recording,
+  { range: { from: start }, readsFrom = Infinity }: FiringsQuestion,
+): Promise<{ readonly from: number; readonly to: number; readonly range: Range } | null> {
+  const to = start && (await timeIn(recording, start));
+  if (start === null || to?.ok !== true) return null;
+  const from = leadInOf(Math.min(to.value, readsFrom));
+  const end: Point =
+    start.kind === 'time'
+      ? { kind: 'time', at: start.at - 1 }
+      : { ...start, index: start.index - 1 };
+  return { from, to: to.value, range: { from: recording.clock.pointAt(from), to: end } };
+}
+
 /** Adds the late notes to a firing. It also drops a withdrawn comment that the state at the start of the range still had. */
-function amend(firing: Firing, { amendments, beginsAt }: HistoryReader): Firing {
-  if (amendments === null) return firing;
+function amend(firing: Firing, { amendments, beginsAt }: HistoryReader): void {
+  if (amendments === null) return;
   const { end, fingerprint, notes, startedAt } = firing;
   const endedAt = end?.at ?? Infinity;
   // The start of a carried firing comes from the alert's sender, and may lie before an earlier firing or in the future.
@@ -111,7 +182,6 @@ function amend(firing: Firing, { amendments, beginsAt }: HistoryReader): Firing 
     ...notes.filter((note) => !amendments.isWithdrawn(note)),
     ...written.filter(({ isLate }) => isLate),
   ].sort((a, b) => a.at - b.at);
-  return firing;
 }
 
 /** Returns the history after a range, or null if the range reaches the end of the history. */

@@ -1,0 +1,32 @@
+/** Defines an incident: the alerts of one group that began to fire together. Times are epoch milliseconds. */
+
+import { incidentAddress } from '#base/lib/text/incident-id.ts';
+import type { Firing } from './firing.ts';
+import type { Home } from './home.ts';
+
+export interface Incident {
+  readonly home: Home;
+  /** The firing that began the incident. Of several at the same instant, it is the firing with the lowest fingerprint. */
+  first: Firing;
+  /** Whether the incident began before what was read. `first` is then only the earliest firing that is known. */
+  readonly isCarried: boolean;
+  /** The firings in the order in which they joined, up to {@link FIRINGS_MAX}. */
+  readonly firings: Firing[];
+  /** The number of firings, also beyond the limit. */
+  firingCount: number;
+  /** The end of the firing that ended last. Null while an alert fires. */
+  end: Firing['end'];
+}
+
+/** The most firings that an incident lists. An alert that flaps for months has more. */
+export const FIRINGS_MAX = 50_000;
+
+/** Returns the id of an incident, or null if the incident began before what was read. */
+export function idOf(incident: Incident): string | null {
+  return incident.isCarried ? null : addressOf(incident);
+}
+
+/** Returns an address that opens the incident. It is the id, unless the incident began before what was read. */
+export function addressOf({ first }: Incident): string {
+  return incidentAddress(first.seenAt, first.fingerprints[0]);
+}

@@ -1,0 +1,125 @@
+/**
+ * Reads whole incidents for a search. An alert filter lets the reader skip most days, but it also hides the other members
+ * of an incident. So the times at which the filter has found something are read again without it, where that is needed.
+ */
+
+import { DAY_MS } from '#base/lib/time/durations.ts';
+import { labelValue } from '#commands/labels.ts';
+import { matchesAll } from '#state/match/matching.ts';
+import { groupBy } from '#state/store/collections.ts';
+import { journalOf } from '../reader/plan.ts';
+import type { Question } from '../reader/question.ts';
+import type { HistoryReader } from '../reader/reader.ts';
+import type { Recording } from '../recording/recording.ts';
+import type { Period } from '../shifts/served-shifts.ts';
+import { AlertFilter, isSelectedBy, type AlertQuery } from '../timeline/alert-filter.ts';
+import { respondsTo, type Firing } from './firing.ts';
+import { idOf, type Incident } from './incident.ts';
+import { readFirings } from './read-firings.ts';
+
+export type Reading = Pick<Question, 'isQuick' | 'journal' | 'onProgress'>;
+
+export interface IncidentsQuestion extends Reading, Pick<Question, 'range'> {
+  /** Selects the incidents of which this query selects a member. Null selects all incidents. */
+  readonly alerts: AlertQuery | null;
+  readonly wantsCarried: boolean;
+  /** Called once with each incident of which an alert has fired in the range. The incidents come in no particular order. */
+  readonly onIncident: (incident: Incident) => void;
+}
+
+/** Firings that are further apart than this belong to different incidents, unless firings between them connect them. */
+const APART_MS = 2 * DAY_MS;
+
+/** Passes the incidents of a range to the listener, and returns the reader of the range. */
+export async function readIncidents(
+  recording: Recording,
+  asked: IncidentsQuestion,
+): Promise<HistoryReader> {
+  const { alerts, onIncident, range, wantsCarried } = asked;
+  if (alerts === null) return readFirings(recording, { ...asked, alertFilter: null });
+  const question = { ...asked, journal: asked.journal ?? (await journalOf(recording)) };
+  const partial: Period[] = [];
+  const reader = await readFirings(recording, {
+    ...question,
+    alertFilter: new AlertFilter(alerts),
+    // A carried part of an incident may have its beginning among the hidden members.
+    wantsCarried: true,
+    onIncident(incident) {
+      const { end, first, isCarried } = incident;
+      // If an edit has given an alert the wanted labels, its incident began under other labels.
+      const isEdited = isCarried && first.isCarried && first.seenAt === first.startedAt;
+      if (isEdited || !selectsAllOf(incident, alerts))
+        partial.push({ from: first.seenAt, to: end?.at ?? Infinity });
+      else if (wantsCarried || !isCarried) onIncident(incident);
+    },
+  });
+  const { beginsAt, endsAt } = reader;
+  for (const { from, to } of joined(partial)) {
+    await readFirings(recording, {
+      ...question,
+      range: {
+        from: from <= beginsAt ? range.from : recording.clock.pointAt(Math.min(from, endsAt)),
+        to: to >= endsAt ? range.to : recording.clock.pointAt(Math.max(to, beginsAt)),
+      },
+      alertFilter: null,
+      onIncident(incident) {
+        const isFound = incident.firings.some((each) =>
+          isSelectedBy(alerts, each.labels, each.fingerprint),
+        );
+        if (isFound && !selectsAllOf(incident, alerts)) onIncident(incident);
+      },
+    });
+  }
+  return reader;
+}
+
+/** Whether the query selects each alert of the incident's home, so that it hides no member. */
+function selectsAllOf({ home: { labels } }: Incident, query: AlertQuery): boolean {
+  return (
+    query.kind === 'matchers' &&
+    query.matchers.every(({ name }) => labelValue(labels, name) !== '') &&
+    matchesAll(query.matchers, labels)
+  );
+}
+
+/**
+ * Returns the ids of the incidents of some firings. A firing has none if its incident began before the day before the
+ * firing was first seen. A page that adds a responder has the id that it names.
+ */
+export async function incidentIdsOf(
+  recording: Recording,
+  firings: readonly Firing[],
+  asked: Reading,
+): Promise<ReadonlyMap<Firing, string | null>> {
+  const reading = { ...asked, journal: asked.journal ?? (await journalOf(recording)) };
+  const ids = new Map(firings.map((firing) => [firing, respondsTo(firing.labels)]));
+  const byAlert = groupBy(firings, ({ fingerprints }) => fingerprints[0]);
+  for (const { from, to } of joined(firings.map(({ seenAt }) => ({ from: seenAt, to: seenAt })))) {
+    await readFirings(recording, {
+      ...reading,
+      range: { from: recording.clock.pointAt(from), to: recording.clock.pointAt(to) },
+      alertFilter: null,
+      isGroupingOnly: true,
+      needsOnlyIncidents: true,
+      onIncident(incident) {
+        const id = idOf(incident);
+        for (const { end, fingerprints, seenAt } of incident.firings)
+          for (const firing of fingerprints.flatMap((key) => byAlert.get(key) ?? []))
+            if (seenAt <= firing.seenAt && firing.seenAt <= Math.min(end?.at ?? to, to))
+              ids.set(firing, id);
+      },
+    });
+  }
+  return ids;
+}
+
+/** Joins the periods that one incident could span, and sorts them. */
+function joined(periods: readonly Period[]): readonly Period[] {
+  const all: { from: number; to: number }[] = [];
+  for (const { from, to } of periods.toSorted((a, b) => a.from - b.from)) {
+    const last = all.at(-1);
+    if (last !== undefined && from <= last.to + APART_MS) last.to = Math.max(last.to, to);
+    else all.push({ from, to });
+  }
+  return all;
+}

@@ -1,0 +1,127 @@
+/** The schema of one incident, which its page, its Markdown and `tocsin report ID` render, and its operation. */
+
+import { z } from 'zod';
+import { labels, optionalTime, outageList, stringList, time } from './common-schemas.ts';
+import { incidentGraphSchema } from './incident-graph.ts';
+import { AT_ANY_TIME, json, type Operation } from './operation.ts';
+
+const ending = z
+  .string()
+  .nullable()
+  .describe(
+    '`resolved` after a recovery; otherwise `expired`, `edited`, `closed`, `replaced` or `unknown`. Null while an alert fires.',
+  );
+
+const acknowledged = z.object({ at: time, by: z.string() }).nullable();
+
+const memberSchema = z.object({
+  fingerprint: z.string(),
+  labels,
+  title: z.string(),
+  startedAt: time.describe('When the alert first fired in this incident.'),
+  endedAt: optionalTime,
+  ending,
+  firings: z.number().describe('How often the alert fired, including its returns from dips.'),
+});
+
+const personSchema = z.object({
+  person: z.string().describe('The name that the person had then.'),
+  pagedAt: optionalTime.describe('The first page. Null if the person answered without a page.'),
+  pages: z.number(),
+  channels: stringList.describe('The types of the channels that took a page, such as `ntfy`.'),
+  result: z
+    .enum(['delivered', 'unconfirmed'])
+    .nullable()
+    .describe('The best result of the pages. `unconfirmed` means that a page may have arrived.'),
+  wasWoken: z
+    .boolean()
+    .describe('Whether a page arrived from 22:00 to 08:00 in the zone of the person.'),
+  acknowledgedAt: optionalTime.describe("The person's first acknowledgement."),
+});
+
+const responderSchema = z.object({
+  fingerprint: z
+    .string()
+    .describe('The fingerprint of the page by hand, with which it can be closed.'),
+  to: z.string().describe('The person, schedule or policy that was asked.'),
+  askedBy: z.string(),
+  askedAt: time,
+  summary: z.string(),
+  paged: stringList.describe('The people who got the page.'),
+  acknowledged,
+  endedAt: optionalTime,
+});
+
+const lineSchema = z.object({
+  at: time,
+  until: time
+    .optional()
+    .describe('The last of the merged events, if it came a minute or more later.'),
+  what: z.string().describe('The kind of the event, as in the timeline, such as `firing`.'),
+  text: z.string().describe('A sentence without a time.'),
+  isTrouble: z.boolean().describe('Whether the line tells of a failure, or of an unknown time.'),
+});
+
+export const incidentDocumentSchema = z.lazy(() =>
+  z.object({
+    schema: z.literal('tocsin.incident/1'),
+    id: z
+      .string()
+      .describe('If `isCarried` is true, this is the address of the earliest known firing.'),
+    isCarried: z.boolean().describe('Whether the history lacks the start of the incident.'),
+    title: z.string().describe('Such as `HostDown on 62 hosts`.'),
+    summary: z.string(),
+    description: z.string(),
+    severity: z.string().describe('The highest severity of the alerts; empty if they have none.'),
+    teams: stringList,
+    policies: stringList,
+    labels: labels.describe('The labels that all alerts have.'),
+    links: z
+      .array(z.object({ kind: z.enum(['runbook', 'dashboard', 'source']), url: z.string() }))
+      .describe('Only addresses with `http` or `https`.'),
+    breachedAt: optionalTime.describe(
+      'When the breach of the first alert began, if it waited for `for`.',
+    ),
+    startedAt: time,
+    firstPagedAt: optionalTime,
+    acknowledged: acknowledged.describe('The first acknowledgement by a person.'),
+    endedAt: optionalTime.describe('Null while an alert fires, and if the end is unknown.'),
+    ending,
+    alertCount: z.number(),
+    firingCount: z
+      .number()
+      .describe('How often these alerts fired, including their returns from dips.'),
+    alerts: z
+      .array(memberSchema)
+      .describe('Up to 200 alerts: the firing alerts, and then the others, each oldest first.'),
+    firing: stringList.describe('The fingerprints of all alerts that still fire.'),
+    people: z
+      .array(personSchema)
+      .describe('Who was paged or has acknowledged, in the order of their first page or answer.'),
+    responders: z
+      .array(responderSchema)
+      .describe('The pages by hand that have added a responder, oldest first.'),
+    notes: z
+      .array(z.object({ at: time, author: z.string(), text: z.string() }))
+      .describe(
+        'The notes, and the comments of acknowledgements, oldest first. Each appears once.',
+      ),
+    timeline: z.array(lineSchema).describe('Oldest first. Alike events share a line.'),
+    graph: incidentGraphSchema.nullable().describe('Null if no alert comes from a series.'),
+    unknown: stringList.describe('The parts of the time of the incident that are not known.'),
+    outages: outageList,
+    fullReport: z.string().describe('The command that prints the full report of this time.'),
+  }),
+);
+
+export type IncidentDocument = z.infer<typeof incidentDocumentSchema>;
+
+export const INCIDENT_OPERATION = {
+  method: 'GET',
+  path: '/history/incidents/{id}',
+  scope: 'read',
+  ...AT_ANY_TIME,
+  summary:
+    'One incident. In place of its id, any UTC minute and fingerprint of one of its alerts opens it too.',
+  answer: json(incidentDocumentSchema),
+} as const satisfies Operation;
