@@ -9,13 +9,19 @@ import { oneLine } from './message-words.ts';
 
 /** Returns a title such as `DiskFull on db-1 /var (staging)`, for an alert that is named without others beside it. */
 export function alertTitle(labels: Labels, annotations: KeyValues): string {
-  const context = CONTEXT_LABELS.filter((name) => name !== 'severity')
-    .flatMap((name) => oneLine(labelValue(labels, name)) || [])
-    .join(', ');
   return (
     headlineOf(labels, annotations) ??
-    `${titleAmong(labels, placeLabels([labels]))}${context && ` (${context})`}`
+    titleAmong(labels, placeLabels([labels])) + contextSuffix([labels])
   );
+}
+
+/** Returns the end of a title, such as ` (staging)`, with the context that all these alerts share. It may be empty. */
+export function contextSuffix([first = [], ...others]: readonly Labels[]): string {
+  const context = CONTEXT_LABELS.filter((name) => name !== 'severity')
+    .filter((name) => others.every((each) => labelValue(each, name) === labelValue(first, name)))
+    .flatMap((name) => oneLine(labelValue(first, name)) || [])
+    .join(', ');
+  return context && ` (${context})`;
 }
 
 /**
