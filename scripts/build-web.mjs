@@ -44,7 +44,7 @@ const COMMON_CHUNK = {
   debugName: 'common',
   name: (id, modules) =>
     isImportedBy(/(?:after-rows\.ts|nobody-banner\.tsx)$/, id, modules) ? 'common' : null,
-  test: /[\\/]web[\\/](?:core|components|views[\\/]alerts[\\/]actions)[\\/]|[\\/]lib[\\/]text[\\/]/,
+  test: /[\\/]web[\\/](?:core|components|views[\\/]alerts[\\/]actions)[\\/]|[\\/]lib[\\/](?:text|graph)[\\/]/,
   minShareCount: 2,
 };
 
@@ -55,7 +55,7 @@ const COMMON_CHUNK = {
  */
 const HELPERS_CHUNK = {
   name: 'helpers',
-  test: /[\\/]web[\\/](?:core[\\/](?!diff).*|components[\\/](?!.*alert-title).*|views[\\/]definitions[\\/]\w+)\.ts$|[\\/]components[\\/](?:name-link|options)\.tsx$/,
+  test: /[\\/]web[\\/](?:core[\\/](?!diff).*|components[\\/](?!.*alert-title).*|views[\\/]definitions[\\/]\w+)\.ts$|[\\/]components[\\/](?:name-link|options)\.tsx$|[\\/]lib[\\/]graph[\\/]/,
   minShareCount: 2,
 };
 

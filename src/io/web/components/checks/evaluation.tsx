@@ -1,10 +1,10 @@
 /** Renders the evaluation of one instance of a check: its state, and the values that led to that state. */
 
 import type { ComponentChildren } from 'preact';
+import { numberText } from '#base/lib/graph/numbers.ts';
 import type { EvaluationAnswer } from '#service/api/evaluations.ts';
 import type { Points } from '#service/api/watched.ts';
 import { counted } from '../../core/counted.ts';
-import { numberText } from '../../core/numbers.ts';
 import { linkTo } from '../../core/router.ts';
 import { inPageZone, now } from '../../core/time.ts';
 import './evaluation.css';

@@ -7,9 +7,9 @@ import { signal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
 import UPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
+import type { Line } from '#base/lib/graph/thresholds.ts';
 import type { ReadingsAnswer } from '#service/api/history.ts';
 import { theme, zone } from '../../core/settings.ts';
-import type { Line } from '../../core/thresholds.ts';
 import './plot.css';
 
 interface PlotProps {

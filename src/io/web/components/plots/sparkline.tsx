@@ -3,8 +3,8 @@
  * them has the same information.
  */
 
+import type { Line } from '#base/lib/graph/thresholds.ts';
 import type { Points } from '#service/api/watched.ts';
-import type { Line } from '../../core/thresholds.ts';
 
 const [WIDTH, HEIGHT, EDGE] = [160, 36, 3];
 

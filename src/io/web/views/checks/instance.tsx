@@ -4,6 +4,8 @@
  */
 
 import { useMemo } from 'preact/hooks';
+import { numberText } from '#base/lib/graph/numbers.ts';
+import { hasUnitOfReadings, linesOf, type Line } from '#base/lib/graph/thresholds.ts';
 import type { EvaluationAnswer } from '#service/api/evaluations.ts';
 import type { Points } from '#service/api/watched.ts';
 import { Evaluation, Value } from '../../components/checks/evaluation.tsx';
@@ -12,8 +14,6 @@ import { InstanceMark } from '../../components/checks/instance-state.tsx';
 import { LazyPlot } from '../../components/plots/lazy-plot.tsx';
 import { Gauge, Sparkline } from '../../components/plots/sparkline.tsx';
 import { Time } from '../../components/time/time.tsx';
-import { numberText } from '../../core/numbers.ts';
-import { hasUnitOfReadings, linesOf, type Line } from '../../core/thresholds.ts';
 import { inPageZone, now } from '../../core/time.ts';
 import { Entry } from '../definitions/list/listing.tsx';
 

@@ -1,8 +1,8 @@
 /** Describes the events of the History view for a person, with the channels, numbers and times in the form that the page uses. */
 
+import { numberText } from '#base/lib/graph/numbers.ts';
 import { failureReason } from '#base/lib/text/failure-text.ts';
 import { channelName } from '../../core/integrations.ts';
-import { numberText } from '../../core/numbers.ts';
 import { inPageZone, spanText } from '../../core/time.ts';
 import { effectText } from '../definitions/intakes/words.ts';
 import { alertNameOf, isOfPage, ownTimeText, type HistoryEvent, type Repeats } from './repeats.ts';

@@ -2,6 +2,7 @@
  * Shows the origin of an alert, such as a check, a heartbeat, an intake or a Prometheus rule, and the values that made it fire.
  */
 
+import { hasUnitOfReadings, linesOf } from '#base/lib/graph/thresholds.ts';
 import type { ExplainedAlert, PendingAlert } from '#service/api/notifications.ts';
 import { Evaluation, Value } from '../../../components/checks/evaluation.tsx';
 import { Fires } from '../../../components/checks/fires.tsx';
@@ -12,7 +13,6 @@ import { watchedLink } from '../../../core/attention.ts';
 import { useData } from '../../../core/data.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { linkTo } from '../../../core/router.ts';
-import { hasUnitOfReadings, linesOf } from '../../../core/thresholds.ts';
 import { inPageZone } from '../../../core/time.ts';
 import { Readings } from './readings.tsx';
 

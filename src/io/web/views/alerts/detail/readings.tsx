@@ -1,15 +1,15 @@
 /** Shows the readings around the breach of an alert, as text and as a plot. */
 
 import { useMemo } from 'preact/hooks';
+import { numberText } from '#base/lib/graph/numbers.ts';
+import type { Line } from '#base/lib/graph/thresholds.ts';
 import type { ReadingsAnswer } from '#service/api/history.ts';
 import { Problem } from '../../../components/notices.tsx';
 import { LazyPlot } from '../../../components/plots/lazy-plot.tsx';
 import { Time } from '../../../components/time/time.tsx';
 import { resource } from '../../../core/api.ts';
 import { useData } from '../../../core/data.ts';
-import { numberText } from '../../../core/numbers.ts';
 import { pastPoint } from '../../../core/past.ts';
-import type { Line } from '../../../core/thresholds.ts';
 import { inPageZone, now } from '../../../core/time.ts';
 
 interface ReadingsProps {

@@ -4,6 +4,7 @@
  * An edit changes only the keys that it concerns, so keys that have no field in the form are preserved.
  */
 
+import { roundStep, snapToStep, tidy } from '#base/lib/graph/numbers.ts';
 import { capitalized } from '#base/lib/text/capitalized.ts';
 import { isMap, type Definition } from '../words.ts';
 
@@ -129,21 +130,6 @@ export function withLevelsToggled(check: Definition): Definition {
   const levels = { warning: given, critical: key === 'outside' ? farther : farther[0] };
   const levelled = withKey(withKey(check, key, levels), 'severity', undefined);
   return recover === undefined ? levelled : withKey(levelled, 'recover', { warning: recover });
-}
-
-/** Returns the largest round number that is at most `size`. A round number is 1, 2 or 5 times a power of ten. */
-export function roundStep(size: number): number {
-  const power = 10 ** Math.floor(Math.log10(size));
-  return tidy(power * ([5, 2].find((factor) => factor * power <= size) ?? 1));
-}
-
-export function snapToStep(value: number, step: number): number {
-  return tidy(Math.round(value / step) * step);
-}
-
-/** Removes floating-point noise, and turns -0 into 0. */
-function tidy(value: number): number {
-  return Number(value.toPrecision(14)) + 0;
 }
 
 const ENDINGS = { above: 'High', below: 'Low', outside: 'OutOfRange', missing: 'Missing' } as const;

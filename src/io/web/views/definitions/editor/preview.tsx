@@ -3,6 +3,7 @@
  * have fired.
  */
 
+import { keepsUnit } from '#base/lib/graph/thresholds.ts';
 import { capitalized } from '#base/lib/text/capitalized.ts';
 import type { Preview as PreviewAnswer } from '#service/api/preview.ts';
 import { Button } from '../../../components/button.tsx';
@@ -12,7 +13,6 @@ import { Problem } from '../../../components/notices.tsx';
 import { Time } from '../../../components/time/time.tsx';
 import { counted } from '../../../core/counted.ts';
 import { messageOf } from '../../../core/data.ts';
-import { keepsUnit } from '../../../core/thresholds.ts';
 import { inPageZone, spanText } from '../../../core/time.ts';
 import { ServerWarnings } from '../warnings/warnings.tsx';
 import { warningsIn } from '../warnings/words.ts';

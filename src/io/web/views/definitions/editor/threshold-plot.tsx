@@ -4,11 +4,11 @@
  */
 
 import { useMemo, useRef, useState } from 'preact/hooks';
+import { numberText, roundStep, snapToStep } from '#base/lib/graph/numbers.ts';
 import type { ReadingsAnswer } from '#service/api/history.ts';
-import { numberText } from '../../../core/numbers.ts';
 import { zone } from '../../../core/settings.ts';
 import { dateTimeText } from '../../../core/time.ts';
-import { boundName, roundStep, snapToStep, type Bound, type Extent } from './draft.ts';
+import { boundName, type Bound, type Extent } from './draft.ts';
 import { extentOf } from './recorded.ts';
 import './threshold-plot.css';
 

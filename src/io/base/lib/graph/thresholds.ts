@@ -1,6 +1,5 @@
 /** Converts the thresholds of a check to horizontal lines for a plot. */
 
-import type { EvaluationAnswer, Limits } from '#service/api/evaluations.ts';
 import { numberText } from './numbers.ts';
 
 export interface Line {
@@ -9,6 +8,8 @@ export interface Line {
   /** The colour: `bad` for the highest level, `warn` for lower levels, and `good` for a recovery threshold. */
   readonly tone: 'bad' | 'warn' | 'good';
 }
+
+type Limits = Readonly<Record<'high' | 'low' | 'recoverHigh' | 'recoverLow', number | null>>;
 
 interface Level {
   readonly severity: string | null;
@@ -44,11 +45,16 @@ export function keepsUnit(expression: string): boolean {
   return SAME_UNIT.test(expression);
 }
 
+interface Evaluation {
+  readonly inputs: readonly unknown[];
+  readonly terms: readonly { readonly text: string }[];
+}
+
 /**
  * Returns whether the thresholds have the same unit as the readings, so that one plot can show both. The thresholds of
  * a rate or a ratio do not.
  */
-export function hasUnitOfReadings({ inputs, terms }: EvaluationAnswer): boolean {
+export function hasUnitOfReadings({ inputs, terms }: Evaluation): boolean {
   // A term with a comparison outside all parentheses is the `when` condition. No threshold applies to it.
   const isWhen = (text: string): boolean => /[<>=!&|]/.test(text.replace(/\([^()]*\)/g, ''));
   return inputs.length === 1 && terms.every(({ text }) => keepsUnit(text) || isWhen(text));
