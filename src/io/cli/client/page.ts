@@ -1,14 +1,32 @@
 /**
- * `tocsin page` pages a person, a schedule or an escalation policy by hand, or closes such a page.
+ * `tocsin page` pages a person, a schedule or an escalation policy by hand, or closes such a page. With `--incident`, the
+ * page adds a responder to an incident.
  *
  * Exit code 0 means that the change is committed.
  */
 
-import { Command } from 'commander';
+import { Command, InvalidArgumentError } from 'commander';
 import { z } from 'zod';
 import { EXIT, type ExitCode } from '#base/exit.ts';
+import { alertTitle } from '#base/lib/text/alert-title.ts';
+import {
+  INCIDENT_ID_EXAMPLE,
+  INCIDENT_ID_HINT,
+  parseIncidentAddress,
+} from '#base/lib/text/incident-id.ts';
+import { oneLine } from '#base/lib/text/message-words.ts';
+import { PAGE_SUMMARY_MAX } from '#commands/on-call/pages.ts';
+import { labels } from '#service/api/common-schemas.ts';
+import { INCIDENT_OPERATION } from '#service/api/incident.ts';
+import { NOTIFICATION_OPERATIONS } from '#service/api/notifications.ts';
 import { PAGE_OPERATIONS, type PageRequest } from '#service/api/pages.ts';
-import { ask, askAndPrint, printFailure, type NodeFlags } from '../shared/ask-node.ts';
+import {
+  ask,
+  askAndPrint,
+  printFailure,
+  type NodeFlags,
+  type NodeResponse,
+} from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { withAnswer } from '../shared/node-operations.ts';
@@ -18,21 +36,35 @@ import { userName } from './change-flags.ts';
 interface PageFlags extends NodeFlags {
   readonly author: string;
   readonly close?: string;
+  readonly incident?: string;
 }
+
+/** The command waits this long for the history to find an incident, because a busy history must not hold up a page. */
+const LOOKUP_MS = 2_000;
 
 export function pageCommand(io: CommandIo): Command {
   const command = new Command('page')
     .argument('[name]', 'person, schedule or policy to page')
     .argument('[summary...]', 'what the paged person reads')
     .option('-a, --author <name>', 'name of the person who pages', userName())
+    .option(
+      '--incident <id>',
+      "add a responder to this incident; the summary is then optional, and defaults to the incident's title",
+      incidentIdOf,
+    )
     .option('--close <fingerprint>', 'close this page, instead of paging somebody')
     .addHelpText('after', HELP)
     .action(async (to: string | undefined, words: readonly string[], flags: PageFlags) => {
-      const { author, close } = flags;
-      if (close && to === undefined) return io.finish(await closePage(close, flags, io));
+      const { author, close, incident } = flags;
+      if (close && (to ?? incident) === undefined)
+        return io.finish(await closePage(close, flags, io));
+      const summary = words.join(' ');
+      if (close === undefined && to !== undefined && incident !== undefined)
+        return io.finish(await addResponder({ to, summary, author, incident }, flags, io));
       if (close === undefined && to !== undefined && words.length > 0)
-        return io.finish(await openPage({ to, summary: words.join(' '), author }, flags, io));
-      const message = 'give either a name and a summary, or --close with a fingerprint';
+        return io.finish(await openPage({ to, summary, author }, flags, io));
+      const message =
+        'give either a name and a summary, or a name and --incident, or --close with a fingerprint';
       return io.finish(await printFailure({ exit: EXIT.usage, message }, io));
     });
   return withNodeOptions(command);
@@ -47,14 +79,72 @@ ${CLIENT_EXIT_CODES}
 
 Examples:
   tocsin page mia "Checkout is down, please join the call"
+  tocsin page mia --incident ${INCIDENT_ID_EXAMPLE}
   tocsin alert ls -o json TocsinPage      # shows the open pages with their fingerprints
   tocsin page --close 5f2b1c0de4a79386`;
+
+function incidentIdOf(text: string): string {
+  if (parseIncidentAddress(text) !== null) return text;
+  throw new InvalidArgumentError(`${INCIDENT_ID_HINT}.`);
+}
+
+/** With a summary, the page goes out before the incident is looked up. Without a summary, the page needs the title first. */
+async function addResponder(
+  body: PageRequest & { readonly incident: string },
+  flags: NodeFlags,
+  io: Terminals,
+): Promise<ExitCode> {
+  const quick = { ...flags, timeout: Math.min(flags.timeout, LOOKUP_MS) };
+  const operation = withAnswer(INCIDENT_OPERATION, z.object({ id: z.string(), title: z.string() }));
+  const lookUp = () => ask(operation, { id: body.incident }, quick);
+  if (body.summary !== '') {
+    const exit = await openPage(body, flags, io);
+    const reason = exit === EXIT.ok ? whyUnknown(await lookUp()) : undefined;
+    if (reason !== undefined)
+      await new Output(io.stderr).lines([
+        `warning: the page was sent, but no incident shows it: ${reason}`,
+      ]);
+    return exit;
+  }
+  const found = await lookUp();
+  const reason = whyUnknown(found);
+  if (reason !== undefined) {
+    const message = `nobody was paged: ${reason}\nhint: to page anyway, give a summary after the name`;
+    return printFailure({ exit: EXIT.refused, message }, io);
+  }
+  const { id, title } = found.ok
+    ? found.value
+    : { id: body.incident, title: await titleWithoutHistory(body.incident, quick) };
+  return openPage({ ...body, incident: id, summary: oneLine(title, PAGE_SUMMARY_MAX) }, flags, io);
+}
+
+/** Returns the node's message if the node says that it has no such incident. A busy history does not say that. */
+function whyUnknown(found: NodeResponse<unknown>): string | undefined {
+  return !found.ok && found.status === 404 && found.code !== 'unknown-route'
+    ? found.reason
+    : undefined;
+}
+
+/** Returns the title of the alert whose fingerprint ends the id, if the live state still has that alert. */
+async function titleWithoutHistory(id: string, flags: NodeFlags): Promise<string> {
+  const schema = z.object({ alerts: z.array(z.object({ labels })) });
+  const query = { alert: parseIncidentAddress(id)?.fingerprint ?? '' };
+  const asked = await ask(withAnswer(NOTIFICATION_OPERATIONS.explain, schema), { query }, flags);
+  const alert = asked.ok ? asked.value.alerts[0] : undefined;
+  return alert === undefined
+    ? `Please help with incident ${id}`
+    : alertTitle(Object.entries(alert.labels).flat(), {});
+}
 
 async function openPage(body: PageRequest, flags: NodeFlags, io: Terminals): Promise<ExitCode> {
   const asked = await ask(PAGE_OPERATIONS.create, { body }, flags);
   if (!asked.ok) return printFailure(asked, io);
-  const { course, fingerprint, warnings = [] } = asked.value;
+  const { course, fingerprint, incident, warnings = [] } = asked.value;
   const notes = course === undefined ? warnings.map((each) => `warning: ${each}`) : [course.text];
+  if (incident !== body.incident)
+    notes.push(
+      'warning: the page was sent, but the incident does not show it, because this member runs an earlier release',
+    );
   await new Output(io.stderr).lines(notes);
   await new Output(io.stdout).lines([fingerprint]);
   return EXIT.ok;

@@ -15,6 +15,12 @@ export const pageRequestSchema = z.object({
   to: z.string().describe('The name of a person, a schedule or a policy.'),
   summary: z.string().describe('What the paged person reads.'),
   author: z.string(),
+  incident: z
+    .string()
+    .optional()
+    .describe(
+      'The id of an incident, to which the page adds a responder. The page gets it as the label `incident`. Only the form of the id is checked, so that a page never waits for the history.',
+    ),
 });
 
 export type PageRequest = z.infer<typeof pageRequestSchema>;
@@ -33,6 +39,10 @@ export type PageCourse = z.infer<typeof pageCourseSchema>;
 
 export const openedPageSchema = z.object({
   fingerprint: z.string().describe('The fingerprint of the alert that the page is.'),
+  incident: z
+    .string()
+    .optional()
+    .describe('The `incident` of the request. Release 0.6.0 ignores that key, and omits it here.'),
   warnings: stringList
     .optional()
     .describe('Present if the page notifies nobody now, because nobody is on call or it is muted.'),
@@ -125,7 +135,7 @@ export const PAGE_OPERATIONS = {
     method: 'POST',
     path: '/pages',
     scope: 'silence',
-    summary: 'Pages a person, a schedule or a policy by hand.',
+    summary: 'Pages a person, a schedule or a policy by hand, also as a responder to an incident.',
     body: json(pageRequestSchema),
     answer: json(openedPageSchema),
   },

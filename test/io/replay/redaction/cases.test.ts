@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { fingerprint } from '../../../../src/commands/labels.ts';
+import { incidentAddress } from '../../../../src/io/base/lib/text/incident-id.ts';
 import { readDefinition } from '../../../../src/io/config/definitions/read.ts';
 import { labelHash } from '../../../../src/projections/fold/alerting/notifications/label-hash.ts';
 import { configOf as appliedConfigOf } from '../../../../src/projections/fold/state/match/routing.ts';
@@ -35,6 +36,34 @@ escalations: [{name: privat-ops, steps: [{notify: [privat-ana], wait: 1m}]}]`);
   for (const name of 'ABCD') scenario.push({ alertname: `Privat${name}` });
   const from = scenario.at('2:30').log.length + 1;
   return checkExport(scenario.at('12:00'), { from });
+});
+
+test('a redacted export keeps a responder with the incident, and hides the fingerprint in its label', async () => {
+  const scenario = scenarioOf(`${FILE}people: [{name: privat-ana, webhook_configs: [${HOOK}]}]`);
+  const incident = incidentAddress(scenario.push(ALERT).now, fingerprint(LABELS));
+  const labels = [
+    'alertname',
+    'TocsinPage',
+    'id',
+    'privat-7',
+    'incident',
+    incident,
+    'to',
+    'privat-ana',
+  ];
+  scenario.append({
+    kind: 'page',
+    labels,
+    to: 'privat-ana',
+    summary: 'privat',
+    author: 'privat-max',
+  });
+
+  const text = await checkExport(scenario.at('2:00'), { from: 1 });
+
+  const [, redacted] = /"incident","\d{8}-\d{4}-(\w{16})"/.exec(text) ?? [];
+  expect(text).toContain(`"firing":["${redacted}"]`);
+  expect(text).not.toContain(fingerprint(LABELS));
 });
 
 /** The scenario's first two entries set the reducer version and the configuration. */

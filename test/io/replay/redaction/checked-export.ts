@@ -25,10 +25,11 @@ interface ExportSketch {
   readonly keepsNames?: boolean;
 }
 
+/** Returns the decoded states and entries of the export. */
 export async function checkExport(
   { log }: Pick<Scenario, 'log'>,
   { from, keepsLabels = false, keepsNames = false, snapshotsAt = [] }: ExportSketch,
-): Promise<void> {
+): Promise<string> {
   const [node, out] = [await temporaryFolder(), path.join(await temporaryFolder(), 'export')];
   await record(node, { batches: log, snapshotsAt });
   const keep = keepsLabels ? ['--keep', 'alertname,severity'] : [];
@@ -42,12 +43,14 @@ export async function checkExport(
   for (const [i, entry] of original.entries.entries()) expect(redacted.entries[i]).toEqual(entry);
   expect(redacted.stories).toEqual(original.stories);
 
-  if (keepsLabels) return;
+  const decoded = redacted.texts.join('\n');
+  if (keepsLabels) return decoded;
   const texts = [...redacted.texts];
   for (const file of await readdir(out, { recursive: true, withFileTypes: true })) {
     if (file.isFile()) texts.push(await readFile(path.join(file.parentPath, file.name), 'latin1'));
   }
   expect(texts.flatMap((text) => leakIn(text, keepsNames ? SECRET : PRIVATE))).toEqual([]);
+  return decoded;
 }
 
 /** Returns the first private text with its surroundings, or an empty list. */

@@ -9,6 +9,9 @@ export const INCIDENT_LABEL = 'incident';
 
 export const INCIDENT_ID_EXAMPLE = '20270103-0712-006a42e6c1d09b37';
 
+/** Says how to fix a malformed id. */
+export const INCIDENT_ID_HINT = `write an id such as ${INCIDENT_ID_EXAMPLE}, from tocsin incidents or from the end of the incident's link`;
+
 export interface IncidentAddress {
   /** The start of the minute, in epoch milliseconds of the wall clock. */
   readonly at: number;

@@ -6,6 +6,11 @@
 import type { Context } from 'hono';
 import { bad, good, type Parsed } from '#base/lib/parsed.ts';
 import { counted } from '#base/lib/text/counted.ts';
+import {
+  INCIDENT_ID_HINT,
+  INCIDENT_LABEL,
+  parseIncidentAddress,
+} from '#base/lib/text/incident-id.ts';
 import { fingerprint, labelsFrom } from '#commands/labels.ts';
 import { PAGE_ALERT_NAME, PAGE_SUMMARY_MAX } from '#commands/on-call/pages.ts';
 import { OnCallNow } from '#fold/alerting/on-call/schedules/on-call-now.ts';
@@ -69,13 +74,15 @@ async function postPage(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
     const message = `not accepted: the cluster has ${PAGES_MAX} open or recently closed pages; close some, and retry later`;
     return problem(c, 429, message);
   }
+  const { incident, ...page } = posted.value;
   const labels = labelsFrom([
     ['alertname', PAGE_ALERT_NAME],
     ['id', random.uuid().replaceAll('-', '').slice(-12)],
-    ['to', posted.value.to],
+    ['to', page.to],
+    ...(incident === undefined ? [] : [[INCIDENT_LABEL, incident] as const]),
   ]);
   const actor = c.get('actor');
-  const proposed = await node.propose([{ kind: 'page', labels, ...posted.value, actor }]);
+  const proposed = await node.propose([{ kind: 'page', labels, ...page, actor }]);
   if (!proposed.ok) return refusalResponse(c, proposed);
   const key = fingerprint(labels);
   const at = stateAtTime(modules);
@@ -83,9 +90,8 @@ async function postPage(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   const onCall = new OnCallNow(at.state, at.now, at.localTimeIn);
   return c.json({
     fingerprint: key,
-    ...(warnings.length > 0
-      ? { warnings }
-      : { course: pageCourse(at.state, onCall, posted.value.to) }),
+    ...(incident !== undefined && { incident }),
+    ...(warnings.length > 0 ? { warnings } : { course: pageCourse(at.state, onCall, page.to) }),
   } satisfies OpenedPage);
 }
 
@@ -98,7 +104,10 @@ function readPostedPage(body: unknown): Parsed<PageRequest> {
   if (!summary.ok) return summary;
   const author = readAuthor(parsed.data.author, 'say who pages');
   if (!author.ok) return author;
-  return good({ to: parsed.data.to, summary: summary.value, author: author.value });
+  const { incident, to } = parsed.data;
+  if (incident !== undefined && parseIncidentAddress(incident) === null)
+    return bad('incident is not the id of an incident', INCIDENT_ID_HINT);
+  return good({ to, summary: summary.value, author: author.value, incident });
 }
 
 async function deletePage(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {

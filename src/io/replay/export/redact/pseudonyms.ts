@@ -7,6 +7,11 @@
  */
 
 import { createHash } from 'node:crypto';
+import {
+  INCIDENT_LABEL,
+  incidentAddress,
+  parseIncidentAddress,
+} from '#base/lib/text/incident-id.ts';
 import { receiverOfSubscription, subscriptionOfReceiver } from '#commands/config/subscriptions.ts';
 import { INTAKE_LABEL } from '#commands/input/intakes.ts';
 import { marksOf, senderOf, withMark, withSender } from '#commands/input/senders.ts';
@@ -137,7 +142,16 @@ export class Pseudonyms {
   /** Redacts the value of a label. The value of the label `series` is redacted as a series name. */
   value(label: string, text: string): string {
     if (this.#keptLabels.has(label)) return text;
+    if (label === INCIDENT_LABEL) this.#learnAddress(text);
     return label === 'series' ? this.series(text) : this.of(label, text);
+  }
+
+  /** Gives the address of an incident the redacted fingerprint of its alert, so that a responder stays with the incident. */
+  #learnAddress(text: string): void {
+    const address = parseIncidentAddress(text);
+    const redacted = address && this.#fingerprints.get(address.fingerprint);
+    if (redacted && !this.#names.has(text))
+      this.#names.set(text, incidentAddress(address.at, redacted));
   }
 
   /**

@@ -22,6 +22,7 @@ import { rowsOf } from '#state/store/paged-table.ts';
 import { entries, get } from '#state/store/table.ts';
 import type { Transition } from '#state/transitions.ts';
 import { allChecks, isPlain, levelsOf } from '#views/conditions/check-of-alert.ts';
+import { respondsTo } from '../../incidents/firing.ts';
 import { COMMANDS, Fold, type Folded } from '../../recording/fold.ts';
 import { NotExported } from '../not-exported.ts';
 import { isLeftOut, redactCommand } from './commands.ts';
@@ -140,6 +141,8 @@ export class Redaction {
   begin(state: KeptState, index: number): KeptState {
     const { names, patterns } = this.#context;
     for (const input of this.#inputs) patterns.learnCaptures(input);
+    // The pages that add responders come last, because their label `incident` has the fingerprint of another alert.
+    for (const [key, labels] of this.#alerts) if (!respondsTo(labels)) names.learn(key, labels);
     for (const [key, labels] of this.#alerts) names.learn(key, labels);
     const redacted = redactState(state, this.#context, (command) => this.#config(command));
     this.#before.resumeFrom(index, state);

@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Config } from '../../../../../src/commands/config/config.ts';
 import { fingerprint } from '../../../../../src/commands/labels.ts';
+import { incidentAddress } from '../../../../../src/io/base/lib/text/incident-id.ts';
 import {
   PAGES_MAX,
   type OpenedPage,
@@ -98,6 +99,23 @@ describe('/pages', () => {
     expect([await close(A), await close(key), await close(key)]).toEqual([404, 200, 404]);
   });
 
+  it('pages a responder like anybody else, without asking the history', async () => {
+    const harness = await firing();
+    const incident = incidentAddress(NOON, A);
+    await harness.post('/tocsin/v1/acks', { alerts: [A], author: 'ana' });
+    harness.askHistory = () => expect.unreachable();
+
+    const opened = (await harness.post(PAGES, { ...PAGE, incident })).json() as OpenedPage;
+    harness.node.decide();
+
+    expect(opened).toMatchObject({ incident, course: { notifies: ['ben'] } });
+    expect(
+      (await harness.get(`/tocsin/v1/explain?alert=${opened.fingerprint}`)).json(),
+    ).toMatchObject({
+      alerts: [{ labels: { incident }, groups: [{ policy: 'ben', blocker: { kind: 'queued' } }] }],
+    });
+  });
+
   it('says who is paged now and who next, before the page and in its answer', async () => {
     const steps = ['primary', 'ana', 'ana', 'ben'].map((name) => ({
       notify: [name],
@@ -148,6 +166,7 @@ describe('/pages', () => {
       [{ summary: ' ' }, 'summary is empty'],
       [{ summary: 'x'.repeat(1_025) }, 'summary is too long'],
       [{ author: undefined }, 'author'],
+      [{ incident: '412' }, 'write an id such as'],
     ] as const) {
       const answer = await harness.post(PAGES, { ...PAGE, ...change });
       expect([answer.status, answer.json()]).toEqual([400, expect.stringContaining(text)]);

@@ -114,7 +114,7 @@ function RowContent(props: ListRowProps) {
   // The id is often a hash. It is shown only where nothing else tells the alerts of a group apart.
   if (isGroup || !item.isMember || summary || !isNamedAfterIntake(labels)) hidden.push('intake_id');
   if (isNamedBySummary) hidden.push('alertname');
-  if (isPageByHand(labels)) hidden.push('id');
+  if (isPageByHand(labels)) hidden.push('id', 'incident');
   if (labels['team'] === owner) hidden.push('team');
   return (
     <tr
