@@ -6,6 +6,7 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { MINUTE_MS } from '../../src/io/base/lib/time/durations.ts';
 import { GAP_MS } from '../../src/projections/fold/state/time/gaps.ts';
 import { lasting } from '../support/ports.ts';
 import {
@@ -26,6 +27,9 @@ receivers: [{name: team, webhook_configs: [{url: '${url}'}]}]
 checks:
   - {name: Hot, series: 'cpu.*', above: ${above}, annotations: {summary: 'it is {{ $value }}'}}
 `;
+
+/** Two requests and a stop take less than this, also on a busy machine. */
+const STOP_MS_MAX = 15_000;
 
 /** Command lines; words in capitals are replaced. */
 const WHILE_RUNNING = [
@@ -199,6 +203,11 @@ async function factsOfUse(main: string, runner: Runner): Promise<string[]> {
   );
   for (const line of WHILE_RUNNING) await run(line);
   await ask('POST', '/api/v2/alerts', [{ labels: {} }]);
+  // `snapshot diff` needs a change between the last two snapshots, and the first entry of each minute is followed by a
+  // snapshot. So another entry comes before the last change, and the node stops within the same minute.
+  const leftMs = MINUTE_MS - (Date.now() % MINUTE_MS);
+  if (leftMs < STOP_MS_MAX) await sleep(leftMs + 100);
+  await ask('POST', '/api/v2/alerts', [{ labels: { alertname: 'Muted', host: 'b' } }]);
   await ask('DELETE', '/api/v2/silence/SILENCE');
   facts.push(`exit SIGTERM ${await node.kill('SIGTERM')}`);
   for (const line of AFTERWARDS) await run(line);
