@@ -37,19 +37,24 @@ const TravelDialog = lazy(
   async () => (await import('./components/time/time-travel.tsx')).TravelDialog,
 );
 
-/** Maps pages of Alertmanager's web interface to the views that replace them, so that existing links keep working. */
-const ALERTMANAGER_VIEWS: Readonly<Record<string, string>> = {
+/** The views that replace pages of Alertmanager's web interface and of earlier releases, so that existing links keep working. */
+const REPLACING_VIEWS: Readonly<Record<string, string>> = {
   receivers: 'notifications',
   status: 'cluster',
+  history: 'incidents',
+  review: 'incidents',
 };
+
+function viewNameOf({ path: [first = ''], query }: Route): string {
+  // All lists and editors of definitions were once below `#/checks`, and a past firing was below `#/alerts`.
+  if (first === 'checks') return viewOfTab(query.get('edit') ?? query.get('show'));
+  if (first === 'alerts' && query.has('to')) return 'incidents';
+  return REPLACING_VIEWS[first] ?? first;
+}
 
 export function App() {
   const { path, query } = route.value;
-  // All lists and editors of definitions were once below `#/checks`, and links to there keep working.
-  const name =
-    path[0] === 'checks'
-      ? viewOfTab(query.get('edit') ?? query.get('show'))
-      : (ALERTMANAGER_VIEWS[path[0] ?? ''] ?? path[0]);
+  const name = viewNameOf(route.value);
   const view = VIEWS.find((each) => each.name === name) ?? VIEWS[0];
   useKeys('Everywhere', [
     { keys: 'Ctrl+K', does: 'Go to anything', run: opener('palette') },

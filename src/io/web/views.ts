@@ -9,7 +9,7 @@ export interface View {
   /** The first segment of the view's route, which is also the name of its icon. */
   readonly name: IconName;
   readonly title: string;
-  /** If set, the view has no tab of its own, and belongs to the tab with this name. A phone has space for seven tabs. */
+  /** If set, the view has no tab of its own, and belongs to the tab with this name. The header has space for seven tabs. */
   readonly tab?: IconName;
   /**
    * The key that opens the view after `g`. The default is the first letter of `name`; set this if another view has the
@@ -65,15 +65,9 @@ export const VIEWS: readonly View[] = [
     load: async () => (await import('./views/setup/setup.tsx')).Setup,
   },
   {
-    name: 'history',
-    title: 'History',
-    load: async () => (await import('./views/history/history.tsx')).History,
-  },
-  {
-    name: 'review',
-    title: 'Review',
-    key: 'v',
-    load: async () => (await import('./views/review/review.tsx')).Review,
+    name: 'incidents',
+    title: 'Incidents',
+    load: async () => (await import('./views/incidents/incidents.tsx')).Incidents,
   },
   {
     name: 'cluster',

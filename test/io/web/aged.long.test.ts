@@ -22,7 +22,10 @@ it.skipIf(CHROMIUM === '')(
     const browser = await openBrowser();
     onTestFinished(() => browser.close());
 
-    const { complaints, page } = await openPage(browser, node.url('/#/history?range=90d'));
+    const { complaints, page } = await openPage(
+      browser,
+      node.url('/#/incidents?show=events&range=90d'),
+    );
     await page.getByRole('list', { name: 'Events' }).getByRole('listitem').first().waitFor();
     await textOf(page.locator('.reach')).toMatch(/The journal has events since .* The log has/);
     expect(await page.getByText('Not known').count()).toBe(0);
@@ -36,7 +39,7 @@ it.skipIf(CHROMIUM === '')(
     await page.getByText('There is no person with this name').waitFor();
     await textOf(page.locator('.person .lines')).toContain('delivered');
 
-    await visit(page, node.url('/#/history?range=90d'));
+    await visit(page, node.url('/#/incidents?show=events&range=90d'));
     await page.getByText('Configuration', { exact: true }).click();
     await textOf(page.getByRole('list', { name: 'Events' })).toContain('deleted person');
 

@@ -85,7 +85,7 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
         const report = () => resolve([field === document.activeElement, field.value]);
         requestAnimationFrame(() => setTimeout(report));
       }).observe(document, { childList: true, subtree: true });
-      location.hash = '#/history';
+      location.hash = '#/incidents?show=events';
     })`);
     expect(field).toEqual([true, 'Early']);
   });
@@ -258,7 +258,7 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     const end = { what: 'end', index: 1, unknown: [], more: false, breachesLeftOut: 95 };
     const answer = { contentType: 'application/x-ndjson', body: `${JSON.stringify(end)}\n` };
     await page.route(/history\/timeline\?/, (route) => route.fulfill(answer));
-    await open('#/history?show=all');
+    await open('#/incidents?show=events');
     const note = await page.getByText('has left out about 95 breaches').innerText();
     await page.unrouteAll({ behavior: 'wait' });
     expect(note).toMatch(/^To save space/);
@@ -357,12 +357,12 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     ).toMatchObject([{ what: 'firing' }, { what: 'resolved' }, { what: 'end', more: true }]);
 
     await show(page, { width: 360, colorScheme: 'light' });
-    await open('#/history?show=alerts');
+    await open('#/incidents?show=events&kind=alerts');
     await page.getByLabel('Alert name or matchers').fill('Flap');
     await page.keyboard.press('Enter');
     await expect.poll(() => page.locator('.entries > li').count()).toBe(1);
     await page.getByText('fired 3 times, resolved 2 times').click();
-    expect(await hashOf(page)).toBe('#/history?show=alerts&filter=Flap');
+    expect(await hashOf(page)).toBe('#/incidents?show=events&kind=alerts&filter=Flap');
     await page.locator('details li').nth(4).waitFor();
     await expectUsable(page);
     await page.locator('details li a').last().click();
@@ -370,7 +370,8 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     await page.getByRole('button', { name: 'Flap', exact: true }).waitFor();
     const views = page.getByRole('navigation', { name: 'Views' });
     await views.getByRole('button', { name: 'More' }).click();
-    await page.getByRole('link', { name: 'History' }).click();
+    await page.getByRole('link', { name: 'Incidents' }).click();
+    await page.getByRole('link', { name: 'Events' }).click();
     await page.getByRole('list', { name: 'Events' }).getByText('Flap').first().waitFor();
     expect(await page.getByText('fired 3 times').count()).toBe(0);
   });

@@ -45,7 +45,8 @@ it.skipIf(CHROMIUM === '')('the page warns for as long as Slack refuses the sock
 
   slack.intercept = () => undefined;
   await warning.waitFor({ state: 'detached' });
-  await link('History').click();
+  await link('Incidents').click();
+  await link('Events').click();
   await textOf(page.getByRole('list', { name: 'Events' })).toMatch(
     /reconnected team answers arrive again.*disconnected team answers cannot arrive/,
   );

@@ -366,7 +366,7 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
       await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
       await page.getByRole('heading', { name: 'Heartbeats', exact: true }).waitFor();
       expect(await stored('heartbeats/export')).toBeNull();
-      await open('#/history?show=changes');
+      await open('#/incidents?show=events&kind=changes');
       await textOf(page.locator('.chronicle')).toMatch(
         /deleted heartbeat export.*changed heartbeat export/,
       );

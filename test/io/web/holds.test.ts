@@ -72,7 +72,7 @@ receivers: [{name: team}]`,
     await visit(page, `${node.url}/#/notifications`);
     await page.getByText('taken over').waitFor();
     await expectUsableOnScreens(page);
-    await visit(page, `${node.url}/#/history`);
+    await visit(page, `${node.url}/#/incidents?show=events`);
     await page.getByText('taken over', { exact: true }).first().waitFor();
     await expectUsableOnScreens(page);
     expect(complaints).toEqual([]);

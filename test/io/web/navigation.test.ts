@@ -76,6 +76,31 @@ describe.skipIf(CHROMIUM === '')('the navigation, in a browser', () => {
     await textOf(page.locator('h1')).toBe(heading);
   });
 
+  it.for([
+    ['history', 'incidents?show=events'],
+    ['history?range=7d&filter=Disk', 'incidents?show=events&range=7d&filter=Disk'],
+    ['history?show=sent&range=1y', 'incidents?show=events&kind=sent&range=1y'],
+    ['history?show=incidents&person=ana&person=ben', 'incidents?person=ana&person=ben'],
+    ['review', 'incidents?show=review'],
+    ['review?from=2026-01-01&team=db', 'incidents?show=review&from=2026-01-01&team=db'],
+    [
+      'alerts/0123456789abcdef?from=2026-03-01T07:12:30Z&to=2026-03-01T07:31:10Z',
+      'incidents/20260301-0731-0123456789abcdef',
+    ],
+    // The end of this firing was not known.
+    [
+      'alerts/0123456789abcdef?from=2026-03-01T07:12:30Z&to=2026-03-02T07:12:30Z',
+      'incidents/20260301-0712-0123456789abcdef',
+    ],
+  ])('redirects the old link #/%s to #/%s, and Back leaves it', async ([old = '', present]) => {
+    await open('silences');
+    await open(old);
+    await expect.poll(() => hashOf(page)).toBe(`#/${present}`);
+    await textOf(page.locator('.tabs [aria-current]')).toBe('Incidents');
+    await page.goBack();
+    await expect.poll(() => hashOf(page)).toBe('#/silences');
+  });
+
   it('shows the calendar of a schedule that has the name of a tab', async () => {
     await open('on-call/people');
     await textOf(page.locator('.kinds [aria-current]')).toBe('Now');
@@ -283,9 +308,11 @@ describe.skipIf(CHROMIUM === '')('the navigation, in a browser', () => {
     ['rotation', '#/on-call?show=schedules'],
     ['maintenance window', '#/silences'],
     ['swap shift', '#/on-call?override=swap'],
+    ['history', '#/incidents?show=events'],
+    ['review', '#/incidents?show=review'],
     ['page primary', '#/on-call?to=primary'],
   ])('goes from the palette by "%s" to %s', async ([text = '', hash]) => {
-    await open('history');
+    await open('cluster');
     await page.keyboard.press('Control+k');
     await page.keyboard.type(text);
     await page.getByText(/ found$/).waitFor();
@@ -304,7 +331,7 @@ describe.skipIf(CHROMIUM === '')('the navigation, in a browser', () => {
       createdBy: 'ben',
       comment: summary,
     });
-    await open('history');
+    await open('cluster');
     await page.getByRole('button', { name: 'Search Ctrl+K' }).click();
     const field = page.getByRole('combobox', { name: 'Go to anything' });
     await field.fill('(burns');
@@ -336,7 +363,7 @@ describe.skipIf(CHROMIUM === '')('the navigation, in a browser', () => {
       ['ben', 'people'],
     ]) {
       await page.evaluate(`localStorage.setItem('tocsin.author', '${user}')`);
-      await open('history');
+      await open('cluster');
       await page.reload();
       await page.getByRole('button', { name: 'Search Ctrl+K' }).click();
       await page.keyboard.type('override');

@@ -163,7 +163,7 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     await expect.poll(acked).toEqual(['web-1 omar']);
   });
 
-  it('explains each step, and acknowledges only the alerts of an escalation', async () => {
+  it('explains each step, and leads from a person to the alerts that page them', async () => {
     await open('#/alerts', 1280);
     await row('db-1').getByText('DatabaseDown').click();
     const why = page.locator('.story');
@@ -171,13 +171,13 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     await why.getByText('it escalated to ben').waitFor();
     await why.getByText('Tocsin tries ana/webhook 2').waitFor();
     await open('#/on-call', 360);
-    await page.getByText('ana, ben reached').waitFor();
     await page.getByText('1 schedule has nobody').waitFor();
     await page.locator('button.shift').first().waitFor();
     await expectUsable(page);
-    await button('Acknowledge').click();
-    await page.getByText('No escalation is running.').waitFor();
-    expect(await acked()).toEqual(['db-1 nina', 'web-1 omar']);
+    await open('#/on-call?show=people&open=ben', 360);
+    await page.getByRole('link', { name: '1 alert that nobody has acknowledged' }).click();
+    await button('Ack: acknowledge this alert').click();
+    await expect.poll(acked).toEqual(['db-1 nina', 'web-1 omar']);
     expect(await get<EscalationAnswer[]>('escalations')).toEqual([]);
   });
 

@@ -104,7 +104,7 @@ describe.skipIf(CHROMIUM === '')('the outage of a receiver, in a browser', () =>
       await page.getByRole('button', { name: 'Refresh' }).click();
       return entries.innerText();
     };
-    await open('#/history');
+    await open('#/incidents?show=events');
     await expect
       .poll(historyText)
       .toMatch(/db-pager is not reached by webhook, which has failed for \d.* \(503\)/);

@@ -49,7 +49,7 @@ escalations: [{name: ops, steps: [{notify: [chat], wait: 1h}]}]`,
     const { hooks, link, open, page, send } = await start();
     await send('PUT', 'tocsin/v1/definitions/people/ana', hooks);
     await send('POST', 'tocsin/v1/definitions/people/ana/rename', { name: 'ana.k' });
-    await open('history?show=changes');
+    await open('incidents?show=events&kind=changes');
     const entries = page.locator('.entries > li', { hasText: 'person' });
     await textOf(entries.first()).toMatch(/ renamed person ana to ana\.k by somebody at [\d.]+$/);
     await textOf(entries.nth(1)).toMatch(/ created person ana by /);

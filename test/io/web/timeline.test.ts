@@ -97,7 +97,7 @@ receivers: [{name: default}]`,
   })) as { silenceID: string };
   await visit(page, `${node.url}/#/silences/${silenceID}`);
   await textOf(page.locator('.lifetime')).toMatch(/^begins in 2d \dh ?[\d :-]+ until [\d :-]+$/);
-  await visit(page, `${node.url}/#/history`);
+  await visit(page, `${node.url}/#/incidents?show=events`);
   await textOf(page.locator('.entries')).toContain('ben took over from ana');
   expect(await page.locator('.entries').innerText()).not.toContain('actor');
   expect(complaints).toEqual([]);

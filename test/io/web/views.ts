@@ -23,8 +23,9 @@ export const VIEWS = [
   { address: '#/notifications', shows: 'night-mail' },
   { address: '#/notifications?show=receivers&open=night-mail', shows: 'Send a test' },
   { address: '#/routing?labels=severity%3Dcritical', shows: 'Who would be notified' },
-  { address: '#/history', shows: 'OPS-1182' },
-  { address: '#/review', shows: 'The load of each person' },
+  { address: '#/incidents?show=events', shows: 'OPS-1182' },
+  { address: '#/incidents', shows: 'DatabaseDown' },
+  { address: '#/incidents?show=review', shows: 'The load of each person' },
   { address: '#/cluster', shows: 'works alone' },
   { address: '#/manual/on-call-reference?section=keys', shows: 'Each person needs a channel' },
 ] as const;

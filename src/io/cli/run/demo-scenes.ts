@@ -111,7 +111,7 @@ function sampleWelcome({ http }: Addresses): string {
   return `
 Tocsin runs a sample company, whose people and past are invented; Ctrl-C stops it.
   look        http://${http}/
-  review      http://${http}/#/review
+  review      http://${http}/#/incidents?show=review
   explain     ${tocsin} explain ${data} RaidDegraded
   noise       ${tocsin} noise ${data}
   what if     ${tocsin} tune ${data} --check payments-backlog --for 10m,30m --from -3d

@@ -146,7 +146,7 @@ describe.skipIf(CHROMIUM === '')('300 alerts in a browser', () => {
   });
 
   it('lists the alike alerts of a storm as one entry of the history', async () => {
-    await page.goto(`${crowd.url}/#/history?show=alerts&filter=KubePodCrashLooping`);
+    await page.goto(`${crowd.url}/#/incidents?show=events&kind=alerts&filter=KubePodCrashLooping`);
     await page.getByText('60 alerts, up to this time').click();
     await textOf(page.locator('.entries details li').first()).toContain('instance=api-');
     expect(await page.locator('.entries > li').count()).toBe(1);

@@ -55,7 +55,6 @@ it.skipIf(CHROMIUM === '')(
     await expectUsableOnScreens(page);
     await button('Page now').click();
     await expectMessage(page, 'Paging fay.');
-    await textOf(page.locator('.escalations')).toContain('Customers cannot pay');
 
     await page.keyboard.press('Control+k');
     await page.keyboard.type('ack InstanceDown');

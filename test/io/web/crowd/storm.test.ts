@@ -118,8 +118,6 @@ describe.skipIf(CHROMIUM === '')('a storm of held alerts in a browser', () => {
     expect(await count('tocsin/v1/alerts/details?paging=cleo')).toBe(0);
     await row(LONG).locator('button.open').click();
     await textOf(page.locator('.detail')).toContain('Quiet messages go to cleo. Nobody is paged.');
-    await open('#/on-call', 'cleo');
-    await textOf(page.locator('.escalations li', { hasText: LONG })).toContain('quiet message');
   });
 
   it('finds alerts by person and by policy, and takes words beside matchers', async () => {

@@ -131,7 +131,7 @@ describe.skipIf(CHROMIUM === '')('past incidents, in a browser', () => {
     await button('Search').click();
 
     await textOf(page.locator('.incidents-found')).toBe('1 incident');
-    expect(page.url()).toMatch(/show=incidents&urgency=high&hour=0-23&text=wal\+replica$/);
+    expect(page.url()).toMatch(/incidents\?urgency=high&hour=0-23&text=wal\+replica$/);
     const download = page.waitForEvent('download');
     await controlsOf(page).link('Download as CSV').click();
     expect(await readFile(await (await download).path(), 'utf8')).toMatch(

@@ -229,7 +229,7 @@ describe.skipIf(CHROMIUM === '')('intakes, in a browser', { timeout: 300_000 }, 
     await expectMessage(page, 'ana has closed 2 alerts.');
     await expect.poll(() => rows.count()).toBe(1);
 
-    await open('history');
+    await open('incidents?show=events');
     await textOf(page.locator('main')).toMatch(
       /closed Free disk space.* by ana.*received zabbix opened an alert/,
     );

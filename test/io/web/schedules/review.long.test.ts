@@ -97,8 +97,9 @@ it.skipIf(CHROMIUM === '')(
 
     await page
       .getByRole('navigation', { name: 'Views' })
-      .getByRole('link', { name: 'Review' })
+      .getByRole('link', { name: 'Incidents' })
       .click();
+    await page.getByRole('link', { name: 'Review' }).click();
     await page.getByLabel('First day').fill('2026-01-01');
     await page.getByLabel('Last day').fill('2026-03-31');
     await page.getByRole('button', { name: 'Show', exact: true }).click();

@@ -1,14 +1,27 @@
-/** Builds the link from an incident to its own timeline. */
+/** Builds the links to the page of an incident. Any minute in which one of its alerts fired opens the incident. */
 
+import { INCIDENT_LABEL, incidentAddress } from '#base/lib/text/incident-id.ts';
+import type { AlertAnswer } from '#service/api/alertmanager.ts';
 import type { IncidentAnswer } from '#service/api/incidents.ts';
 import { linkTo } from '../../core/router.ts';
+import { now } from '../../core/time.ts';
+import { isPageByHand } from './alert-names.ts';
 
-/** If the end of an incident is not known, its timeline covers this long a time. */
-const UNKNOWN_DURATION_MS = 86_400_000;
+/** Returns the link to the incident in which an alert fired at the time `at`, in epoch milliseconds. */
+export function incidentLinkAt(at: number, fingerprint: string): string {
+  return linkTo(['incidents', incidentAddress(at, fingerprint)]);
+}
 
-/** An incident that goes on has no page of its own, so its link opens the alert. */
+/** Returns the link to the incident of a firing alert. A page that has added a responder names its incident in a label. */
+export function incidentLinkOfAlert({ fingerprint, labels }: AlertAnswer): string {
+  const named = isPageByHand(labels) && labels[INCIDENT_LABEL];
+  return named ? linkTo(['incidents', named]) : incidentLinkAt(now.peek(), fingerprint);
+}
+
+/** Returns the link to the incident that a firing belongs to. */
 export function incidentLink({ endedAt, ending, fingerprint, startedAt }: IncidentAnswer): string {
-  if (ending === null) return linkTo(['alerts', fingerprint]);
-  const to = endedAt ?? new Date(Date.parse(startedAt) + UNKNOWN_DURATION_MS).toISOString();
-  return linkTo(['alerts', fingerprint], { from: startedAt, to });
+  return incidentLinkAt(
+    ending === null ? now.peek() : Date.parse(endedAt ?? startedAt),
+    fingerprint,
+  );
 }

@@ -58,10 +58,12 @@ export function PastBanner() {
   );
 }
 
-/** Returns the link to History for the hour before and after `at`. The journal reaches further back than past states do. */
+/** Returns the link to the events of the hour before and after `at`. The journal reaches further back than past states do. */
 function eventsAround(at: number): string {
   const after = (minutes: number): string => new Date(at + minutes * MINUTE_MS).toISOString();
-  return location.pathname + linkTo(['history'], { from: after(-60), to: after(60) });
+  return (
+    location.pathname + linkTo(['incidents'], { show: 'events', from: after(-60), to: after(60) })
+  );
 }
 
 /** The dialog that asks which time to show. */

@@ -33,7 +33,6 @@ import {
   LazyFirstSteps,
   LazyMyTeams,
   LazyNotFiring,
-  LazyPastIncident,
   LazyWarnings,
 } from './lazy.tsx';
 import './alerts.css';
@@ -167,7 +166,6 @@ export function Alerts({ path, query }: Route) {
     change({ filter: filtersText(next) });
   };
 
-  if (query.has('to')) return <LazyPastIncident />;
   if (rows === null && refusal !== null) {
     return (
       <>

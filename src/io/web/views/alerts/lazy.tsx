@@ -23,7 +23,4 @@ export const LazyDetail = lazy(async () => (await import('./detail/detail.tsx'))
 
 export const LazyFirstSteps = lazy(async () => (await import('./first-steps.tsx')).FirstSteps);
 
-export const LazyPastIncident = lazy(
-  async () => (await import('./detail/past-incident.tsx')).PastIncident,
-);
 export const LazyNotFiring = lazy(async () => (await import('./detail/not-firing.tsx')).NotFiring);

@@ -81,7 +81,8 @@ function NoLongerReported() {
             <bdi>{named.join(', ')}</bdi>
             {alerts.count > named.length && ' and others'}.{' '}
             {count === 1 ? 'Its problem' : 'Their problems'} may remain. Check that the sender, such
-            as Prometheus, still runs. <a href={linkTo(['history'])}>Show the history</a>
+            as Prometheus, still runs.{' '}
+            <a href={linkTo(['incidents'], { show: 'events' })}>Show the events</a>
           </p>
         </Details>
       </div>

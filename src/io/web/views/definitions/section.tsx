@@ -1,4 +1,4 @@
-/** What the views Checks, On call and Notifications share: the heading with the tabs, and the way into the editor. */
+/** What the views with tabs share: the heading with the tabs, and the way into the editor. */
 
 import type { ComponentChildren } from 'preact';
 import { useEffect } from 'preact/hooks';

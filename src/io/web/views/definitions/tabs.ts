@@ -26,8 +26,10 @@ function tabsOf(view: string): readonly Tab[] {
 
 const ROUTING: Tab = { name: 'routing', title: 'Routing', link: linkTo(['routing']) };
 
+type ViewTitle = 'Checks' | 'On call' | 'Notifications' | 'Incidents';
+
 /** The tabs by the title of their view. */
-export const TABS: Readonly<Record<'Checks' | 'On call' | 'Notifications', readonly Tab[]>> = {
+export const TABS: Readonly<Record<ViewTitle, readonly Tab[]>> = {
   Checks: [...tabsOf('checks'), tabOf('rules', 'Rules'), tabOf('series', 'Series')],
   'On call': [
     { name: 'now', title: 'Now', heading: 'On call', link: linkTo(['on-call']) },
@@ -42,5 +44,10 @@ export const TABS: Readonly<Record<'Checks' | 'On call' | 'Notifications', reado
       link: linkTo(['notifications']),
     },
     ...tabsOf('notifications').toSpliced(1, 0, ROUTING),
+  ],
+  Incidents: [
+    { name: 'list', title: 'List', heading: 'Incidents', link: linkTo(['incidents']) },
+    { name: 'review', title: 'Review', link: linkTo(['incidents'], { show: 'review' }) },
+    { name: 'events', title: 'Events', link: linkTo(['incidents'], { show: 'events' }) },
   ],
 };

@@ -1,10 +1,11 @@
-/** One entry of the History view. It is a single event, or a repeated event that expands to list its occurrences. */
+/** One entry of the tab Events. It is a single event, or a repeated event that expands to list its occurrences. */
 
 import { useState } from 'preact/hooks';
 import { Button } from '../../components/button.tsx';
 import type { IconName } from '../../components/icon.tsx';
 import { Labels } from '../../components/labels.tsx';
 import { Mark, type Tone } from '../../components/mark.tsx';
+import { incidentLinkAt } from '../../components/notifications/incident-link.ts';
 import { Time } from '../../components/time/time.tsx';
 import { watchedLink } from '../../core/attention.ts';
 import { counted } from '../../core/counted.ts';
@@ -74,6 +75,21 @@ const SENTENCES = new Set([
   'cancel',
 ]);
 
+/** The kinds of events that happen while their alerts fire, or soon afterwards, so that their time finds the incident. */
+const OF_FIRING = new Set([
+  'firing',
+  'resolved',
+  'page',
+  'close',
+  'ack',
+  'unack',
+  'escalate',
+  'reassigned',
+  'step',
+  'accepted',
+  'outcome',
+]);
+
 const REPEATS_STEP = 50;
 
 interface EntryProps {
@@ -112,6 +128,7 @@ export function Entry({ isOver, logFrom, repeats }: EntryProps) {
           <strong>{link === null || subject === '' ? name : <a href={link}>{name}</a>}</strong>
           {page?.headline || SENTENCES.has(event.what) ? ': ' : ' '}
           <bdi class="soft">{page?.headline ?? headlineOf(event, isOver)}</bdi>
+          <IncidentLink {...event} />
         </p>
         {page === null && event.labels && event.what !== 'intakeEvent' && (
           <Labels labels={labels} without={['alertname']} />
@@ -147,6 +164,19 @@ export function Entry({ isOver, logFrom, repeats }: EntryProps) {
         )}
       </div>
     </li>
+  );
+}
+
+function IncidentLink(event: HistoryEvent) {
+  const [fingerprint] = alertsOf(event);
+  if (fingerprint === undefined || event.at === null || !OF_FIRING.has(event.what)) return null;
+  return (
+    <>
+      {' '}
+      <a class="to-incident" href={incidentLinkAt(Date.parse(event.at), fingerprint)}>
+        Incident
+      </a>
+    </>
   );
 }
 

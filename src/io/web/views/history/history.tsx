@@ -1,7 +1,10 @@
-/** The History view. It lists what fired, resolved, was sent and was changed in a time range, newest first. */
+/**
+ * The tabs List and Events of the Incidents view, which share the choice of a time range. Events lists what fired,
+ * resolved, was sent and was changed, newest first.
+ */
 
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { Button, ButtonLink } from '../../components/button.tsx';
+import { Button } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { lazy } from '../../components/lazy.tsx';
 import { Empty, Loading, Outages, Problem } from '../../components/notices.tsx';
@@ -12,9 +15,10 @@ import { counted } from '../../core/counted.ts';
 import { messageOf } from '../../core/data.ts';
 import { useKeys } from '../../core/keys.ts';
 import { pastPoint } from '../../core/past.ts';
-import { linkTo, setQuery, type Route } from '../../core/router.ts';
+import { setQuery, type Route } from '../../core/router.ts';
 import { dateTimeText, inPageZone, now } from '../../core/time.ts';
 import { readTimeline, type TimelineAnswer } from '../../core/timeline.ts';
+import { SectionHead } from '../definitions/section.tsx';
 import { Entry } from './entry.tsx';
 import './history.css';
 import { groupRepeats, mergeAlike, type HistoryEvent } from './repeats.ts';
@@ -46,12 +50,11 @@ const SENT = 'accepted,outcome,replaced,dropped';
 const ESCALATIONS = 'step,paused,resumed,moved,stopped';
 
 /**
- * The tabs. `All` and `Changes` list the kinds to exclude, so that they also show kinds of events that this page does
- * not know. `Incidents` lists no events, and has its own query.
+ * The choices of Events. `All` and `Changes` list the kinds to exclude, so that they also show kinds of events that this page does
+ * not know.
  */
 const KINDS = [
   { name: '', title: 'All', asks: { without: ROUTINE } },
-  { name: 'incidents', title: 'Incidents', asks: null },
   { name: 'alerts', title: 'Alerts', asks: { what: ALERTS } },
   { name: 'sent', title: 'Notifications', asks: { what: SENT } },
   {
@@ -63,14 +66,15 @@ const KINDS = [
 ] as const;
 
 export function History({ query }: Route) {
-  const kind = KINDS.find(({ name }) => name === query.get('show')) ?? KINDS[0];
+  const isList = isListIn(query);
+  const kind = KINDS.find(({ name }) => name === query.get('kind')) ?? KINDS[0];
   const filter = query.get('filter') ?? '';
   const [answer, setAnswer] = useState<TimelineAnswer | null>(null);
   const [problem, setProblem] = useState<string | null>(null);
   const [reads, setReads] = useState(0);
   const search = useRef<HTMLInputElement>(null);
   const again = (): void => setReads((count) => count + 1);
-  useKeys('History', [
+  useKeys('Incidents', [
     { keys: '/', does: 'Filter', run: () => search.current?.focus() },
     { keys: 'r', does: 'Refresh', run: again },
   ]);
@@ -79,7 +83,7 @@ export function History({ query }: Route) {
     const abort = new AbortController();
     setAnswer(null);
     setProblem(null);
-    if (kind.asks === null) return undefined;
+    if (isList) return undefined;
     const asks = { ...kind.asks, ...rangeOf(query), alert: filter, limit: EVENTS_MAX };
     readTimeline({ ...asks, newest: 'true', texts: 'true' }, abort.signal).then(
       (read) => abort.signal.aborted || setAnswer(read),
@@ -89,46 +93,44 @@ export function History({ query }: Route) {
   }, [query.toString(), reads]);
   return (
     <div class="page chronicle">
-      <div class="bar">
-        <h1>History</h1>
+      <SectionHead view="Incidents" tab={isList ? 'list' : 'events'}>
         <span class="end">
-          <ButtonLink icon="review" href={linkTo(['review'])}>
-            Review
-          </ButtonLink>{' '}
           <Button icon="refresh" onClick={again}>
             Refresh
           </Button>
         </span>
-      </div>
+      </SectionHead>
       <div class="bar">
         <Range query={query} />
-        <div class="choice" role="group" aria-label="Kind">
-          {KINDS.map(({ name, title }) => (
-            <button
-              key={name}
-              type="button"
-              aria-pressed={name === kind.name}
-              onClick={() => setQuery({ show: name })}
+        {!isList && (
+          <>
+            <div class="choice" role="group" aria-label="Kind">
+              {KINDS.map(({ name, title }) => (
+                <button
+                  key={name}
+                  type="button"
+                  aria-pressed={name === kind.name}
+                  onClick={() => setQuery({ kind: name })}
+                >
+                  {title}
+                </button>
+              ))}
+            </div>
+            <form
+              class="search"
+              onSubmit={submitWith(() => setQuery({ filter: search.current?.value.trim() ?? '' }))}
             >
-              {title}
-            </button>
-          ))}
-        </div>
-        {kind.asks !== null && (
-          <form
-            class="search"
-            onSubmit={submitWith(() => setQuery({ filter: search.current?.value.trim() ?? '' }))}
-          >
-            <Icon name="search" />
-            <FilterField field={search} filter={filter} />
-          </form>
+              <Icon name="search" />
+              <FilterField field={search} filter={filter} />
+            </form>
+          </>
         )}
       </div>
       {query.has('from') && (
         <OwnTimes key={`${query.get('from')} ${query.get('to')}`} query={query} />
       )}
       <Problem message={problem} onRetry={again} />
-      {kind.asks === null ? (
+      {isList ? (
         <Incidents field={search} query={query} range={rangeOf(query)} reads={reads} />
       ) : answer === null ? (
         problem === null && <Loading />
@@ -166,10 +168,14 @@ type Query = Pick<Route, 'query'>;
 
 const iso = (at: number): string => new Date(at).toISOString();
 
+function isListIn(query: URLSearchParams): boolean {
+  return query.get('show') !== 'events';
+}
+
 function presetOf(query: URLSearchParams): string {
   const range = query.get('range') ?? '';
   if (RANGES.has(range)) return range;
-  return query.get('show') === 'incidents' ? '30d' : '24h';
+  return isListIn(query) ? '30d' : '24h';
 }
 
 function presetStart(query: URLSearchParams): number {

@@ -50,8 +50,8 @@ export function EarlierPages({ person, recent }: EarlierPagesProps) {
           {step + 1 < LIMITS.length ? (
             <Button onClick={() => setStep(step + 1)}>Show older pages</Button>
           ) : (
-            <a href={linkTo(['history'], { show: 'sent', range: '1y' })}>
-              History has the older pages
+            <a href={linkTo(['incidents'], { show: 'events', kind: 'sent', range: '1y' })}>
+              Find older pages among the events
             </a>
           )}
         </p>

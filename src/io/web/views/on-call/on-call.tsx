@@ -1,7 +1,4 @@
-/**
- * The On call view, and its tab Now. That tab shows who is on call now and next, the calendar of one schedule, and the
- * running escalations.
- */
+/** The On call view, and its tab Now. That tab shows who is on call now and next, and the calendar of one schedule. */
 
 import { useState } from 'preact/hooks';
 import type { ScheduleDetails } from '#service/api/schedules.ts';
@@ -23,11 +20,10 @@ import { linkTo, setQuery, type Route } from '../../core/router.ts';
 import { editLink, teamLink } from '../definitions/kinds.ts';
 import { editorOf, NewButton, OnlyNow, SectionHead } from '../definitions/section.tsx';
 import { Calendar } from './calendar.tsx';
-import { useEscalations, useOnCall } from './data.ts';
-import { Escalations } from './escalations.tsx';
+import { useOnCall } from './data.ts';
 import { hasShifts, MyShifts } from './my-shifts.tsx';
 import './on-call.css';
-import { OpenPages, PageButton } from './pages.tsx';
+import { PageButton } from './pages.tsx';
 import { People } from './people.tsx';
 import { Absences } from './people/absences.tsx';
 import { PersonPage } from './person.tsx';
@@ -41,7 +37,7 @@ import { AddTeamButton, canAddTeam, Teams } from './teams.tsx';
 const Me = lazy(async () => (await import('./me/me.tsx')).Me);
 const TeamPage = lazy(async () => (await import('./team/team.tsx')).TeamPage);
 
-/** The search field appears once there are at least this many schedules or escalations. */
+/** The search field appears once there are at least this many schedules. */
 const SEARCHED_FROM = 6;
 /** A phone has less space, so it shows the search field only for longer lists. */
 const SEARCHED_ON_PHONE_FROM = 12;
@@ -83,8 +79,7 @@ export function OnCall({ path, query }: Route) {
 
 function Now({ path, query }: Route) {
   const { value, problem } = useOnCall();
-  const running = useEscalations();
-  const paging = useData('/pages', ['alerts', 'config']).value;
+  const paging = useData('/pages', ['config']).value;
   const [field, setField] = useState<HTMLInputElement | null>(null);
   useKeys('On call', [{ keys: '/', does: 'Search', run: () => field?.focus() }]);
   const text = query.get('q') ?? '';
@@ -119,8 +114,7 @@ function Now({ path, query }: Route) {
     all.find(({ name }) => name === path[0]) ??
     [...own, ...cards].find((each) => found.includes(each));
   const gaps = all.filter(({ person }) => person === null).length;
-  const escalations = running.value ?? [];
-  const searched = text === '' ? Math.max(all.length, escalations.length) : Infinity;
+  const searched = text === '' ? all.length : Infinity;
   return (
     <div class="page on-call">
       <SectionHead view="On call" tab="now">
@@ -137,13 +131,13 @@ function Now({ path, query }: Route) {
           <input
             ref={setField}
             aria-label="Search"
-            placeholder="Schedule, person or label"
+            placeholder="Schedule, team or person"
             value={text}
             onInput={(event) => setQuery({ q: event.currentTarget.value }, { replace: true })}
           />
         </label>
       )}
-      <Problem message={problem ?? running.problem} />
+      <Problem message={problem} />
       {value !== null && path[0] !== undefined && chosen?.name !== path[0] && (
         <Problem message={`There is no schedule ${path[0]}.`} />
       )}
@@ -191,20 +185,6 @@ function Now({ path, query }: Route) {
           )}
           <AddTeamButton />
         </div>
-      )}
-      {paging !== null && <OpenPages pages={paging.pages} people={value?.people ?? []} />}
-      {running.value !== null && (value?.schedules.length !== 0 || escalations.length > 0) && (
-        <Escalations
-          people={value?.people ?? []}
-          total={escalations.length}
-          rows={
-            text === ''
-              ? escalations
-              : escalations.filter((each) =>
-                  has(each.group, each.escalation, ...each.notified, ...(each.tried ?? [])),
-                )
-          }
-        />
       )}
       {chosen && (
         <Calendar

@@ -1,4 +1,4 @@
-/** The button and the dialog that page somebody by hand, and the list of open pages. */
+/** The button and the dialog that page somebody by hand. */
 
 import { useState } from 'preact/hooks';
 import type { PageList } from '#service/api/pages.ts';
@@ -8,19 +8,14 @@ import { Dialog } from '../../components/dialog.tsx';
 import { Help } from '../../components/help.tsx';
 import { showMessage } from '../../components/messages.tsx';
 import { Problem } from '../../components/notices.tsx';
-import { closePage } from '../../components/notifications/escalate.ts';
 import { submitWith } from '../../components/submit.ts';
-import { Time } from '../../components/time/time.tsx';
 import { useAction } from '../../components/use-action.ts';
 import { resource } from '../../core/api.ts';
-import { counted } from '../../core/counted.ts';
 import { useData, usePolling } from '../../core/data.ts';
 import { pastPoint } from '../../core/past.ts';
 import { call } from '../../core/request.ts';
 import { go, linkTo, route, setQuery } from '../../core/router.ts';
-import { PeopleLinks } from './names.tsx';
 import { pageChoices } from './page-choices.ts';
-import { useShowMore } from './show-more.tsx';
 
 interface PageButtonProps extends Pick<PageList, 'targets'> {
   /** The name that is chosen when the dialog opens. */
@@ -122,41 +117,5 @@ function PageDialog({ targets, to: first = '', onClose }: PageDialogProps) {
         </div>
       </form>
     </Dialog>
-  );
-}
-
-interface OpenPagesProps extends Pick<PageList, 'pages'> {
-  /** The names of all people. */
-  readonly people: readonly string[];
-}
-
-export function OpenPages({ pages, people }: OpenPagesProps) {
-  const [shown, more] = useShowMore(pages, 5, 'page');
-  if (pages.length === 0) return null;
-  return (
-    <section class="card pages">
-      <h2>{counted(pages.length, 'open page')} by hand</h2>
-      <ul>
-        {shown.map(({ at, author, fingerprint, summary, to }) => (
-          <li key={fingerprint}>
-            <p>
-              <a href={linkTo(['alerts', fingerprint])}>
-                <bdi>{summary}</bdi>
-              </a>{' '}
-              <span class="soft">
-                · <PeopleLinks people={[author]} known={people} /> paged{' '}
-                <PeopleLinks people={[to]} known={people} /> <Time at={at} />
-              </span>
-            </p>
-            <span class="changes">
-              <Button icon="cross" needs="silence" onClick={() => closePage(fingerprint, to)}>
-                Close page
-              </Button>
-            </span>
-          </li>
-        ))}
-      </ul>
-      {more}
-    </section>
   );
 }

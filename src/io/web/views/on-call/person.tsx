@@ -9,6 +9,7 @@ import { Loading, Problem } from '../../components/notices.tsx';
 import { LastTestMark, TestPanel } from '../../components/notifications/test-panel.tsx';
 import { Time } from '../../components/time/time.tsx';
 import { watchedLink } from '../../core/attention.ts';
+import { counted } from '../../core/counted.ts';
 import { useData } from '../../core/data.ts';
 import { momentText } from '../../core/days.ts';
 import { useKeys } from '../../core/keys.ts';
@@ -22,7 +23,6 @@ import { promisesOf } from '../definitions/sentences.ts';
 import { hasChannels } from '../setup/cluster.ts';
 import { useEscalations, useOnCall } from './data.ts';
 import { EarlierPages } from './earlier-pages.tsx';
-import { Escalations } from './escalations.tsx';
 import { hasShifts, MyShifts } from './my-shifts.tsx';
 import { PageButton } from './pages.tsx';
 import { OnCallMark } from './people.tsx';
@@ -117,7 +117,14 @@ function Person({ item }: { readonly item: DefinitionItem }) {
         <LeaveDialog person={name} onClose={() => setQuery({ leave: null }, { replace: true })} />
       )}
       {escalations.length > 0 && (
-        <Escalations rows={escalations} total={escalations.length} people={onCall?.people ?? []} />
+        <p>
+          <bdi>{name}</bdi> was notified of{' '}
+          <a href={linkTo(['alerts'], { q: name })}>
+            {counted(new Set(escalations.flatMap(({ alerts = [] }) => alerts)).size, 'alert')} that
+            nobody has acknowledged
+          </a>
+          .
+        </p>
       )}
       <div class="halves">
         <div class="parts">

@@ -4,7 +4,7 @@
  */
 
 export const SYNONYMS: Readonly<Record<string, string>> = {
-  alerts: 'incidents problems acknowledge ack resolve',
+  alerts: 'problems acknowledge ack resolve',
   checks: 'thresholds',
   heartbeats: "cron jobs dead man's switch",
   intakes:
@@ -22,7 +22,8 @@ export const SYNONYMS: Readonly<Record<string, string>> = {
   receivers: 'integrations channels contact points slack webhook e-mail email',
   routing: 'routes rules tree',
   time_intervals: 'business hours support hours quiet hours restrictions',
-  history: 'timeline activity log postmortem',
+  incidents: 'past outages postmortem',
+  events: 'history timeline activity log',
   review: 'reports analytics insights statistics monthly mtta mttr payroll interruptions noise',
   cluster: 'status health members settings configuration reload audit log',
   manual: 'help docs documentation',

@@ -11,6 +11,7 @@ import { useData } from '../../core/data.ts';
 import { dayOf, daysAfter, dayText, hourText, mondayOf } from '../../core/days.ts';
 import { setQuery, type Route } from '../../core/router.ts';
 import { now, zoneName } from '../../core/time.ts';
+import { SectionHead } from '../definitions/section.tsx';
 import { Days, Hours } from './charts.tsx';
 import { incidentsLink } from './links.ts';
 import type { ReviewProps } from './parts.tsx';
@@ -33,12 +34,11 @@ export function Review({ query }: Route) {
   const teams = review?.teams?.flatMap((row) => row.team ?? []) ?? [];
   return (
     <div class="page review">
-      <div class="bar">
-        <h1>Review</h1>
+      <SectionHead view="Incidents" tab="review">
         <span class="end">
           <Help page="review" />
         </span>
-      </div>
+      </SectionHead>
       <div class="bar periods">
         <div class="choice wraps" role="group" aria-label="Period">
           {Object.entries(presetsOn(dayOf(now.peek()))).map(([title, dates]) => (

@@ -3,19 +3,20 @@
 import { useState } from 'preact/hooks';
 import type { AlertDetails } from '#service/api/alert-details.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
-import { Button } from '../../../components/button.tsx';
+import { Button, ButtonLink } from '../../../components/button.tsx';
 import { Dialog } from '../../../components/dialog.tsx';
 import type { IconName } from '../../../components/icon.tsx';
 import { showMessage } from '../../../components/messages.tsx';
 import { isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { titleOf } from '../../../components/notifications/alert-title.ts';
 import { escalate } from '../../../components/notifications/escalate.ts';
+import { incidentLinkOfAlert } from '../../../components/notifications/incident-link.ts';
 import { counted } from '../../../core/counted.ts';
 import { closing } from '../../../core/dialogs.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { linkTo } from '../../../core/router.ts';
 import { isSameName, ofColleagues } from '../list/needs.ts';
-import { canClose, type Row } from '../list/rows.ts';
+import { canClose, mostUrgent, type Row } from '../list/rows.ts';
 import { AckForm, untilMorning } from './ack-form.tsx';
 import { acksOf, actionFor, unacked } from './acks.tsx';
 import './action-menu.css';
@@ -88,6 +89,10 @@ export function ActionMenu(props: OpenMenu & { readonly onClose: () => void }) {
   const closable = rows.filter(canClose).map(({ alert }) => alert);
   // Escalating ends acknowledgements. So if some of the alerts are unanswered, only these alerts are escalated.
   const escalated = policies.length === 0 ? [] : open.length > 0 ? open : firing;
+  const [first, ...others] = rows.filter(({ pending }) => pending === null);
+  // Alerts with different names seldom share an incident.
+  const lead =
+    first && others.every(({ name }) => name === first.name) && mostUrgent([first, ...others]);
   const heading = only ? titleOf(only.labels, only.annotations) : counted(rows.length, 'alert');
   return (
     <Dialog title={heading} isMenu anchor={anchor} onClose={onClose}>
@@ -115,6 +120,11 @@ export function ActionMenu(props: OpenMenu & { readonly onClose: () => void }) {
           () => (closing.value = closable),
         )}
       {only && details?.noDataSince && item('Forget series', 'cross', firing, 'forget')}
+      {lead && (
+        <ButtonLink kind="quiet" icon="incidents" href={incidentLinkOfAlert(lead.alert)}>
+          Open the incident
+        </ButtonLink>
+      )}
       {only && (
         <Button
           kind="quiet"

@@ -8,6 +8,7 @@ import { Icon } from '../../../components/icon.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import { lazy } from '../../../components/lazy.tsx';
 import { Problem } from '../../../components/notices.tsx';
+import { incidentLinkOfAlert } from '../../../components/notifications/incident-link.ts';
 import { Time } from '../../../components/time/time.tsx';
 import { resource } from '../../../core/api.ts';
 import { useData, usePolling } from '../../../core/data.ts';
@@ -71,6 +72,12 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
             ),
         )}
         <p class="outlinks">
+          {row.pending === null && (
+            <a href={incidentLinkOfAlert(alert)}>
+              <Icon name="incidents" />
+              Open the incident
+            </a>
+          )}
           {links.map(([title, url]) => (
             <a key={title} href={url} target="_blank" rel="noreferrer">
               <Icon name="link" />

@@ -4,9 +4,11 @@
  */
 
 import type { Story } from '#service/api/stories.ts';
+import { ButtonLink } from '../../../components/button.tsx';
 import { Fact } from '../../../components/fact.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import { titleOf } from '../../../components/notifications/alert-title.ts';
+import { incidentLinkAt } from '../../../components/notifications/incident-link.ts';
 import { Time } from '../../../components/time/time.tsx';
 import { resource } from '../../../core/api.ts';
 import { useData } from '../../../core/data.ts';
@@ -69,6 +71,12 @@ export function NotFiring({ fingerprint }: { readonly fingerprint: string }) {
       {whatHappened()}
       {endedAt !== null && successor === undefined && (
         <div class="bar">
+          <ButtonLink
+            icon="incidents"
+            href={incidentLinkAt(Date.parse(story?.resolvedAt ?? endedAt), fingerprint)}
+          >
+            Open the incident
+          </ButtonLink>
           <NoteButton
             alerts={[fingerprint]}
             incident={ended ? undefined : endedAt}

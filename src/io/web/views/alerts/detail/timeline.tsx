@@ -52,16 +52,14 @@ interface AlertHistory extends Data<Stories> {
 
 /**
  * Loads the history of an alert from the journal. With `from`, it begins at that time until the user asks for more.
- * Without `to`, it ends at the present.
  */
-export function useAlertHistory(alert: string, from = NaN, to: string | null = null): AlertHistory {
+export function useAlertHistory(alert: string, from = NaN): AlertHistory {
   const [days, setDays] = useState<number | null>(null);
   const isRecent = days === null && Number.isFinite(from);
   const data = useData(
     resource('/history/explain', {
       query: {
         alert,
-        to,
         days: days ?? FIRST_DAYS,
         quick: 'true',
         ...(isRecent && { from: new Date(from).toISOString() }),

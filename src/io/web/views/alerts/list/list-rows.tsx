@@ -9,6 +9,7 @@ import { Labels } from '../../../components/labels.tsx';
 import { Mark, SEVERITY_ICONS, type MarkProps, type Tone } from '../../../components/mark.tsx';
 import { isNamedAfterIntake, isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { ownerText } from '../../../components/notifications/alert-owners.ts';
+import { incidentLinkOfAlert } from '../../../components/notifications/incident-link.ts';
 import { Time } from '../../../components/time/time.tsx';
 import { receiverText } from '../../../core/integrations.ts';
 import { ActionButtons } from '../actions/action-buttons.tsx';
@@ -100,6 +101,7 @@ function RowContent(props: ListRowProps) {
       {owner}
     </bdi>
   );
+  const since = <Time at={isGroup ? item.since : lead.since} />;
   const classes = [
     name.length + (isGroup ? 6 : 0) + (hasState ? 11 : 0) > PHONE_LINE_MAX && 'long-name',
     name.length > WIDE_LINE_MAX && isNamedBySummary && 'wordy',
@@ -180,7 +182,15 @@ function RowContent(props: ListRowProps) {
         <LazyProgress rows={rows} details={details} />
       </td>
       <td class="since">
-        <Time at={isGroup ? item.since : lead.since} />
+        {/* A phone has no space for this link, and has it in the menu of the row. */}
+        {isPhone || lead.pending !== null || names.length > 1 ? (
+          since
+        ) : (
+          <a href={incidentLinkOfAlert(lead.alert)} title="Open the incident">
+            <Icon name="incidents" />
+            <span class="hidden-text">Open the incident, since</span> {since}
+          </a>
+        )}
       </td>
       <td class="take">
         {!hasPanel && <ActionButtons rows={rows} details={details[0]} isShort />}
