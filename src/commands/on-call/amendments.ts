@@ -1,6 +1,6 @@
 /**
- * The commands that amend the notes of an incident: `lateNote` and `withdrawNote`. The member that receives the request
- * finds the incident in its history, and appends the command. The state may have forgotten that incident long ago.
+ * The commands that amend the notes of a firing: `lateNote` and `withdrawNote`. The member that receives the request
+ * finds the firing in its history, and appends the command. The state may have forgotten that firing long ago.
  */
 
 import { actorField } from '../actor.ts';
@@ -10,7 +10,7 @@ import { record, text, time, type WithOptional } from '../schema.ts';
 import { ACK_COMMENT_MAX } from './acks.ts';
 
 const AMENDMENT = {
-  /** The labels of the incident's alert. */
+  /** The labels of the firing's alert. */
   labels: labelsSchema,
   incidentStartedAt: time,
   /** If the alert still fires, this is the time of the request. */
@@ -22,7 +22,7 @@ const AMENDMENT = {
 
 export const lateNoteSchema = record(AMENDMENT);
 
-/** The command `lateNote` adds a note to an incident that has ended. Only the history keeps that note. */
+/** The command `lateNote` adds a note to a firing that has ended. Only the history keeps that note. */
 export type AddLateNote = { readonly kind: 'lateNote' } & WithOptional<
   typeof lateNoteSchema,
   'actor'

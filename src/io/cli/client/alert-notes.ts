@@ -11,7 +11,7 @@ import { EXIT, type ExitCode } from '#base/exit.ts';
 import { countedWithCommas } from '#base/lib/text/counted.ts';
 import { shellQuoted } from '#base/lib/text/text.ts';
 import { timeText, timeTextIn } from '#base/lib/time/time-text.ts';
-import { precisionMsOf } from '#base/ports/noted-incidents.ts';
+import { precisionMsOf } from '#base/ports/noted-firings.ts';
 import type { Matcher } from '#commands/matchers.ts';
 import {
   ACK_OPERATIONS,
@@ -48,7 +48,7 @@ interface ReassignFlags extends NodeFlags {
 const TITLES_MAX = 10;
 
 const NOTE_HELP = `
-In place of matchers, you can give a FINGERPRINT from tocsin incidents.
+In place of matchers, you can give a FINGERPRINT from tocsin incidents --by firing.
 
 Examples:
   tocsin alert note HostDown host=db-1 --text 'The switch is down too'
@@ -64,7 +64,7 @@ export function noteCommands(io: CommandIo): readonly Command[] {
     .requiredOption('--text <text>', 'the note')
     .option(
       '--incident <time>',
-      'a time at which the alert fired, such as STARTED of tocsin incidents (default: the newest incident)',
+      'a time at which the alert fired, such as STARTED of tocsin incidents (default: the newest firing)',
       timeParser('past'),
     )
     .option(
@@ -97,7 +97,7 @@ async function writeNote(
   io: Terminals,
 ): Promise<ExitCode> {
   const { author, text, tz, withdraw = false } = flags;
-  const incident = flags.incident && incidentTime(flags.incident, tz ?? 'UTC');
+  const incident = flags.incident && firingTime(flags.incident, tz ?? 'UTC');
   const tooEarly = withdraw || incident !== undefined ? await upgradeRefusal(flags) : null;
   if (tooEarly !== null) return new Output(io.stderr).fail(EXIT.refused, tooEarly);
   const body: NoteRequest = { ...selectionOf(matchers), author, text, incident, withTitles: true };
@@ -125,8 +125,7 @@ function* confirmationLines(
   const resolved = titles.filter(({ isFiring }) => !isFiring);
   for (const { fingerprint, isFiring, title } of [...firing, ...resolved].slice(0, TITLES_MAX)) {
     const start = incidents.find((each) => each.fingerprint === fingerprint)?.startedAt;
-    const began =
-      start && `the incident that began at ${timeTextIn(Date.parse(start), tz ?? null)}`;
+    const began = start && `the firing that began at ${timeTextIn(Date.parse(start), tz ?? null)}`;
     yield `  ${cellText(title)} (${began ?? (isFiring ? 'firing' : 'resolved')})`;
   }
   if (titles.length > TITLES_MAX) yield `  and ${titles.length - TITLES_MAX} more`;
@@ -143,7 +142,7 @@ function nameHint(matchers: readonly Matcher[]): string {
 }
 
 /** Returns the time in UTC, without the zeros that the user has not written, because 03:00 stands for a whole minute. */
-function incidentTime({ at, text }: TimeFlag, zone: string): string {
+function firingTime({ at, text }: TimeFlag, zone: string): string {
   const [time, precisionMs] = [timeText(at(zone, Date.now())), precisionMsOf(text)];
   return precisionMs === 1 ? time : time.replace(precisionMs === 1_000 ? '.000Z' : ':00.000Z', 'Z');
 }
@@ -155,7 +154,7 @@ function selectionOf(matchers: readonly Matcher[]): Pick<NoteRequest, 'alerts' |
   return fingerprint === undefined ? { filter } : { alerts: [fingerprint] };
 }
 
-/** Returns why the cluster cannot amend an incident yet, or null. Release 0.5.0 would ignore `incident`, and note another incident. */
+/** Returns why the cluster cannot amend a past firing yet, or null. Release 0.5.0 would ignore `incident`, and note another firing. */
 async function upgradeRefusal(flags: NoteFlags): Promise<string | null> {
   const schema = z.object({ upgrade: upgradeSchema.unwrap().pick({ reducerVersion: true }) });
   const asked = await ask(withAnswer(STATUS_OPERATIONS.get, schema), {}, flags);

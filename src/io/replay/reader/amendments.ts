@@ -1,6 +1,6 @@
 /**
- * Finds the amendments of incidents: the notes that were written after an incident's end, and the withdrawals of notes.
- * They may lie months after the range of a question. The head of each file of the journal says which incidents it amends,
+ * Finds the amendments of firings: the notes that were written after a firing's end, and the withdrawals of notes.
+ * They may lie months after the range of a question. The head of each file of the journal says which firings it amends,
  * so the other files are not read.
  */
 
@@ -37,7 +37,7 @@ type Note = Pick<EventOf<'noted'>, 'at' | 'author' | 'fingerprint' | 'isLate' | 
 
 /** All times that go in and out are times of the wall clock, except for the times of ranges and stretches. */
 export class Amendments {
-  /** The notes that were written after the end of their incident, by fingerprint. Withdrawn notes are among them. */
+  /** The notes that were written after the end of their firing, by fingerprint. Withdrawn notes are among them. */
   readonly #notes = new Map<string, AmendingNote[]>();
   readonly #withdrawals = new Map<string, EventOf<'withdrawn'>[]>();
   readonly #recording: Recording;
@@ -55,7 +55,7 @@ export class Amendments {
     );
   }
 
-  /** Loads the amendments of the incidents in a stretch. Damage is left to the question that reads the damaged part. */
+  /** Loads the amendments of the firings in a stretch. Damage is left to the question that reads the damaged part. */
   async loadFor({ from, toAt }: Stretch): Promise<void> {
     for (const stretch of this.#unread) {
       if (stretch.to < from || (stretch.file?.amendsFrom ?? 0) > toAt) continue;
@@ -70,7 +70,7 @@ export class Amendments {
     }
   }
 
-  /** Returns the notes on the incidents that overlap the time from `fromAt` to `toAt`: of one alert, or of all alerts. */
+  /** Returns the notes on the firings that overlap the time from `fromAt` to `toAt`: of one alert, or of all alerts. */
   notesOn(fromAt: number, toAt: number, key?: string): readonly AmendingNote[] {
     const notes =
       key === undefined ? [...this.#notes.values()].flat() : (this.#notes.get(key) ?? []);
@@ -89,7 +89,7 @@ export class Amendments {
       (each) =>
         each.writtenBy === author &&
         each.index > index &&
-        // A late note may have been written during a later incident, to which it does not belong.
+        // A late note may have been written during a later firing, to which it does not belong.
         (isLate ? at === each.writtenAt : isWithdrawnTime(each, at)) &&
         each.textHash === fingerprint([text]),
     );

@@ -4,7 +4,7 @@
  */
 
 import type { WantedChange } from '#base/ports/definitions.ts';
-import type { NotedIncident } from '#base/ports/noted-incidents.ts';
+import type { NotedFiring } from '#base/ports/noted-firings.ts';
 import { hasScope, type Principal } from '#base/ports/principal.ts';
 import type { Scope } from '#base/ports/sign-in.ts';
 import { actorText, type AnswerChannel } from '#commands/actor.ts';
@@ -53,7 +53,7 @@ export interface Target {
   readonly answered?: AnsweredNotification;
 }
 
-type WrittenNote = Pick<NotedIncident['notes'][number], 'actor' | 'author'>;
+type WrittenNote = Pick<NotedFiring['notes'][number], 'actor' | 'author'>;
 
 interface AnsweredNotification {
   readonly channel: AnswerChannel;

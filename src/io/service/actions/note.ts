@@ -1,6 +1,6 @@
-/** Adds a note to alerts or to past incidents, by itself or as the comment of another action. It also withdraws notes. */
+/** Adds a note to alerts or to past firings, by itself or as the comment of another action. It also withdraws notes. */
 
-import { withRepetitions, type NotedIncident } from '#base/ports/noted-incidents.ts';
+import { withRepetitions, type NotedFiring } from '#base/ports/noted-firings.ts';
 import type { Principal } from '#base/ports/principal.ts';
 import type { Command } from '#commands/command.ts';
 import { ACK_COMMENT_MAX } from '#commands/on-call/acks.ts';
@@ -17,21 +17,22 @@ import {
 } from './action.ts';
 import { isAuthorOf, mayAct } from './may-act.ts';
 
-const HINT = '`tocsin incidents` lists the incidents, with their fingerprints, times and notes';
+const HINT =
+  '`tocsin incidents --by firing` lists the firings, with their fingerprints, times and notes';
 
-/** An alert that has just resolved gets the note too. `past` has the incidents that have ended, and get a late note. */
+/** An alert that has just resolved gets the note too. `past` has the firings that have ended, and get a late note. */
 export function note(
   principal: Principal,
   target: SelectedAlerts,
   text: string,
-  past: readonly NotedIncident[],
+  past: readonly NotedFiring[],
 ): Planned<{ readonly alerts: readonly string[] }> {
   const denied = mayAct(principal, 'note', target);
   if (denied !== null) return denied;
   const tooEarly =
     past.length === 0
       ? refusalIfTooEarly(target.state, 'notes', 'a note')
-      : refusalIfTooEarly(target.state, 'lateNotes', 'a note on a past incident');
+      : refusalIfTooEarly(target.state, 'lateNotes', 'a note on an alert that has ended');
   if (tooEarly !== null) return tooEarly;
   if (target.alerts.length > NOTED_PER_REQUEST) {
     const message = `filter: ${target.alerts.length} alerts match, and the limit for a note is ${NOTED_PER_REQUEST}: add a matcher`;
@@ -41,7 +42,10 @@ export function note(
     canGetNote(get(target.state.alerts, each), target.before),
   );
   if (alerts.length + past.length === 0)
-    return refusal('not-found', `none of these alerts is firing or has such an incident: ${HINT}`);
+    return refusal(
+      'not-found',
+      `none of these alerts is firing, or has fired at such a time: ${HINT}`,
+    );
   // A request that is sent again adds no second note.
   const late = past
     .filter(({ notes }) => !notes.some(({ author }) => author === principal.author))
@@ -57,21 +61,18 @@ export function note(
   return { ok: true, alerts: [...alerts, ...past.map(({ fingerprint }) => fingerprint)], commands };
 }
 
-/** Withdraws the notes that `incidents` list. If several people have written that text, the principal's own note goes first. */
+/** Withdraws the notes that `firings` list. If several people have written that text, the principal's own note goes first. */
 export function withdrawNotes(
   principal: Principal,
   { now, state }: SelectedAlerts,
-  incidents: readonly NotedIncident[],
+  firings: readonly NotedFiring[],
 ): Planned {
-  if (incidents.length === 0)
-    return refusal(
-      'not-found',
-      `no incident of these alerts has a note with exactly this text: ${HINT}`,
-    );
+  if (firings.length === 0)
+    return refusal('not-found', `none of these alerts has a note with exactly this text: ${HINT}`);
   const commands: Command[] = [];
-  for (const incident of incidents) {
-    const own = withRepetitions(incident.notes, (each) => isAuthorOf(principal, each));
-    for (const each of own.length > 0 ? own : incident.notes) {
+  for (const firing of firings) {
+    const own = withRepetitions(firing.notes, (each) => isAuthorOf(principal, each));
+    for (const each of own.length > 0 ? own : firing.notes) {
       const denied = mayAct(principal, 'withdrawNote', { state, note: each });
       if (denied !== null) return denied;
       const written = {
@@ -80,7 +81,7 @@ export function withdrawNotes(
         writtenOn: each.fingerprint,
         text: each.text,
       };
-      commands.push({ kind: 'withdrawNote', ...amendmentOf(principal, incident, now), ...written });
+      commands.push({ kind: 'withdrawNote', ...amendmentOf(principal, firing, now), ...written });
     }
   }
   return { ok: true, commands };
@@ -88,7 +89,7 @@ export function withdrawNotes(
 
 function amendmentOf(
   { actor, author }: Principal,
-  { endedAt, labels, startedAt }: NotedIncident,
+  { endedAt, labels, startedAt }: NotedFiring,
   now: number,
 ) {
   return {

@@ -93,13 +93,13 @@ export const noteRequestSchema = z.object({
     .string()
     .optional()
     .describe(
-      'Matchers such as {a="b"}. If no such alert fires or has just resolved, they select the newest incident, and the incidents that went on at the same time.',
+      'Matchers such as {a="b"}. If no such alert fires or has just resolved, they select the newest firing, and the firings that went on at the same time.',
     ),
   incident: z
     .union([givenTime, z.iso.datetime({ offset: true, precision: -1 })], { error: TIME_HINT })
     .optional()
     .describe(
-      'A time at which the alert fired, such as `startedAt` of the incident. A start selects only the incidents with that start. Default: the newest incident.',
+      'A time at which the alert fired, such as `startedAt` of a firing. A start selects only the firings with that start. Default: the newest firing.',
     ),
   text: z.string().describe('At most 1,024 characters.'),
   withTitles: z
@@ -110,20 +110,20 @@ export const noteRequestSchema = z.object({
 
 export type NoteRequest = z.infer<typeof noteRequestSchema>;
 
-const amendedIncidents = z.array(z.object({ fingerprint: z.string(), startedAt: time }));
+const amendedFirings = z.array(z.object({ fingerprint: z.string(), startedAt: time }));
 
 const titles = z
   .array(z.object({ fingerprint: z.string(), title: z.string(), isFiring: z.boolean() }))
   .optional()
-  .describe('With `withTitles`: the title of each alert, and whether its incident still goes on.');
+  .describe('With `withTitles`: the title of each alert, and whether its firing still goes on.');
 
 export type NoteTitles = z.infer<typeof titles>;
 
 export const noteAnswerSchema = z.object({
   noted: stringList.describe('The fingerprints of the alerts that have the note.'),
-  incidents: amendedIncidents
+  incidents: amendedFirings
     .optional()
-    .describe('The past incidents that have got the note, if there are any.'),
+    .describe('The past firings that have got the note, if there are any.'),
   titles,
 });
 
@@ -131,7 +131,7 @@ export const withdrawalRequestSchema = noteRequestSchema.extend({
   text: z
     .string()
     .describe(
-      'The whole text of the note. Without `incident`, the newest incident with such a note loses it.',
+      'The whole text of the note. Without `incident`, the newest firing with such a note loses it.',
     ),
   at: givenTime
     .optional()
@@ -139,7 +139,7 @@ export const withdrawalRequestSchema = noteRequestSchema.extend({
 });
 
 export const withdrawalAnswerSchema = z.object({
-  incidents: amendedIncidents.describe('The incidents that have lost the note.'),
+  incidents: amendedFirings.describe('The firings that have lost the note.'),
   titles,
 });
 
@@ -262,7 +262,7 @@ export const ACK_OPERATIONS = {
     path: '/alerts/notes',
     scope: 'silence',
     summary:
-      'Adds a note to the newest incident of alerts, or to an earlier incident. A note pages nobody.',
+      'Adds a note to the newest firing of alerts, or to an earlier firing. A note pages nobody.',
     body: json(noteRequestSchema),
     answer: json(noteAnswerSchema),
   },

@@ -13,7 +13,7 @@ import { normalSeriesName } from '../../../../src/io/base/lib/text/series-name.t
 import { lateness } from '../../../../src/io/base/lib/time/point-time.ts';
 import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
 import { localTimeIn } from '../../../../src/io/base/lib/time/zone.ts';
-import { NOTED_INCIDENTS_PATH } from '../../../../src/io/base/ports/noted-incidents.ts';
+import { NOTED_FIRINGS_PATH } from '../../../../src/io/base/ports/noted-firings.ts';
 import type { MonitorReport } from '../../../../src/io/base/ports/status.ts';
 import { alertmanagerConfig } from '../../../../src/io/config/alertmanager-text.ts';
 import { readPreviewed } from '../../../../src/io/config/definitions/previewed.ts';
@@ -198,8 +198,8 @@ export async function openHarness(
     sendsTests: false,
     monitors: [],
     askHistory: async ({ url: asked }) =>
-      asked.startsWith(NOTED_INCIDENTS_PATH)
-        ? (await import('./noted-incidents.ts')).askNotedIncidents(node, asked)
+      asked.startsWith(NOTED_FIRINGS_PATH)
+        ? (await import('./noted-firings.ts')).askNotedFirings(node, asked)
         : NO_HISTORY,
     fetchFromProvider: providerFetch(realClock),
   };

@@ -1,4 +1,4 @@
-/** Notes on past incidents, and their withdrawal: through the API and the command line, and as the history shows them. */
+/** Notes on past firings, and their withdrawal: through the API and the command line, and as the history shows them. */
 
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
@@ -14,7 +14,7 @@ import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts
 import { fingerprintOf, MINUTE, onCall } from '../../../projections/on-call/scenario.ts';
 import { temporaryFolder } from '../../cli/recording.ts';
 import { NOON, openHarness, type ApiHarness } from '../../daemon/http/harness.ts';
-import { logOf } from '../../daemon/http/noted-incidents.ts';
+import { logOf } from '../../daemon/http/noted-firings.ts';
 import { ask } from '../incident.ts';
 import {
   ALL,
@@ -30,7 +30,7 @@ const DAY = 1_440 * MINUTE;
 const A = { alertname: 'A' };
 const CAUSE = { alerts: [fingerprintOf(A)], author: 'ana', text: 'the backup' };
 const iso = (at: number): string => new Date(at).toISOString();
-/** The first minutes of the first incident. */
+/** The first minutes of the first firing. */
 const EARLY: Range = {
   from: { kind: 'time', at: NOON },
   to: { kind: 'time', at: NOON + 2 * MINUTE },
@@ -47,7 +47,7 @@ async function push(harness: ApiHarness, labels: object, lastsMs = 100 * DAY): P
 }
 
 /** Lets the alerts fire for five minutes, and then waits until the state has forgotten them. */
-async function incident(
+async function firing(
   harness: ApiHarness,
   all: readonly object[] = [A],
   meanwhile?: () => Promise<unknown>,
@@ -73,7 +73,7 @@ async function notesIn(recording: Recording, range: Range, query = ''): Promise<
   return found.incidents.map(({ notes }) => notes.map(({ text }) => text).join());
 }
 
-/** Returns the notes of each incident, newest first. The journal and the log must agree on them. */
+/** Returns the notes of each firing, newest first. The journal and the log must agree on them. */
 async function notesOf(harness: ApiHarness, range = ALL, query = ''): Promise<readonly string[]> {
   const notes = await notesIn(await journalOf(harness), range, query);
   expect(await notesIn(recordingOf(logOf(harness.node)), range, query)).toEqual(notes);
@@ -97,10 +97,10 @@ async function isTold(
   return answers.map((each) => JSON.stringify(each).includes(text));
 }
 
-it('adds a note to the newest incident once, and shows it for a range that ends before the note', async () => {
+it('adds a note to the newest firing once, and shows it for a range that ends before the note', async () => {
   const harness = await quietHarness();
-  await incident(harness);
-  await incident(harness);
+  await firing(harness);
+  await firing(harness);
   wait(harness, 20 * DAY);
 
   const answer = await harness.post(NOTES, CAUSE);
@@ -121,9 +121,9 @@ it('adds a note to the newest incident once, and shows it for a range that ends 
   expect(await isTold(harness, EARLY)).toEqual([false, false]);
 });
 
-it('moves a note from the firing alert to its earlier incident', async () => {
+it('moves a note from the firing alert to its earlier firing', async () => {
   const harness = await quietHarness();
-  await incident(harness);
+  await firing(harness);
   await push(harness, A);
   await harness.post(NOTES, CAUSE);
   wait(harness, MINUTE);
@@ -139,11 +139,11 @@ it('moves a note from the firing alert to its earlier incident', async () => {
   expect(await isTold(harness, EARLY)).toEqual([false, false]);
 });
 
-it('leaves a withdrawn comment out of every view of its incident, and keeps the same words on another', async () => {
+it('leaves a withdrawn comment out of every view of its firing, and keeps the same words on another', async () => {
   const harness = await quietHarness();
   const acknowledge = () => harness.post('/tocsin/v1/acks', { ...CAUSE, comment: CAUSE.text });
-  await incident(harness, [A], acknowledge);
-  await incident(harness, [A], acknowledge);
+  await firing(harness, [A], acknowledge);
+  await firing(harness, [A], acknowledge);
   expect(await isTold(harness, EARLY)).toEqual([true, true]);
 
   await harness.post(WITHDRAW, { ...CAUSE, at: iso(NOON + MINUTE) });
@@ -167,10 +167,10 @@ it('shows a note from just after the recovery for a range that ends before it', 
   expect(await notesOf(harness, EARLY)).toEqual(['the backup']);
 });
 
-it('lets a filter select the newest incident, and the incidents at the same time', async () => {
+it('lets a filter select the newest firing, and the firings at the same time', async () => {
   const harness = await quietHarness();
-  await incident(harness, [{ ...A, host: 'old' }]);
-  await incident(harness, [
+  await firing(harness, [{ ...A, host: 'old' }]);
+  await firing(harness, [
     { ...A, host: '1' },
     { ...A, host: '2' },
   ]);
@@ -180,9 +180,9 @@ it('lets a filter select the newest incident, and the incidents at the same time
   expect(await notesOf(harness)).toEqual(['the backup', 'the backup', '']);
 });
 
-it('names the amended incident in the head of one file, also if the node is killed', async () => {
+it('names the amended firing in the head of one file, also if the node is killed', async () => {
   const harness = await quietHarness();
-  await incident(harness);
+  await firing(harness);
   await harness.post(NOTES, CAUSE);
 
   const { files } = await listJournal((await journalOf(harness, true)).directories);
@@ -258,22 +258,22 @@ it.for([
   [WITHDRAW, 11, {}, 409, 'tocsin members finalize'],
 ] as const)('refuses %s at version %i with %j', async ([path, reducers, body, status, words]) => {
   const harness = await quietHarness(reducers);
-  await incident(harness);
+  await firing(harness);
   const answer = await harness.post(path, { ...CAUSE, ...body });
   expect([answer.status, answer.text]).toEqual([status, expect.stringContaining(words)]);
 });
 
 it('takes the fingerprint and the start that tocsin incidents prints', async () => {
   const harness = await quietHarness();
-  await incident(harness);
-  await incident(harness);
+  await firing(harness);
+  await firing(harness);
   const flags = ['note', fingerprintOf(A), '--url', harness.url, '--text', CAUSE.text];
 
   const { code, talk } = await ask(alertCommand, ...flags, '--incident', iso(NOON));
 
   expect([code, talk]).toEqual([
     0,
-    `added the note to 1 alert:\n  A (the incident that began at ${iso(NOON)})\n`,
+    `added the note to 1 alert:\n  A (the firing that began at ${iso(NOON)})\n`,
   ]);
   expect(await notesOf(harness)).toEqual(['', 'the backup']);
   expect((await ask(alertCommand, ...flags, '--withdraw')).code).toBe(0);
@@ -283,13 +283,13 @@ it('takes the fingerprint and the start that tocsin incidents prints', async () 
 const noteOn = (harness: ApiHarness, ...args: readonly string[]) =>
   ask(alertCommand, 'note', '--url', harness.url, '--text', 'x', ...args);
 
-/** Two incidents that overlap: web1 begins at 12:00:10.956, and web3 at 12:00:35.956. */
+/** Two firings that overlap: web1 begins at 12:00:10.956, and web3 at 12:00:35.956. */
 async function overlapping(): Promise<ApiHarness> {
   const harness = await quietHarness();
   wait(harness, 10_956);
   await push(harness, { ...A, host: 'web1' }, 5 * MINUTE);
   wait(harness, 25_000);
-  await incident(harness, [{ ...A, host: 'web3' }]);
+  await firing(harness, [{ ...A, host: 'web3' }]);
   return harness;
 }
 
@@ -310,7 +310,7 @@ it.for([
   expect(await notesOf(harness)).toEqual([web3, web1]);
 });
 
-it('withdraws a note only from the incident with the given start, also at a second try', async () => {
+it('withdraws a note only from the firing with the given start, also at a second try', async () => {
   const harness = await overlapping();
   await noteOn(harness, 'A');
   const withdraw = () =>
@@ -350,7 +350,7 @@ it('takes a fingerprint in brackets, as tocsin explain prints it', async () => {
 
 it('gives no titles to a client without the scope read', async () => {
   const harness = await quietHarness();
-  await incident(harness);
+  await firing(harness);
   withTokens(harness);
   const body = JSON.stringify({ ...CAUSE, withTitles: true });
   const answer = await harness.request(NOTES, {

@@ -3,7 +3,7 @@
  * view or a plot.
  */
 
-import { NOTED_INCIDENTS_PATH } from '#base/ports/noted-incidents.ts';
+import { NOTED_FIRINGS_PATH } from '#base/ports/noted-firings.ts';
 import { HISTORY_PATHS, RECENT_READINGS_PATH } from '#service/api/history.ts';
 import type { HistoryQuery } from '../../http/history-port.ts';
 
@@ -48,7 +48,7 @@ export function laneOf({ isBackground, preview, url }: HistoryQuery): Lane {
     case RECENT_READINGS_PATH:
       return 'plot';
     case HISTORY_PATHS.incidents:
-    case NOTED_INCIDENTS_PATH:
+    case NOTED_FIRINGS_PATH:
     case HISTORY_PATHS.shifts:
     case HISTORY_PATHS.pages:
       return 'view';

@@ -7,7 +7,7 @@
 
 import type { Parsed } from '#base/lib/parsed.ts';
 import { HOUR_MS, MINUTE_MS, parseDuration } from '#base/lib/time/durations.ts';
-import { NOTED_INCIDENTS_PATH } from '#base/ports/noted-incidents.ts';
+import { NOTED_FIRINGS_PATH } from '#base/ports/noted-firings.ts';
 import { Previewer } from '#replay/preview/previewer.ts';
 import { withTimes } from '#replay/reader/times.ts';
 import { readingsOf, type ReadingsOptions } from '#replay/readings/readings.ts';
@@ -29,7 +29,7 @@ import {
 import type { HistoryQuery } from '../../http/history-port.ts';
 import { story, timeline, type Work } from './event-queries.ts';
 import { incidents } from './incidents.ts';
-import { notedIncidents } from './noted-incidents.ts';
+import { notedFirings } from './noted-firings.ts';
 import { pages } from './pages.ts';
 import { refused, type QueryContext } from './past.ts';
 import { behindOf, type HistorySettings } from './protocol.ts';
@@ -56,7 +56,7 @@ export class HistoryQueries {
     [HISTORY_PATHS.shifts, shifts],
     [HISTORY_PATHS.timeline, timeline],
     [HISTORY_PATHS.incidents, incidents],
-    [NOTED_INCIDENTS_PATH, notedIncidents],
+    [NOTED_FIRINGS_PATH, notedFirings],
     [HISTORY_PATHS.explain, story],
     [HISTORY_PATHS.pages, pages],
     [HISTORY_PATHS.review, review],

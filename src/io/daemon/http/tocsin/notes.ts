@@ -5,12 +5,12 @@ import { proposeInTurn } from '#base/lib/proposals.ts';
 import { alertTitle } from '#base/lib/text/alert-title.ts';
 import { listText } from '#base/lib/text/message-words.ts';
 import {
-  AMENDED_INCIDENTS_MAX,
-  NOTED_INCIDENTS_PATH,
+  AMENDED_FIRINGS_MAX,
+  NOTED_FIRINGS_PATH,
   precisionMsOf,
-  type NotedIncident,
-  type WantedIncidents,
-} from '#base/ports/noted-incidents.ts';
+  type NotedFiring,
+  type WantedFirings,
+} from '#base/ports/noted-firings.ts';
 import { hasScope } from '#base/ports/principal.ts';
 import { ACK_COMMENT_MAX } from '#commands/on-call/acks.ts';
 import { directoryOf } from '#fold/alerting/on-call/directory.ts';
@@ -48,7 +48,7 @@ export function noteRoutes(serve: Serve): void {
 }
 
 async function postNote(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
-  // The state keeps a resolved alert for at least a quarter of an hour. After that, only the history has its incident.
+  // The state keeps a resolved alert for at least a quarter of an hour. After that, only the history has its firing.
   const request = await readAlertRequest(c, modules, noteRequestSchema, () => true);
   if (request instanceof Response) return request;
   const { body, principal, selected, target } = request;
@@ -63,13 +63,13 @@ async function postNote(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
     present.length === 0 || (gone.length > 0 && hasRule(target.state, 'lateNotes'));
   const alerts = 'matchers' in selected ? selected : { fingerprints: gone };
   const found = needsHistory
-    ? await findIncidents(c, modules, body, { alerts, text: text.value })
+    ? await findFirings(c, modules, body, { alerts, text: text.value })
     : [];
   if (found instanceof Response && present.length === 0) return found;
-  const incidents = found instanceof Response ? [] : found;
-  const past = incidents.filter(({ endedAt }) => endedAt !== null);
+  const firings = found instanceof Response ? [] : found;
+  const past = firings.filter(({ endedAt }) => endedAt !== null);
   present.push(
-    ...incidents.flatMap(({ endedAt, fingerprint }) => (endedAt === null ? fingerprint : [])),
+    ...firings.flatMap(({ endedAt, fingerprint }) => (endedAt === null ? fingerprint : [])),
   );
   const planned = note(principal, { ...target, alerts: present }, text.value, past);
   if (!planned.ok) return refusedAction(c, planned);
@@ -79,7 +79,7 @@ async function postNote(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   if (proposed?.ok === false) return refusalResponse(c, proposed);
   return c.json({
     noted: planned.alerts,
-    ...(past.length > 0 && { incidents: past.map(incidentJson) }),
+    ...(past.length > 0 && { incidents: past.map(firingJson) }),
     titles: wantsTitles(c, body)
       ? await c.get('work').steps(titlesOf(target, planned.alerts, past))
       : undefined,
@@ -95,7 +95,7 @@ async function postWithdrawal(c: Context<HttpEnv>, modules: HttpModules): Promis
   const tooEarly = ruleRefusal(target.state, 'withdrawnNotes', 'withdrawing a note');
   if (tooEarly !== null) return problem(c, 409, tooEarly);
   const withdrawal = { writtenAt: body.at === undefined ? undefined : Date.parse(body.at) };
-  const found = await findIncidents(c, modules, body, {
+  const found = await findFirings(c, modules, body, {
     alerts: selected,
     text: body.text,
     withdrawal,
@@ -109,7 +109,7 @@ async function postWithdrawal(c: Context<HttpEnv>, modules: HttpModules): Promis
   const titles = wantsTitles(c, body)
     ? await c.get('work').steps(titlesOf(target, alerts, found))
     : undefined;
-  return c.json({ incidents: found.map(incidentJson), titles });
+  return c.json({ incidents: found.map(firingJson), titles });
 }
 
 /** A title shows labels from the history, so only a client that may read gets titles. */
@@ -117,48 +117,48 @@ function wantsTitles(c: Context<HttpEnv>, { withTitles }: NoteRequest): boolean 
   return withTitles === true && hasScope(c.get('scopes'), 'read');
 }
 
-/** Names each of `alerts` by its incident in `incidents`, or else by its row in the state. */
+/** Names each of `alerts` by its firing in `firings`, or else by its row in the state. */
 function* titlesOf(
   { now, state }: SelectedAlerts,
   alerts: readonly string[],
-  incidents: readonly NotedIncident[],
+  firings: readonly NotedFiring[],
 ): Interruptible<NoteTitles> {
-  const byAlert = new Map(incidents.map((each) => [each.fingerprint, each]));
+  const byAlert = new Map(firings.map((each) => [each.fingerprint, each]));
   const titles: NoteTitles = [];
   for (const fingerprint of alerts) {
-    const [incident, alert] = [byAlert.get(fingerprint), get(state.alerts, fingerprint)];
+    const [firing, alert] = [byAlert.get(fingerprint), get(state.alerts, fingerprint)];
     titles.push({
       fingerprint,
-      title: alertTitle((incident ?? alert)?.labels ?? [], labelsObject(alert?.annotations ?? [])),
-      isFiring: incident ? incident.endedAt === null : !!alert && isFiring(alert, now),
+      title: alertTitle((firing ?? alert)?.labels ?? [], labelsObject(alert?.annotations ?? [])),
+      isFiring: firing ? firing.endedAt === null : !!alert && isFiring(alert, now),
     });
     yield;
   }
   return titles;
 }
 
-/** Asks the history thread for the incidents of a request. Returns an error response if there is no usable answer. */
-async function findIncidents(
+/** Asks the history thread for the firings of a request. Returns an error response if there is no usable answer. */
+async function findFirings(
   c: Context<HttpEnv>,
   { history }: HttpModules,
   { incident }: NoteRequest,
-  wanted: WantedIncidents,
-): Promise<readonly NotedIncident[] | Response> {
+  wanted: WantedFirings,
+): Promise<readonly NotedFiring[] | Response> {
   const time = incident && { firedAt: Date.parse(incident), precisionMs: precisionMsOf(incident) };
   const query = JSON.stringify({ ...wanted, ...time });
-  const url = `${NOTED_INCIDENTS_PATH}?${new URLSearchParams({ query }).toString()}`;
+  const url = `${NOTED_FIRINGS_PATH}?${new URLSearchParams({ query }).toString()}`;
   const answer = await history.ask({ url }, c.get('exchange').endSignal());
   if (!answer.ok) return problem(c, answer.status, answer.message);
   const json: unknown = await new Response(answer.body).json().catch(String);
   if (!Array.isArray(json)) return problem(c, 503, `the history cannot be read: ${String(json)}`);
-  if (json.length <= AMENDED_INCIDENTS_MAX) return json as readonly NotedIncident[];
-  return problem(c, 400, `more than ${AMENDED_INCIDENTS_MAX} incidents match: select fewer alerts`);
+  if (json.length <= AMENDED_FIRINGS_MAX) return json as readonly NotedFiring[];
+  return problem(c, 400, `more than ${AMENDED_FIRINGS_MAX} firings match: select fewer alerts`);
 }
 
-function incidentJson({
+function firingJson({
   fingerprint,
   startText,
-}: NotedIncident): Record<'fingerprint' | 'startedAt', string> {
+}: NotedFiring): Record<'fingerprint' | 'startedAt', string> {
   return { fingerprint, startedAt: startText };
 }
 

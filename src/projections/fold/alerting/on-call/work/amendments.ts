@@ -1,4 +1,4 @@
-/** Folds the commands `lateNote` and `withdrawNote`. The history applies their events to past incidents. */
+/** Folds the commands `lateNote` and `withdrawNote`. The history applies their events to past firings. */
 
 import { fingerprint, labelsText } from '#commands/labels.ts';
 import type { AddLateNote, WithdrawNote } from '#commands/on-call/amendments.ts';
@@ -56,7 +56,7 @@ export function* withdrawNote(tx: Transaction, command: WithdrawNote): Interrupt
 
 /**
  * Whether a withdrawal covers a note with its author and text that was written at the time `at`. It covers the whole
- * incident, because a longer acknowledgement repeats its comment. The same words on another incident stay.
+ * firing, because a longer acknowledgement repeats its comment. The same words on another firing stay.
  */
 export function isWithdrawnTime(
   withdrawal: Pick<WithdrawNote, 'incidentEndedAt' | 'incidentStartedAt' | 'writtenAt'>,

@@ -1,7 +1,7 @@
 /** Answers the one history query that a request for a note needs, from what an `InstantNode` has folded. */
 
 import type { Work } from '../../../../src/io/daemon/app/history/event-queries.ts';
-import { notedIncidents } from '../../../../src/io/daemon/app/history/noted-incidents.ts';
+import { notedFirings } from '../../../../src/io/daemon/app/history/noted-firings.ts';
 import type { HistoryAnswer } from '../../../../src/io/daemon/http/history-port.ts';
 import { encodeBatch } from '../../../../src/log/codec.ts';
 import type { InstantNode } from '../../../support/instant-node.ts';
@@ -18,9 +18,9 @@ export function logOf(node: InstantNode): readonly Uint8Array[] {
   );
 }
 
-export async function askNotedIncidents(node: InstantNode, url: string): Promise<HistoryAnswer> {
+export async function askNotedFirings(node: InstantNode, url: string): Promise<HistoryAnswer> {
   const asked = { onProgress: () => undefined, present: { appliedAt: node.view().at } };
   const work = { asked, query: new URL(url, 'http://past').searchParams, range: ALL };
-  const { body, status } = await notedIncidents(recordingOf(logOf(node)), work as unknown as Work);
+  const { body, status } = await notedFirings(recordingOf(logOf(node)), work as unknown as Work);
   return { ok: true, status, headers: {}, body: body! };
 }

@@ -1,13 +1,13 @@
-/** Finds the incidents that get a note, or lose a note. It looks back only as far as these incidents lie. */
+/** Finds the firings that get a note, or lose a note. It looks back only as far as these firings lie. */
 
 import { DAY_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
 import { timeText } from '#base/lib/time/time-text.ts';
 import {
-  AMENDED_INCIDENTS_MAX,
+  AMENDED_FIRINGS_MAX,
   withRepetitions,
-  type NotedIncident,
-  type WantedIncidents,
-} from '#base/ports/noted-incidents.ts';
+  type NotedFiring,
+  type WantedFirings,
+} from '#base/ports/noted-firings.ts';
 import { readFirings } from '#replay/incidents/read-firings.ts';
 import type { Question } from '#replay/reader/question.ts';
 import { BelievedClock } from '#replay/recording/believed-clock.ts';
@@ -19,46 +19,46 @@ import type { Work } from './event-queries.ts';
 
 /** Each try looks back this far. */
 const LOOK_BACK_MS = [DAY_MS, 8 * DAY_MS, 64 * DAY_MS, Infinity];
-/** Up to this look back, a withdrawal reads the incidents of all alerts. */
+/** Up to this look back, a withdrawal reads the firings of all alerts. */
 const UNFILTERED_MS = 8 * DAY_MS;
-/** A given time may lie this long after the end of its incident, if no wanted alert fired at that time. */
+/** A given time may lie this long after the end of its firing, if no wanted alert fired at that time. */
 const TOLERANCE_MS = MINUTE_MS;
 
-export async function notedIncidents(recording: Recording, work: Work): Promise<Response> {
-  const wanted = JSON.parse(work.query.get('query') ?? '') as WantedIncidents;
+export async function notedFirings(recording: Recording, work: Work): Promise<Response> {
+  const wanted = JSON.parse(work.query.get('query') ?? '') as WantedFirings;
   const { alerts, firedAt, withdrawal } = wanted;
   const { appliedAt } = work.asked.present;
   const at = firedAt === undefined ? appliedAt : recording.clock.logTimeOf(firedAt);
   const to = at + MINUTE_MS < appliedAt ? pointAt(at + MINUTE_MS) : work.range.to;
   const wantedCount = 'fingerprints' in alerts ? alerts.fingerprints.length : 1;
-  let found: readonly NotedIncident[] = [];
+  let found: readonly NotedFiring[] = [];
   for (const ms of LOOK_BACK_MS) {
     // A note may have been written before an edit, on other labels. A filter would hide such a note.
     const alertFilter = withdrawal && ms <= UNFILTERED_MS ? null : filterOf(alerts);
     const range = { from: ms === Infinity ? null : pointAt(Math.min(at, appliedAt) - ms), to };
-    found = await nearestIncidents(
+    found = await nearestFirings(
       recording,
       { range, alertFilter, onProgress: work.asked.onProgress },
       wanted,
     );
-    // A carried incident began before this try's range, and its beginning may have the note.
+    // A carried firing began before this try's range, and its beginning may have the note.
     const mayFindMore =
       found.length < wantedCount && (firedAt === undefined || withdrawal !== undefined);
     if (!mayFindMore && !found.some(({ isCarried }) => isCarried)) break;
   }
-  // Matchers select the newest incident, and the incidents that went on at the same time.
+  // Matchers select the newest firing, and the firings that went on at the same time.
   const newestAt = found.reduce((most, { startedAt }) => Math.max(most, startedAt), 0);
   if ('matchers' in alerts && firedAt === undefined)
     found = found.filter(({ endedAt }) => (endedAt ?? Infinity) >= newestAt);
-  return Response.json(found.slice(0, AMENDED_INCIDENTS_MAX + 1));
+  return Response.json(found.slice(0, AMENDED_FIRINGS_MAX + 1));
 }
 
-/** How well an incident fits the given time. A lower number is a better fit. */
+/** How well a firing fits the given time. A lower number is a better fit. */
 const FIT = { beganThen: 0, firedThen: 1, endedJustBefore: 2 } as const;
 
-/** Returns a value of {@link FIT}, or null if the incident does not fit. The times are times of the wall clock. */
+/** Returns a value of {@link FIT}, or null if the firing does not fit. The times are times of the wall clock. */
 function fitOf(
-  { firedAt, precisionMs = 1 }: WantedIncidents,
+  { firedAt, precisionMs = 1 }: WantedFirings,
   startedAt: number,
   endedAt: number,
 ): number | null {
@@ -68,16 +68,16 @@ function fitOf(
   return endedAt >= firedAt ? FIT.firedThen : FIT.endedJustBefore;
 }
 
-/** Returns the incidents that fit the given time best. If an alert has several such incidents, the newest is returned. */
-async function nearestIncidents(
+/** Returns the firings that fit the given time best. If an alert has several such firings, the newest is returned. */
+async function nearestFirings(
   recording: Recording,
   question: Pick<Question, 'alertFilter' | 'onProgress' | 'range'>,
-  wanted: WantedIncidents,
-): Promise<readonly NotedIncident[]> {
+  wanted: WantedFirings,
+): Promise<readonly NotedFiring[]> {
   const { alerts, text, withdrawal } = wanted;
   const { clock } = recording;
   const named = new Set('fingerprints' in alerts ? alerts.fingerprints : []);
-  const nearest = new Map<string, NotedIncident>();
+  const nearest = new Map<string, NotedFiring>();
   let bestFit = Infinity;
   // A clock without corrections leaves all times in log time, which the commands need.
   await readFirings(
@@ -89,7 +89,7 @@ async function nearestIncidents(
       onFiring({ end, fingerprint, isCarried, labels, notes: all, startedAt }) {
         if (!('matchers' in alerts ? matchesAll(alerts.matchers, labels) : named.has(fingerprint)))
           return;
-        // An incident without the note counts here too, so that a withdrawal never falls back on an incident that fits worse.
+        // A firing without the note counts here too, so that a withdrawal never falls back on a firing that fits worse.
         const fit = fitOf(
           wanted,
           clock.wallTimeOf(startedAt),
@@ -108,16 +108,16 @@ async function nearestIncidents(
         if (withdrawal && notes.length === 0) return;
         const startText = timeText(clock.wallTimeOf(startedAt));
         const times = { startedAt, startText, endedAt: end?.at ?? null };
-        const incident = { fingerprint, labels, isCarried, ...times, notes };
+        const firing = { fingerprint, labels, isCarried, ...times, notes };
         if (startedAt >= (nearest.get(fingerprint)?.startedAt ?? 0))
-          nearest.set(fingerprint, incident);
+          nearest.set(fingerprint, firing);
       },
     },
   );
   return [...nearest.values()];
 }
 
-function filterOf(alerts: WantedIncidents['alerts']): AlertFilter | null {
+function filterOf(alerts: WantedFirings['alerts']): AlertFilter | null {
   if ('matchers' in alerts) return new AlertFilter({ kind: 'matchers', ...alerts });
   const [fingerprint = '', ...others] = alerts.fingerprints;
   return others.length === 0 ? new AlertFilter({ kind: 'fingerprint', fingerprint }) : null;

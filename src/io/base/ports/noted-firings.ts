@@ -1,32 +1,32 @@
-/** Declares the query with which a request for a note, or for its withdrawal, finds its incidents in the history. */
+/** Declares the query with which a request for a note, or for its withdrawal, finds its firings in the history. */
 
 import type { Actor } from '#commands/actor.ts';
 import type { Labels } from '#commands/labels.ts';
 import type { Matcher } from '#commands/matchers.ts';
 
-/** The path of the query. No HTTP route leads to it. Its parameter `query` holds a {@link WantedIncidents}. */
-export const NOTED_INCIDENTS_PATH = '/noted-incidents';
+/** The path of the query. No HTTP route leads to it. Its parameter `query` holds a {@link WantedFirings}. */
+export const NOTED_FIRINGS_PATH = '/noted-firings';
 
-/** The most incidents whose notes one request amends, because each amendment is a log entry of its own. */
-export const AMENDED_INCIDENTS_MAX = 1_000;
+/** The most firings whose notes one request amends, because each amendment is a log entry of its own. */
+export const AMENDED_FIRINGS_MAX = 1_000;
 
-/** Selects one incident of each alert. The times are times of the wall clock. */
-export interface WantedIncidents {
+/** Selects one firing of each alert. The times are times of the wall clock. */
+export interface WantedFirings {
   readonly alerts:
     | { readonly fingerprints: readonly string[] }
     | { readonly matchers: readonly Matcher[] };
-  /** A time at which the alerts fired. Without it, the newest incidents are wanted. */
+  /** A time at which the alerts fired. Without it, the newest firings are wanted. */
   readonly firedAt?: number | undefined;
   /** The length of the period that begins at `firedAt`: a minute for 03:00, a second for 03:00:10. Default: 1. */
   readonly precisionMs?: number | undefined;
   /** The text of the note that is to be written or withdrawn. */
   readonly text: string;
-  /** For a withdrawal, only an incident that has the note is wanted. `writtenAt` tells apart notes with the same text. */
+  /** For a withdrawal, only a firing that has the note is wanted. `writtenAt` tells apart notes with the same text. */
   readonly withdrawal?: { readonly writtenAt?: number | undefined };
 }
 
-/** An incident in the answer to the query. Its times are log times. */
-export interface NotedIncident {
+/** A firing in the answer to the query. Its times are log times. */
+export interface NotedFiring {
   readonly fingerprint: string;
   readonly labels: Labels;
   readonly startedAt: number;
@@ -47,7 +47,7 @@ export interface NotedIncident {
 
 /**
  * Returns the selected notes, and the other notes under the names of their authors. All `notes` have the same text and
- * the same incident. A withdrawal removes all returned notes, so the client needs the permission for each note.
+ * the same firing. A withdrawal removes all returned notes, so the client needs the permission for each note.
  */
 export function withRepetitions<Note extends { readonly author: string }>(
   notes: readonly Note[],
