@@ -3,11 +3,12 @@
 import type { Actor } from '#commands/actor.ts';
 import type { Labels } from '#commands/labels.ts';
 import type { Matcher } from '#commands/matchers.ts';
+import type { IncidentAddress } from '../lib/text/incident-id.ts';
 
-/** The path of the query. No HTTP route leads to it. Its parameter `query` holds a {@link WantedFirings}. */
+/** The path of the query. No HTTP route leads to it. Its parameter `query` holds a {@link WantedFirings} or a {@link WantedIncident}. */
 export const NOTED_FIRINGS_PATH = '/noted-firings';
 
-/** The most firings whose notes one request amends, because each amendment is a log entry of its own. */
+/** The most firings that fingerprints or matchers may select, because each amendment is a command and an audit event. */
 export const AMENDED_FIRINGS_MAX = 1_000;
 
 /** Selects one firing of each alert. The times are times of the wall clock. */
@@ -23,6 +24,14 @@ export interface WantedFirings {
   readonly text: string;
   /** For a withdrawal, only a firing that has the note is wanted. `writtenAt` tells apart notes with the same text. */
   readonly withdrawal?: { readonly writtenAt?: number | undefined };
+}
+
+/**
+ * Selects the firings of one incident. A new note goes to the alerts that still fire, or else to the first firing. A
+ * withdrawal selects each firing that has the note.
+ */
+export interface WantedIncident extends Pick<WantedFirings, 'text' | 'withdrawal'> {
+  readonly incident: IncidentAddress;
 }
 
 /** A firing in the answer to the query. Its times are log times. */
@@ -47,7 +56,7 @@ export interface NotedFiring {
 
 /**
  * Returns the selected notes, and the other notes under the names of their authors. All `notes` have the same text and
- * the same firing. A withdrawal removes all returned notes, so the client needs the permission for each note.
+ * the same firing or incident. A withdrawal removes all returned notes, so the client needs the permission for each note.
  */
 export function withRepetitions<Note extends { readonly author: string }>(
   notes: readonly Note[],

@@ -5,10 +5,15 @@
  * Exit code 0 means that the change is committed.
  */
 
-import { Command } from 'commander';
+import { Command, InvalidArgumentError } from 'commander';
 import { z } from 'zod';
 import { EXIT, type ExitCode } from '#base/exit.ts';
 import { countedWithCommas } from '#base/lib/text/counted.ts';
+import {
+  INCIDENT_ID_EXAMPLE,
+  INCIDENT_ID_HINT,
+  parseIncidentAddress,
+} from '#base/lib/text/incident-id.ts';
 import { shellQuoted } from '#base/lib/text/text.ts';
 import { timeText, timeTextIn } from '#base/lib/time/time-text.ts';
 import { precisionMsOf } from '#base/ports/noted-firings.ts';
@@ -34,7 +39,8 @@ import { userName } from './change-flags.ts';
 interface NoteFlags extends NodeFlags, ZoneFlag {
   readonly author: string;
   readonly text: string;
-  readonly incident?: TimeFlag;
+  /** The id of an incident, or a time at which the selected alerts fired. */
+  readonly incident?: string | TimeFlag;
   readonly withdraw?: boolean;
 }
 
@@ -48,24 +54,26 @@ interface ReassignFlags extends NodeFlags {
 const TITLES_MAX = 10;
 
 const NOTE_HELP = `
-In place of matchers, you can give a FINGERPRINT from tocsin incidents --by firing.
+In place of matchers, you can give the FINGERPRINT of one alert, or --incident with the ID of a
+whole incident. tocsin incidents lists the ids.
 
 Examples:
   tocsin alert note HostDown host=db-1 --text 'The switch is down too'
+  tocsin alert note --incident ${INCIDENT_ID_EXAMPLE} --text 'Rolled back release 412'
   tocsin alert note 5f0e3c1a9b7d2468 --incident 03:00 --text 'The cause was the backup'
   tocsin alert note 5f0e3c1a9b7d2468 --withdraw --text 'The cause was the backup'`;
 
 export function noteCommands(io: CommandIo): readonly Command[] {
   const note = new Command('note')
     .description(
-      'write a note on the alerts that match, or on a past incident, and print their fingerprints; it pages nobody',
+      'write a note on the alerts that match, or on an incident, and print their fingerprints; it pages nobody',
     )
-    .addArgument(matchersArgument())
+    .addArgument(matchersArgument().argOptional())
     .requiredOption('--text <text>', 'the note')
     .option(
-      '--incident <time>',
-      'a time at which the alert fired, such as STARTED of tocsin incidents (default: the newest firing)',
-      timeParser('past'),
+      '--incident <id-or-time>',
+      'the id of an incident; or, with matchers, a time at which the alerts fired (default: the newest firing)',
+      idOrTimeOf,
     )
     .option(
       '--withdraw',
@@ -91,23 +99,37 @@ export function noteCommands(io: CommandIo): readonly Command[] {
   return [note, reassign];
 }
 
+function idOrTimeOf(text: string): string | TimeFlag {
+  if (parseIncidentAddress(text) !== null) return text;
+  // No time begins like an id, so such a text is an id that was cut or mistyped.
+  if (/^\d{8}-/.test(text)) throw new InvalidArgumentError(`${INCIDENT_ID_HINT}.`);
+  return timeParser('past')(text);
+}
+
 async function writeNote(
   matchers: readonly Matcher[],
   flags: NoteFlags,
   io: Terminals,
 ): Promise<ExitCode> {
-  const { author, text, tz, withdraw = false } = flags;
-  const incident = flags.incident && firingTime(flags.incident, tz ?? 'UTC');
-  const tooEarly = withdraw || incident !== undefined ? await upgradeRefusal(flags) : null;
+  const { author, incident: given, text, tz, withdraw = false } = flags;
+  const hasId = typeof given === 'string';
+  if (hasId === matchers.length > 0) {
+    const message = 'give either matchers, or --incident with the id of an incident';
+    return printFailure({ exit: EXIT.usage, message }, io);
+  }
+  const incident = hasId ? given : given && firingTime(given, tz ?? 'UTC');
+  const tooEarly = withdraw || typeof given === 'object' ? await upgradeRefusal(flags) : null;
   if (tooEarly !== null) return new Output(io.stderr).fail(EXIT.refused, tooEarly);
-  const body: NoteRequest = { ...selectionOf(matchers), author, text, incident, withTitles: true };
+  const selection = hasId ? {} : selectionOf(matchers);
+  const body: NoteRequest = { ...selection, author, text, incident, withTitles: true };
   const operation = withdraw ? ACK_OPERATIONS.withdrawNote : ACK_OPERATIONS.note;
   const asked = await ask(withAnswer(operation, noteAnswerSchema.partial()), { body }, flags);
   if (!asked.ok) {
     const hint = asked.status === 404 && body.filter !== undefined ? nameHint(matchers) : '';
     return printFailure({ ...asked, message: asked.message + hint }, io);
   }
-  const { incidents = [], noted = incidents.map(({ fingerprint }) => fingerprint) } = asked.value;
+  const { incidents = [] } = asked.value;
+  const { noted = [...new Set(incidents.map(({ fingerprint }) => fingerprint))] } = asked.value;
   await new Output(io.stdout).lines(noted);
   // The confirmation comes last, so that a long list of fingerprints does not push it off the screen.
   await new Output(io.stderr).lines(confirmationLines({ ...asked.value, noted }, flags));

@@ -87,6 +87,15 @@ export function withdrawNotes(
   return { ok: true, commands };
 }
 
+/** If the principal has written the note on some firings of an incident, leaves out the firings on which only others have. */
+export function preferOwnNotes(
+  principal: Principal,
+  firings: readonly NotedFiring[],
+): readonly NotedFiring[] {
+  const own = firings.filter(({ notes }) => notes.some((each) => isAuthorOf(principal, each)));
+  return own.length > 0 ? own : firings;
+}
+
 function amendmentOf(
   { actor, author }: Principal,
   { endedAt, labels, startedAt }: NotedFiring,

@@ -1,6 +1,7 @@
 /** The API schemas for acknowledgements, notes and reassignments of alerts, and for running escalations. */
 
 import { z } from 'zod';
+import { INCIDENT_ID_HINT, parseIncidentAddress } from '#base/lib/text/incident-id.ts';
 import { labels, optionalTime, stringList, time, trueOrAbsent } from './common-schemas.ts';
 import { inPath, inQuery, json, type Operations } from './operation.ts';
 
@@ -86,6 +87,10 @@ const SELECTION = {
 
 const TIME_HINT = 'write a time such as 2026-01-05T03:00:00Z';
 const givenTime = z.iso.datetime({ offset: true, error: TIME_HINT });
+const INCIDENT_ERROR = { error: `${TIME_HINT}, or ${INCIDENT_ID_HINT}` };
+const incidentId = z
+  .string()
+  .refine((text) => parseIncidentAddress(text) !== null, { ...INCIDENT_ERROR, abort: true });
 
 export const noteRequestSchema = z.object({
   ...SELECTION,
@@ -96,10 +101,10 @@ export const noteRequestSchema = z.object({
       'Matchers such as {a="b"}. If no such alert fires or has just resolved, they select the newest firing, and the firings that went on at the same time.',
     ),
   incident: z
-    .union([givenTime, z.iso.datetime({ offset: true, precision: -1 })], { error: TIME_HINT })
+    .union([givenTime, z.iso.datetime({ offset: true, precision: -1 }), incidentId], INCIDENT_ERROR)
     .optional()
     .describe(
-      'A time at which the alert fired, such as `startedAt` of a firing. A start selects only the firings with that start. Default: the newest firing.',
+      'The id of an incident, in place of `alerts` and `filter`. Or, together with one of them, a time at which the alert fired, such as `startedAt` of a firing. A start selects only the firings with that start. Default: the newest firing.',
     ),
   text: z.string().describe('At most 1,024 characters.'),
   withTitles: z
@@ -261,8 +266,7 @@ export const ACK_OPERATIONS = {
     method: 'POST',
     path: '/alerts/notes',
     scope: 'silence',
-    summary:
-      'Adds a note to the newest firing of alerts, or to an earlier firing. A note pages nobody.',
+    summary: 'Adds a note to an incident, or to a firing of some alerts. A note pages nobody.',
     body: json(noteRequestSchema),
     answer: json(noteAnswerSchema),
   },

@@ -2,6 +2,8 @@
 
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
+import { incidentAddress } from '../../../../src/io/base/lib/text/incident-id.ts';
+import { AMENDED_FIRINGS_MAX } from '../../../../src/io/base/ports/noted-firings.ts';
 import { alertCommand } from '../../../../src/io/cli/client/alert.ts';
 import { OPEN } from '../../../../src/io/daemon/http/auth/web-settings.ts';
 import { parseSearchTerms } from '../../../../src/io/replay/incidents/search-terms.ts';
@@ -10,8 +12,10 @@ import { closedCopy, decodeHead, listJournal } from '../../../../src/io/replay/j
 import type { Range } from '../../../../src/io/replay/recording/point.ts';
 import type { Recording } from '../../../../src/io/replay/recording/recording.ts';
 import { isAuthorOf } from '../../../../src/io/service/actions/may-act.ts';
+import { NOTED_PER_REQUEST } from '../../../../src/io/service/api/acks.ts';
 import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
 import { fingerprintOf, MINUTE, onCall } from '../../../projections/on-call/scenario.ts';
+import { thorough } from '../../../support/thorough.ts';
 import { temporaryFolder } from '../../cli/recording.ts';
 import { NOON, openHarness, type ApiHarness } from '../../daemon/http/harness.ts';
 import { logOf } from '../../daemon/http/noted-firings.ts';
@@ -359,4 +363,84 @@ it('gives no titles to a client without the scope read', async () => {
     body,
   });
   expect(Object.keys(answer.json())).toEqual(['noted', 'incidents']);
+});
+
+const [WEB1, WEB3] = [
+  { ...A, host: 'web1' },
+  { ...A, host: 'web3' },
+];
+const BY_ID = { ...CAUSE, alerts: undefined, incident: incidentAddress(NOON, fingerprintOf(WEB3)) };
+
+it("gives a note to the first firing of an incident that has ended, by any member's address", async () => {
+  const harness = await overlapping();
+  await firing(harness, [WEB1]);
+
+  const { code } = await noteOn(harness, '--incident', BY_ID.incident);
+  await noteOn(harness, '--incident', BY_ID.incident);
+
+  expect([code, await notesOf(harness)]).toEqual([0, ['', '', 'x']]);
+  expect((await noteOn(harness, '--incident', BY_ID.incident, '--withdraw')).code).toBe(0);
+  expect(await notesOf(harness)).toEqual(['', '', '']);
+});
+
+it('gives a note to the members that fire, and withdraws it also from the members that have ended since', async () => {
+  const harness = await quietHarness();
+  await push(harness, WEB3, MINUTE);
+  for (const [host, minutes] of [
+    ['web4', 10],
+    ['web5', 100],
+  ] as const) {
+    wait(harness, 1_000);
+    await push(harness, { ...A, host }, minutes * MINUTE);
+  }
+  wait(harness, 5 * MINUTE);
+
+  await harness.post(NOTES, BY_ID);
+  expect(await notesOf(harness)).toEqual(['the backup', 'the backup', '']);
+  wait(harness, 60 * MINUTE);
+  await harness.post(WITHDRAW, BY_ID);
+
+  expect(await notesOf(harness)).toEqual(['', '', '']);
+  expect((await harness.get('/tocsin/v1/alerts/details')).text).not.toContain(CAUSE.text);
+});
+
+it("withdraws only one's own note from an incident on which a colleague has written the same words", async () => {
+  const harness = await quietHarness();
+  await push(harness, WEB1);
+  wait(harness, 1_000);
+  await push(harness, WEB3);
+  const statusOf = withTokens(harness);
+  await statusOf('own', NOTES, { alerts: [fingerprintOf(WEB1)] });
+  await statusOf('other', NOTES, { alerts: [fingerprintOf(WEB3)], author: 'ben' });
+
+  const statuses = [await statusOf('own', WITHDRAW, BY_ID), await statusOf('own', WITHDRAW, BY_ID)];
+
+  expect([statuses, await notesOf(harness)]).toEqual([
+    [200, 403],
+    ['the backup', ''],
+  ]);
+});
+
+it('writes a note on a storm, and withdraws it', async () => {
+  const harness = await quietHarness();
+  const length = thorough(NOTED_PER_REQUEST, AMENDED_FIRINGS_MAX + 1);
+  await harness.post(
+    '/api/v2/alerts',
+    Array.from({ length }, (_, i) => ({ labels: { ...A, host: `web${i}` } })),
+  );
+
+  const { noted } = (await harness.post(NOTES, BY_ID)).json() as { noted: string[] };
+  const { incidents } = (await harness.post(WITHDRAW, BY_ID)).json() as { incidents: object[] };
+
+  expect([noted.length, incidents.length]).toEqual([length, length]);
+  expect((await harness.post(WITHDRAW, BY_ID)).status).toBe(404);
+});
+
+it.for([
+  [{ incident: incidentAddress(NOON, '0'.repeat(16)) }, 404, 'the history has no incident'],
+  [{ incident: BY_ID.incident.slice(0, -1) }, 400, 'write an id such as'],
+  [{ filter: 'host=web1' }, 400, 'omit alerts and filter'],
+] as const)('refuses a note on an incident with %j', async ([body, status, words]) => {
+  const answer = await (await overlapping()).post(NOTES, { ...BY_ID, ...body });
+  expect([answer.status, answer.text]).toEqual([status, expect.stringContaining(words)]);
 });

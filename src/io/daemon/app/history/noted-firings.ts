@@ -7,13 +7,17 @@ import {
   withRepetitions,
   type NotedFiring,
   type WantedFirings,
+  type WantedIncident,
 } from '#base/ports/noted-firings.ts';
+import type { Firing } from '#replay/incidents/firing.ts';
+import { findIncident } from '#replay/incidents/lookup.ts';
 import { readFirings } from '#replay/incidents/read-firings.ts';
 import type { Question } from '#replay/reader/question.ts';
 import { BelievedClock } from '#replay/recording/believed-clock.ts';
 import type { Point } from '#replay/recording/point.ts';
 import type { Recording } from '#replay/recording/recording.ts';
 import { AlertFilter } from '#replay/timeline/alert-filter.ts';
+import { NOTED_PER_REQUEST } from '#service/api/acks.ts';
 import { matchesAll } from '#state/match/matching.ts';
 import type { Work } from './event-queries.ts';
 
@@ -25,7 +29,8 @@ const UNFILTERED_MS = 8 * DAY_MS;
 const TOLERANCE_MS = MINUTE_MS;
 
 export async function notedFirings(recording: Recording, work: Work): Promise<Response> {
-  const wanted = JSON.parse(work.query.get('query') ?? '') as WantedFirings;
+  const wanted = JSON.parse(work.query.get('query') ?? '') as WantedFirings | WantedIncident;
+  if ('incident' in wanted) return Response.json(await firingsOfIncident(recording, work, wanted));
   const { alerts, firedAt, withdrawal } = wanted;
   const { appliedAt } = work.asked.present;
   const at = firedAt === undefined ? appliedAt : recording.clock.logTimeOf(firedAt);
@@ -51,6 +56,48 @@ export async function notedFirings(recording: Recording, work: Work): Promise<Re
   if ('matchers' in alerts && firedAt === undefined)
     found = found.filter(({ endedAt }) => (endedAt ?? Infinity) >= newestAt);
   return Response.json(found.slice(0, AMENDED_FIRINGS_MAX + 1));
+}
+
+/** Returns null if the history has no such incident. */
+async function firingsOfIncident(
+  recording: Recording,
+  { asked: { onProgress } }: Work,
+  { incident: address, text, withdrawal }: WantedIncident,
+): Promise<readonly NotedFiring[] | null> {
+  const { incident } = await findIncident(recording, address, { isQuick: true, onProgress });
+  if (incident === null) return null;
+  const { clock } = recording;
+  const notesOf = ({ notes }: Firing): Firing['notes'] =>
+    notes.filter((note) => note.text.trim() === text.trim());
+  // The lookup returns times of the wall clock, whereas the commands need log times.
+  const noted = (firing: Firing, notes: Firing['notes']): NotedFiring => ({
+    fingerprint: firing.fingerprint,
+    labels: firing.labels,
+    isCarried: firing.isCarried,
+    startedAt: clock.logTimeOf(firing.startedAt),
+    startText: timeText(firing.startedAt),
+    endedAt: firing.end && clock.logTimeOf(firing.end.at),
+    notes: notes.map((note) => ({ ...note, at: clock.logTimeOf(note.at) })),
+  });
+  if (withdrawal === undefined) {
+    // The incident shows a note once, so in a larger storm it is enough that the first alerts have the note.
+    const firing = incident.firings.filter(({ end }) => end === null).slice(0, NOTED_PER_REQUEST);
+    return firing.length > 0
+      ? firing.map((each) => noted(each, []))
+      : [noted(incident.first, notesOf(incident.first))];
+  }
+  const { writtenAt } = withdrawal;
+  const all = incident.firings.flatMap(notesOf);
+  const selected = new Set(withRepetitions(all, ({ at }) => at === (writtenAt ?? at)));
+  return incident.firings
+    .map((each) =>
+      noted(
+        each,
+        each.notes.filter((note) => selected.has(note)),
+      ),
+    )
+    .filter(({ notes }) => notes.length > 0)
+    .slice(0, NOTED_PER_REQUEST + 1);
 }
 
 /** How well a firing fits the given time. A lower number is a better fit. */

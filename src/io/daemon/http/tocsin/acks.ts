@@ -60,7 +60,7 @@ interface Asked<Body> {
     | { readonly matchers: readonly Matcher[] };
 }
 
-interface AlertRequest<Body> {
+export interface AlertRequest<Body> {
   readonly body: Body;
   readonly principal: Principal;
   readonly selected: Asked<Body>['selected'];

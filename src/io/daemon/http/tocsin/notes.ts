@@ -1,8 +1,10 @@
 /** Serves `POST /alerts/notes`, `POST /alerts/notes/withdraw` and `POST /alerts/reassign`. */
 
 import type { Context } from 'hono';
+import type { ZodType } from 'zod';
 import { proposeInTurn } from '#base/lib/proposals.ts';
 import { alertTitle } from '#base/lib/text/alert-title.ts';
+import { parseIncidentAddress } from '#base/lib/text/incident-id.ts';
 import { listText } from '#base/lib/text/message-words.ts';
 import {
   AMENDED_FIRINGS_MAX,
@@ -12,13 +14,15 @@ import {
   type WantedFirings,
 } from '#base/ports/noted-firings.ts';
 import { hasScope } from '#base/ports/principal.ts';
+import type { Command } from '#commands/command.ts';
 import { ACK_COMMENT_MAX } from '#commands/on-call/acks.ts';
 import { directoryOf } from '#fold/alerting/on-call/directory.ts';
 import type { SelectedAlerts } from '#service/actions/action.ts';
-import { note, withdrawNotes } from '#service/actions/note.ts';
+import { note, preferOwnNotes, withdrawNotes } from '#service/actions/note.ts';
 import { readText } from '#service/actions/posted-fields.ts';
 import { reassign } from '#service/actions/reassign.ts';
 import {
+  NOTED_PER_REQUEST,
   noteRequestSchema,
   reassignRequestSchema,
   withdrawalRequestSchema,
@@ -35,11 +39,14 @@ import { badRequest, problem, refusalResponse, refusedAction } from '../body/res
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
-import { readAlertRequest } from './acks.ts';
+import { readAlertRequest, type AlertRequest } from './acks.ts';
 import { forbidden } from './identity.ts';
 
 /** The most policies that the refusal of an unknown name lists. */
 const NAMED_MAX = 20;
+
+/** A withdrawal has a command for each firing. So many commands are proposed at once, and share their writes to disk. */
+const WITHDRAWALS_AT_ONCE = 100;
 
 export function noteRoutes(serve: Serve): void {
   serve(API.acks.note, postNote);
@@ -47,9 +54,26 @@ export function noteRoutes(serve: Serve): void {
   serve(API.acks.reassign, postReassign);
 }
 
+/** Reads a request that selects alerts, or names an incident. The id of an incident stands for the alert in that id. */
+async function readNoteRequest<Body extends NoteRequest>(
+  c: Context<HttpEnv>,
+  modules: HttpModules,
+  schema: ZodType<Body>,
+  isEligible: () => boolean,
+): Promise<AlertRequest<Body> | Response> {
+  const body: Partial<Record<keyof NoteRequest, unknown>> = c.get('body') ?? {};
+  const address = typeof body.incident === 'string' ? parseIncidentAddress(body.incident) : null;
+  if (address !== null) {
+    if ((body.alerts ?? body.filter ?? null) !== null)
+      return problem(c, 400, 'incident is an id, which selects the alerts: omit alerts and filter');
+    c.set('body', { ...body, alerts: [address.fingerprint] });
+  }
+  return readAlertRequest(c, modules, schema, isEligible);
+}
+
 async function postNote(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   // The state keeps a resolved alert for at least a quarter of an hour. After that, only the history has its firing.
-  const request = await readAlertRequest(c, modules, noteRequestSchema, () => true);
+  const request = await readNoteRequest(c, modules, noteRequestSchema, () => true);
   if (request instanceof Response) return request;
   const { body, principal, selected, target } = request;
   if (body.text.trim() === '') return problem(c, 400, 'text is empty: write the note there');
@@ -87,7 +111,7 @@ async function postNote(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
 }
 
 async function postWithdrawal(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
-  const request = await readAlertRequest(c, modules, withdrawalRequestSchema, () => false);
+  const request = await readNoteRequest(c, modules, withdrawalRequestSchema, () => false);
   if (request instanceof Response) return request;
   const { body, principal, selected, target } = request;
   const denied = forbidden(c, modules, 'withdrawNote');
@@ -101,15 +125,35 @@ async function postWithdrawal(c: Context<HttpEnv>, modules: HttpModules): Promis
     withdrawal,
   });
   if (found instanceof Response) return found;
-  const planned = withdrawNotes(principal, target, found);
+  const isOneIncident = parseIncidentAddress(body.incident ?? '') !== null;
+  const firings = isOneIncident ? preferOwnNotes(principal, found) : found;
+  const planned = withdrawNotes(principal, target, firings);
   if (!planned.ok) return refusedAction(c, planned);
-  const proposed = await proposeInTurn(modules.node, planned.commands);
-  if (proposed?.ok === false) return refusalResponse(c, proposed);
-  const alerts = found.map(({ fingerprint }) => fingerprint);
+  const refused = await commitWithdrawals(c, modules, planned.commands);
+  if (refused !== null) return refused;
+  const alerts = [...new Set(firings.map(({ fingerprint }) => fingerprint))];
   const titles = wantsTitles(c, body)
-    ? await c.get('work').steps(titlesOf(target, alerts, found))
+    ? await c.get('work').steps(titlesOf(target, alerts, firings))
     : undefined;
-  return c.json({ incidents: found.map(firingJson), titles });
+  return c.json({ incidents: firings.map(firingJson), titles });
+}
+
+/** Returns null if all commands are committed, and otherwise the error response. */
+async function commitWithdrawals(
+  c: Context<HttpEnv>,
+  { node }: HttpModules,
+  commands: readonly Command[],
+): Promise<Response | null> {
+  for (let done = 0; done < commands.length; done += WITHDRAWALS_AT_ONCE) {
+    const some = commands.slice(done, done + WITHDRAWALS_AT_ONCE);
+    const results = await Promise.all(some.map((each) => node.propose([each])));
+    const failed = results.find((each) => !each.ok);
+    if (failed === undefined) continue;
+    const isPartial = done > 0 || results.some(({ ok }) => ok);
+    const hint = isPartial ? ' (only some alerts have lost the note: repeat the request)' : '';
+    return refusalResponse(c, { ...failed, message: failed.message + hint });
+  }
+  return null;
 }
 
 /** A title shows labels from the history, so only a client that may read gets titles. */
@@ -144,15 +188,23 @@ async function findFirings(
   { incident }: NoteRequest,
   wanted: WantedFirings,
 ): Promise<readonly NotedFiring[] | Response> {
+  const address = parseIncidentAddress(incident ?? '');
   const time = incident && { firedAt: Date.parse(incident), precisionMs: precisionMsOf(incident) };
-  const query = JSON.stringify({ ...wanted, ...time });
+  const query = JSON.stringify({ ...wanted, ...(address ? { incident: address } : time) });
   const url = `${NOTED_FIRINGS_PATH}?${new URLSearchParams({ query }).toString()}`;
   const answer = await history.ask({ url }, c.get('exchange').endSignal());
   if (!answer.ok) return problem(c, answer.status, answer.message);
   const json: unknown = await new Response(answer.body).json().catch(String);
+  if (json === null)
+    return problem(
+      c,
+      404,
+      `the history has no incident ${incident}: \`tocsin incidents\` lists the ids`,
+    );
   if (!Array.isArray(json)) return problem(c, 503, `the history cannot be read: ${String(json)}`);
-  if (json.length <= AMENDED_FIRINGS_MAX) return json as readonly NotedFiring[];
-  return problem(c, 400, `more than ${AMENDED_FIRINGS_MAX} firings match: select fewer alerts`);
+  const max = address === null ? AMENDED_FIRINGS_MAX : NOTED_PER_REQUEST;
+  if (json.length <= max) return json as readonly NotedFiring[];
+  return problem(c, 400, `more than ${max} firings match: select fewer alerts`);
 }
 
 function firingJson({
