@@ -38,9 +38,14 @@ export function headlineOf(labels: Labels, annotations: KeyValues): string | und
   return intakeHeadline(labels, annotations) ?? pageHeadline(labels, annotations);
 }
 
+/** Returns who has opened a page by hand, from its annotations. */
+export function pageAuthor({ description = '' }: KeyValues): string | undefined {
+  return /^Paged by (.+)/s.exec(description)?.[1];
+}
+
 /** Returns a title such as `Page from ana to ben`, or undefined if the alert is no page by hand. */
-export function pageHeadline(labels: Labels, { description = '' }: KeyValues): string | undefined {
-  const author = /^Paged by (.+)/s.exec(description)?.[1];
+export function pageHeadline(labels: Labels, annotations: KeyValues): string | undefined {
+  const author = pageAuthor(annotations);
   if (labelValue(labels, 'alertname') !== PAGE_ALERT_NAME || author === undefined) return undefined;
   return `Page from ${oneLine(author)} to ${oneLine(labelValue(labels, 'to'))}`;
 }

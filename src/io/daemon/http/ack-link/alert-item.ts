@@ -1,5 +1,6 @@
 /** Renders what the page of a link says about its alerts: their texts, links, notes and acknowledgements. */
 
+import { helpTexts, webUrl } from '#base/lib/text/alert-links.ts';
 import { isOfIntake, placeLabels } from '#base/lib/text/alert-places.ts';
 import { titleAmong } from '#base/lib/text/alert-title.ts';
 import { counted } from '#base/lib/text/counted.ts';
@@ -32,14 +33,6 @@ const UNFOLDED_NOTES_MAX = 3;
 const TEXT_MAX = 400;
 /** The descriptions of all alerts on a page share this many characters, but each gets at least {@link TEXT_MAX}. */
 const DESCRIPTIONS_MAX = 4_000;
-/** A URL that is longer than this is shown as truncated text. */
-const URL_MAX = 2_048;
-
-/** The titles of the links, each with the annotations that may hold its URL. */
-const LINKS = {
-  Runbook: ['runbook_url', 'runbook'],
-  Dashboard: ['dashboard_url', 'dashboard', 'dashboardURL'],
-} as const;
 
 interface Moment {
   readonly state: State;
@@ -92,9 +85,8 @@ export function alertItem(moment: Moment, item: ItemData): Markup {
 /** Renders the links to the runbook and the dashboard of an alert. */
 export function helpLinks({ now, state }: Moment, alert: Alert): readonly (Markup | string)[] {
   const { annotations } = problemOfAlert(state, alert, now);
-  return Object.entries(LINKS).map(([title, names]) =>
-    linkOrText(title, names.map((name) => annotations[name]).find(Boolean) ?? ''),
-  );
+  const { dashboard, runbook } = helpTexts(annotations);
+  return [linkOrText('Runbook', runbook), linkOrText('Dashboard', dashboard)];
 }
 
 /** Renders what the state knows about this firing, in the order of time. */
@@ -176,11 +168,6 @@ function linkOrText(title: string, text: string): Markup | string {
   if (text === '') return '';
   const url = webUrl(text);
   return url === null ? html`<span>${title}: ${cut(text)}</span>` : link(url.href, title);
-}
-
-function webUrl(text: string): URL | null {
-  const url = text.length > URL_MAX ? null : URL.parse(text);
-  return /^https?:$/.test(url?.protocol ?? '') ? url : null;
 }
 
 /** Says what is wrong, and where. The place tells the alert apart from the other alerts in `shown`. */

@@ -1,5 +1,6 @@
 /** Collapses the repeated events of a range into one entry each. */
 
+import { AlikeRuns } from '#base/lib/text/alike-runs.ts';
 import type { IntakeStatus } from '#service/api/definitions.ts';
 import { alertName, isPageByHand } from '../../components/notifications/alert-names.ts';
 import { counted } from '../../core/counted.ts';
@@ -100,17 +101,16 @@ function isTrouble({ result = 'delivered', what }: HistoryEvent): boolean {
   return result !== 'delivered' || what === 'dropped';
 }
 
-/** Alike alerts share an entry if there are at least this many, and their newest events are at most this far apart. */
+/** Alike alerts share an entry if there are at least this many. */
 const ALIKE_MIN = 3;
-const ALIKE_GAP_MS = 5 * 60_000;
 
 /**
  * Merges the entries of alerts that have the same name and severity, and to which the same thing happened at about the
  * same time. An alert that has done more than fire and resolve once keeps its own entry, so that flapping stays visible.
  */
 export function mergeAlike(groups: ReadonlyMap<string, Repeats>): ReadonlyMap<string, Repeats> {
-  const runs: { readonly entries: [string, Repeats][]; oldestAt: number }[] = [];
-  const latest = new Map<string, (typeof runs)[number]>();
+  const runs: [string, Repeats][][] = [];
+  const open = new AlikeRuns<(typeof runs)[number]>();
   for (const entry of groups) {
     const [, repeats] = entry;
     const [{ at, closedBy, fingerprint, labels, text, shortText = text, what }] = repeats;
@@ -126,19 +126,12 @@ export function mergeAlike(groups: ReadonlyMap<string, Repeats>): ReadonlyMap<st
       labels?.['severity'],
       detail,
     ]);
-    const atMs = Date.parse(at ?? '');
-    const run = isOfAlert ? latest.get(kind) : undefined;
-    if (run !== undefined && run.oldestAt - atMs <= ALIKE_GAP_MS) {
-      run.entries.push(entry);
-      run.oldestAt = atMs;
-      continue;
-    }
-    const begun = { entries: [entry], oldestAt: atMs };
-    runs.push(begun);
-    if (isOfAlert) latest.set(kind, begun);
+    if (!isOfAlert) continue;
+    const run = open.runOf(kind, Date.parse(at ?? ''), () => []);
+    if (run.push(entry) === 1) runs.push(run);
   }
   const merged = new Map(groups);
-  for (const { entries } of runs) {
+  for (const entries of runs) {
     const [first, ...others] = entries;
     if (first === undefined || entries.length < ALIKE_MIN) continue;
     const [key, [newest, ...rest]] = first;

@@ -1,0 +1,34 @@
+/** Writes Markdown in which users' texts stay text. The browser loads this file too. */
+
+type Cell = string | { readonly text: string };
+
+/** Escapes a string, so that nothing in a label becomes a heading, a link, a table cell or HTML. */
+export function escapeMarkdown(text: string): string {
+  return text.replace(/[\\`*_[\]<>|#~&!]/g, '\\$&').replace(/\s+/g, ' ');
+}
+
+/** Writes a table. `more` is a sentence that follows the table, and may be empty. */
+export function tableLines(table: {
+  readonly columns: readonly string[];
+  readonly rows: readonly (readonly Cell[])[];
+  readonly more: string;
+}): readonly string[] {
+  const { columns, more, rows } = table;
+  const row = (cells: readonly Cell[]): string => `| ${cells.map(cellText).join(' | ')} |`;
+  const head = [row(columns), `|${columns.map(() => '---').join('|')}|`];
+  return [...head, ...rows.map(row), ...(more === '' ? [] : ['', escapeMarkdown(more)])];
+}
+
+function cellText(cell: Cell): string {
+  return escapeMarkdown(typeof cell === 'string' ? cell : cell.text);
+}
+
+/** Wraps lines in a code fence that is longer than any fence inside them. */
+export function codeBlock(language: string, lines: readonly string[]): readonly string[] {
+  const longest = lines.reduce(
+    (max, line) => Math.max(max, /`{3,}/.exec(line)?.[0].length ?? 0),
+    2,
+  );
+  const fence = '`'.repeat(longest + 1);
+  return [`${fence}${language}`, ...lines, fence];
+}
