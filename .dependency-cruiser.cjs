@@ -124,7 +124,7 @@ const STRICTEST = {
   'templates-are-pure': ['io/base/template/', 'commands/', 'projections/'],
   'api-is-schemas': [
     'io/service/api/',
-    'io/base/(ports/forms|lib/text/(password-length|request-path)).ts',
+    'io/base/(ports/forms|lib/time/durations|lib/text/(capitalized|counted|markdown|password-length|request-path)).ts',
     'commands/(cluster/(accounts|audit-actions|roles)|config/definitions|on-call/channel-codes).ts',
   ],
   'web-runs-in-a-browser': [
@@ -218,7 +218,10 @@ module.exports = {
     forbid(
       'web-takes-types-only',
       { path: '^src/io/web/' },
-      { path: '^src/io/service/api/(?!severity.ts)', dependencyTypesNot: ['type-only'] },
+      {
+        path: '^src/io/service/api/(?!(incident-markdown|severity).ts)',
+        dependencyTypesNot: ['type-only'],
+      },
       'A value of the API would bring zod into the browser.',
     ),
     forbid(

@@ -7,6 +7,8 @@
 
 import type { Context, MiddlewareHandler } from 'hono';
 import { hasScope } from '#base/ports/principal.ts';
+import type { MissingIncident } from '#replay/incident-document/open.ts';
+import { INCIDENT_PATH } from '#service/api/history.ts';
 import { TOCSIN_API } from '#service/api/operation.ts';
 import { ALERTMANAGER_PAST, API, OPERATIONS } from '#service/api/operations.ts';
 import { WHAT_IF_BYTES_MAX } from '#service/api/what-if-request.ts';
@@ -50,6 +52,13 @@ export function historyRoutes(
 ): void {
   serve(API.history.timeline, (c) => fromHistory(c, prefix, history));
   serve(API.history.incidents, (c) => fromHistory(c, prefix, history));
+  serve(API.history.incident, async (c) => {
+    const url = `${INCIDENT_PATH}?id=${encodeURIComponent(c.req.param('id') ?? '')}`;
+    const answer = await askHistory(c, history, { url });
+    if (answer.status !== 404) return answer;
+    const { code, detail } = (await answer.json()) as MissingIncident;
+    return problem(c, 404, detail, { code });
+  });
   serve(API.history.explain, (c) => fromHistory(c, prefix, history));
   serve(API.history.pages, (c) => fromHistory(c, prefix, history));
   serve(API.history.review, (c) => fromHistory(c, prefix, history));

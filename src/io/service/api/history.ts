@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { labels, stringList, time } from './common-schemas.ts';
+import { INCIDENT_OPERATION } from './incident.ts';
 import { INCIDENTS_OPERATION } from './incidents.ts';
 import {
   AT_ANY_TIME,
@@ -132,6 +133,9 @@ export const HISTORY_PATHS = {
   whatIf: `${TOCSIN_API}/history/what-if`,
 } as const;
 
+/** The internal path with which the node asks its history thread for one incident. The parameter `id` names it. */
+export const INCIDENT_PATH = '/incident';
+
 /**
  * The internal path with which the node asks its history thread for recent readings. It is not an HTTP route. The
  * parameter `query` holds a {@link RecentQuery}.
@@ -241,6 +245,7 @@ export const HISTORY_OPERATIONS = {
     answer: json(storiesSchema),
   },
   incidents: INCIDENTS_OPERATION,
+  incident: INCIDENT_OPERATION,
   pages: {
     method: 'GET',
     path: '/history/pages',

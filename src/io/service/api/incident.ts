@@ -1,9 +1,12 @@
-/** The schema of one incident, which its page, its Markdown and `tocsin report ID` render, and its operation. */
+/**
+ * The schema of one incident, which its page, its Markdown and `tocsin report ID` render, and its operation.
+ * `incident-markdown.ts` writes the Markdown.
+ */
 
 import { z } from 'zod';
 import { labels, optionalTime, outageList, stringList, time } from './common-schemas.ts';
 import { incidentGraphSchema } from './incident-graph.ts';
-import { AT_ANY_TIME, json, type Operation } from './operation.ts';
+import { AT_ANY_TIME, inPath, json, type Operation } from './operation.ts';
 
 const ending = z
   .string()
@@ -28,7 +31,7 @@ const personSchema = z.object({
   person: z.string().describe('The name that the person had then.'),
   pagedAt: optionalTime.describe('The first page. Null if the person answered without a page.'),
   pages: z.number(),
-  channels: stringList.describe('The types of the channels that took a page, such as `ntfy`.'),
+  channels: stringList.describe('The channels that took a page, such as `ntfy` or `SMS`.'),
   result: z
     .enum(['delivered', 'unconfirmed'])
     .nullable()
@@ -57,9 +60,13 @@ const lineSchema = z.object({
   until: time
     .optional()
     .describe('The last of the merged events, if it came a minute or more later.'),
-  what: z.string().describe('The kind of the event, as in the timeline, such as `firing`.'),
-  text: z.string().describe('A sentence without a time.'),
-  isTrouble: z.boolean().describe('Whether the line tells of a failure, or of an unknown time.'),
+  what: z
+    .string()
+    .describe(
+      'The kind of the line, such as `firing`, `paged`, `failed` or `ack`. A line `omitted` counts the lines that are left out. Expect new kinds.',
+    ),
+  text: z.string().describe('A sentence. A time within it is in UTC.'),
+  isTrouble: z.boolean().describe('Whether the line tells of a failure.'),
 });
 
 export const incidentDocumentSchema = z.lazy(() =>
@@ -86,7 +93,13 @@ export const incidentDocumentSchema = z.lazy(() =>
     firstPagedAt: optionalTime,
     acknowledged: acknowledged.describe('The first acknowledgement by a person.'),
     endedAt: optionalTime.describe('Null while an alert fires, and if the end is unknown.'),
-    ending,
+    ending: ending.describe('How the last alert has ended. Null while an alert fires.'),
+    endings: z
+      .record(z.string(), z.number())
+      .describe('Counts the ended alerts by their `ending`.'),
+    knownUntil: time.describe(
+      'The end, or else the last time at which an alert is known to have fired.',
+    ),
     alertCount: z.number(),
     firingCount: z
       .number()
@@ -123,5 +136,6 @@ export const INCIDENT_OPERATION = {
   ...AT_ANY_TIME,
   summary:
     'One incident. In place of its id, any UTC minute and fingerprint of one of its alerts opens it too.',
+  parameters: [inPath('id', 'The id of the incident, such as 20270103-0712-006a42e6c1d09b37.')],
   answer: json(incidentDocumentSchema),
 } as const satisfies Operation;

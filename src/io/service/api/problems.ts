@@ -23,6 +23,12 @@ export type ProblemCode =
   | 'not-firing'
   /** The request has changed nothing, so it is safe to repeat. After another 5xx, a change may have been applied. */
   | 'not-applied'
+  /** The text is not the id of an incident. */
+  | 'incident-id-malformed'
+  /** The history has the minute of the id, and the alert of the id did not fire then. */
+  | 'incident-unknown'
+  /** The minute of the id is older than the member's history, or lies in a hole of it. */
+  | 'incident-not-recorded'
   /** The server has no such path, or does not allow the method there. */
   | 'unknown-route'
   /** A reload has refused one of its two files, but the other file is applied or may still be applied. */

@@ -6,7 +6,9 @@ import type { KeyValues } from '../../template/data.ts';
 const URL_MAX = 2_048;
 
 /** Returns the annotations that should hold the URLs of the runbook and the dashboard. A missing annotation is empty. */
-export function helpTexts(annotations: KeyValues): Readonly<Record<'runbook' | 'dashboard', string>> {
+export function helpTexts(
+  annotations: KeyValues,
+): Readonly<Record<'runbook' | 'dashboard', string>> {
   const firstOf = (...names: readonly string[]): string =>
     names.map((name) => annotations[name]).find(Boolean) ?? '';
   return {

@@ -22,12 +22,14 @@ import { parseRange, rangeIn, type WrittenRange } from '#replay/recording/writte
 import { unknownText } from '#replay/timeline/unknown-events.ts';
 import {
   HISTORY_PATHS,
+  INCIDENT_PATH,
   RECENT_READINGS_PATH,
   type ReadingsAnswer,
   type RecentQuery,
 } from '#service/api/history.ts';
 import type { HistoryQuery } from '../../http/history-port.ts';
 import { story, timeline, type Work } from './event-queries.ts';
+import { incident } from './incident.ts';
 import { incidents } from './incidents.ts';
 import { notedFirings } from './noted-firings.ts';
 import { pages } from './pages.ts';
@@ -56,6 +58,7 @@ export class HistoryQueries {
     [HISTORY_PATHS.shifts, shifts],
     [HISTORY_PATHS.timeline, timeline],
     [HISTORY_PATHS.incidents, incidents],
+    [INCIDENT_PATH, incident],
     [NOTED_FIRINGS_PATH, notedFirings],
     [HISTORY_PATHS.explain, story],
     [HISTORY_PATHS.pages, pages],

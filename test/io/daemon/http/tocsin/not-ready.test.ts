@@ -12,6 +12,7 @@ const NEED_NOTHING = [
   '/forms/{kind}',
   '/history/explain',
   '/history/incidents',
+  '/history/incidents/{id}',
   '/history/output',
   '/history/pages',
   '/history/review',

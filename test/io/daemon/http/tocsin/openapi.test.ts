@@ -274,7 +274,11 @@ describe('/tocsin/v1/openapi.json', () => {
   });
 
   // test/system/blackbox/history/history.test.ts tests the routes that a thread answers from a log.
-  const fromLog = new Set<string>([...Object.values(HISTORY_PATHS), TOCSIN_API + PREVIEW_PATH]);
+  const fromLog = new Set<string>([
+    ...Object.values(HISTORY_PATHS),
+    TOCSIN_API + API.history.incident.path,
+    TOCSIN_API + PREVIEW_PATH,
+  ]);
   const ofAccounts: readonly Operation[] = [
     ...Object.values(API.accounts),
     ...Object.values(API.tokens),

@@ -1,0 +1,205 @@
+/** Reads the document of one incident, which its page, its Markdown and `tocsin report ID` render. */
+
+import { helpTexts, webUrl } from '#base/lib/text/alert-links.ts';
+import { headlineOf } from '#base/lib/text/alert-title.ts';
+import { ENDINGS_BY_CAUSE } from '#base/lib/text/endings.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
+import { timeOrNull, timeText } from '#base/lib/time/time-text.ts';
+import { alertTexts } from '#base/template/alert-texts.ts';
+import { labelPairs, labelValue } from '#commands/labels.ts';
+import type { IncidentDocument } from '#service/api/incident.ts';
+import { SEVERITY_RANKS, severityOf } from '#service/api/severity.ts';
+import { teamOfPaged } from '#service/queries/alerts/alert-teams.ts';
+import type { AlertingState } from '#state/state.ts';
+import { groupBy } from '#state/store/collections.ts';
+import { textsOf, type Firing } from '../incidents/firing.ts';
+import { addressOf, type Incident } from '../incidents/incident.ts';
+import type { Reading } from '../incidents/read-incidents.ts';
+import { incidentTitle } from '../incidents/title.ts';
+import { HistoryReader } from '../reader/reader.ts';
+import type { Recording } from '../recording/recording.ts';
+import { AlertNames } from '../report/alert-names.ts';
+import type { EventOf } from '../timeline/timeline-event.ts';
+import { unknownText } from '../timeline/unknown-events.ts';
+import { AFTERMATH_MS, Members, type Member } from './members.ts';
+import { answerJson, notesOf, peopleOf, respondersOf } from './people.ts';
+import { IncidentTimeline, TIMELINE_SECTIONS } from './timeline.ts';
+
+/** The most alerts that a document lists with their labels. */
+const ALERTS_MAX = 200;
+/** The range of the full report begins this long before the incident, and ends this long after it. */
+const REPORT_MARGIN_MS = 10 * MINUTE_MS;
+
+/** `responders` has the pages by hand that have added a responder. */
+export async function incidentDocument(
+  recording: Recording,
+  { incident, responders }: { readonly incident: Incident; readonly responders: readonly Firing[] },
+  reading: Reading,
+): Promise<IncidentDocument> {
+  const { end, firings, first, isCarried } = incident;
+  const members = new Members(incident);
+  const timeline = new IncidentTimeline(incident, members);
+  const { breachedAt, fired, reader, state } = await readEvents(
+    recording,
+    incident,
+    timeline,
+    reading,
+  );
+  const latest = members.all.map((member) => member.latest);
+  const pages = [...new Set(firings.flatMap((firing) => firing.pages))].sort((a, b) => a.at - b.at);
+  const [answer = null] = firings
+    .flatMap((each) => each.acknowledged ?? [])
+    .sort((a, b) => a.at - b.at);
+  const policies = [...new Set(firings.flatMap((firing) => firing.policies))];
+  const { description, summary } = textsOf(first);
+  const endedAt = end?.at ?? Infinity;
+  const outages = reader.outages.filter(({ from }) => Date.parse(from) <= endedAt);
+  return {
+    schema: 'tocsin.incident/1',
+    id: addressOf(incident),
+    isCarried,
+    title: incidentTitle(incident),
+    summary,
+    description,
+    severity: severityAmong(latest),
+    teams: [...new Set(policies.flatMap((name) => (state && teamOfPaged(state, name)) ?? []))],
+    policies,
+    labels: Object.fromEntries(
+      [...labelPairs(first.labels)].filter(([name, value]) =>
+        latest.every(({ labels }) => labelValue(labels, name) === value),
+      ),
+    ),
+    links: linksOf(first, fired),
+    breachedAt: timeOrNull(breachedAt ?? 0),
+    startedAt: timeText(first.startedAt),
+    firstPagedAt: timeOrNull(pages[0]?.at ?? 0),
+    acknowledged: answerJson(answer),
+    ...endJson(end),
+    endings: endingsOf(latest),
+    knownUntil: timeText(end?.at ?? reader.endsAt),
+    alertCount: latest.length,
+    firingCount: members.all.reduce(
+      (sum, each) => sum + each.firings,
+      incident.firingCount - firings.length,
+    ),
+    alerts: alertsOf(members),
+    firing: latest.flatMap((firing) => (firing.end === null ? firing.fingerprint : [])),
+    people: peopleOf(pages, timeline),
+    responders: respondersOf(responders, timeline),
+    notes: notesOf([...firings, ...responders]),
+    timeline: timeline.lines.worded(),
+    graph: null,
+    unknown: [
+      ...reader.unknown.filter(({ fromAt }) => fromAt <= endedAt).map(unknownText),
+      ...([...reader.filesRead].some(({ detail }) => detail === 'pages') ? [ONLY_PAGES] : []),
+    ],
+    ...(outages.length > 0 && { outages }),
+    fullReport: fullReportOf(breachedAt ?? first.seenAt, endedAt, reader.endsAt),
+  };
+}
+
+const ONLY_PAGES =
+  'to save space, the journal has kept the pages of this time, but no other messages and no failed attempts';
+
+interface Read {
+  readonly reader: HistoryReader;
+  /** The event that began the incident; undefined if the history lacks it. */
+  fired?: EventOf<'firing'>;
+  /** When the breach of that event began; undefined if the alert did not wait. */
+  breachedAt?: number;
+  /** The first known state of the incident's time. It has the configuration and the definitions. */
+  state?: AlertingState | null;
+}
+
+/** Passes the events of the incident's time to the timeline. */
+async function readEvents(
+  recording: Recording,
+  { end, firingCount, first }: Incident,
+  timeline: IncidentTimeline,
+  reading: Reading,
+): Promise<Read> {
+  const { clock } = recording;
+  const reader = new HistoryReader(recording, {
+    ...reading,
+    range: { from: clock.pointAt(first.seenAt), to: end && clock.pointAt(end.at + AFTERMATH_MS) },
+    alertFilter: null,
+    sections: TIMELINE_SECTIONS,
+    tables: ['config', 'definitions', 'silences'],
+    // The table of alerts only gives the names of inhibiting alerts. In a storm, that is not worth loading it.
+    startTables: firingCount > ALERTS_MAX ? [] : ['alerts'],
+    needsOnlyIncidents: true,
+  });
+  const read: Read = { reader };
+  let state: AlertingState | null = null;
+  await reader.read((event) => {
+    state = reader.state ?? state;
+    read.state ??= state;
+    const annex = reader.annexOf(event);
+    timeline.take(event, annex, state);
+    if (event.what !== 'firing' || event.at !== first.seenAt) return;
+    if (event.fingerprint !== first.fingerprints[0]) return;
+    read.fired = event;
+    if (annex?.breach?.lastedMs) read.breachedAt = event.at - annex.breach.lastedMs;
+  });
+  return read;
+}
+
+function severityAmong(firings: readonly Firing[]): string {
+  const words = new Set(firings.map(({ labels }) => labelValue(labels, 'severity')));
+  const rank = (word: string): number => SEVERITY_RANKS[severityOf(word)];
+  return [...words].filter(Boolean).sort((a, b) => rank(a) - rank(b))[0] ?? '';
+}
+
+function linksOf({ labels, source }: Firing, fired: Read['fired']): IncidentDocument['links'] {
+  const texts = {
+    ...helpTexts(alertTexts({ ...source, labels })),
+    source: fired?.generatorUrl ?? '',
+  };
+  return (['runbook', 'dashboard', 'source'] as const).flatMap((kind) => {
+    const url = webUrl(texts[kind]);
+    return url === null ? [] : { kind, url: url.href };
+  });
+}
+
+function endJson(end: Firing['end']): Pick<IncidentDocument, 'endedAt' | 'ending'> {
+  return {
+    endedAt: end === null || end.cause === 'unknown' ? null : timeText(end.at),
+    ending: end && endingOf(end.cause),
+  };
+}
+
+function endingsOf(firings: readonly Firing[]): IncidentDocument['endings'] {
+  const ends = firings.flatMap(({ end }) => end ?? []);
+  const byEnding = groupBy(ends, ({ cause }) => endingOf(cause));
+  return Object.fromEntries([...byEnding].map(([ending, same]) => [ending, same.length]));
+}
+
+function alertsOf({ all }: Members): IncidentDocument['alerts'] {
+  const hasEnded = ({ latest }: Member): number => Number(latest.end !== null);
+  const listed = all.toSorted((a, b) => hasEnded(a) - hasEnded(b)).slice(0, ALERTS_MAX);
+  const names = new AlertNames(
+    listed.map(({ latest }) => ({
+      ...latest,
+      headline: headlineOf(latest.labels, textsOf(latest)),
+    })),
+  );
+  return listed.map(({ firings, first, latest: { end, fingerprint, labels } }) => ({
+    fingerprint,
+    labels: Object.fromEntries(labelPairs(labels)),
+    title: names.one(fingerprint),
+    startedAt: timeText(first.startedAt),
+    ...endJson(end),
+    firings,
+  }));
+}
+
+/** The range has no end if the history does not reach far enough beyond the incident yet. */
+function fullReportOf(beganAt: number, endedAt: number, knownUntil: number): string {
+  const minute = (at: number): string => `${timeText(at).slice(0, 16)}:00Z`;
+  const to = endedAt + REPORT_MARGIN_MS;
+  return `tocsin report --from ${minute(beganAt - REPORT_MARGIN_MS)}${to > knownUntil ? '' : ` --to ${minute(to)}`} --out report.html`;
+}
+
+function endingOf(cause: NonNullable<Firing['end']>['cause']): string {
+  return cause === 'replaced' || cause === 'unknown' ? cause : ENDINGS_BY_CAUSE[cause];
+}

@@ -1,0 +1,95 @@
+/** Lists the people of an incident: who was paged, who has answered, who was asked for help, and what they wrote. */
+
+import { pageAuthor } from '#base/lib/text/alert-title.ts';
+import { timeOrNull, timeText } from '#base/lib/time/time-text.ts';
+import { labelValue } from '#commands/labels.ts';
+import type { IncidentDocument } from '#service/api/incident.ts';
+import { groupBy } from '#state/store/collections.ts';
+import { textsOf, type Firing } from '../incidents/firing.ts';
+import type { SentPage } from '../incidents/sent-pages.ts';
+import { interruptionsOf } from '../review/interruptions.ts';
+import type { IncidentTimeline } from './timeline.ts';
+
+/** The most people, responders and notes in a document. It keeps the first people and responders, and the newest notes. */
+const LISTED = { people: 100, responders: 20, notes: 100 } as const;
+/** A person's equal notes within this time are one note. A client may write to the alerts of a storm in several requests. */
+const SAME_NOTE_MS = 60_000;
+
+/** `pages` is oldest first. */
+export function peopleOf(
+  pages: readonly SentPage[],
+  { acknowledgedAt, messages }: IncidentTimeline,
+): IncidentDocument['people'] {
+  const byPerson = groupBy(pages, ({ person }) => person);
+  const firstAt = (person: string): number =>
+    Math.min(byPerson.get(person)?.[0]?.at ?? Infinity, acknowledgedAt.get(person) ?? Infinity);
+  return [...new Set([...byPerson.keys(), ...acknowledgedAt.keys()])]
+    .sort((a, b) => firstAt(a) - firstAt(b))
+    .slice(0, LISTED.people)
+    .map((person) => {
+      const own = (byPerson.get(person) ?? []).map(({ at, result, zone }) => {
+        const isDelivered = result === 'delivered';
+        return { person, nameThen: person, at, zone, isDelivered, alertnames: [], teams: [] };
+      });
+      const best = own.some(({ isDelivered }) => isDelivered) ? 'delivered' : 'unconfirmed';
+      return {
+        person,
+        pagedAt: timeOrNull(own[0]?.at ?? 0),
+        pages: own.length,
+        channels: messages.channelsOf(person),
+        result: own.length === 0 ? null : best,
+        wasWoken: interruptionsOf(own).some(({ kind }) => kind === 'sleep'),
+        acknowledgedAt: timeOrNull(acknowledgedAt.get(person) ?? 0),
+      };
+    });
+}
+
+/** Lists the pages by hand that have added a responder, and adds their lines to the timeline. */
+export function respondersOf(
+  pages: readonly Firing[],
+  { lines }: IncidentTimeline,
+): IncidentDocument['responders'] {
+  return pages.slice(0, LISTED.responders).map((page) => {
+    const { acknowledged, end, fingerprint, labels, startedAt } = page;
+    const texts = textsOf(page);
+    const [to, askedBy] = [labelValue(labels, 'to'), pageAuthor(texts) ?? 'somebody'];
+    const tell = (at: number, sentence: string): unknown =>
+      lines.add(
+        { at, what: 'responder' },
+        { kind: fingerprint + sentence, merging: 'burst', text: () => sentence },
+      );
+    tell(startedAt, `${askedBy} asked ${to} for help`);
+    if (acknowledged !== null)
+      tell(acknowledged.at, `${acknowledged.by} answered the request for help`);
+    return {
+      fingerprint,
+      to,
+      askedBy,
+      askedAt: timeText(startedAt),
+      summary: texts.summary,
+      paged: [...new Set(page.pages.map(({ person }) => person))],
+      acknowledged: answerJson(acknowledged),
+      endedAt: timeOrNull(end?.at ?? 0),
+    };
+  });
+}
+
+export function answerJson(answer: Firing['acknowledged']): IncidentDocument['acknowledged'] {
+  return answer && { at: timeText(answer.at), by: answer.by };
+}
+
+/** Returns the notes of some firings, oldest first. A note on several alerts appears once. */
+export function notesOf(firings: readonly Firing[]): IncidentDocument['notes'] {
+  const lastAt = new Map<string, number>();
+  return firings
+    .flatMap(({ notes }) => notes)
+    .sort((a, b) => a.at - b.at)
+    .filter(({ at, author, text }) => {
+      const key = `${author}\n${text}`;
+      const isNew = at - (lastAt.get(key) ?? -Infinity) > SAME_NOTE_MS;
+      lastAt.set(key, at);
+      return isNew;
+    })
+    .slice(-LISTED.notes)
+    .map(({ at, author, text }) => ({ at: timeText(at), author, text }));
+}

@@ -1,0 +1,269 @@
+/**
+ * Turns the events of an incident's time into its timeline, which tells each thing once. Notes have no lines, because the
+ * document lists them.
+ */
+
+import { countedWithCommas } from '#base/lib/text/counted.ts';
+import { ENDINGS_BY_CAUSE } from '#base/lib/text/endings.ts';
+import { numberText } from '#base/lib/text/evaluation-text.ts';
+import { oneLine } from '#base/lib/text/message-words.ts';
+import { singular } from '#commands/config/definitions.ts';
+import { labelValue } from '#commands/labels.ts';
+import { causeName, mutedPhrase } from '#service/queries/wording/names.ts';
+import { ackEndSentence, actionSentence, bySuffix } from '#service/queries/wording/sentences.ts';
+import { matchesAll } from '#state/match/matching.ts';
+import type { AlertingState } from '#state/state.ts';
+import type { Incident } from '../incidents/incident.ts';
+import type { Annex } from '../journal/annexes.ts';
+import { sectionsOf } from '../reader/question.ts';
+import { replacedText } from '../story/alert-lines.ts';
+import { causeText } from '../timeline/events/alerts.ts';
+import { changesText } from '../timeline/events/config.ts';
+import { escalateText, pageText, reassignmentText } from '../timeline/events/on-call.ts';
+import { passedOverText } from '../timeline/passed-over-steps.ts';
+import { textsOfEvent, type EventOf, type TimelineEvent } from '../timeline/timeline-event.ts';
+import { Lines, type Line, type Told } from './lines.ts';
+import type { Member, Members } from './members.ts';
+import { MessageLines } from './message-lines.ts';
+
+/** The sections of the journal that the timeline needs. */
+export const TIMELINE_SECTIONS = sectionsOf(
+  [
+    ...(['firing', 'resolved', 'ack', 'unack', 'escalate', 'reassigned', 'rerouted'] as const),
+    ...(['page', 'close', 'step', 'notify', 'withhold', 'accepted', 'outcome'] as const),
+    ...(['silence', 'expired', 'config', 'definition', 'leader'] as const),
+  ],
+  ['repeats', 'routine.sample', 'routine.withhold'],
+);
+
+/** An alert flaps if it fires this often in one incident. Its ends and returns then share one line. */
+const FLAP_FIRINGS_MIN = 3;
+/** The most characters of a sentence that quotes a silence or a change of the configuration. */
+const SENTENCE_MAX = 300;
+
+export class IncidentTimeline {
+  readonly lines = new Lines();
+  readonly messages: MessageLines;
+  /** The time of each person's first acknowledgement. */
+  readonly acknowledgedAt = new Map<string, number>();
+  readonly #members: Members;
+  readonly #endedAt: number;
+  /** The names of the checks, policies, schedules and people of the incident. Only their changes get a line. */
+  readonly #names: ReadonlySet<string>;
+  /** The silences that have a line, as a decision names them. */
+  readonly #silences = new Set<string>();
+  #returns = 0;
+
+  constructor({ end, firings }: Incident, members: Members) {
+    [this.#members, this.#endedAt] = [members, end?.at ?? Infinity];
+    this.messages = new MessageLines(this.lines, members, this.#endedAt);
+    const names = new Set<string>();
+    for (const { labels, policies } of firings)
+      for (const name of [labelValue(labels, 'alertname'), ...policies]) names.add(name);
+    for (const { person, schedule = '' } of new Set(firings.flatMap(({ pages }) => pages)))
+      names.add(person).add(schedule);
+    names.delete('');
+    this.#names = names;
+  }
+
+  /** `state` has at least the configuration, unless it is null. */
+  take(event: TimelineEvent, annex: Annex | undefined, state: AlertingState | null): void {
+    switch (event.what) {
+      case 'accepted':
+      case 'outcome':
+        return this.messages.takeDelivery(event, annex?.page, state);
+      case 'notify':
+      case 'withhold':
+        this.messages.takeDecision(event);
+        return this.#takeMuted(event, state);
+      case 'step':
+        return this.#takeStep(event);
+      case 'silence':
+      case 'expired':
+        return this.#takeSilence(event);
+      case 'config':
+      case 'definition':
+        return this.#takeChange(event);
+      default: {
+        const members =
+          'fingerprint' in event ? this.#members.among([event.fingerprint], event.at) : [];
+        if (members[0] !== undefined) this.#takeOfMember(event, members[0]);
+      }
+    }
+  }
+
+  #takeOfMember(event: TimelineEvent, member: Member): void {
+    /** Adds a sentence that calls the alerts "it". */
+    const tell = (sentence: string, merging: Told['merging']): void => {
+      const text = (line: Line): string => sentence + this.#members.suffix(line.members);
+      this.lines.add(event, { kind: sentence, merging, members: [member], text });
+    };
+    switch (event.what) {
+      case 'firing':
+        return this.#takeFiring(event, member);
+      case 'resolved':
+        return this.#takeEnd(event, member);
+      case 'ack':
+        return this.#takeAck(event, member);
+      case 'unack':
+        // Each other cause has a line of its own.
+        if (['by hand', 'expired', 'hold ended'].includes(event.cause))
+          tell(ackEndSentence(event), 'turn');
+        return;
+      case 'escalate':
+        return tell(escalateText(event), 'turn');
+      case 'reassigned':
+      case 'rerouted':
+        return tell(reassignmentText(event), 'turn');
+      case 'page':
+      case 'close':
+        return tell(pageText(event), 'burst');
+      default:
+    }
+  }
+
+  /** Adds a line whose sentence names its alerts. `sentence` gets that name, and the number of these alerts. */
+  #tell(
+    event: Pick<Line, 'at' | 'what'>,
+    told: Omit<Told, 'text'>,
+    sentence: (name: string, count: number) => string,
+  ): void {
+    const text = ({ members }: Line): string => sentence(this.#members.name(members), members.size);
+    this.lines.add(event, { ...told, text });
+  }
+
+  #takeFiring(event: EventOf<'firing'>, member: Member): void {
+    const { at, hasRisen, isPage, replaces, value } = event;
+    // The line of its `page` event says who has paged whom.
+    if (isPage) return;
+    const burst = { merging: 'burst', members: [member] } as const;
+    if (replaces !== undefined && !hasRisen)
+      return this.#tell(
+        event,
+        { ...burst, kind: 'edit' },
+        (name) => `an edit gave ${name} other labels`,
+      );
+    const isAgain = at > member.first.seenAt;
+    if (isAgain && member.firings >= FLAP_FIRINGS_MIN) {
+      this.#returns++;
+      return this.#tellFlap(at, member);
+    }
+    const how = isAgain ? ' again' : hasRisen ? ' after a rise of the severity' : '';
+    this.#tell(event, { ...burst, kind: how }, (name, count) => {
+      const reading = count === 1 && value !== null ? `, at a value of ${numberText(value)}` : '';
+      return `${name} fired${how}${reading}`;
+    });
+  }
+
+  #tellFlap(at: number, member: Member): void {
+    this.#tell(
+      { at, what: 'flapped' },
+      { kind: '', merging: 'always', members: [member] },
+      (name, count) =>
+        `${name} flapped: ${count > 1 ? 'they' : 'it'} ended and fired again ${countedWithCommas(this.#returns, 'time')}`,
+    );
+  }
+
+  #takeEnd(event: EventOf<'resolved'>, member: Member): void {
+    const { at, cause, closedBy, forgottenBy, hasRisen } = event;
+    const isLast = at >= (member.latest.end?.at ?? Infinity);
+    // The successor's line tells of an edit, and the `close` event tells of the end of a page by hand.
+    if ((cause === 'replaced' && !isLast) || (cause === 'closed' && closedBy === undefined)) return;
+    if (!isLast && member.firings >= FLAP_FIRINGS_MIN) return this.#tellFlap(at, member);
+    const sentence = (name: string, count: number): string => {
+      if (closedBy !== undefined) return actionSentence(closedBy, `closed ${name}`);
+      if (cause === 'replaced')
+        return `${name} ${count > 1 ? 'were' : 'was'} ${replacedText(hasRisen)}`;
+      if (forgottenBy === undefined && ENDINGS_BY_CAUSE[cause] === 'resolved')
+        return `${name} resolved`;
+      return `${name} ended without a recovery${count > 1 ? ', each because' : ':'} ${causeText(event)}`;
+    };
+    this.#tell(event, { kind: sentence('', 1), merging: 'burst', members: [member] }, sentence);
+  }
+
+  #takeAck(event: EventOf<'ack'>, member: Member): void {
+    const { at, author, isHeld, isRestored, takenFrom } = event;
+    if (isRestored) return;
+    if (!isHeld && !this.acknowledgedAt.has(author)) this.acknowledgedAt.set(author, at);
+    const sentence = (name: string, count: number): string => {
+      if (isHeld)
+        return `${name} ${count > 1 ? 'were' : 'was'} held, because ${author} had acknowledged a similar alert`;
+      const action =
+        takenFrom === undefined ? `acknowledged ${name}` : `took over ${name} from ${takenFrom}`;
+      return actionSentence(event, action);
+    };
+    const merging = isHeld ? 'repeat' : 'turn';
+    this.#tell(event, { kind: sentence('', 1), merging, members: [member] }, sentence);
+  }
+
+  /** The lines of pages name their steps. So a step gets a line only for the people whom it has passed over. */
+  #takeStep(event: EventOf<'step'>): void {
+    if (this.#members.among(event.alerts, event.at).length === 0) return;
+    this.messages.takeStep(event);
+    for (const sentence of (event.passedOver ?? []).map(passedOverText))
+      this.lines.add(event, {
+        kind: sentence,
+        merging: 'always',
+        isTrouble: true,
+        text: () => sentence,
+      });
+  }
+
+  /** Tells what has muted the alerts, unless that is a silence whose creation has a line. */
+  #takeMuted({ at, muted }: EventOf<'notify' | 'withhold'>, state: AlertingState | null): void {
+    const phrases = new Map<string, string>();
+    for (const { by, fingerprint } of muted) {
+      const members = this.#members.among([fingerprint], at);
+      const causes = by.filter((cause) => !this.#silences.has(cause));
+      if (members.length === 0 || causes.length === 0 || at > this.#endedAt) continue;
+      const kind = causes.join();
+      const phrase =
+        phrases.get(kind) ??
+        oneLine(mutedPhrase(causes.map((each) => causeName(each, state))), SENTENCE_MAX);
+      phrases.set(kind, phrase);
+      this.#tell(
+        { at, what: 'muted' },
+        { kind, merging: 'always', members },
+        (name, count) => `${name} ${count > 1 ? 'were' : 'was'} ${phrase}`,
+      );
+    }
+  }
+
+  #takeSilence(event: EventOf<'silence' | 'expired'>): void {
+    const { at, id, matchers, what } = event;
+    // A replaced silence goes on under another id.
+    if (at > this.#endedAt || (what === 'expired' && event.cause === 'replaced')) return;
+    const members = this.#members.all.filter(({ latest }) => matchesAll(matchers, latest.labels));
+    if (members.length === 0) return;
+    this.#silences.add(`silence:${id}`);
+    const sentence = oneLine(textsOfEvent(event).shortText, SENTENCE_MAX);
+    const text = (line: Line): string => sentence + this.#members.suffix(line.members);
+    this.lines.add(event, { kind: sentence, merging: 'turn', members, text });
+  }
+
+  #takeChange(event: EventOf<'config' | 'definition'>): void {
+    const sentence = event.at > this.#endedAt ? '' : oneLine(this.#changeText(event), SENTENCE_MAX);
+    if (sentence !== '')
+      this.lines.add(event, { kind: sentence, merging: 'burst', text: () => sentence });
+  }
+
+  /** Returns an empty text if the change concerns neither the routing nor a name of the incident. */
+  #changeText(event: EventOf<'config' | 'definition'>): string {
+    const by = bySuffix(event.actor);
+    if (event.what === 'definition') {
+      const { change, changes, kind, name } = event;
+      if (!this.#names.has(name) && kind !== 'subscriptions') return '';
+      const details =
+        changes === null ? `${singular(kind)} ${name} was ${change}` : changesText(changes, '');
+      return details && `the configuration was changed${by}: ${details}`;
+    }
+    const changes = (event.changes ?? []).filter(
+      (change) =>
+        /^(route|inhibit|subscription)/.test(change) ||
+        change.split(/:? /).some((word) => this.#names.has(word)),
+    );
+    return changes.length === 0
+      ? ''
+      : `the configuration was reloaded${by}: ${changesText(changes)}`;
+  }
+}

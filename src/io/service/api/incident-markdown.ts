@@ -1,0 +1,304 @@
+/**
+ * Writes the start of a postmortem from the document of an incident. **Copy as Markdown** and `tocsin report ID` both use
+ * it, so this file runs in the browser too, and must not import zod.
+ */
+
+import { capitalized } from '#base/lib/text/capitalized.ts';
+import { countedWithCommas as counted } from '#base/lib/text/counted.ts';
+import { codeBlock, escapeMarkdown, tableLines } from '#base/lib/text/markdown.ts';
+import { durationText } from '#base/lib/time/durations.ts';
+import type { IncidentDocument } from './incident.ts';
+
+/** The most alerts that the text names. It counts the others. */
+const NAMED_ALERTS_MAX = 5;
+/** Matches a time within a sentence of the document. */
+const UTC_TIME = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z/g;
+/** Matches the characters that would steer a terminal, or change the direction of text. */
+const CONTROL = /(?![\t\n\r])[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
+
+export interface PostmortemOptions {
+  /** The time zone of all times, such as `Europe/Berlin`. Null means UTC. */
+  readonly zone: string | null;
+  /** The address of Tocsin, such as `https://tocsin.example.com`. Without it, the text has no link to the incident. */
+  readonly url?: string | undefined;
+  /** The path of the data directory that was read, as a word of the shell. The full report then reads it too. */
+  readonly directory?: string | undefined;
+}
+
+/** These are blocks of the full report too, so the report's HTML can print them. */
+type Block =
+  | { readonly kind: 'text' | 'code'; readonly text: string }
+  | { readonly kind: 'links'; readonly links: readonly Readonly<Record<'title' | 'url', string>>[] }
+  | ({ readonly kind: 'table'; readonly rows: readonly (readonly string[])[] } & Omit<
+      Parameters<typeof tableLines>[0],
+      'rows'
+    >);
+
+export interface Postmortem {
+  readonly title: string;
+  readonly subtitle: string;
+  readonly sections: readonly {
+    readonly id: string;
+    readonly title: string;
+    readonly blocks: readonly Block[];
+  }[];
+}
+
+export function incidentMarkdown(incident: IncidentDocument, options: PostmortemOptions): string {
+  return postmortemMarkdown(postmortemOf(incident, options));
+}
+
+export function postmortemMarkdown({ sections, subtitle, title }: Postmortem): string {
+  const paragraphs = [
+    [`# ${escapeMarkdown(title)}`],
+    [escapeMarkdown(subtitle)],
+    ...sections.flatMap((section) => [[`## ${section.title}`], ...section.blocks.map(linesOf)]),
+  ];
+  return `${paragraphs.map((lines) => lines.join('\n')).join('\n\n')}\n`.replace(CONTROL, '\ufffd');
+}
+
+function linesOf(block: Block): readonly string[] {
+  if (block.kind === 'table') return tableLines(block);
+  if (block.kind === 'links')
+    return [
+      block.links
+        .map(({ title, url }) => `[${title}](<${url.replace(/[<>\\\s]/g, encodeURIComponent)}>)`)
+        .join(' · '),
+    ];
+  return block.kind === 'code' ? codeBlock('sh', [block.text]) : [escapeMarkdown(block.text)];
+}
+
+/** Returns the content of the text. Each paragraph begins with Tocsin's own words, so that no label can begin a list. */
+export function postmortemOf(incident: IncidentDocument, options: PostmortemOptions): Postmortem {
+  const { directory, url } = options;
+  const times = new Times(incident.startedAt, options.zone);
+  const { notes, timeline } = incident;
+  const source = directory ?? (url && `--url '${url.replaceAll("'", '%27')}'`);
+  const sections = [
+    { id: 'summary', title: 'What happened', blocks: summaryBlocks(incident, times, url) },
+    { id: 'people', title: 'Who was paged', blocks: peopleBlocks(incident, times) },
+    {
+      id: 'minutes',
+      title: 'Where the time went',
+      blocks: table(['Time', 'Stage', 'After'], stageRows(incident, times)),
+    },
+    {
+      id: 'notes',
+      title: 'Notes',
+      blocks: table(
+        ['Time', 'Who', 'Note'],
+        notes.map(({ at, author, text }) => [times.of(at), author, text]),
+      ),
+    },
+    {
+      id: 'timeline',
+      title: 'Timeline',
+      blocks: table(
+        ['Time', 'Event'],
+        timeline.map(({ at, text, until }) => [
+          times.of(at) + (until ? ` to ${times.of(until)}` : ''),
+          times.within(text),
+        ]),
+      ),
+    },
+    { id: 'alerts', title: 'Alerts', blocks: alertBlocks(incident) },
+    {
+      id: 'report',
+      title: 'Full report',
+      blocks: [{ kind: 'code', text: incident.fullReport + (source ? ` ${source}` : '') } as const],
+    },
+  ];
+  const facts = [
+    `Incident ${incident.id}`,
+    incident.severity,
+    incident.teams.length > 0 ? `team ${incident.teams.join(', ')}` : '',
+    `times in ${times.zone}`,
+  ];
+  return {
+    title: incident.title,
+    subtitle: facts.filter(Boolean).join(' · '),
+    sections: sections.filter(({ blocks }) => blocks.length > 0),
+  };
+}
+
+/** Returns no block if there are no rows. */
+function table(columns: readonly string[], rows: readonly (readonly string[])[]): readonly Block[] {
+  return rows.length === 0 ? [] : [{ kind: 'table', columns, rows, more: '' }];
+}
+
+function paragraphs(texts: readonly (string | false)[]): readonly Block[] {
+  return texts.flatMap((text) => (text ? { kind: 'text', text } : []));
+}
+
+function summaryBlocks(
+  incident: IncidentDocument,
+  times: Times,
+  url: string | undefined,
+): readonly Block[] {
+  const {
+    alertCount,
+    description,
+    firingCount,
+    id,
+    outages = [],
+    startedAt,
+    summary,
+    unknown,
+  } = incident;
+  const often = firingCount > alertCount ? ` ${counted(firingCount, 'time')}` : '';
+  const began = `${capitalized(alertCount === 1 ? 'the alert' : counted(alertCount, 'alert'))} fired${often}`;
+  const when = `${often || alertCount > 1 ? ', first' : ''} on ${times.withDate(startedAt)}`;
+  const said = [...new Set([summary, description])].filter(Boolean).join(' — ');
+  const links = [
+    ...(url
+      ? [{ title: 'Open in Tocsin', url: `${url.replace(/\/+$/, '')}/#/incidents/${id}` }]
+      : []),
+    ...incident.links.map((link) => ({ title: capitalized(link.kind), url: link.url })),
+  ];
+  return [
+    ...paragraphs([
+      `${began}${when}. ${endSentence(incident, times)}`,
+      said && `${alertCount === 1 ? 'The alert' : 'The first alert'} said: ${said}`,
+      incident.isCarried &&
+        'The history lacks the start of this incident, so earlier alerts, pages and notes may be missing.',
+      ...unknown.map((part) => `Unknown: ${times.within(part)}.`),
+      ...outages.map(({ text }) => `${times.within(text)}.`),
+    ]),
+    ...(links.length === 0 ? [] : [{ kind: 'links', links } as const]),
+  ];
+}
+
+function endSentence(incident: IncidentDocument, times: Times): string {
+  const { alertCount, endedAt, ending, firing, knownUntil, startedAt } = incident;
+  const [at, span] = [times.of(knownUntil), spanText(startedAt, knownUntil)];
+  if (ending === null)
+    return `At ${at}, after ${span}, ${alertCount === 1 ? 'it' : firing.length} still fired.`;
+  if (endedAt === null) return `The end is not known: the history stops at ${at}, after ${span}.`;
+  if (isRecovered(incident)) return `The incident resolved at ${at}, after ${span}.`;
+  return `The incident ended at ${at}, after ${span}, but the problem may have remained: ${endingsText(incident)}.`;
+}
+
+function isRecovered({ alertCount, endings }: IncidentDocument): boolean {
+  return endings['resolved'] === alertCount;
+}
+
+const ENDING_WORDS: Readonly<Record<string, string>> = {
+  expired: 'expired without a recovery',
+  edited: 'ended through an edit',
+  replaced: 'gave way to a successor',
+  closed: 'got closed by hand',
+  unknown: 'ended at an unknown time',
+};
+
+function endingsText({ alertCount, endings }: IncidentDocument): string {
+  return Object.entries(endings)
+    .map(
+      ([ending, count]) =>
+        `${alertCount === 1 ? 'the alert' : counted(count, 'alert')} ${ENDING_WORDS[ending] ?? ending}`,
+    )
+    .join(', ');
+}
+
+function peopleBlocks(
+  { isCarried, people, responders, unknown }: IncidentDocument,
+  times: Times,
+): readonly Block[] {
+  const answered = (askedAt: string | null, at: string | null): string => {
+    if (at === null) return 'no';
+    return (
+      times.of(at) + (askedAt !== null && askedAt <= at ? `, after ${spanText(askedAt, at)}` : '')
+    );
+  };
+  const rows = [
+    ...people.map(({ acknowledgedAt, channels, pagedAt, pages, person, result, wasWoken }) => {
+      const paged = [
+        pagedAt && times.of(pagedAt) + (channels.length > 0 ? ` by ${channels.join(', ')}` : ''),
+        pages > 1 && `${counted(pages, 'page')} in all`,
+        result === 'unconfirmed' && 'delivery unconfirmed',
+        wasWoken && 'woken at night',
+      ];
+      return [person, paged.filter(Boolean).join('; ') || 'no', answered(pagedAt, acknowledgedAt)];
+    }),
+    ...responders.map(({ acknowledged, askedAt, askedBy, paged, to }) => [
+      paged.length === 0 || paged.join() === to ? to : `${paged.join(', ')} (${to})`,
+      `${times.of(askedAt)}, asked for help by ${askedBy}${paged.length === 0 ? '; no page has arrived' : ''}`,
+      answered(askedAt, acknowledged?.at ?? null),
+    ]),
+  ];
+  if (rows.length > 0) return table(['Person', 'Paged', 'Acknowledged'], rows);
+  return paragraphs([isCarried || unknown.length > 0 ? 'No page is known.' : 'Nobody was paged.']);
+}
+
+/** Returns the stages in the order of time, each with the time since the stage before it. */
+function stageRows(incident: IncidentDocument, times: Times): readonly (readonly string[])[] {
+  const { acknowledged, breachedAt, endedAt, ending, firstPagedAt, knownUntil, startedAt } =
+    incident;
+  const stages = [
+    [breachedAt, 'The breach began'],
+    [startedAt, 'The first alert fired'],
+    [firstPagedAt, 'The first page was sent'],
+    [acknowledged?.at, `${acknowledged?.by} acknowledged`],
+    [endedAt, isRecovered(incident) ? 'The incident resolved' : 'The incident ended'],
+    [ending === null && knownUntil, 'The incident still went on'],
+  ].filter((stage): stage is [string, string] => typeof stage[0] === 'string');
+  return stages
+    .sort(([a], [b]) => Date.parse(a) - Date.parse(b))
+    .map(([at, stage], i) => {
+      const before = stages[i - 1]?.[0];
+      return [times.of(at), stage, before === undefined ? '' : spanText(before, at)];
+    });
+}
+
+function alertBlocks({ alertCount, alerts, labels }: IncidentDocument): readonly Block[] {
+  const named = alerts.slice(0, NAMED_ALERTS_MAX).map(({ title }) => title);
+  const more =
+    alertCount > named.length ? `; and ${counted(alertCount - named.length, 'other')}` : '';
+  const pairs = Object.entries(labels)
+    .map(([name, value]) => `${name}=${value}`)
+    .join(', ');
+  return paragraphs([
+    alertCount > 1 && `${counted(alertCount, 'alert')}: ${named.join('; ')}${more}.`,
+    pairs && `${alertCount > 1 ? 'Shared labels' : 'Labels'}: ${pairs}`,
+  ]);
+}
+
+/** Returns the time between two instants, as the whole seconds that the text shows for them differ. */
+function spanText(from: string, to: string): string {
+  const second = (at: string): number => Math.floor(Date.parse(at) / 1_000) * 1_000;
+  return durationText(Math.max(0, second(to) - second(from)));
+}
+
+/** Writes times in one zone. A time on the day on which the incident began has no date. */
+class Times {
+  readonly zone: string;
+  readonly #format: Intl.DateTimeFormat;
+  readonly #firstDay: string;
+
+  constructor(startedAt: string, zone: string | null) {
+    this.zone = zone ?? 'UTC';
+    // The Swedish format is `2027-01-03 07:12:00`.
+    this.#format = new Intl.DateTimeFormat('sv-SE', {
+      timeZone: this.zone,
+      dateStyle: 'short',
+      timeStyle: 'medium',
+    });
+    this.#firstDay = this.#text(startedAt).slice(0, 11);
+  }
+
+  of(at: string): string {
+    return this.#text(at).replace(this.#firstDay, '');
+  }
+
+  withDate(at: string): string {
+    return this.#text(at).replace(' ', ' at ');
+  }
+
+  /** Rewrites the times within a sentence. A text that only looks like a time stays. */
+  within(sentence: string): string {
+    return sentence.replace(UTC_TIME, (at) => (Number.isNaN(Date.parse(at)) ? at : this.of(at)));
+  }
+
+  #text(at: string): string {
+    return this.#format.format(Date.parse(at));
+  }
+}
