@@ -4,9 +4,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { request, type Dispatcher } from 'undici';
 import { z } from 'zod';
 import { alertSchema } from '#service/api/alertmanager.ts';
+import { API_V2 } from '#service/api/api-v2.ts';
 import { NOTIFICATION_OPERATIONS } from '#service/api/notifications.ts';
 import { nodeStatusSchema, STATUS_OPERATIONS } from '#service/api/status.ts';
-import { API_V2 } from '../shared/api-v2.ts';
 import { pathOf } from '../shared/node-operations.ts';
 
 const statusSchema = nodeStatusSchema.unwrap().pick({

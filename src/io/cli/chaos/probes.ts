@@ -10,7 +10,7 @@ import { Agent, request } from 'undici';
 import type { Random } from '#base/ports/system.ts';
 import { ADMINISTRATION_OPERATIONS } from '#service/api/administration.ts';
 import type { PostedAlert } from '#service/api/alertmanager.ts';
-import { API_V2 } from '../shared/api-v2.ts';
+import { API_V2 } from '#service/api/api-v2.ts';
 import { pathOf } from '../shared/node-operations.ts';
 
 /** The `alertname` of the probe alert. Its annotation `probe` holds the number of the probe. */

@@ -14,7 +14,7 @@ import type { Matcher } from '#commands/matchers.ts';
 import type { AckAnswer } from '#service/api/acks.ts';
 import type { AlertDetails } from '#service/api/alert-details.ts';
 import type { AlertAnswer, PostedAlert } from '#service/api/alertmanager.ts';
-import { API_V2 } from '../shared/api-v2.ts';
+import { API_V2 } from '#service/api/api-v2.ts';
 import { ask, askAndPrint, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';

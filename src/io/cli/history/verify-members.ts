@@ -8,6 +8,7 @@
 
 import { z } from 'zod';
 import { EXIT, type ExitCode } from '#base/exit.ts';
+import { jsonValue } from '#base/lib/text/json-values.ts';
 import { HISTORY_OPERATIONS, toolLineSchema } from '#service/api/history.ts';
 import { nodeStatusSchema, STATUS_OPERATIONS } from '#service/api/status.ts';
 import { ask, fetchDocument, flagsForMember } from '../shared/ask-node.ts';
@@ -152,28 +153,20 @@ async function withHashes(row: Row, indexes: readonly number[], flags: NodeFlags
 const outputSchema = z.string().transform((text) => {
   const lines = text
     .split('\n')
-    .flatMap((line) => toolLineSchema.safeParse(jsonOrNull(line)).data ?? []);
+    .flatMap((line) => toolLineSchema.safeParse(jsonValue(line)).data ?? []);
   const [first = ''] = lines
     .map((line) => ('out' in line ? line.out : ''))
     .join('')
     .split('\n');
   return {
     exit: lines.find((line) => 'exit' in line)?.exit,
-    head: headSchema.safeParse(jsonOrNull(first)).data?.snapshot,
+    head: headSchema.safeParse(jsonValue(first)).data?.snapshot,
     problem:
       lines
         .flatMap((line) => ('err' in line && (line.refused?.message ?? line.err.trim())) || [])
         .at(-1) ?? '',
   };
 });
-
-function jsonOrNull(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
-}
 
 /** Returns the row with its final state. A member differs unless most of the compared members agree with it. */
 function judged(row: Row, rows: readonly Row[]): Row {

@@ -1,6 +1,7 @@
 /** Reads the body of an error response. Commands act on the `code` of an error, and never on its sentence. */
 
 import { z } from 'zod';
+import { jsonValue } from '#base/lib/text/json-values.ts';
 import { PROBLEM_JSON, type ProblemCode } from '#service/api/problems.ts';
 
 export interface NodeError {
@@ -31,22 +32,14 @@ const partsSchema = z.object({
 
 /** Reads an error from the text of its body. */
 export function errorIn(text: string, status: number): NodeError {
-  const json = jsonOrText(text);
+  // The body may be empty or plain text, such as the error page of a proxy.
+  const json = jsonValue(text) ?? (text || null);
   if (typeof json === 'string') {
     const [code] = EARLIER_SENTENCES.find(([, sentence]) => sentence.test(json)) ?? [];
     return { status, reason: json, code };
   }
   const { data } = partsSchema.safeParse(json);
   return { status, reason: data?.detail, code: data?.code, problems: data?.problems };
-}
-
-function jsonOrText(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    // The body is empty or plain text, such as the error page of a proxy.
-    return text || null;
-  }
 }
 
 /** Returns the message for the user about an error of the server at `url`. */

@@ -28,7 +28,7 @@ export const alertSchema = z.object({
 });
 
 /** An alert in the answer to a request with `owners=true`. */
-const ownedAlertSchema = alertSchema.extend({
+export const ownedAlertSchema = alertSchema.extend({
   policies: stringList.optional().describe('With `owners`: the policies of the alert.'),
   teams: stringList.optional().describe('With `owners`: the teams that own these policies.'),
 });

@@ -2,32 +2,25 @@
 
 import type { z } from 'zod';
 import type { SignInMethods } from './administration.ts';
-import type { AlertAnswer, PostedSilence, SilenceAnswer, SilenceIdAnswer } from './alertmanager.ts';
+import type { API_V2 } from './api-v2.ts';
 import type { KindTables } from './definitions.ts';
 import type { API } from './operations.ts';
 
 type Values<Table> = Table extends object ? Table[keyof Table] : never;
 
-type Json<Value> = { 'application/json': z.ZodType<Value, Value> };
+/** The operation with its root as the start of its path. */
+type WithRoot<Op> = Op extends { root: infer Root extends string; path: infer Path extends string }
+  ? Omit<Op, 'path'> & { path: `${Root}${Path}` }
+  : never;
 
-/** The routes outside `/tocsin/v1` that the browser uses. */
+/** The routes outside `/tocsin/v1` that the browser may use. */
 type OtherOperation =
-  | { method: 'GET'; path: '/login/methods'; answer: Json<SignInMethods> }
+  | WithRoot<Values<typeof API_V2>>
   | {
       method: 'GET';
-      path: '/api/v2/alerts';
-      parameters: { in: 'query'; name: 'filter' | 'owners' }[];
-      answer: Json<AlertAnswer[]>;
-    }
-  | { method: 'GET'; path: '/api/v2/silences'; answer: Json<SilenceAnswer[]> }
-  | {
-      method: 'POST';
-      path: '/api/v2/silences';
-      body: Json<PostedSilence>;
-      answer: Json<SilenceIdAnswer>;
-    }
-  | { method: 'GET'; path: '/api/v2/silence/{id}'; answer: Json<SilenceAnswer> }
-  | { method: 'DELETE'; path: '/api/v2/silence/{id}'; answer: Json<null> };
+      path: '/login/methods';
+      answer: { 'application/json': z.ZodType<SignInMethods> };
+    };
 
 type AnyOperation = Values<Values<typeof API> | KindTables> | OtherOperation;
 

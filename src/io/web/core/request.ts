@@ -5,6 +5,7 @@
 
 import { signal } from '@preact/signals';
 import { capitalized } from '#base/lib/text/capitalized.ts';
+import { jsonValue } from '#base/lib/text/json-values.ts';
 import { requestPath } from '#base/lib/text/request-path.ts';
 import type { AnswerOf, AnyInput, InputOf } from '#service/api/operation-types.ts';
 import type { ProblemParts } from '#service/api/problems.ts';
@@ -173,7 +174,7 @@ export async function fetchResponse(
  * Returns null for any other body, such as the HTML page of a proxy.
  */
 export async function ownErrorIn(response: Response): Promise<RequestError | null> {
-  const body = jsonOrNull(await response.text());
+  const body = jsonValue(await response.text());
   if (typeof body === 'string') return new RequestError(response.status, sentence(body));
   const { detail, title, ...parts } = Object(body) as ProblemParts & Record<string, unknown>;
   // A gateway may send the same media type, but it gives its errors a title.
@@ -181,14 +182,6 @@ export async function ownErrorIn(response: Response): Promise<RequestError | nul
   return isOwn && typeof detail === 'string'
     ? new RequestError(response.status, sentence(detail), parts)
     : null;
-}
-
-function jsonOrNull(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
 }
 
 export function foreignError(status: number): RequestError {

@@ -1,16 +1,16 @@
-/** The operations of Alertmanager's API v2 that the subcommands call. A real Alertmanager answers them too. */
+/** The operations of Alertmanager's API v2 that the subcommands and the browser call. A real Alertmanager answers them too. */
 
 import { z } from 'zod';
 import {
   alertSchema,
+  ownedAlertSchema,
   silenceIdSchema,
   silenceSchema,
   type PostedAlert,
   type PostedSilence,
-} from '#service/api/alertmanager.ts';
-import { stringList } from '#service/api/common-schemas.ts';
-import { inQuery, json } from '#service/api/operation.ts';
-import type { NodeOperation } from './node-operations.ts';
+} from './alertmanager.ts';
+import { stringList } from './common-schemas.ts';
+import { inQuery, json, type Operation } from './operation.ts';
 
 const ALERTS = { root: '/api/v2', path: '/alerts' } as const;
 const SILENCES = { root: '/api/v2', path: '/silences' } as const;
@@ -18,7 +18,7 @@ const SILENCE = { root: '/api/v2', path: '/silence/{id}' } as const;
 const NO_ANSWER = json(z.unknown());
 
 /** Alertmanager leaves out an empty `generatorURL`, and its older releases have no `mutedBy`. */
-const listedAlertSchema = alertSchema.extend({
+const listedAlertSchema = ownedAlertSchema.extend({
   generatorURL: z.string().default(''),
   status: alertSchema.shape.status.extend({ mutedBy: stringList.default([]) }),
 });
@@ -28,7 +28,7 @@ export const API_V2 = {
     ...ALERTS,
     method: 'GET',
     parameters: (
-      ['filter', 'active', 'silenced', 'inhibited', 'unprocessed', 'receiver'] as const
+      ['filter', 'active', 'silenced', 'inhibited', 'unprocessed', 'receiver', 'owners'] as const
     ).map((name) => inQuery(name, '')),
     answer: json(z.array(listedAlertSchema)),
   },
@@ -52,4 +52,4 @@ export const API_V2 = {
   },
   getSilence: { ...SILENCE, method: 'GET', answer: json(silenceSchema) },
   expireSilence: { ...SILENCE, method: 'DELETE', answer: NO_ANSWER },
-} as const satisfies Record<string, NodeOperation>;
+} as const satisfies Record<string, Partial<Operation> & { readonly root: string }>;
