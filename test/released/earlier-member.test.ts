@@ -42,9 +42,6 @@ it.each([
   ['"not applied, retry later: no leader just now"', 'not-applied'],
   ['"outcome unknown: the leader has changed"', undefined],
   ['"route not found: POST /tocsin/v1/series/forget"', 'unknown-route'],
-  ['refused: a.yml (--config)\nbad\napplied: web.yml (--web-config)\n', 'partly-reloaded'],
-  ['not confirmed: a.yml (--config)\nrefused: web.yml (--web-config)\n', 'partly-reloaded'],
-  ['refused: a.yml (--config)\nbad\nrefused: web.yml (--web-config)\n', undefined],
 ])('the error %j of release 0.6.0 counts as the code %s', (body, code) => {
   expect(errorIn(body, 503).code).toBe(code);
 });

@@ -141,7 +141,8 @@ function contextOf(job: Running, ended: Promise<void>): QueryContext {
     onProgress();
     return performance.now() - sliceFromMs < SLICE_MS ? undefined : pause();
   };
-  return { present: job.present, onProgress, checkpoint, ended };
+  const { acceptsParts } = job.query;
+  return { present: job.present, onProgress, checkpoint, ended, acceptsParts };
 }
 
 /** Calls `work` with a promise that resolves once `work` has succeeded or failed. */

@@ -67,13 +67,13 @@ describe('a read', () => {
     for (const { requests } of failing) expect(requests).toHaveLength(1);
   });
 
-  it('says what to upgrade if a member does not know a flag of a history tool', async () => {
+  it('shows the whole sentence of a member that does not know a flag of a history tool', async () => {
     const { url } = await member(
       answers(400, '--no-prove cannot be used with --url: it is unknown'),
     );
     expect(await inProcess('replay', '--no-prove', '--url', url)).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining('upgrade the member, or leave out --no-prove'),
+      stderr: expect.stringContaining('--no-prove cannot be used with --url: it is unknown'),
     });
   });
 

@@ -209,7 +209,12 @@ describe('status', () => {
     const words = { member: 'node-1', since: '', consequence: 'C.', remedy: 'R.' };
     const troubles = [
       { kind: 'no-leader', problem: 'It has no leader.', ...words },
-      { kind: 'refused-sender', problem: 'It refuses 10.0.0.7.', ...words },
+      {
+        kind: 'refused-sender',
+        problem: 'It refuses a sender.',
+        addresses: ['10.0.0.7'],
+        ...words,
+      },
     ];
     const none = { count: 0, names: [] };
     const last = { lastAt: NODE.appliedAt, lastAddress: '10.0.0.7', lastFormat: 'webhook' };
@@ -226,6 +231,9 @@ describe('status', () => {
 
     expect(lines[0]).toBe('It has no leader.');
     expect(talk).toBe('error: node-1 knows no leader\n');
+    const other = [{ ...troubles[1], problem: 'It refuses 10.0.0.71.', addresses: ['10.0.0.71'] }];
+    const { talk: both } = await asked(await node(answering({ ...alone, troubles: other })));
+    expect(both).toContain('a key that no intake has');
     // A member of an earlier release reports no troubles.
     expect((await asked(await node(answering(alone)))).talk).toContain('a key that no intake has');
   });

@@ -428,6 +428,7 @@ describe('a preview', () => {
     const change = put(check({ above: 90 }), ownRoute({ receiver: 'nobody' }));
     const result = await resultOf(scenarioWith(), change);
     expect(result).toMatchObject({ status: 400, message: expect.stringContaining('"nobody"') });
+    expect(result).toMatchObject({ parts: { problems: [{ path: '' }] } });
   });
 });
 

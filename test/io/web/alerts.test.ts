@@ -2,7 +2,7 @@
 
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { longIt } from '../../support/long.ts';
 import { thorough } from '../../support/thorough.ts';
 import { CHROMIUM, hashOf, openBrowser, openPage, show, visit, WIDE } from './browser.ts';
@@ -132,6 +132,22 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
     // The list of pending alerts may be refused first, which marks nothing.
     const marked = () => page.locator('.filter-bar .wrong').allInnerTexts();
     await expect.poll(marked).toEqual(['cluster=~\n(']);
+  });
+
+  it.each(['', '&at=now'])('marks the refused filter in any wording (%s)', async (at) => {
+    await page.route(/api\/v2\/alerts.*filter=/, async (route) => {
+      const response = await route.fetch({ url: route.request().url() + at });
+      if (response.ok()) return route.fulfill({ response });
+      const answer = { ...(await response.json()), detail: 'only host=~"a" is fine' };
+      return route.fulfill({ response, body: JSON.stringify(answer) });
+    });
+    onTestFinished(() => page.unrouteAll({ behavior: 'ignoreErrors' }));
+    await open('#/alerts');
+    const field = page.getByRole('combobox', { name: 'Filter' });
+    await field.fill('host=~"a" cluster=~"("');
+    await field.press('Enter');
+    await page.getByText('Only host=~"a" is fine.').waitFor();
+    expect(await page.locator('.filter-bar .wrong').allInnerTexts()).toEqual(['cluster=~\n(']);
   });
 
   it('filters by state and receiver, and shows the place that is wrong', async () => {

@@ -31,4 +31,6 @@ export interface Trouble {
   readonly consequence: string;
   /** What the operator should do. */
   readonly remedy: string;
+  /** Only for `refused-sender`: the addresses of the senders that `problem` names. */
+  readonly addresses?: readonly string[];
 }

@@ -26,7 +26,7 @@ import {
 } from '#service/api/definitions.ts';
 import { ask, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
-import type { NodeError } from '../shared/node-errors.ts';
+import type { NodeError, NodeProblem } from '../shared/node-errors.ts';
 import { withAnswer } from '../shared/node-operations.ts';
 import { Output } from '../shared/render-output.ts';
 import type { ApplyFlags, Outcome } from '../vendors/apply-imported.ts';
@@ -53,6 +53,7 @@ const putSchema = z.object({
   version: z.number(),
   definition: z.unknown(),
   warnings: z.array(z.string()).default([]),
+  warningParts: z.array(z.object({ path: z.string() })).default([]),
 });
 
 /** The definitions that the cluster already has, keyed by `KIND/NAME`. */
@@ -212,14 +213,16 @@ async function applyEach(
     if (applied.ok) {
       const { change, definition, warnings } = applied.value;
       onNode.set(item, definition);
-      await stderr.lines(warnings.map((warning) => item.located(`warning: ${warning}`)));
+      await stderr.lines(
+        warnings.map(({ detail, path }) => item.located(`warning: ${detail}`, path)),
+      );
       await stdout.lines([printable(`${keyOf(item)} ${change}`)]);
       continue;
     }
     exit = applied.exit;
     const isRefused = exit === EXIT.refused;
-    const problems = isRefused ? problemLines(applied) : [applied.message];
-    await stderr.lines(problems.map(item.located));
+    const problems = isRefused ? problemLines(applied) : [{ detail: applied.message, path: '' }];
+    await stderr.lines(problems.map(({ detail, path }) => item.located(detail, path)));
     if (!isRefused) unconfirmed.push(item);
     left.push(`${keyOf(item)} ${isRefused ? 'refused' : 'not confirmed'}`);
   }
@@ -234,7 +237,7 @@ interface Applied {
   /** The definition as the node shows it, with masks for its secrets. */
   readonly definition: unknown;
   readonly change: 'created' | 'changed' | 'unchanged';
-  readonly warnings: readonly string[];
+  readonly warnings: readonly NodeProblem[];
 }
 
 async function apply(
@@ -251,7 +254,8 @@ async function apply(
   const input = { name, query: { onlyIfChanged: true }, body };
   const asked = await ask(withAnswer(operationsOfKind(kind).put, putSchema), input, flags);
   if (!asked.ok) return asked;
-  const { definition, version, warnings } = asked.value;
+  const { definition, version, warningParts, warnings: details } = asked.value;
+  const warnings = details.map((detail, i) => ({ detail, path: warningParts[i]?.path ?? '' }));
   const change = version === before?.version ? 'unchanged' : 'changed';
   return {
     ok: true,
@@ -261,16 +265,17 @@ async function apply(
 
 /** Returns a line for each problem of a refused definition. A problem without a key continues the line before it. */
 function problemLines({
-  problems,
+  problems = [],
   reason = '',
-}: Pick<NodeError, 'problems' | 'reason'>): readonly string[] {
-  // A member up to release 0.6.0 sends only one sentence, in which each problem begins with its key.
-  if (problems === undefined) return reason.split(/; (?=[\w-]+(?:\.[\w-]+|\[[^\]]*\])*: )/);
-  // The sentence may say more than its parts, and nothing may be lost.
-  if (problems.map(({ detail }) => detail).join('; ') !== reason) return [reason];
-  const lines: string[] = [];
-  for (const { detail, path } of problems)
-    lines.push(path === '' && lines.length > 0 ? `${lines.pop()}; ${detail}` : detail);
+}: Omit<NodeError, 'status'>): readonly NodeProblem[] {
+  // Nothing may be lost: the sentence may say more than its parts, and a member of an earlier release sends no parts.
+  if (problems.map(({ detail }) => detail).join('; ') !== reason)
+    return [{ detail: reason, path: problems[0]?.path ?? '' }];
+  const lines: NodeProblem[] = [];
+  for (const each of problems) {
+    const last = each.path === '' ? lines.pop() : undefined;
+    lines.push(last === undefined ? each : { ...last, detail: `${last.detail}; ${each.detail}` });
+  }
   return lines;
 }
 

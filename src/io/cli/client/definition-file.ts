@@ -22,10 +22,10 @@ export interface FileItem {
   /** The body of the PUT request for this item. */
   readonly definition: Readonly<Record<string, unknown>>;
   /**
-   * Prefixes a message about this item with `FILE:LINE:COLUMN: `. It gives the position of the key which the message
-   * names, or of the item if it names none.
+   * Prefixes a message about this item with `FILE:LINE:COLUMN: `, the position of the key `path`, or of the item if `path`
+   * is empty. For a message of the node, always pass `path`. A command's own message may begin with the key instead.
    */
-  readonly located: (message: string) => string;
+  readonly located: (message: string, path?: string) => string;
 }
 
 export type DefinitionFile =
@@ -82,8 +82,8 @@ export function definitionsIn(source: string, file: string): DefinitionFile {
     if (!(name instanceof Scalar) || name.text === '') {
       return void problems.push(at([...path, 'name'], 'is missing', 'give each item a name'));
     }
-    const located = (message: string): string =>
-      problemText({ ...at([...path, ...pathNamedIn(message, item)], message), path: '' });
+    const located = (message: string, key = message): string =>
+      problemText({ ...at([...path, ...pathAtStartOf(key, item)], message), path: '' });
     const definition = { ...(typedValue(item, formsOf(kind)) as object), name: name.text };
     items.push({ kind, name: name.text, definition, located });
   };
@@ -112,22 +112,13 @@ export function definitionsIn(source: string, file: string): DefinitionFile {
   return { ok: true, items, otherSections: others.map(problemText), warnings };
 }
 
-/**
- * Returns the path of the key that the node's error message names. If the item lacks that key, returns the path of its
- * nearest existing parent.
- */
-function pathNamedIn(message: string, item: Value): Path {
-  const positionOf = (path: Path): number => {
-    const text = quoteMeta(pathText(path));
-    return message.search(new RegExp(`(?<=^|: |\\]\\.)${text}(?=: |\\.\\w|\\[)`));
-  };
-  const below = (value: Value, path: Path): Path => {
-    if (value === null || value instanceof Scalar) return path;
-    const [first] = Object.entries<Value>(value as Record<string, Value>)
-      .map(([key, inner]) => ({ inner, own: [...path, isFields(value) ? key : Number(key)] }))
-      .filter(({ own }) => positionOf(own) >= 0)
-      .sort((a, b) => positionOf(a.own) - positionOf(b.own));
-    return first === undefined ? path : below(first.inner, first.own);
-  };
-  return below(item, []);
+/** Returns the path of the key with which `text` begins. If the item lacks that key, returns its nearest existing parent. */
+function pathAtStartOf(text: string, value: Value, path: Path = []): Path {
+  if (value === null || value instanceof Scalar) return path;
+  for (const [key, inner] of Object.entries<Value>(value as Record<string, Value>)) {
+    const own = [...path, isFields(value) ? key : Number(key)];
+    if (new RegExp(`^${quoteMeta(pathText(own))}(?:$|: |[.[])`).test(text))
+      return pathAtStartOf(text, inner, own);
+  }
+  return path;
 }

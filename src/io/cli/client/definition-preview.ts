@@ -70,9 +70,10 @@ export async function previewDefinitions(
       () => ({ text: `previewing ${name}` }),
     );
     if (!asked.ok) {
-      // An error begins with the key of the request that is at fault. For `check`, the file's place replaces that key.
-      if (asked.reason?.startsWith('check: ') !== true) return printFailure(asked, io);
-      await stderr.lines([located(asked.reason.slice('check: '.length))]);
+      // Only an error about the check has `problems`. A member of an earlier release sends none.
+      if (asked.problems === undefined) return printFailure(asked, io);
+      const details = asked.problems.map(({ detail }) => detail).join('; ');
+      await stderr.lines([located(details, asked.problems[0]?.path ?? '')]);
       return EXIT.refused;
     }
     await stderr.lines(asked.value.warnings.map((each) => printable(`note: ${name}: ${each}`)));

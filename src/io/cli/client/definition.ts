@@ -8,7 +8,6 @@ import { z } from 'zod';
 import { EXIT, type ExitCode } from '#base/exit.ts';
 import { counted } from '#base/lib/text/counted.ts';
 import { notesText, unknownInstancesText, unmatchedText } from '#base/lib/text/evaluation-text.ts';
-import { isWarning } from '#base/lib/text/refusal-text.ts';
 import {
   checkStatusSchema,
   DEFINITION_KINDS,
@@ -209,7 +208,7 @@ function intakeWords(status: IntakeStatus): Words {
   if (open >= maxOpen) return ['FULL', detail];
   if (lastRefusal !== null && (hasRecentRefusal || lastRefusal.at >= (lastEvent?.at ?? '')))
     return [
-      isWarning(lastRefusal.reason) ? 'WARNING' : 'REFUSED',
+      lastRefusal.isWarning ? 'WARNING' : 'REFUSED',
       `at ${lastRefusal.at}: ${lastRefusal.reason}`,
     ];
   if (lastEvent === null) return ['new', detail];

@@ -379,10 +379,7 @@ function attentionWarnings({ attention }: NodeAnswer): readonly string[] {
 function unknownKeyWarnings({ attention, name, troubles = [] }: NodeAnswer): readonly string[] {
   if (attention?.unknownIntakeKeys === undefined) return [];
   const { count, lastAddress, lastAt, lastFormat } = attention.unknownIntakeKeys;
-  if (
-    troubles.some(({ kind, problem }) => kind === 'refused-sender' && problem.includes(lastAddress))
-  )
-    return [];
+  if (troubles.some(({ addresses }) => addresses?.includes(lastAddress))) return [];
   const last = cellText(`the last from ${lastAddress} (${lastFormat}) at ${lastAt}`);
   return [
     `warning: ${name} has refused ${counted(count, 'request')} with a key that no intake has, ${last}: correct the key in the sender`,

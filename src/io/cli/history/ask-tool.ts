@@ -169,7 +169,7 @@ async function printAnswer(
     if (status !== 200) {
       const error = errorIn(await textOf(answer), status);
       const hint = status === 401 ? ` (hint: ${credentialsHint(answer, web)})` : '';
-      return refusal(error, hint || upgradeHint(error, isWhatIf ? undefined : asked.line[0]));
+      return refusal(error, hint);
     }
     let report = '';
     for await (const text of linesOf(body)) {
@@ -203,17 +203,6 @@ async function printAnswer(
     const silent = message === 'Body Timeout Error' ? SILENT_HINT : '';
     return failure(`${url} did not respond: ${message || code}${silent}${asked.hint}`);
   }
-}
-
-/**
- * Returns a hint if a member has refused a flag that members of this release accept. Otherwise returns ''. Only a member
- * of an earlier release refuses such a flag, and it names the flag only in its sentence.
- */
-function upgradeHint({ reason = '' }: NodeError, tool = ''): string {
-  const [, flag = ''] = /^(--[\w-]+)\S* cannot be used with --url/.exec(reason) ?? [];
-  return NODE_FLAGS[tool]?.includes(flag) === true
-    ? `\nhint: the member runs an earlier release than this command; upgrade the member, or leave out ${flag}`
-    : '';
 }
 
 /** Parses the flags that say which node to ask, or their environment variables. */

@@ -11,17 +11,23 @@ export interface NodeError {
   /** A code of a later release is no {@link ProblemCode}, and so matches nothing. */
   readonly code?: ProblemCode | undefined;
   /** The single problems of a refused definition. */
-  readonly problems?: z.infer<typeof partsSchema>['problems'];
+  readonly problems?: readonly NodeProblem[] | undefined;
 }
+
+/** An error or a warning about the key `path` of a definition. The path of the whole definition is empty. */
+export type NodeProblem = Readonly<Record<'detail' | 'path', string>>;
 
 /** The header with which a request asks for the code of an error. */
 export const ACCEPT_CODES = { accept: `*/*, ${PROBLEM_JSON}` } as const;
 
-/** Releases up to 0.6.0 send no codes, so their errors are recognized by these sentences. */
+/**
+ * Releases up to 0.6.0 send no codes. Commands recognize only these two of their errors by the sentence, and nowhere else.
+ * Without the first, a command would say that a refused change may have been applied. Without the second, `tocsin page`
+ * would take a missing route for an unknown incident, and page nobody.
+ */
 const EARLIER_SENTENCES: readonly (readonly [ProblemCode, RegExp])[] = [
   ['not-applied', /^not (accepted|applied)/],
   ['unknown-route', /^route not found|^method \S+ is not allowed/],
-  ['partly-reloaded', /^(applied|not confirmed): /m],
 ];
 
 const partsSchema = z.object({

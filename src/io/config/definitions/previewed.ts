@@ -3,6 +3,7 @@
  * of the request that the check needs and the cluster does not have yet.
  */
 
+import { worded } from '#base/lib/text/form-messages.ts';
 import type { ReadPreviewed, WrittenPreview } from '#base/ports/preview.ts';
 import {
   definitionKey,
@@ -57,8 +58,8 @@ export function readPreviewed(
     const [wanted] = keysOfUse(use).flatMap((key) => byKey.get(key) ?? []);
     if (wanted === undefined || isKnown(use)) continue;
     if (others.length === ASSUMED_MAX) {
-      const message = `check: needs over ${ASSUMED_MAX} definitions that the cluster does not have: apply them first`;
-      return { ok: false, message };
+      const message = `needs over ${ASSUMED_MAX} definitions that the cluster does not have: apply them first`;
+      return { ok: false, message: `check: ${message}`, problems: [worded(message)] };
     }
     const { item, kind, name: own } = wanted;
     byKey.delete(definitionKey(kind, own));

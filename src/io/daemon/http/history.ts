@@ -15,7 +15,7 @@ import { WHAT_IF_BYTES_MAX } from '#service/api/what-if-request.ts';
 import { rowAt } from '#state/store/paged-table.ts';
 import { TABLE_ACCESS } from '#views/table-access.ts';
 import { bytesBody, refusedBody } from './body/request-body.ts';
-import { problem } from './body/responses.ts';
+import { acceptsParts, problem } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';
 import type { History, HistoryQuery } from './history-port.ts';
 import type { HttpModules } from './modules.ts';
@@ -138,7 +138,8 @@ export async function askHistory(
   history: History,
   query: HistoryQuery,
 ): Promise<Response> {
-  const answer = await history.ask(query, c.get('exchange').endSignal());
+  const asked: HistoryQuery = acceptsParts(c) ? { ...query, acceptsParts: true } : query;
+  const answer = await history.ask(asked, c.get('exchange').endSignal());
   c.header('Cache-Control', 'no-store');
   if (answer.ok) {
     for (const [name, value] of Object.entries(answer.headers)) c.header(name, value);

@@ -7,12 +7,13 @@
  * The log can only be read forwards. So a preview that runs out of time starts again, on the newest part of its range.
  */
 
-import { warningFields } from '#base/lib/text/form-messages.ts';
+import { warningFields, worded } from '#base/lib/text/form-messages.ts';
 import { MINUTE_MS } from '#base/lib/time/durations.ts';
 import { timeText } from '#base/lib/time/time-text.ts';
 import { patternsOf, PREVIEW_LIMITS, type PreviewQuery } from '#base/ports/preview.ts';
 import { labelPairs } from '#commands/labels.ts';
 import type { Preview } from '#service/api/preview.ts';
+import type { ProblemParts } from '#service/api/problems.ts';
 import { estimateText } from '#service/queries/checks/note-texts.ts';
 import { globMatches } from '#state/match/glob.ts';
 import type { Checkpoint } from '../recording/checkpoints.ts';
@@ -55,7 +56,12 @@ export interface PreviewMoment {
 
 export type PreviewResult =
   | { readonly ok: true; readonly preview: Preview }
-  | { readonly ok: false; readonly status: 400 | 410 | 503; readonly message: string };
+  | {
+      readonly ok: false;
+      readonly status: 400 | 410 | 503;
+      readonly message: string;
+      readonly parts?: ProblemParts;
+    };
 
 type Refusal = Extract<PreviewResult, { readonly ok: false }>;
 
@@ -120,8 +126,9 @@ export class Previewer {
     try {
       return await runPreview(reader, query, span, moment);
     } catch (error) {
-      if (error instanceof RefusedCheck) return refusal(400, `check: ${error.message}`);
-      throw error;
+      if (!(error instanceof RefusedCheck)) throw error;
+      const parts = { problems: [worded(error.message)] };
+      return { ...refusal(400, `check: ${error.message}`), parts };
     }
   }
 

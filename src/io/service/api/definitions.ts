@@ -152,11 +152,13 @@ export const intakeStatusSchema = z.lazy(() =>
       })
       .nullable(),
     lastRefusal: z
-      .object({ at: z.string(), reason: z.string() })
+      .object({
+        at: z.string(),
+        reason: z.string(),
+        isWarning: trueOrAbsent.describe('True if the request was accepted, and otherwise absent.'),
+      })
       .nullable()
-      .describe(
-        'The last request with the right key that a member has refused. A reason that begins with `accepted, but` is only a warning.',
-      ),
+      .describe('The last request with the right key that a member has refused, or warned of.'),
     hasRecentRefusal: z
       .boolean()
       .optional()

@@ -71,6 +71,10 @@ export const problemPartsSchema = z.lazy(() =>
       .optional()
       .describe('Names the error, if a client may want to act on it. Expect new codes.'),
     problems: partsSchema,
+    filter: z
+      .string()
+      .optional()
+      .describe('The value of `filter` that a list of alerts cannot read.'),
   }),
 );
 

@@ -18,6 +18,8 @@ interface FilterBarProps {
   readonly known: ReadonlyMap<string, Counts>;
   /** Why the filters cannot be applied, or null if they can. */
   readonly problem: string | null;
+  /** The text of the filter that the server has rejected. Its chip is highlighted. */
+  readonly refusedFilter: string | undefined;
   readonly placeholder: string;
 }
 
@@ -34,6 +36,7 @@ export function FilterBar({
   onChange,
   known,
   problem,
+  refusedFilter,
   placeholder,
 }: FilterBarProps) {
   const input = useRef<HTMLInputElement>(null);
@@ -100,6 +103,8 @@ export function FilterBar({
     event.preventDefault();
   };
   const wrong = fault ?? problem;
+  const isBlamed = (filter: Filter): boolean =>
+    problem !== null && (filterText(filter) === refusedFilter || faultOf(filter) === problem);
   return (
     <search class="filter-bar">
       <Icon name="search" />
@@ -107,7 +112,7 @@ export function FilterBar({
         <button
           key={filterText(filter)}
           type="button"
-          class={isBlamed(filter, problem) ? 'label chosen wrong' : 'label chosen'}
+          class={isBlamed(filter) ? 'label chosen wrong' : 'label chosen'}
           aria-label={`Remove the filter ${filterText(filter)}`}
           onClick={() =>
             onChange(
@@ -174,14 +179,6 @@ export function FilterBar({
 function searchIn(typed: string): string {
   const words = typed.replace(LIKE_FILTER, '');
   return words === typed ? typed : words.trim();
-}
-
-/**
- * Returns whether `problem` is about this filter, so that its chip can be highlighted. The server's message quotes the
- * rejected filter.
- */
-function isBlamed(filter: Filter, problem: string | null): boolean {
-  return problem !== null && (problem.includes(filterText(filter)) || faultOf(filter) === problem);
 }
 
 function offersFor(typed: string, known: ReadonlyMap<string, Counts>): readonly string[] {

@@ -14,15 +14,15 @@ import type { AnswerAt, Resource, Source } from './api.ts';
 import { credentials } from './credentials.ts';
 import { onChange, type Topic } from './live.ts';
 import { readsHistory } from './past.ts';
-import { hasStatus, read, RequestError } from './request.ts';
+import { read, RequestError } from './request.ts';
 
 export interface Data<T> {
   /** The last successful answer; null before the first. */
   readonly value: T | null;
   /** The error message for the user if the last request failed, and otherwise null. */
   readonly problem: string | null;
-  /** Whether `problem` is the server's answer to a malformed request, such as a filter that it cannot read. */
-  readonly isMalformed: boolean;
+  /** The server's answer to a malformed request, such as a filter that it cannot read. Null after any other answer. */
+  readonly malformed: RequestError | null;
   /** Whether `value` still belongs to a previous `path`, because the current path has not been answered yet. */
   readonly isOld: boolean;
   /** How long the request for `value` took. */
@@ -123,8 +123,8 @@ export function useData<Path extends Source>(
   const { error, tookMs, value } = held;
   // If the page is signed out, every request fails, and one banner says so for all of them.
   const problem = credentials.value === 'good' && error !== undefined ? messageOf(error) : null;
-  const isMalformed = hasStatus(error, 400);
-  return { value, problem, isMalformed, tookMs, isOld: held.path !== path, refresh };
+  const malformed = error instanceof RequestError && error.status === 400 ? error : null;
+  return { value, problem, malformed, tookMs, isOld: held.path !== path, refresh };
 }
 
 /** Calls `refresh` periodically, for data whose changes cause no event. Polling pauses while the page is hidden. */

@@ -63,6 +63,19 @@ describe.skipIf(CHROMIUM === '')('intakes, in a browser', { timeout: 300_000 }, 
     };
   }
 
+  it('tell a warning from a refusal in any wording', async () => {
+    const { main, open, page, put } = await start('alerts');
+    await put('intakes/tool', { key: KEY });
+    await page.route(/definitions\/intakes(\?|$)/, async (route) => {
+      const [intake] = await (await route.fetch()).json();
+      const lastRefusal = { at: new Date(), reason: 'taken without a start', isWarning: true };
+      await route.fulfill({ json: [{ ...intake, status: { ...intake.status, lastRefusal } }] });
+    });
+    await open('checks?show=intakes');
+    await textOf(main).toMatch(/warning tool .*A request .* was taken without a start/);
+    await page.unrouteAll({ behavior: 'ignoreErrors' });
+  });
+
   it('lead from the choice of a tool to a page, and show the key once', async () => {
     const user = await start('checks?show=intakes', ['--http-prefix', '/alerting']);
     const { button, channel, complaints, link, look, main, node, page, post, setting } = user;

@@ -17,6 +17,7 @@ import { limitedTo, openRecording, type Recording } from '#replay/recording/reco
 import { stateAt } from '#replay/recording/state-at.ts';
 import { pointIn } from '#replay/recording/written-range.ts';
 import { unknownText } from '#replay/timeline/unknown-events.ts';
+import { PROBLEM_JSON, type ProblemParts } from '#service/api/problems.ts';
 import type { HttpEnv } from '../../http/env.ts';
 import { PastNode } from './past-node.ts';
 import { behindOf, type Present } from './protocol.ts';
@@ -40,6 +41,8 @@ export interface QueryContext {
   readonly checkpoint: Checkpoint;
   /** Resolves when the whole answer has been sent, or the query was cancelled. */
   readonly ended: Promise<void>;
+  /** Whether the client has asked for the parts of an error. */
+  readonly acceptsParts?: true | undefined;
 }
 
 export class Past {
@@ -61,7 +64,8 @@ export class Past {
     target.searchParams.delete('at');
     const offsetMs = moment.wallAt - moment.now;
     this.#node.show(moment.view, moment.now, { ...asked.present, offsetMs });
-    const response = await this.#routes.request(target);
+    const headers = { ...(asked.acceptsParts && { Accept: PROBLEM_JSON }) };
+    const response = await this.#routes.request(target, { headers });
     response.headers.set('Tocsin-Index', String(moment.view.index));
     response.headers.set('Tocsin-At', timeText(moment.wallAt));
     if (moment.unknownFrom !== undefined)
@@ -147,7 +151,9 @@ async function unknown(recording: Recording, text: string): Promise<Response> {
   return response;
 }
 
-/** Returns an error response. On every route, its body is the message as a JSON string. */
-export function refused(status: number, message: string): Response {
-  return Response.json(message, { status });
+/** Returns an error response, whose body is the message as a JSON string. Pass `parts` only if the client accepts them. */
+export function refused(status: number, message: string, parts?: ProblemParts): Response {
+  if (parts === undefined) return Response.json(message, { status });
+  const headers = { 'Content-Type': PROBLEM_JSON };
+  return Response.json({ detail: message, ...parts }, { status, headers });
 }

@@ -134,7 +134,8 @@ export class HistoryQueries {
         return performance.now() - beganMs;
       },
     });
-    if (!result.ok) return refused(result.status, result.message);
+    if (!result.ok)
+      return refused(result.status, result.message, asked.acceptsParts && result.parts);
     const { from, to, warnings } = result.preview;
     const unknown = unknownIn(recording, Date.parse(from), { kind: 'time', at: Date.parse(to) });
     const preview = recording.clock.inWallTime(result.preview);

@@ -47,9 +47,9 @@ export function logTroubles({ clock, logger, troubles }: Modules): () => void {
       logger.info(LINES[kind].ended ?? 'trouble ended', { trouble: kind });
     }
     const due = present.filter(({ kind }) => nowMs >= (logged.get(kind)?.dueMs ?? nowMs));
-    for (const { kind, since, ...words } of due) {
+    for (const { consequence, kind, problem, remedy, since } of due) {
       const { lasts, level } = LINES[kind];
-      logger[level](lasts, { trouble: kind, since: timeText(since), ...words });
+      logger[level](lasts, { trouble: kind, since: timeText(since), problem, consequence, remedy });
       const firstMs = logged.get(kind)?.firstMs ?? nowMs;
       const pauseMs = Math.min(Math.max(nowMs - firstMs, PAUSE_MS.min), PAUSE_MS.max);
       logged.set(kind, { firstMs, dueMs: nowMs + pauseMs });

@@ -22,7 +22,8 @@ import { QueryText } from './query-text.ts';
 
 export type Query<T> =
   | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly message: string };
+  /** `filter` is the value of the parameter that cannot be read. */
+  | { readonly ok: false; readonly message: string; readonly filter?: string };
 
 export interface AlertStatus {
   /** The silences, inhibitions and time intervals that mute the alert. */
@@ -121,7 +122,7 @@ export function filtersOf(
   const matchers: Matcher[] = [];
   for (const text of query.all(parameter)) {
     const read = /^\s*\{[^]*\}\s*$/.test(text) ? listOf(text, modules) : oneOf(text, modules);
-    if (!read.ok) return read;
+    if (!read.ok) return { ...read, filter: text };
     matchers.push(...read.value.map(cutMatcher));
   }
   const fault = listFault(matchers);

@@ -76,13 +76,13 @@ export function alertmanagerRoutes(
   const lists = new SharedLists();
   app.get('/alerts', async (c) => {
     const query = await compileRegexesInTurn(c, () => alertQuery(c, modules));
-    if (!query.ok) return problem(c, 400, query.message);
+    if (!query.ok) return problem(c, 400, query.message, { filter: query.filter });
     const moment = stateAtTime(modules);
     return lists.answer(c, sourcesOf(moment), () => alertList(moment, query.value));
   });
   app.get('/alerts/groups', async (c) => {
     const query = await compileRegexesInTurn(c, () => alertQuery(c, modules));
-    if (!query.ok) return problem(c, 400, query.message);
+    if (!query.ok) return problem(c, 400, query.message, { filter: query.filter });
     const moment = stateAtTime(modules);
     return lists.answer(c, sourcesOf(moment), () => groupList(moment, query.value));
   });

@@ -169,6 +169,7 @@ export class RefusedSenders {
         problem: `${member} refuses ${named.map(refusalText).join('; ')}${others}.`,
         consequence: [...new Set(inputs.map(({ consequence }) => consequence))].join(' '),
         remedy: `If the sender is yours, ${remedies}. Otherwise block its address.`,
+        addresses: [...new Set(named.map(({ sender }) => sender.address))],
       },
     ];
   }

@@ -1,5 +1,6 @@
 /** The status of an intake, and the intakes that need attention. */
 
+import { isWarning } from '#base/lib/text/refusal-text.ts';
 import { HOUR_MS } from '#base/lib/time/durations.ts';
 import { timeText } from '#base/lib/time/time-text.ts';
 import { intakesOf } from '#state/config/intakes.ts';
@@ -42,11 +43,12 @@ export function intakeStatus(state: State, name: string, now: number): IntakeSta
   const { lastEvent = null, lastRefusal = null, open = 0 } = get(state.intakes, name) ?? {};
   const withTime = <Dated extends { readonly at: number }>(dated: Dated | null) =>
     dated && { ...dated, at: timeText(dated.at) };
+  const warning = isWarning(lastRefusal?.reason ?? '') && ({ isWarning: true } as const);
   return {
     open,
     maxOpen: intake.maxOpen,
     lastEvent: withTime(lastEvent && withWarning(lastEvent)),
-    lastRefusal: withTime(lastRefusal),
+    lastRefusal: withTime(lastRefusal && { ...lastRefusal, ...warning }),
     ...(isRecentRefusal(lastRefusal, now) && { hasRecentRefusal: true }),
   };
 }

@@ -83,8 +83,8 @@ export function Alerts({ path, query }: Route) {
   const text = query.get('q') ?? '';
   const sort = query.get('sort') ?? 'urgency';
   const askedBy = query.get('by') ?? '';
-  const { isOld, isShort, isWhole, needs, rows, problem, refusal, refresh, unlisted } =
-    useAlerts(filters);
+  const alerts = useAlerts(filters);
+  const { isOld, isShort, isWhole, needs, rows, problem, refusal, refresh, unlisted } = alerts;
   const isPhone = usePhone();
   const onCallNames = useOnCallNames(text !== '');
   // Data that arrives late, or another query, changes the list anyway.
@@ -207,6 +207,7 @@ export function Alerts({ path, query }: Route) {
           text={text}
           known={known}
           problem={asked.ok ? (filters.map(faultOf).find(Boolean) ?? refusal) : asked.message}
+          refusedFilter={alerts.refusedFilter}
           placeholder={isPhone ? 'Search' : 'Search, or filter: severity="critical"'}
           onChange={(next, search) =>
             change({ filter: filtersText(next), q: search }, search !== text)

@@ -1,7 +1,6 @@
 /** The list of intakes. It shows what each tool last sent, whom its alerts notify, and how to connect the tool. */
 
 import { useEffect } from 'preact/hooks';
-import { isWarning, refusalText } from '#base/lib/text/refusal-text.ts';
 import type { DefinitionItem } from '#service/api/definitions.ts';
 import { Fact } from '../../components/fact.tsx';
 import { Mark } from '../../components/mark.tsx';
@@ -20,6 +19,7 @@ import {
   isRefusing,
   notifiedBy,
   notifiedText,
+  refusalText,
 } from '../definitions/intakes/words.ts';
 import { editLink } from '../definitions/kinds.ts';
 import { DefinitionText, Owner } from '../definitions/list/definition.tsx';
@@ -90,11 +90,7 @@ function stateOf(intake: Intake) {
   const { lastEvent, lastRefusal, open } = intake.status;
   if (isFull(intake)) return ['bad', 'warning', 'full'] as const;
   if (showsRefusal(intake))
-    return [
-      'warn',
-      'warning',
-      isWarning(lastRefusal?.reason ?? '') ? 'warning' : 'refused',
-    ] as const;
+    return ['warn', 'warning', lastRefusal?.isWarning ? 'warning' : 'refused'] as const;
   if (open > 0) return ['bad', 'firing', `${open.toLocaleString('en')} open`] as const;
   if (lastEvent === null) return ['calm', 'question', 'new'] as const;
   return ['good', 'check', 'none open'] as const;
@@ -131,8 +127,7 @@ function Line(intake: Intake) {
           lastRefusal !== null &&
           showsRefusal(intake) && (
             <span class="bad">
-              A request <Time at={lastRefusal.at} /> was{' '}
-              <bdi>{refusalText(lastRefusal.reason)}</bdi>
+              A request <Time at={lastRefusal.at} /> was <bdi>{refusalText(lastRefusal)}</bdi>
               {open > 0 && ` · ${counted(open, 'open alert')}`}
             </span>
           )
@@ -189,7 +184,7 @@ function Details(intake: Intake) {
             </Fact>
           )}
           {lastRefusal !== null && (
-            <Fact name={isWarning(lastRefusal.reason) ? 'last warning' : 'last refusal'}>
+            <Fact name={lastRefusal.isWarning ? 'last warning' : 'last refusal'}>
               <Time at={lastRefusal.at} as="exact" />: <bdi>{lastRefusal.reason}</bdi>
             </Fact>
           )}

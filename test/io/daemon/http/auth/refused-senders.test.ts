@@ -206,6 +206,8 @@ test('many senders are one trouble of a bounded size', () => {
   expect(senders.troubles('n1').map(({ problem }) => problem)).toEqual([
     expect.stringMatching(/^n1 refuses (?:alerts from [^;]*; ){3}and 97 more\.$/),
   ]);
+  const [{ addresses, problem } = {}] = senders.troubles('n1');
+  expect(addresses).toEqual(problem?.match(/fd00::\d+/g));
 });
 
 test('a 401 that a password answers is no refusal, also after a repair and for two clients at once', async () => {

@@ -1,6 +1,7 @@
 /** An intake warns if a request shows that the settings of its sender can lose a page. */
 
 import { expect, it } from 'vitest';
+import { intakeStatus } from '../../../../../src/io/service/queries/sources/intakes.ts';
 import { KEY, mapping } from '../../../connectors/intakes/fixtures.ts';
 import type { ApiHarness } from '../harness.ts';
 import { ALERTS, ENQUEUE, genie, lastRefusal, open, openIds, WEBHOOK } from './harness.ts';
@@ -60,6 +61,7 @@ it.each<readonly [string, Send, string]>([
   await send(harness);
   expect(openIds(harness)).toHaveLength(1);
   expect(lastRefusal(harness)).toMatch(new RegExp(`^accepted, but .*${word}.*docs/guides/`));
+  expect(intakeStatus(harness.node.view().state, 'zabbix', 0)?.lastRefusal?.isWarning).toBe(true);
 });
 
 it.each<readonly [string, Send]>([

@@ -31,6 +31,8 @@ export interface AlertsData {
   readonly problem: string | null;
   /** The server's message if it rejected the filters. */
   readonly refusal: string | null;
+  /** The text of the filter that the server has rejected. */
+  readonly refusedFilter: string | undefined;
   readonly refresh: () => void;
 }
 
@@ -49,7 +51,7 @@ export function useAlerts(filters: readonly Filter[]): AlertsData {
   const hasAll = useRef(false);
   const first = useData(hasAll.current ? null : firstPath);
   const isBegun = first.value !== null || first.problem !== null;
-  const { value, isMalformed, isOld, problem, refresh } = useData(
+  const { value, malformed, isOld, problem, refresh } = useData(
     isBegun ? resource('/api/v2/alerts', { query: { owners: 'true', filter } }) : null,
     topics,
     (before, changed) => (before.length < PATCHED_FROM ? null : patchFor(changed, filter)),
@@ -109,7 +111,7 @@ export function useAlerts(filters: readonly Filter[]): AlertsData {
     dropped.fingerprints,
     user,
   ]);
-  const isRefusal = isMalformed && filter.length > 0;
+  const isRefusal = malformed !== null && filter.length > 0;
   return {
     rows,
     needs,
@@ -123,6 +125,7 @@ export function useAlerts(filters: readonly Filter[]): AlertsData {
       (acked.isOld && acked.problem === null),
     problem: isRefusal ? null : (problem ?? waiting.problem ?? acked.problem ?? unreached.problem),
     refusal: isRefusal ? problem : null,
+    refusedFilter: malformed?.parts.filter,
     refresh,
   };
 }

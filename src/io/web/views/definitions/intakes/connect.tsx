@@ -2,7 +2,6 @@
 
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { refusalText } from '#base/lib/text/refusal-text.ts';
 import type { DefinitionItem } from '#service/api/definitions.ts';
 import type { Reach } from '#service/api/forms.ts';
 import { Button } from '../../../components/button.tsx';
@@ -22,7 +21,7 @@ import { isLocalUrl, likelyUrl } from '../node-url.ts';
 import './intakes.css';
 import { newKeys, rememberKey } from './new-keys.ts';
 import { likelyTool, toolNamed, TOOLS, type Tool } from './tools.ts';
-import { effectText, intakeAlertsLink, isRefusing } from './words.ts';
+import { effectText, intakeAlertsLink, isRefusing, refusalText } from './words.ts';
 
 type Intake = DefinitionItem<'intakes'>;
 
@@ -182,7 +181,7 @@ function Arrival({ intake: { name, status } }: { readonly intake: Intake }) {
   if (refusal !== null && isRefusing(status)) {
     return (
       <Sign state="failing">
-        A request <Time at={refusal.at} /> was <bdi>{refusalText(refusal.reason)}</bdi>
+        A request <Time at={refusal.at} /> was <bdi>{refusalText(refusal)}</bdi>
       </Sign>
     );
   }

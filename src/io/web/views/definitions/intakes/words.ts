@@ -43,6 +43,14 @@ export function isRefusing({ lastEvent, lastRefusal }: IntakeStatus): boolean {
   return lastRefusal !== null && (lastEvent === null || lastRefusal.at > lastEvent.at);
 }
 
+/** Returns words that can follow `a request was`. The reason of a warning already says that the request was accepted. */
+export function refusalText({
+  isWarning,
+  reason,
+}: NonNullable<IntakeStatus['lastRefusal']>): string {
+  return isWarning ? reason : `refused: ${reason}`;
+}
+
 /** Returns the policies and the receivers that the own routes of an intake name, at any depth. */
 export function notifiedBy(
   definition: Definition,
