@@ -13,8 +13,8 @@ import { root } from './prepare.mjs';
 
 const source = path.join(root, 'src/io/web');
 /** The other folders from which the web interface imports files. */
-const imported = ['commands', 'io/service/api', 'io/base/lib/text'].map((each) =>
-  path.join(root, 'src', each),
+const imported = ['commands', 'io/service/api', 'io/base/lib/text', 'io/base/lib/graph'].map(
+  (each) => path.join(root, 'src', each),
 );
 /** Where the server expects the files. */
 export const webFolder = path.join(root, 'dist/ui');

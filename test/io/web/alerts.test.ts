@@ -310,7 +310,7 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
   longIt('shows the readings of an alert in the past, up to that time', async () => {
     await page.goto(`${night.url}/?at=${new Date().toISOString()}#/alerts/2ce10c860f6ccedb`);
     await page.getByText(/^then [\d.,]+, from/).waitFor();
-    await page.locator('.readings canvas').waitFor();
+    await page.locator('.readings svg.graph').waitFor();
     await page.getByRole('link', { name: 'Back to now' }).click();
     await page.getByText(/^latest [\d.,]+, from/).waitFor();
   });

@@ -72,7 +72,7 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
     await textOf(page.getByRole('list', { name: 'Levels' })).toMatch(
       /critical above 16.*warning above 8/,
     );
-    await page.locator('.opened canvas').waitFor();
+    await page.locator('.opened svg.graph').waitFor();
     expect(await hashOf(page)).toContain('#/checks/HighLoad?open=servers.web1.load');
     await textOf(page.locator('.definition pre')).toContain('above: {warning: 8, critical: 16}');
     await expectUsableOnScreens(page);

@@ -54,7 +54,7 @@ const OF_NIGHT: readonly Picture[] = [
     screen: { width: 1280, colorScheme: 'dark' },
     prepare: async (page) => {
       await page.getByText('was notified').first().waitFor();
-      await page.locator('.readings canvas').waitFor();
+      await page.locator('.readings svg.graph').waitFor();
     },
   },
   {

@@ -43,7 +43,7 @@ it('the bill of materials and the licence texts name what is shipped', async () 
   );
   const { dependencies } = JSON.parse(await readFile(`${ROOT}/package.json`, 'utf8'));
   // The last ones are only in a bundle, and not among the dependencies.
-  const bundled = [...Object.keys(dependencies), 'tdigest', 'preact', 'uplot'];
+  const bundled = [...Object.keys(dependencies), 'tdigest', 'preact'];
   const packages = new Set([...installed, ...bundled.map((name) => `node_modules/${name}`)]);
   expect(packages.size).toBeGreaterThan(80);
   for (const each of packages) {

@@ -100,12 +100,18 @@ export function historyRoutes(
     const series = normalSeriesName(c.req.query('series') ?? '');
     if (series === null)
       return problem(c, 400, 'series=… is missing or is not a valid series name');
-    // Pass the series' id along, because a new series may not be in the newest snapshot yet.
-    const id = node.seriesId(series);
-    const isReused = id >= 0 && rowAt(node.view().state.generations, id) !== undefined;
-    const known = { series, id: String(id), reused: isReused ? '1' : '0' };
-    return fromHistory(c, prefix, history, known);
+    return fromHistory(c, prefix, history, seriesParameters(node, series));
   });
+}
+
+/** Names a series in a query for readings. The id is included, because a new series may not be in a snapshot yet. */
+export function seriesParameters(
+  node: HttpModules['node'],
+  series: string,
+): Readonly<Record<string, string>> {
+  const id = node.seriesId(series);
+  const isReused = id >= 0 && rowAt(node.view().state.generations, id) !== undefined;
+  return { series, id: String(id), reused: isReused ? '1' : '0' };
 }
 
 /** Forwards the request to the history thread, with `parameters` added to its query. */

@@ -10,6 +10,7 @@ import { alertTexts } from '#base/template/alert-texts.ts';
 import { labelValue, type Labels } from '#commands/labels.ts';
 import { PAGE_ALERT_NAME } from '#commands/on-call/pages.ts';
 import type { IncidentAnswer } from '#service/api/incidents.ts';
+import type { CheckAlert } from '#service/queries/checks/graph-content.ts';
 import type { ResolvedCause } from '#state/transitions.ts';
 import type { AlertTexts } from '#views/views.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
@@ -23,6 +24,8 @@ export interface Firing {
   readonly fingerprints: [string, ...string[]];
   /** The annotations with which the alert last fired. They may be templates, which {@link textsOf} renders. */
   source: Pick<AlertTexts, 'annotations' | 'value'>;
+  /** What the check of the alert saw when the firing began. Only a reading with `wantsOrigins` sets it. */
+  origin?: CheckAlert;
   /** When the alert fired. For a carried firing, it is the earliest time that is known. */
   readonly startedAt: number;
   /** When the reading first met the firing. It differs from `startedAt` only if the firing comes from a state. */

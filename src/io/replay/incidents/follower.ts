@@ -35,6 +35,8 @@ export interface Listeners {
   readonly alertFilter: AlertFilter | null;
   /** Whether the carried firings and incidents are wanted too. Following them to their end may take long. */
   readonly wantsCarried?: boolean;
+  /** Whether each firing of a check gets its `origin`, which keeps the configuration of its time in memory. */
+  readonly wantsOrigins?: boolean;
   /** Called once with each firing of the range, when it is complete. The firings come in no particular order. */
   readonly onFiring?: (firing: Firing) => void;
   /**
@@ -178,7 +180,7 @@ export class IncidentFollower {
     }
   }
 
-  #onFired(event: EventOf<'firing'>, { isAfterDip, policies = [] }: Annex): void {
+  #onFired(event: EventOf<'firing'>, { isAfterDip, policies = [], whenFired }: Annex): void {
     const { annotations, at, fingerprint, hasRisen, labels, value } = event;
     const alert = { fingerprint, labels, source: { annotations, value } };
     // A rise of the severity is a new problem, whereas an edit only gives the same problem other labels.
@@ -208,6 +210,8 @@ export class IncidentFollower {
     }
     const { firing, urgentPolicies } = followed;
     Object.assign(firing, alert, { end: null });
+    if (this.#listeners.wantsOrigins && event.check !== null && event.intake === undefined)
+      firing.origin ??= { config: this.config, labels, value, inputs: whenFired?.inputs };
     const { fingerprints } = firing;
     if (!fingerprints.includes(fingerprint) && fingerprints.length < LIMITS.fingerprints)
       fingerprints.push(fingerprint);
@@ -321,6 +325,8 @@ export class IncidentFollower {
     const source = { annotations, value: hasTemplates(origin) ? origin.value : null };
     const followed = this.#add({ fingerprint, labels, source, startedAt, seenAt, isCarried: true });
     const { firing } = followed;
+    if (this.#listeners.wantsOrigins && hasTemplates(origin))
+      firing.origin = { config: this.config, labels, value: null, inputs: undefined };
     if (resolved) firing.end = { at: alert.endsAt, cause: 'recovered' };
     if (this.#grouping !== null && respondsTo(labels) === null) {
       const home = homeOf(this.config, labels, origin === null);

@@ -73,6 +73,7 @@ async function findFrom(
     range: { from: clock.pointAt(at), to: clock.pointAt(at + 2 * MINUTE_MS - 1) },
     alertFilter: null,
     wantsCarried: true,
+    wantsOrigins: true,
     selects: (firing) => firing.fingerprint === fingerprint && firing.seenAt < at + 2 * MINUTE_MS,
     onResponder: (page) => pages.push(page),
     onIncident(incident) {

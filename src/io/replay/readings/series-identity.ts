@@ -8,7 +8,7 @@
 import type { State } from '#state/state.ts';
 import { rowAt, rowsOf } from '#state/store/paged-table.ts';
 import type { ManifestHead, Recording } from '../recording/recording.ts';
-import { snapshotTables } from '../recording/state-at.ts';
+import { snapshotTables, stateAt } from '../recording/state-at.ts';
 
 export interface SeriesIdentity {
   readonly name: string;
@@ -33,6 +33,22 @@ export function seriesIn(state: State, name: string): SeriesNow | null {
     if (each === name) return { id, isReused: isReused(state, id) };
   }
   return null;
+}
+
+/**
+ * Returns a function that finds the id of a series soon after the log time `at`, for a tool that has no running node to
+ * ask. It reads the next snapshot, or else folds the end of the log.
+ */
+export async function seriesAt(
+  recording: Recording,
+  at: number,
+  onProgress: () => void,
+): Promise<(name: string) => SeriesNow | null> {
+  const manifest = recording.manifests.find((each) => each.at >= at);
+  const state = manifest
+    ? await snapshotTables(recording, manifest, TABLES)
+    : (await stateAt(recording, { kind: 'time', at }, { onProgress }))?.state;
+  return (name) => (state ? seriesIn(state, name) : null);
 }
 
 export function isReused(state: State, id: number): boolean {

@@ -96,6 +96,11 @@ export function zoneName(): string {
   return zone.value === 'utc' ? 'UTC' : localZone;
 }
 
+/** Returns how many milliseconds the zone in which times are shown is ahead of UTC at an instant. */
+export function zoneOffsetAt(at: number): number {
+  return zone.value === 'utc' ? 0 : -new Date(at).getTimezoneOffset() * 60_000;
+}
+
 /** Says how long a channel has failed. Of an idle channel, for which nothing waits, only the last attempt is known. */
 export function failedText(since: string, isIdle = false): string {
   if (isIdle) return 'failed at its last attempt';

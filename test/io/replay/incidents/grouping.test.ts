@@ -177,7 +177,7 @@ it('outlasts a reload that reorders the routes, and an edit that relabels its al
     { at: START + 2 * MINUTE, fingerprint: after! },
     { onProgress },
   );
-  expect(found.incident).toEqual(incident);
+  expect(found.incident).toMatchObject(incident!);
   expect(await incidentsIn(recording, ALL, 'tier="gold"')).toEqual([incident]);
 });
 

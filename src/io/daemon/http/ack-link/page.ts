@@ -2,7 +2,7 @@
  * Renders the web page behind an acknowledgement link: what is wrong, the runbook, one main action, the rare actions in a
  * fold, and the alerts. The page needs no login, so it shows no earlier firing.
  *
- * The page has no script and loads no other resource. All text is escaped, and the size of the page has a limit
+ * The page has no script, and loads only the image of its graph. All text is escaped, and the size of the page has a limit
  * that does not depend on the group.
  */
 
@@ -40,6 +40,7 @@ import {
   webLink,
   type ActiveSilence,
 } from './alert-item.ts';
+import { graphImage } from './graph-image.ts';
 import { seenField } from './seen-alerts.ts';
 
 const ALERTS_SHOWN = 20;
@@ -61,6 +62,7 @@ button{margin:.75rem 0;font-weight:600}
 .go{min-height:4rem;font-size:1.25rem;color:var(--on-go);background:var(--go);border:0}
 [value=unacknowledge]{width:auto;margin:0;padding:0;border:0;font-weight:400;color:var(--go);text-decoration:underline}
 a{color:var(--go)}
+img{display:block;width:100%;margin:.5rem 0}
 .comment{display:flex;gap:.5rem}.comment button{flex:none;width:auto;margin:0;padding:0 .75rem}
 .note{margin:.75rem 0;padding:.1rem .75rem;border-left:3px solid var(--go)}.text{white-space:pre-wrap}
 .story{list-style:none;margin:.5rem 0 0;padding:0}.story li{padding:.1rem 0;border:0}.story span{white-space:nowrap}
@@ -73,6 +75,7 @@ a{color:var(--go)}
 export const POLICY = [
   "default-src 'none'",
   `style-src 'sha256-${createHash('sha256').update(STYLE).digest('base64')}'`,
+  "img-src 'self'",
   "base-uri 'none'",
   "form-action 'self'",
   "frame-ancestors 'none'",
@@ -95,6 +98,8 @@ export interface PageData extends Coverage {
   readonly next: NextSteps;
   /** The comment that the request has posted, if it was not saved. The page shows it in its field again. */
   readonly draft: string;
+  /** The part of a bundle that the page shows. */
+  readonly part: string | undefined;
   /** The fields for the reader's name. Absent for the link of a person. */
   readonly nameFields: Markup | undefined;
 }
@@ -172,6 +177,7 @@ export function* ackPage(data: PageData): Interruptible<string> {
     ${moreActions(data, folded)} ${canAcknowledge ? '' : undo}
     ${reached.length > 0 ? html`<p class="dim">The escalation has reached ${namesText(reached)}.</p>` : ''}
     ${tried.length > 0 ? html`<p class="dim">The escalation has tried ${namesText(tried)}, without a confirmed delivery.</p>` : ''}
+    ${graphImage(state, shown, data.part)}
     <ul>
       ${items}
     </ul>

@@ -29,9 +29,10 @@ import { onlyMethods, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, logTimeNow, type HttpModules } from '../modules.ts';
 import { pageHeaders } from '../page.ts';
-import { readAckForm } from './ack-form.ts';
+import { readAckForm, type ReaderClock } from './ack-form.ts';
 import { bundlePage } from './bundle-page.ts';
 import { answerCall } from './call.ts';
+import { answerGraph } from './graph-image.ts';
 import { ackPage, endedPage, noticePage, POLICY, type AnswerInDip, type Outcome } from './page.ts';
 import { readerOf, type Reader } from './reader.ts';
 import { readSeen, SEEN_DIGITS, SEEN_MAX } from './seen-alerts.ts';
@@ -82,6 +83,16 @@ async function answer(
   const isProgram = form?.ok && form.value('needsName') === '' && reader?.author === '';
   const { actor, author }: Pick<Reader, 'actor' | 'author'> =
     reader && !isProgram ? reader : addressee;
+  const readerClock = (): ReaderClock => {
+    const { state } = node.view();
+    const zone = readerZone(state, notificationOf(state, link)?.onCall, author);
+    return { at: clientTime(node), zone };
+  };
+  if (form === null && c.req.query('graph') !== undefined) {
+    const { alerts, hasLeft } = await covered();
+    if (hasLeft) return notice(c, 410, 'This link no longer works', HAS_LEFT_TEXT);
+    return answerGraph(c, modules, alerts, readerClock());
+  }
   let answerInDip: AnswerInDip | undefined = undefined;
   let comment = '';
   const show = async (outcome: Outcome, status: ContentfulStatusCode = 200): Promise<Response> => {
@@ -96,16 +107,13 @@ async function answer(
     const next = await c
       .get('work')
       .steps(nextSteps(moment, coverage.alerts, coverage.before, 'later'));
-    const clock = {
-      at: clientTime(node),
-      zone: readerZone(moment.state, notificationOf(moment.state, link)?.onCall, author),
-    };
     const draft = (await c.get('work').steps(isSaved(moment.state, coverage, comment)))
       ? ''
       : comment;
     const shown = {
       ...moment,
-      clock,
+      clock: readerClock(),
+      part: link.part,
       draft,
       index,
       next,

@@ -3,7 +3,6 @@
  * shows the full evaluation.
  */
 
-import { useMemo } from 'preact/hooks';
 import { numberText } from '#base/lib/graph/numbers.ts';
 import { hasUnitOfReadings, linesOf, type Line } from '#base/lib/graph/thresholds.ts';
 import type { EvaluationAnswer } from '#service/api/evaluations.ts';
@@ -11,7 +10,7 @@ import type { Points } from '#service/api/watched.ts';
 import { Evaluation, Value } from '../../components/checks/evaluation.tsx';
 import { Fires } from '../../components/checks/fires.tsx';
 import { InstanceMark } from '../../components/checks/instance-state.tsx';
-import { LazyPlot } from '../../components/plots/lazy-plot.tsx';
+import { Plot } from '../../components/plots/plot.tsx';
 import { Gauge, Sparkline } from '../../components/plots/sparkline.tsx';
 import { Time } from '../../components/time/time.tsx';
 import { inPageZone, now } from '../../core/time.ts';
@@ -109,22 +108,14 @@ interface LastHourProps {
   readonly since: string | null;
 }
 
-function LastHour({ lines, points, since }: LastHourProps) {
-  const readings = useMemo(() => {
-    const { at, values } = points;
-    const to = Math.max(now.peek(), at.at(-1) ?? 0);
-    const from = Math.min(at[0] ?? to, to - 10_000);
-    return { from, to, at, min: values, max: values, last: values };
-  }, [points]);
-  const kept = useMemo(() => lines, [JSON.stringify(lines)]);
+function LastHour({ lines, points: { at, values }, since }: LastHourProps) {
+  const to = Math.max(now.peek(), at.at(-1) ?? 0);
+  const series = [{ name: '', at, min: values, max: values, last: values }];
+  const span = since === null ? null : { from: Date.parse(since), to: null, title: 'began' };
   return (
     <figure class="definition">
       <figcaption>Readings of the last hour</figcaption>
-      <LazyPlot
-        readings={readings}
-        lines={kept}
-        markedAt={since === null ? 0 : Date.parse(since)}
-      />
+      <Plot from={at[0] ?? to} {...{ lines, series, span, to }} />
     </figure>
   );
 }

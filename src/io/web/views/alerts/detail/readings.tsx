@@ -1,11 +1,12 @@
 /** Shows the readings around the breach of an alert, as text and as a plot. */
 
 import { useMemo } from 'preact/hooks';
+import { stepMsOf } from '#base/lib/graph/graph.ts';
 import { numberText } from '#base/lib/graph/numbers.ts';
 import type { Line } from '#base/lib/graph/thresholds.ts';
 import type { ReadingsAnswer } from '#service/api/history.ts';
 import { Problem } from '../../../components/notices.tsx';
-import { LazyPlot } from '../../../components/plots/lazy-plot.tsx';
+import { Plot } from '../../../components/plots/plot.tsx';
 import { Time } from '../../../components/time/time.tsx';
 import { resource } from '../../../core/api.ts';
 import { useData } from '../../../core/data.ts';
@@ -21,27 +22,24 @@ interface ReadingsProps {
 
 /** The minimum time shown before the breach. Normally that time is half as long as the time since the breach. */
 const BEFORE_MIN_MS = 5 * 60_000;
-const STEPS = 300;
 
 export function Readings({ lines, series, since }: ReadingsProps) {
   const path = useMemo(() => {
     const to = now.peek();
     const from = since - Math.max(BEFORE_MIN_MS, (to - since) / 2);
-    const step = Math.max(1, Math.ceil((to - from) / STEPS / 1_000));
     return resource('/readings', {
       query: {
         series,
         from: new Date(from).toISOString(),
         // On a page that shows the past, the range ends at that time. Otherwise it extends to the present.
         to: pastPoint === null ? null : new Date(to).toISOString(),
-        step: `${step}s`,
+        step: `${stepMsOf(to - from) / 1_000}s`,
       },
     });
   }, [series, since]);
   const { value, problem, refresh } = useData(path);
   // Show when the readings were loaded. They are loaded only once, while the value of the alert keeps changing.
   const readAt = useMemo(() => now.peek(), [path]);
-  const kept = useMemo(() => lines, [JSON.stringify(lines)]);
   return (
     <figure class="readings">
       <figcaption>
@@ -61,7 +59,13 @@ export function Readings({ lines, series, since }: ReadingsProps) {
       <Problem message={problem} onRetry={refresh} />
       {value?.at.length === 0 && <p class="soft">The log has no reading of that time.</p>}
       {value !== null && value.at.length > 0 && (
-        <LazyPlot readings={value} lines={kept} markedAt={since} />
+        <Plot
+          from={value.from}
+          to={value.to}
+          series={[{ ...value, name: '' }]}
+          lines={lines}
+          span={{ from: since, to: null, title: 'began' }}
+        />
       )}
       {value?.unknown?.map((text) => (
         <p key={text} class="soft small">
@@ -72,7 +76,7 @@ export function Readings({ lines, series, since }: ReadingsProps) {
   );
 }
 
-/** Summarizes the plot in words, for its caption and for screen readers. */
+/** Summarizes the plot in words, for its caption. */
 function wordsOf({ last, max, min }: ReadingsAnswer): string {
   const [least, greatest] = [min, max].map((all, index) =>
     all.reduce((a, b) => (index === 0 ? Math.min(a, b) : Math.max(a, b))),

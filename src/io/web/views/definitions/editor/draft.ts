@@ -4,6 +4,7 @@
  * An edit changes only the keys that it concerns, so keys that have no field in the form are preserved.
  */
 
+import type { Extent } from '#base/lib/graph/axes.ts';
 import { roundStep, snapToStep, tidy } from '#base/lib/graph/numbers.ts';
 import { capitalized } from '#base/lib/text/capitalized.ts';
 import { isMap, type Definition } from '../words.ts';
@@ -12,8 +13,7 @@ export const CONDITIONS = ['above', 'below', 'outside', 'missing'] as const;
 
 type Condition = (typeof CONDITIONS)[number];
 
-/** A range of numbers, as its minimum and its maximum. */
-export type Extent = readonly [number, number];
+export type { Extent };
 
 /** One number of a check's thresholds, as the definition has it. */
 export interface Bound {

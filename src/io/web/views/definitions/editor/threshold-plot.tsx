@@ -4,10 +4,10 @@
  */
 
 import { useMemo, useRef, useState } from 'preact/hooks';
+import { percentIn, timeTicks, valueTicks } from '#base/lib/graph/axes.ts';
 import { numberText, roundStep, snapToStep } from '#base/lib/graph/numbers.ts';
 import type { ReadingsAnswer } from '#service/api/history.ts';
-import { zone } from '../../../core/settings.ts';
-import { dateTimeText } from '../../../core/time.ts';
+import { zoneOffsetAt } from '../../../core/time.ts';
 import { boundName, type Bound, type Extent } from './draft.ts';
 import { extentOf } from './recorded.ts';
 import './threshold-plot.css';
@@ -30,11 +30,6 @@ const SPAN_MIN_MS = 30_000;
 /** With fewer readings than this, each reading is also drawn as a dot. */
 const FEW = 40;
 
-/** Returns the position of `value` in a range, in percent. The whole plot is drawn in these units. */
-function percentIn(value: number, [low, high]: Extent): number {
-  return Math.round(((value - low) / (high - low)) * 10_000) / 100;
-}
-
 export function ThresholdPlot(props: ThresholdPlotProps) {
   const { bounds, fired, firedLines, isFiredOld, onMove, readings } = props;
   const area = useRef<HTMLDivElement>(null);
@@ -55,7 +50,6 @@ export function ThresholdPlot(props: ThresholdPlotProps) {
     [readings, scale],
   );
   const [low, high] = scale;
-  const tick = roundStep((high - low) / 3);
   const step = roundStep((high - low) / 100);
   const top = (value: number): number => Math.max(0, Math.min(100, 100 - percentIn(value, scale)));
   const valueAt = (y: number): number => {
@@ -67,12 +61,12 @@ export function ThresholdPlot(props: ThresholdPlotProps) {
     <div class="threshold-plot">
       <div ref={area} class="area">
         <div aria-hidden="true">
-          {multiples(tick, scale).map((value) => (
+          {valueTicks(scale).map(([value, text]) => (
             <div key={value} class="rule" style={{ top: `${top(value)}%` }}>
-              <span>{tickText(value, tick)}</span>
+              <span>{text}</span>
             </div>
           ))}
-          {timeTicks(span).map(([at, text]) => (
+          {timeTicks(span, zoneOffsetAt).map(([at, text]) => (
             <span key={at} class="hour" style={{ left: `${percentIn(at, span)}%` }}>
               {text}
             </span>
@@ -245,32 +239,4 @@ function firingBands(fired: readonly Extent[], span: Extent): readonly Extent[] 
     else all.push([x, end]);
   }
   return all;
-}
-
-const TICKS_MAX = 12;
-
-function multiples(step: number, [low, high]: Extent): readonly number[] {
-  const first = Math.ceil(low / step);
-  const length = Math.min(TICKS_MAX, Math.floor(high / step) - first + 1);
-  return Array.from({ length }, (_, i) => snapToStep((first + i) * step, step));
-}
-
-const COMPACT = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 4 });
-
-function tickText(value: number, tick: number): string {
-  return tick >= 1_000 && tick < 1e14 ? COMPACT.format(value) : numberText(value);
-}
-
-const TICK_SECONDS = [10, 30, 60, 120, 300, 900, 1_800, 3_600, 7_200, 21_600, 43_200, 86_400];
-
-function timeTicks([from, to]: Extent): readonly (readonly [number, string])[] {
-  const ms = (TICK_SECONDS.find((each) => (to - from) / each <= 5_000) ?? 172_800) * 1_000;
-  const offset = zone.value === 'utc' ? 0 : new Date(to).getTimezoneOffset() * 60_000;
-  const [start, end] = ms >= 86_400_000 ? [5, 10] : [11, ms < 60_000 ? 19 : 16];
-  // Skip labels at the very edges, which would stick out of the plot.
-  const inset = (to - from) / 20;
-  return multiples(ms, [from - offset + inset, to - offset - inset]).map((local) => [
-    local + offset,
-    dateTimeText(local + offset).slice(start, end),
-  ]);
 }
