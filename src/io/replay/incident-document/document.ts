@@ -13,6 +13,7 @@ import { teamOfPaged } from '#service/queries/alerts/alert-teams.ts';
 import type { AlertingState } from '#state/state.ts';
 import { groupBy } from '#state/store/collections.ts';
 import { textsOf, type Firing } from '../incidents/firing.ts';
+import { graphOf } from '../incidents/graph.ts';
 import { addressOf, type Incident } from '../incidents/incident.ts';
 import type { Reading } from '../incidents/read-incidents.ts';
 import { incidentTitle } from '../incidents/title.ts';
@@ -88,7 +89,7 @@ export async function incidentDocument(
     responders: respondersOf(responders, timeline),
     notes: notesOf([...firings, ...responders]),
     timeline: timeline.lines.worded(),
-    graph: null,
+    graph: await graphOf(recording, incident),
     unknown: [
       ...reader.unknown.filter(({ fromAt }) => fromAt <= endedAt).map(unknownText),
       ...([...reader.filesRead].some(({ detail }) => detail === 'pages') ? [ONLY_PAGES] : []),

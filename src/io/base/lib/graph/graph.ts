@@ -254,7 +254,9 @@ function thresholdLabels(lines: readonly Line[], scales: Scales): readonly SvgNo
     .flatMap(({ title, tone, value }) => {
       const above = scales.y(value) - 4;
       y = above >= y + 12 ? above : Math.max(y + 12, above + 16);
-      return y > scales.bottom ? [] : text(title, { ...place, y, fill: `var(--${tone})`, ...HALO });
+      // The style sheet of a report sets the colour of every `text`, but not of a `tspan`.
+      const words = node('tspan', { fill: `var(--${tone})` }, [printable(title)]);
+      return y > scales.bottom ? [] : node('text', { ...place, y, ...HALO }, [words]);
     });
 }
 
