@@ -21,6 +21,8 @@ export interface Data<T> {
   readonly value: T | null;
   /** The error message for the user if the last request failed, and otherwise null. */
   readonly problem: string | null;
+  /** Why the last request failed, usually as a `RequestError`. Undefined if it succeeded. */
+  readonly error: unknown;
   /** The server's answer to a malformed request, such as a filter that it cannot read. Null after any other answer. */
   readonly malformed: RequestError | null;
   /** Whether `value` still belongs to a previous `path`, because the current path has not been answered yet. */
@@ -124,7 +126,7 @@ export function useData<Path extends Source>(
   // If the page is signed out, every request fails, and one banner says so for all of them.
   const problem = credentials.value === 'good' && error !== undefined ? messageOf(error) : null;
   const malformed = error instanceof RequestError && error.status === 400 ? error : null;
-  return { value, problem, malformed, tookMs, isOld: held.path !== path, refresh };
+  return { value, problem, error, malformed, tookMs, isOld: held.path !== path, refresh };
 }
 
 /** Calls `refresh` periodically, for data whose changes cause no event. Polling pauses while the page is hidden. */

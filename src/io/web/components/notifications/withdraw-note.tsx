@@ -10,20 +10,23 @@ import { Confirm } from '../confirm.tsx';
 import { showMessage } from '../messages.tsx';
 
 interface WithdrawNoteProps {
-  readonly fingerprint: string;
+  /** The alert that has the note. Absent if `incident` is given. */
+  readonly fingerprint?: string;
+  /** The id of an incident. Each of its alerts then loses the note. */
+  readonly incident?: string;
   readonly at: string;
   readonly text: string;
   readonly onWithdrawn: () => void;
 }
 
-export function WithdrawNote({ at, fingerprint, onWithdrawn, text }: WithdrawNoteProps) {
+export function WithdrawNote({ at, fingerprint, incident, onWithdrawn, text }: WithdrawNoteProps) {
   const [isAsking, setAsking] = useState(false);
   if (pastPoint !== null) return null;
   const withdraw = async (author: string): Promise<void> => {
     try {
       await call('POST /alerts/notes/withdraw', {
         body: {
-          alerts: [fingerprint],
+          ...(fingerprint === undefined ? { incident } : { alerts: [fingerprint] }),
           at,
           author,
           text,

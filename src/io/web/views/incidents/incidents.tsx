@@ -6,6 +6,7 @@ import { go, route, type Route } from '../../core/router.ts';
 import { presentLinkOf } from './old-links.ts';
 
 const History = lazy(async () => (await import('../history/history.tsx')).History);
+const IncidentPage = lazy(async () => (await import('./page/page.tsx')).IncidentPage);
 const Review = lazy(async () => (await import('../review/review.tsx')).Review);
 
 export function Incidents({ path, query }: Route) {
@@ -14,6 +15,7 @@ export function Incidents({ path, query }: Route) {
     if (redirect !== null) go(redirect, { replace: true });
   }, [redirect]);
   if (redirect !== null) return null;
+  if (path[0] !== undefined) return <IncidentPage address={path[0]} />;
   const Tab = query.get('show') === 'review' ? Review : History;
   return <Tab path={path} query={query} />;
 }

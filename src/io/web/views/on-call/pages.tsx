@@ -42,23 +42,34 @@ export function PageButton({ targets, title = 'Page', to }: PageButtonProps) {
 }
 
 interface PageDialogProps extends PageButtonProps {
+  /** The incident to which the page adds a responder. Its title is the suggested message. */
+  readonly incident?: { readonly address: string; readonly title: string };
+  readonly onPaged?: () => void;
   readonly onClose: () => void;
 }
 
-function PageDialog({ targets, to: first = '', onClose }: PageDialogProps) {
+export function PageDialog({
+  incident,
+  targets,
+  to: first = '',
+  onClose,
+  onPaged,
+}: PageDialogProps) {
   const [to, setTo] = useState(first);
-  const [summary, setSummary] = useState('');
+  const [summary, setSummary] = useState(incident?.title ?? '');
   const { isBusy, problem, run } = useAction();
   // The end of a shift causes no event, so the courses are polled too.
-  const { refresh, value } = useData(resource('/pages', { query: { courses: true } }), [
-    'config',
-    'overrides',
-  ]);
+  const {
+    problem: notLoaded,
+    refresh,
+    value,
+  } = useData(resource('/pages', { query: { courses: true } }), ['config', 'overrides']);
   usePolling(refresh, true);
   const current = value?.targets ?? targets;
   const course = current.find(({ name }) => name === to)?.course;
   const page = async (author: string): Promise<void> => {
-    const answer = await call('POST /pages', { body: { to, summary, author } });
+    const body = { to, summary, author, incident: incident?.address };
+    const answer = await call('POST /pages', { body });
     const [warning] = answer.warnings ?? [];
     const { notifies = [to] } = answer.course ?? {};
     if (warning === undefined && notifies.length > 0) showMessage(`Paging ${notifies.join(', ')}.`);
@@ -66,10 +77,11 @@ function PageDialog({ targets, to: first = '', onClose }: PageDialogProps) {
       showMessage(`The page is open, but ${warning ?? 'it reaches nobody now'}.`, {
         isProblem: true,
       });
+    onPaged?.();
     onClose();
   };
   return (
-    <Dialog title="Page somebody" onClose={onClose}>
+    <Dialog title={incident ? 'Add a responder' : 'Page somebody'} onClose={onClose}>
       <form
         class="travel"
         onSubmit={submitWith(() => withAuthor((author) => run(() => page(author))))}
@@ -108,7 +120,7 @@ function PageDialog({ targets, to: first = '', onClose }: PageDialogProps) {
             onInput={(event) => setSummary(event.currentTarget.value)}
           />
         </label>
-        <Problem message={problem} />
+        <Problem message={problem ?? notLoaded} />
         <div class="actions">
           <Help page="on-call-reference" section="paging-by-hand" />
           <Button kind="primary" type="submit" disabled={isBusy}>

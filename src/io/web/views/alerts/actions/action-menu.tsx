@@ -4,9 +4,9 @@ import { useState } from 'preact/hooks';
 import type { AlertDetails } from '#service/api/alert-details.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
 import { Button, ButtonLink } from '../../../components/button.tsx';
+import { copyText } from '../../../components/copy-text.ts';
 import { Dialog } from '../../../components/dialog.tsx';
 import type { IconName } from '../../../components/icon.tsx';
-import { showMessage } from '../../../components/messages.tsx';
 import { isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { titleOf } from '../../../components/notifications/alert-title.ts';
 import { escalate } from '../../../components/notifications/escalate.ts';
@@ -40,8 +40,14 @@ export interface OpenMenu {
   readonly anchor: DOMRect;
 }
 
-export function ActionMenu(props: OpenMenu & { readonly onClose: () => void }) {
-  const { anchor, details, main, onClose, rows } = props;
+interface ActionMenuProps extends OpenMenu {
+  /** Whether the menu is on the page of an incident, which has its own buttons for a note and for its link. */
+  readonly isOfIncident?: boolean;
+  readonly onClose: () => void;
+}
+
+export function ActionMenu(props: ActionMenuProps) {
+  const { anchor, details, isOfIncident, main, onClose, rows } = props;
   const [form, setForm] = useState(props.form);
   const only = rows.length === 1 ? rows[0]?.alert : undefined;
   const [open, acks, user] = [unacked(rows), acksOf(rows), knownAuthor()];
@@ -111,7 +117,7 @@ export function ActionMenu(props: OpenMenu & { readonly onClose: () => void }) {
       {item('Unacknowledge', 'refresh', acks, () => ROW_ACTIONS.unacknowledge(rows))}
       {item('Escalate', 'up', escalated, () => escalate(escalated))}
       {item('Reassign', 'routing', firing, 'reassign')}
-      {item('Add note', 'edit', firing, 'note')}
+      {!isOfIncident && item('Add note', 'edit', firing, 'note')}
       {main !== 'close' &&
         item(
           only ? 'Close alert' : 'Close alerts',
@@ -120,12 +126,12 @@ export function ActionMenu(props: OpenMenu & { readonly onClose: () => void }) {
           () => (closing.value = closable),
         )}
       {only && details?.noDataSince && item('Forget series', 'cross', firing, 'forget')}
-      {lead && (
+      {lead && !isOfIncident && (
         <ButtonLink kind="quiet" icon="incidents" href={incidentLinkOfAlert(lead.alert)}>
           Open the incident
         </ButtonLink>
       )}
-      {only && (
+      {only && !isOfIncident && (
         <Button
           kind="quiet"
           icon="copy"
@@ -139,13 +145,6 @@ export function ActionMenu(props: OpenMenu & { readonly onClose: () => void }) {
   );
 }
 
-async function copyLink(fingerprint: string): Promise<void> {
-  const link = new URL(linkTo(['alerts', fingerprint]), location.href).href;
-  try {
-    await navigator.clipboard.writeText(link);
-    showMessage('The link is copied.');
-  } catch {
-    // Browsers allow clipboard access only over HTTPS. Show the link instead, so that the user can copy it.
-    showMessage(link);
-  }
+function copyLink(fingerprint: string): Promise<void> {
+  return copyText('the link', new URL(linkTo(['alerts', fingerprint]), location.href).href);
 }

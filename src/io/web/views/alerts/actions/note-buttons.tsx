@@ -1,4 +1,4 @@
-/** The form that writes a note on alerts or reassigns them, and the button that opens it for a past incident. */
+/** The form that writes a note on alerts or reassigns them, and the button that opens it for a past firing. */
 
 import { useState } from 'preact/hooks';
 import type { PageList } from '#service/api/pages.ts';
@@ -21,7 +21,7 @@ const NOTE_MAX = 1_024;
 
 type Policy = PageList['targets'][number];
 
-interface ReassignFormProps extends Pick<NoteFormProps, 'alerts' | 'onClose'> {
+interface ReassignFormProps extends Required<Pick<NoteFormProps, 'alerts' | 'onClose'>> {
   /** The present policies of the alerts. The form offers neither their only policy nor a policy of lower urgency. */
   readonly present: readonly string[];
 }
@@ -62,8 +62,9 @@ export function NoteButton({
 }
 
 interface NoteFormProps {
-  readonly alerts: readonly string[];
-  /** A time at which the alert fired, if the note is about a past incident. */
+  /** Absent if `incident` is an address, which selects the alerts itself. */
+  readonly alerts?: readonly string[];
+  /** The address of an incident. With `alerts`, it is a time at which they fired, and the note is about that past firing. */
   readonly incident?: string | undefined;
   /** The policies to choose from, or null if the form only writes a note. */
   readonly policies: readonly Policy[] | null;
@@ -79,7 +80,7 @@ export function NoteForm(props: NoteFormProps) {
   const [to, setTo] = useState('');
   const [name, setName] = useState(knownAuthor());
   const what =
-    alerts.length === 1
+    alerts === undefined || alerts.length === 1
       ? `this ${incident ? 'incident' : 'alert'}`
       : counted(alerts.length, 'alert');
   const submit = async (): Promise<void> => {
@@ -144,7 +145,7 @@ export function NoteForm(props: NoteFormProps) {
         <p class="soft">
           {policies
             ? 'The policy takes its first step at once. Any acknowledgement ends, and the present policy stops.'
-            : `A note pages nobody. ${incident ? 'The next person finds it under past incidents.' : 'The next page shows the newest note.'}`}
+            : `A note pages nobody. ${incident ? 'It stays with the incident, where the next person finds it.' : 'The next page shows the newest note.'}`}
         </p>
         <Problem message={problem} />
         <div class="actions">

@@ -159,7 +159,7 @@ const PATCHED_MAX = 200;
  * Returns a patch that loads only the changed alerts. Returns null if the whole list must be reloaded, such as after a
  * change of a silence or the configuration.
  */
-function patchFor(changed: Changed, filter: readonly string[]): Patch<AlertAnswers> | null {
+export function patchFor(changed: Changed, filter: readonly string[]): Patch<AlertAnswers> | null {
   const { alerts, config, silences } = changed;
   if (alerts === null || alerts.length > PATCHED_MAX || config) return null;
   if (silences === null || silences.length > 0 || alerts.length === 0) return null;

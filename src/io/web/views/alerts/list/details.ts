@@ -10,7 +10,7 @@ import { useDebounced } from '../../../core/use-debounced.ts';
 import { isMuted, type Row } from './rows.ts';
 
 /** The most alerts that one request names. It must not exceed `ALERTS_ASKED_MAX` in `service/api/alertmanager.ts`. */
-const ASKED_MAX = 200;
+export const ASKED_MAX = 200;
 /** In a longer list, details are loaded for at most this many alerts of each group on the screen. */
 const SAMPLE_MAX = 8;
 /** Up to this many alerts, the details of all alerts are loaded, so the row of a group speaks for each of its alerts. */

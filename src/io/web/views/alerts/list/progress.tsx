@@ -67,7 +67,7 @@ export function Progress({ details, rows }: ProgressProps) {
 }
 
 /** One thing that is wrong with an alert or a group. */
-interface Trouble {
+export interface Trouble {
   /** The problem with its names and reasons. It can take a whole line. */
   readonly full: preact.ComponentChild;
   /** The problem in two or three words. */
@@ -226,7 +226,7 @@ function destinationsOf(row: Row, details: AlertDetails | undefined): readonly s
   return [...receivers, ...staffed.map((name) => `the policy ${name}`)];
 }
 
-function troublesOf({ details, rows }: ProgressProps): readonly Trouble[] {
+export function troublesOf({ details, rows }: ProgressProps): readonly Trouble[] {
   const unreached = details.flatMap(({ reachesNobody: each }) =>
     each?.isOnPurpose === false ? each : [],
   );

@@ -1,0 +1,108 @@
+/** The buttons of an incident's page that change something. They act on the alerts that fire now. */
+
+import { useState } from 'preact/hooks';
+import { knownAuthor } from '../../../components/account/author.tsx';
+import { Button } from '../../../components/button.tsx';
+import { missingScopeMessage } from '../../../core/access.ts';
+import { useKeys } from '../../../core/keys.ts';
+import { pastPoint } from '../../../core/past.ts';
+import { ActionMenu } from '../../alerts/actions/action-menu.tsx';
+import { NoteForm } from '../../alerts/actions/note-buttons.tsx';
+import { ROW_ACTIONS } from '../../alerts/actions/row-actions.ts';
+import { isSameName } from '../../alerts/list/needs.ts';
+import { isMuted, isUnacked, type Row } from '../../alerts/list/rows.ts';
+import { PageDialog } from '../../on-call/pages.tsx';
+import type { LiveState } from './live-state.ts';
+
+/** Returns whether the user may answer alerts. Any other user sees no button that would only refuse. */
+export function mayAct(): boolean {
+  return pastPoint === null && missingScopeMessage('silence') === null;
+}
+
+interface ButtonsProps {
+  /** The id of the incident, or the address of the link if the history has not answered. */
+  readonly address: string;
+  readonly title: string;
+  /** The alert in the link that has opened the page. */
+  readonly linked: string;
+  /** Whether the history has answered. If not, a note names the firing alerts, which needs no history. */
+  readonly hasHistory: boolean;
+  readonly live: LiveState;
+  readonly onChange: () => void;
+}
+
+export function Buttons({ address, hasHistory, linked, live, onChange, title }: ButtonsProps) {
+  const { details, responders, rows } = live;
+  const [dialog, setDialog] = useState<'note' | 'responder' | null>(null);
+  // The menu keeps the alerts that the user saw when it opened.
+  const [menu, setMenu] = useState<{ anchor: DOMRect; rows: readonly Row[] } | null>(null);
+  const pagedFor = ({ alert }: Row) => details.get(alert.fingerprint)?.escalation?.paging ?? [];
+  // The page to a responder is for that responder to answer. Otherwise whoever asked for help would end the request.
+  const ownPages = responders.filter(
+    (row) =>
+      row.alert.fingerprint === linked ||
+      pagedFor(row).some((name) => isSameName(name, knownAuthor())),
+  );
+  const unanswered = [...rows, ...ownPages].filter(isUnacked);
+  const isUrgent = unanswered.some((row) => row.ack === null && !isMuted(row));
+  const acknowledge = (): void => ROW_ACTIONS.acknowledge(unanswered);
+  useKeys('Incident', [
+    { keys: 'a', does: 'Acknowledge', run: acknowledge },
+    { keys: 'n', does: 'Add a note', run: () => setDialog('note') },
+  ]);
+  const close = (): void => setDialog(null);
+  return (
+    <>
+      {unanswered.length > 0 && (
+        <span class="answer">
+          <Button kind={isUrgent ? 'primary' : 'plain'} icon="check" onClick={acknowledge}>
+            Acknowledge
+          </Button>
+        </span>
+      )}
+      {rows.length > 0 && (
+        // The second tap of a double tap on Acknowledge lands here, because that button has gone.
+        <Button icon="person" onClick={({ detail }) => detail > 1 || setDialog('responder')}>
+          Add a responder
+        </Button>
+      )}
+      <Button icon="edit" onClick={() => setDialog('note')}>
+        Note
+      </Button>
+      {rows.length > 0 && (
+        <Button
+          icon="dots"
+          opensMenu
+          onClick={({ currentTarget }) =>
+            setMenu({ anchor: (currentTarget as Element).getBoundingClientRect(), rows })
+          }
+        >
+          More
+        </Button>
+      )}
+      {menu !== null && (
+        <ActionMenu
+          {...menu}
+          details={details.get(menu.rows[0]?.alert.fingerprint ?? '')}
+          main="acknowledge"
+          form={null}
+          isOfIncident
+          onClose={() => setMenu(null)}
+        />
+      )}
+      {dialog === 'responder' && (
+        <PageDialog targets={[]} incident={{ address, title }} onPaged={onChange} onClose={close} />
+      )}
+      {dialog === 'note' && (
+        <NoteForm
+          {...(hasHistory || rows.length === 0
+            ? { incident: address }
+            : { alerts: rows.map(({ alert }) => alert.fingerprint) })}
+          policies={null}
+          onSaved={onChange}
+          onClose={close}
+        />
+      )}
+    </>
+  );
+}

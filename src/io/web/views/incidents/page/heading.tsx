@@ -1,0 +1,119 @@
+/** The parts of an incident's page that say what is wrong: its title and facts, and its summary and links. */
+
+import type { IncidentDocument } from '#service/api/incident.ts';
+import { Icon } from '../../../components/icon.tsx';
+import { Mark, SEVERITY_ICONS } from '../../../components/mark.tsx';
+import { titleOf } from '../../../components/notifications/alert-title.ts';
+import { safeUrl } from '../../../core/address.ts';
+import { counted } from '../../../core/counted.ts';
+import { dayOf, dayText, hourText } from '../../../core/days.ts';
+import { now, spanText, zoneName } from '../../../core/time.ts';
+import { toneOfSeverity } from '../../../core/tones.ts';
+import { splitAnnotations } from '../../alerts/detail/annotations.tsx';
+import type { Row } from '../../alerts/list/rows.ts';
+import { teamLink } from '../../definitions/kinds.ts';
+
+/** The part of the document that a single firing alert can supply too. */
+type Subject = Pick<
+  IncidentDocument,
+  | 'title'
+  | 'severity'
+  | 'teams'
+  | 'startedAt'
+  | 'endedAt'
+  | 'summary'
+  | 'description'
+  | 'links'
+  | 'alertCount'
+  | 'firingCount'
+>;
+
+/** Describes the alert in the address. It stands for the incident while the history has not answered. */
+export function subjectOfAlert({ alert, severity }: Row): Subject {
+  const {
+    links,
+    texts: [summary = '', description = ''],
+  } = splitAnnotations(alert);
+  return {
+    title: titleOf(alert.labels, alert.annotations),
+    severity,
+    teams: alert.teams ?? [],
+    startedAt: alert.startsAt,
+    endedAt: null,
+    summary,
+    description,
+    links: links.map(([title, url]) => ({
+      kind: title === 'Runbook' ? 'runbook' : title === 'Dashboard' ? 'dashboard' : 'source',
+      url,
+    })),
+    alertCount: 1,
+    firingCount: 1,
+  };
+}
+
+export function Heading(props: Subject & { readonly isFiring: boolean }) {
+  const { alertCount, endedAt, firingCount, isFiring, severity, startedAt, teams, title } = props;
+  const [tone, start] = [toneOfSeverity(severity), Date.parse(startedAt)];
+  const end = isFiring ? now.value : Date.parse(endedAt ?? '');
+  return (
+    <div class="titled">
+      <h1 title={title}>
+        <bdi>{title}</bdi>
+      </h1>
+      <p class="soft">
+        {severity !== '' && (
+          <Mark tone={tone} icon={SEVERITY_ICONS[tone]}>
+            {severity}
+          </Mark>
+        )}
+        {teams.map((team) => (
+          <a key={team} href={teamLink(team)}>
+            <bdi>{team}</bdi>
+          </a>
+        ))}
+        <time dateTime={startedAt} title={zoneName()}>
+          {dayText(dayOf(start))} {dayOf(start).slice(0, 4)}, {hourText(start)}
+        </time>
+        {!Number.isNaN(end) && (
+          <span>
+            {isFiring ? 'for' : 'lasted'} {spanText(end - start)}
+          </span>
+        )}
+        {firingCount > alertCount && <span>fired {counted(firingCount, 'time')}</span>}
+      </p>
+    </div>
+  );
+}
+
+const LINK_TITLES = { runbook: 'Runbook', dashboard: 'Dashboard', source: 'Source' } as const;
+
+export function About({ description, links, summary, title }: Subject) {
+  const urls = links.flatMap(({ kind, url }) => {
+    const href = safeUrl(url);
+    return href === null ? [] : { href, kind };
+  });
+  return (
+    <>
+      {!title.includes(summary) && (
+        <p class="gist" dir="auto" title={summary}>
+          {summary}
+        </p>
+      )}
+      {description !== '' && description !== summary && (
+        <p class="written soft" dir="auto">
+          {description}
+        </p>
+      )}
+      {urls.length > 0 && (
+        <p class="outlinks">
+          {urls.map(({ href, kind }) => (
+            <a key={href} href={href} target="_blank" rel="noreferrer">
+              <Icon name="link" />
+              {LINK_TITLES[kind]}
+            </a>
+          ))}
+        </p>
+      )}
+    </>
+  );
+}

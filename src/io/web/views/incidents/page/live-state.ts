@@ -1,0 +1,105 @@
+/** Loads the present state of an incident's alerts. It comes from the node's state, so it never waits for the history. */
+
+import { useMemo } from 'preact/hooks';
+import type { IncidentDocument } from '#service/api/incident.ts';
+import { equalTo } from '../../../components/matchers/equal-to.ts';
+import { ownerKey } from '../../../components/notifications/alert-owners.ts';
+import { resource } from '../../../core/api.ts';
+import { useData } from '../../../core/data.ts';
+import { filterText } from '../../../core/filters.ts';
+import { pastPoint } from '../../../core/past.ts';
+import { now } from '../../../core/time.ts';
+import { patchFor } from '../../alerts/list/data.ts';
+import { ASKED_MAX, useDetails, type DetailsByAlert } from '../../alerts/list/details.ts';
+import { rowOf, type Row } from '../../alerts/list/rows.ts';
+
+/** An alert that fires again within this time rejoins its incident. */
+export const RETURN_MS = 30 * 60_000;
+
+export interface LiveState {
+  /** The alerts of the incident that fire now. */
+  readonly rows: readonly Row[];
+  /** The open pages by hand that have added a responder. */
+  readonly responders: readonly Row[];
+  /** In a storm, only a sample of the alerts has details. */
+  readonly details: DetailsByAlert;
+  /** Whether `rows` may still lack alerts, because a request is under way. */
+  readonly isLoading: boolean;
+  readonly problem: string | null;
+}
+
+/** Without the document, `fingerprint` stands for the incident. It is the alert in the address. */
+export function useLiveState(incident: IncidentDocument | null, fingerprint: string): LiveState {
+  const members = useMemo(
+    () => (incident === null ? [fingerprint] : candidatesOf(incident)),
+    [incident, fingerprint],
+  );
+  // A storm has too many fingerprints for a URL. The labels that its alerts share select them, and maybe others too.
+  const isStorm = members.length > ASKED_MAX;
+  const filter = isStorm ? equalTo(incident?.labels ?? {}).map(filterText) : [];
+  const alerts = useData(
+    isStorm ? resource('/api/v2/alerts', { query: { owners: 'true', filter } }) : pathOf(members),
+    TOPICS,
+    (_, changed) => (isStorm ? patchFor(changed, filter) : null),
+  );
+  const asked =
+    incident?.responders.flatMap((each) => (each.endedAt === null ? each.fingerprint : [])) ?? [];
+  const pages = useData(pathOf(asked.slice(-ASKED_MAX)), TOPICS);
+  const isNeeded = members.length + asked.length > 0;
+  const acks = useData(isNeeded ? '/acks' : null, ['acks']);
+  const [rows, responders] = useMemo(() => {
+    const ackOf = new Map(acks.value?.map((ack) => [ack.fingerprint, ack]));
+    // Without the acknowledgements, every alert would look unanswered for a moment.
+    const rowsOf = (answer: typeof pages.value, wanted: ReadonlySet<string>): readonly Row[] =>
+      (acks.value === null && acks.problem === null ? [] : (answer ?? []))
+        .filter((alert) => wanted.has(alert.fingerprint))
+        .map((alert) => rowOf(alert, ackOf.get(alert.fingerprint)));
+    return [rowsOf(alerts.value, new Set(members)), rowsOf(pages.value, new Set(asked))];
+  }, [alerts.value, pages.value, acks.value, acks.problem, members]);
+  const details = useDetails(
+    useMemo(
+      () => [
+        ...responders.map((row) => [row]),
+        ...(isStorm ? byOwner(rows) : rows.map((row) => [row])),
+      ],
+      [rows, responders],
+    ),
+  );
+  return {
+    rows,
+    responders,
+    details,
+    isLoading: members.length > 0 && (alerts.isOld || acks.isOld),
+    problem: isNeeded ? (alerts.problem ?? acks.problem ?? pages.problem) : null,
+  };
+}
+
+const TOPICS = ['alerts', 'silences', 'config'] as const;
+
+function pathOf(fingerprint: readonly string[]) {
+  if (fingerprint.length === 0) return null;
+  return resource('/alerts', { query: { fingerprint: fingerprint.toSorted(), owners: 'true' } });
+}
+
+/** Returns the alerts that belong to the incident if they fire now: its firing alerts, and the alerts that can still return. */
+function candidatesOf({ alerts, firing }: IncidentDocument): readonly string[] {
+  const at = now.peek();
+  const recent = alerts.filter(
+    ({ endedAt, ending, startedAt }) =>
+      (ending === null || at - Date.parse(endedAt ?? '') < RETURN_MS) &&
+      (pastPoint === null || Date.parse(startedAt) <= at),
+  );
+  return [
+    ...new Set([...(pastPoint === null ? firing : []), ...recent.map((each) => each.fingerprint)]),
+  ];
+}
+
+/** Groups the rows by their policies. Each group gets its own sample of details, so a reassigned alert is not missed. */
+function byOwner(rows: readonly Row[]): readonly (readonly Row[])[] {
+  const groups = new Map<string, Row[]>();
+  for (const row of rows) {
+    const key = ownerKey(row.alert);
+    if (groups.get(key)?.push(row) === undefined) groups.set(key, [row]);
+  }
+  return [...groups.values()];
+}

@@ -1,0 +1,234 @@
+/**
+ * The page of one incident. Its head says what is wrong and who acts, and works without the history. The sections below
+ * it render the document that the history returns.
+ */
+
+import { useEffect, useState } from 'preact/hooks';
+import { capitalized } from '#base/lib/text/capitalized.ts';
+import {
+  INCIDENT_ID_EXAMPLE,
+  parseIncidentAddress,
+  type IncidentAddress,
+} from '#base/lib/text/incident-id.ts';
+import { incidentMarkdown } from '#service/api/incident-markdown.ts';
+import type { IncidentDocument } from '#service/api/incident.ts';
+import { Button, ButtonLink } from '../../../components/button.tsx';
+import { Command } from '../../../components/command.tsx';
+import { copyText } from '../../../components/copy-text.ts';
+import { Empty, Loading, Outages, Problem } from '../../../components/notices.tsx';
+import { serverUrl } from '../../../core/address.ts';
+import { resource } from '../../../core/api.ts';
+import { useData } from '../../../core/data.ts';
+import { RequestError } from '../../../core/request.ts';
+import { go, linkTo } from '../../../core/router.ts';
+import { inPageZone, now, zoneName } from '../../../core/time.ts';
+import { Before } from '../../alerts/detail/before.tsx';
+import { Buttons, mayAct } from './buttons.tsx';
+import { useRefreshing } from './document.ts';
+import { About, Heading, subjectOfAlert } from './heading.tsx';
+import { RETURN_MS, useLiveState } from './live-state.ts';
+import './page.css';
+import { People } from './people.tsx';
+import { Members, Notes, Timeline } from './sections.tsx';
+import { Status } from './status.tsx';
+
+const MINUTE_MS = 60_000;
+
+export function IncidentPage({ address }: { readonly address: string }) {
+  // The page replaces its address with the id of the incident, which must not load the page again.
+  const [renamed, setRenamed] = useState({ from: '', to: '' });
+  const opened = address === renamed.to ? renamed.from : address;
+  const parsed = parseIncidentAddress(opened);
+  if (parsed === null) {
+    return (
+      <div class="page">
+        <h1>Incident</h1>
+        <Empty title="This is not the address of an incident">
+          <p>
+            An address looks like <code>{INCIDENT_ID_EXAMPLE}</code>. The link may have been cut
+            off.
+          </p>
+          <ButtonLink href={linkTo(['incidents'])}>Show all incidents</ButtonLink>
+        </Empty>
+      </div>
+    );
+  }
+  const onFound = (id: string): void => {
+    setRenamed({ from: opened, to: id });
+    go(linkTo(['incidents', id]), { replace: true });
+  };
+  return <Incident key={opened} address={opened} {...parsed} onFound={onFound} />;
+}
+
+interface IncidentProps extends IncidentAddress {
+  readonly address: string;
+  readonly onFound: (id: string) => void;
+}
+
+function Incident({ address, at, fingerprint, onFound }: IncidentProps) {
+  const data = useData(resource('/history/incidents/{id}', { id: address }));
+  const { error, problem, refresh, value: incident } = data;
+  const live = useLiveState(incident, fingerprint);
+  const [row] = live.rows;
+  useRefreshing(data, row !== undefined || (incident !== null && canChange(incident)));
+  useEffect(() => {
+    if (incident !== null) onFound(incident.id);
+  }, [incident?.id, location.hash]);
+  // An alert that began after the minute of the address may belong to a later incident.
+  const isOfAddress = row !== undefined && row.since < at + 2 * MINUTE_MS;
+  const failure = failureOf(error);
+  const standsIn = row !== undefined && (isOfAddress || (problem !== null && !failure.isMissing));
+  const subject = incident ?? (standsIn ? subjectOfAlert(row) : null);
+  useEffect(() => {
+    document.title = `${subject?.title ?? 'Incident'} · Tocsin`;
+  }, [subject?.title]);
+  if (subject === null) {
+    if (problem === null || (live.isLoading && live.problem === null)) return <Loading />;
+    return <NotShown {...{ at, fingerprint, problem }} {...failure} onRetry={refresh} />;
+  }
+  const id = incident?.id ?? address;
+  const link = new URL(location.pathname + linkTo(['incidents', id]), location.href).href;
+  const [first] = incident?.alerts ?? [];
+  return (
+    <div class="page incident">
+      <section class="card head" aria-label="Incident">
+        <Heading {...subject} isFiring={row !== undefined} />
+        <Status incident={incident} live={live} />
+        <Problem message={live.problem} />
+        <div class="bar doing">
+          {mayAct() && (
+            <Buttons
+              address={id}
+              title={subject.title}
+              linked={fingerprint}
+              hasHistory={incident !== null && problem === null}
+              live={live}
+              onChange={refresh}
+            />
+          )}
+        </div>
+        <About {...subject} />
+        <div class="bar sharing">
+          <Button kind="quiet" icon="link" onClick={() => void copyText('the link', link)}>
+            Copy link
+          </Button>
+          {incident !== null && (
+            <Button
+              kind="quiet"
+              icon="copy"
+              onClick={() =>
+                void copyText(
+                  'the incident as Markdown',
+                  incidentMarkdown(incident, {
+                    url: serverUrl('').replace(/\/$/, ''),
+                    zone: zoneName(),
+                  }),
+                )
+              }
+            >
+              Copy as Markdown
+            </Button>
+          )}
+        </div>
+      </section>
+      {problem !== null && (
+        <p class="caveat tone-warn">
+          {failure.isMissing ? 'The history has not recorded this incident yet' : failure.title}, so{' '}
+          {incident === null
+            ? 'this page shows only the alert of the link. The incident may have more alerts. '
+            : 'newer alerts and events may be missing. '}
+          {failure.canRetry && <span class="small">({inPageZone(problem)}) </span>}
+          <Button onClick={refresh}>Try again</Button>
+        </p>
+      )}
+      {incident === null ? (
+        problem === null && <Loading />
+      ) : (
+        <>
+          <Caveats {...incident} />
+          <div class="columns">
+            <People incident={incident} open={live.responders} />
+            <Notes incident={incident} onChange={refresh} />
+            <Timeline incident={incident} />
+            <Members incident={incident} />
+          </div>
+          {first !== undefined && (
+            <Before alert={{ ...first, annotations: { summary: incident.summary } }} />
+          )}
+          <details class="full-report">
+            <summary>The command for the full report</summary>
+            <Command name="the command" text={incident.fullReport} />
+          </details>
+        </>
+      )}
+    </div>
+  );
+}
+
+/** Returns whether an alert can still join or leave the incident, or a responder can still answer. */
+function canChange({ endedAt, ending, responders }: IncidentDocument): boolean {
+  const isRecent = now.peek() - Date.parse(endedAt ?? '') < RETURN_MS;
+  return ending === null || isRecent || responders.some((each) => each.endedAt === null);
+}
+
+function Caveats({ isCarried, outages, unknown }: IncidentDocument) {
+  return (
+    <>
+      {isCarried && (
+        <p class="caveat tone-calm">
+          This incident began before the history does, so its first alerts, pages and notes may be
+          missing.
+        </p>
+      )}
+      {unknown.map((text) => (
+        <p key={text} class="caveat tone-calm">
+          Not known: {inPageZone(text)}
+        </p>
+      ))}
+      <Outages outages={outages} />
+    </>
+  );
+}
+
+/** Why the history has not returned the incident. */
+interface Failure {
+  readonly title: string;
+  /** Whether the history has answered, and has no such incident. */
+  readonly isMissing: boolean;
+  /** Whether the request itself has failed, so that the same request may succeed later. */
+  readonly canRetry: boolean;
+}
+
+function failureOf(error: unknown): Failure {
+  const { parts, status } = error instanceof RequestError ? error : { parts: null, status: 0 };
+  if (parts?.code === 'incident-unknown')
+    return { title: 'There is no such incident', isMissing: true, canRetry: false };
+  if (parts?.code === 'incident-not-recorded')
+    return { title: 'The history does not reach this incident', isMissing: true, canRetry: false };
+  // A member of an earlier release lacks the route.
+  if (status === 404)
+    return { title: 'This member is too old to show incidents', isMissing: false, canRetry: false };
+  return { title: 'The history has not answered', isMissing: false, canRetry: true };
+}
+
+interface NotShownProps extends IncidentAddress, Failure {
+  readonly problem: string;
+  readonly onRetry: () => void;
+}
+
+function NotShown({ at, canRetry, fingerprint, onRetry, problem, title }: NotShownProps) {
+  const after = (hours: number): string => new Date(at + hours * 60 * MINUTE_MS).toISOString();
+  return (
+    <div class="page incident">
+      <h1>Incident</h1>
+      <Empty title={title}>
+        <p>{capitalized(inPageZone(problem))}</p>
+        {canRetry && <Button onClick={onRetry}>Try again</Button>}{' '}
+        <ButtonLink href={linkTo(['incidents'], { from: after(-12), to: after(12) })}>
+          Show the incidents around that time
+        </ButtonLink>{' '}
+        <ButtonLink href={linkTo(['alerts', fingerprint])}>Show the alert</ButtonLink>
+      </Empty>
+    </div>
+  );
+}

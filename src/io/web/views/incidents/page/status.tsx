@@ -1,0 +1,192 @@
+/** The second line of an incident's page. It says who is paged and who has the alerts, the worst part first. */
+
+import type { ComponentChildren } from 'preact';
+import type { IncidentDocument } from '#service/api/incident.ts';
+import { knownAuthor } from '../../../components/account/author.tsx';
+import { Icon, type IconName } from '../../../components/icon.tsx';
+import type { Tone } from '../../../components/mark.tsx';
+import { Time } from '../../../components/time/time.tsx';
+import { counted } from '../../../core/counted.ts';
+import { spanText } from '../../../core/time.ts';
+import { AckTerms } from '../../alerts/actions/acks.tsx';
+import { isSameName } from '../../alerts/list/needs.ts';
+import { troublesOf } from '../../alerts/list/progress.tsx';
+import { isMuted, stateCounts, type Row } from '../../alerts/list/rows.ts';
+import type { LiveState } from './live-state.ts';
+
+/** A sentence names at most this many people, and counts the others. */
+const NAMES_MAX = 3;
+
+/** How each ending is worded, before "after 12m". */
+const ENDINGS: Readonly<Record<string, string>> = {
+  resolved: 'Resolved',
+  expired: 'Expired',
+  closed: 'Closed',
+  edited: 'Ended by an edit',
+  replaced: 'Replaced by another alert',
+};
+
+export function endingText(ending: string): string {
+  return ENDINGS[ending] ?? 'Ended';
+}
+
+/** Returns a text such as `after 12m`. */
+export function afterText(from: string, to: string): string {
+  return `after ${spanText(Date.parse(to) - Date.parse(from))}`;
+}
+
+export function Status({
+  incident,
+  live,
+}: {
+  readonly incident: IncidentDocument | null;
+  readonly live: LiveState;
+}) {
+  const { details, isLoading, responders, rows } = live;
+  const open = rows.filter((row) => row.ack === null && !isMuted(row));
+  const held = rows.filter(({ ack }) => ack?.held);
+  const owned = rows.filter(({ ack }) => ack !== null && !ack.held);
+  const waiting = responders.filter((row) => row.ack === null && !isMuted(row));
+  const troubles = troublesOf({
+    rows,
+    details: [...rows, ...responders].flatMap(({ alert }) => details.get(alert.fingerprint) ?? []),
+  });
+  const share = (some: readonly unknown[]): string =>
+    rows.length === 1 ? 'it' : counted(some.length, 'alert');
+  const hasEnded = rows.length === 0 && incident !== null && incident.ending !== null;
+  return (
+    <div class="standing" role="status">
+      {open.length > 0 && <Unanswered rows={open} live={live} />}
+      {troubles.map(({ brief, full }) => (
+        <p key={brief}>{full}</p>
+      ))}
+      {waiting.length > 0 && (
+        <Line tone="warn" icon="up">
+          No answer yet from{' '}
+          <bdi>
+            {namesText(
+              waiting.flatMap(
+                ({ alert }) =>
+                  details.get(alert.fingerprint)?.escalation?.paging ?? alert.labels['to'] ?? [],
+              ),
+            )}
+          </bdi>
+          , asked to help <Time at={waiting[0]?.since ?? null} />.
+        </Line>
+      )}
+      {held.length > 0 && (
+        <Line tone="warn" icon="pause">
+          Nobody has looked at {share(held)}, held by an earlier acknowledgement of{' '}
+          <bdi>{namesText(held.flatMap(({ ack }) => ack?.author ?? []))}</bdi>.
+        </Line>
+      )}
+      {owned.length > 0 && <Owners rows={owned} total={rows.length} />}
+      {stateCounts(rows.filter(isMuted)).map(([state, count]) => (
+        <Line key={state} tone="calm" icon="silences">
+          {rows.length === 1 ? 'It is' : counted(count, 'alert is', 'alerts are')} {state}.
+        </Line>
+      ))}
+      {hasEnded && <Ended {...incident} />}
+      {rows.length === 0 && !hasEnded && live.problem === null && (
+        <p class="soft">{isLoading ? 'Loading…' : 'No alert of this incident fires now.'}</p>
+      )}
+    </div>
+  );
+}
+
+interface LineProps {
+  readonly tone: Tone;
+  readonly icon: IconName;
+  readonly children: ComponentChildren;
+}
+
+function Line({ children, icon, tone }: LineProps) {
+  return (
+    <p class={`part tone-${tone}`}>
+      <Icon name={icon} />
+      <span>{children}</span>
+    </p>
+  );
+}
+
+/** Names each person once. The user comes first, as "you". */
+function namesText(all: readonly string[]): string {
+  const user = knownAuthor();
+  const others = [...new Set(all)].filter((name) => !isSameName(name, user));
+  const names = all.some((name) => isSameName(name, user)) ? ['you', ...others] : others;
+  if (names.length > NAMES_MAX)
+    return `${names.slice(0, NAMES_MAX - 1).join(', ')} and ${names.length - NAMES_MAX + 1} more`;
+  return new Intl.ListFormat('en-GB').format(names);
+}
+
+/** Says who is paged for the alerts that nobody has acknowledged, and who is next. */
+function Unanswered({ live, rows }: { readonly live: LiveState; readonly rows: readonly Row[] }) {
+  const escalations = rows.flatMap(
+    ({ alert }) => live.details.get(alert.fingerprint)?.escalation ?? [],
+  );
+  const paging = escalations.flatMap((each) => each.paging ?? []);
+  const quiet = escalations.flatMap((each) => each.notifying ?? []);
+  const what = live.rows.length === 1 ? 'it' : counted(rows.length, 'alert');
+  if (paging.length === 0) {
+    return (
+      <Line tone={rows.some(({ tone }) => tone === 'bad') ? 'bad' : 'warn'} icon="firing">
+        Nobody has acknowledged {what}.{' '}
+        {quiet.length > 0 && <bdi>Quiet messages go to {namesText(quiet)}.</bdi>}
+      </Line>
+    );
+  }
+  const { next, nextAt } = escalations
+    .filter((each) => each.paging?.length)
+    .reduce((a, b) => (b.nextAt < a.nextAt ? b : a));
+  const isRepeat = next.every((name) => paging.includes(name));
+  return (
+    <Line tone="bad" icon="firing">
+      Paging <bdi>{namesText(paging)}</bdi>
+      {live.rows.length > 1 && ` for ${what}`}
+      {next.length > 0 && (
+        <>
+          , <bdi>{isRepeat ? 'again' : `then ${namesText(next)}`}</bdi> <Time at={nextAt} />
+        </>
+      )}
+      .
+    </Line>
+  );
+}
+
+function Owners({ rows, total }: { readonly rows: readonly Row[]; readonly total: number }) {
+  const acks = rows.flatMap(({ ack }) => ack ?? []);
+  const names = namesText(acks.map(({ author }) => author)).replace(/^you\b/, 'You');
+  const isOne = acks.every(({ author }) => author === acks[0]?.author) && names !== 'You';
+  const count = `${rows.length === total ? 'all ' : ''}${counted(rows.length, 'alert')}`;
+  const [expiresAt] = acks.flatMap((ack) => ack.expiresAt ?? []).toSorted();
+  return (
+    <Line tone="good" icon="check">
+      <bdi>{names}</bdi> {isOne ? 'has' : 'have'} {total === 1 ? 'it' : count}.
+      {expiresAt !== undefined && (
+        <>
+          {' '}
+          The acknowledgement <AckTerms comment="" expiresAt={expiresAt} />.
+        </>
+      )}
+    </Line>
+  );
+}
+
+function Ended({ acknowledged, endedAt, ending, firstPagedAt, startedAt }: IncidentDocument) {
+  const isRecovery = ending === 'resolved';
+  return (
+    <Line tone={isRecovery ? 'good' : 'calm'} icon={isRecovery ? 'check' : 'question'}>
+      {endedAt === null
+        ? 'The end of this incident is not known.'
+        : `${endingText(ending ?? '')} ${afterText(startedAt, endedAt)}.`}{' '}
+      {ending === 'expired' && 'Its source stopped reporting, so the problem may have remained. '}
+      {acknowledged === null ? (
+        firstPagedAt !== null && 'Nobody acknowledged.'
+      ) : (
+        <>
+          <bdi>{acknowledged.by}</bdi> acknowledged {afterText(startedAt, acknowledged.at)}.
+        </>
+      )}
+    </Line>
+  );
+}
