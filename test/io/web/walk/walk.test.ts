@@ -82,6 +82,7 @@ function missedIn(found: Findings, walk: Walk, addresses: readonly string[]): re
   const answered = [...found.requests];
   return [
     ...addresses.filter((each) => !found.opened.has(each)),
+    ...([...found.opened].some((each) => /^#\/incidents\/./.test(each)) ? [] : ['an incident']),
     ...ALL_KINDS.filter((kind) => !edited.has(kind)).map((kind) => `an editor of ${kind}`),
     ...requests.filter((start) => !answered.some((each) => each.startsWith(start))),
     ...(found.dialogs.size < walk.dialogsMin

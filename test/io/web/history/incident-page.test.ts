@@ -1,0 +1,321 @@
+/** The page of an incident, in a browser in front of a real node. */
+
+import path from 'node:path';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { incidentAddress } from '../../../../src/io/base/lib/text/incident-id.ts';
+import type { AckAnswer } from '../../../../src/io/service/api/acks.ts';
+import type { IncidentDocument } from '../../../../src/io/service/api/incident.ts';
+import { fingerprintOf } from '../../../projections/on-call/scenario.ts';
+import { CHROMIUM, hashOf, openBrowser, openPage, visit } from '../browser.ts';
+import { expectMessage, expectUsable, expectUsableOnScreens, textOf } from '../expectations.ts';
+import { startNode, type Night } from '../night.ts';
+import { controlsOf, startChannel, type Channel } from '../team.ts';
+
+const configuration = (url: string): string => `
+people:
+  - {name: ana, webhook_configs: [{url: '${url}/ana'}]}
+  - {name: ben, webhook_configs: [{url: '${url}/ben'}]}
+  - {name: gita, webhook_configs: [{url: '${url}/gita'}]}
+escalations: [{name: ops, steps: [{notify: [ana], wait: 1h}, {notify: [ben], wait: 1h}]}]
+route: {receiver: chat, escalation: ops, group_by: [alertname], group_wait: 0s, group_interval: 1s}
+receivers: [{name: chat}]
+`;
+
+type Labels = Record<string, string>;
+const alertOf = (alertname: string, host: number): Labels => ({
+  alertname,
+  instance: `web-${host}`,
+  severity: 'critical',
+});
+const DOCUMENT = '**/v1/history/incidents/*';
+
+describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
+  let channel: Channel;
+  let node: Night;
+  let browser: Browser;
+  let page: Page;
+
+  const get = async <T>(from: string): Promise<T> =>
+    (await (await fetch(`${node.url}/tocsin/v1/${from}`)).json()) as T;
+  const post = async (to: string, body: object): Promise<void> => {
+    const answer = await fetch(`${node.url}/${to}`, { method: 'POST', body: JSON.stringify(body) });
+    if (!answer.ok) throw new Error(await answer.text());
+  };
+  const push = (all: readonly Labels[], more: object = {}) =>
+    post(
+      'api/v2/alerts',
+      all.map((labels) => ({ labels, ...more })),
+    );
+  const resolve = (all: readonly Labels[]) => push(all, { endsAt: new Date().toISOString() });
+  const addressOf = (labels: Labels): string => incidentAddress(Date.now(), fingerprintOf(labels));
+  const open = (hash: string) => visit(page, `${node.url}/#/${hash}`);
+  const section = (name: string) => page.getByRole('region', { name, exact: true });
+  const standing = () => textOf(page.locator('.standing'));
+  const button = (name: string) => page.getByRole('button', { name, exact: true });
+  const ackedBy = async (labels: Labels) =>
+    (await get<AckAnswer[]>('acks')).find((ack) => ack.fingerprint === fingerprintOf(labels))
+      ?.author;
+  const openAs = async (name: string, url: string): Promise<Page> => {
+    const { page: own } = await openPage(browser, 'about:blank');
+    await own.addInitScript(`localStorage.setItem('tocsin.author', '${name}')`);
+    await own.goto(url);
+    return own;
+  };
+
+  beforeAll(async () => {
+    channel = await startChannel();
+    [browser, node] = await Promise.all([
+      openBrowser(),
+      startNode(path.resolve(import.meta.dirname, '../../../..'), {
+        'tocsin.yml': configuration(channel.url),
+      }),
+    ]);
+    page = await openAs('ana', `${node.url}/`);
+  });
+  afterEach(() => page.unrouteAll({ behavior: 'wait' }));
+  afterAll(async () => {
+    await browser.close();
+    await node.close();
+    channel.close();
+  });
+
+  it('follows an incident from its first page to its end, and never hides a second page', async () => {
+    const hosts = [1, 2, 3, 4, 5, 6].map((host) => alertOf('HostDown', host));
+    const late = alertOf('HostDown', 7);
+    await push(hosts, { annotations: { runbook_url: 'https://wiki.example/host-down' } });
+    await open('alerts?by=alertname');
+    await page.locator('tr.group').getByRole('link', { name: 'Open the incident' }).click();
+
+    await textOf(page.locator('h1')).toMatch(/^HostDown on 6 /);
+    await standing().toMatch(/^Paging you for 6 alerts, then ben in /);
+    expect(await controlsOf(page).link('Runbook').getAttribute('href')).toContain('host-down');
+    await expectUsable(page, true);
+    await expectUsableOnScreens(page);
+    await button('Acknowledge').click();
+    await standing().toBe('You have all 6 alerts.');
+    await textOf(section('People')).toMatch(/ana acknowledged after .* Paged at/);
+
+    await push([late]);
+    await standing().toMatch(/^Paging you for 1 alert, .* You have 6 alerts\.$/);
+    await textOf(section('Alerts')).toMatch(/7 alerts, 7 firing$/);
+
+    await resolve([...hosts, late]);
+    await standing().toMatch(/^Resolved after .* ana acknowledged after /);
+    await textOf(section('Timeline')).toMatch(/fired.*ana.*acknowledged.*resolved/);
+    expect(await page.locator('.doing button').allInnerTexts()).toEqual(['Note']);
+  });
+
+  it("shows the id in place of a member's address, without a new entry in the history", async () => {
+    const [first, second] = [alertOf('Slow', 1), alertOf('Slow', 2)];
+    await push([first]);
+    await push([second]);
+    const address = addressOf(second);
+    await open('silences');
+
+    await open(`incidents/${address}`);
+
+    await expect.poll(() => hashOf(page)).toMatch(new RegExp(`-${fingerprintOf(first)}$`));
+    await textOf(section('Alerts')).toMatch(/web-1.*web-2/);
+    await page.goBack();
+    await expect.poll(() => hashOf(page)).toBe('#/silences');
+  });
+
+  it('adds a responder, whose page only that responder acknowledges', async () => {
+    const labels = alertOf('QueueFull', 1);
+    await push([labels]);
+    await open(`incidents/${addressOf(labels)}`);
+    await section('People').waitFor();
+
+    await button('Add a responder').click();
+    expect(await page.getByLabel('Message').inputValue()).toContain('QueueFull');
+    await page.getByLabel('Whom').selectOption('gita');
+    await button('Page now').click();
+    await textOf(section('People')).toMatch(/gita no answer Asked by ana/);
+    await standing().toContain('No answer yet from gita');
+    await button('Acknowledge').click();
+    await standing().toMatch(/^No answer yet from gita.* You have it\.$/);
+
+    const gitas = await openAs('gita', `${node.url}/#/alerts?q=TocsinPage`);
+    await gitas.getByRole('link', { name: 'Open the incident' }).click();
+    await textOf(gitas.locator('.standing')).toContain('No answer yet from you');
+    await gitas.getByRole('button', { name: 'Acknowledge', exact: true }).click();
+    await textOf(section('People')).toContain('gita acknowledged after');
+    await gitas.close();
+    expect(await ackedBy(labels)).toBe('ana');
+
+    await button('Close the page to gita').click();
+    await textOf(section('People')).toContain('The page ended at');
+  });
+
+  it('keeps hostile labels and notes as text, and copies without navigator.clipboard', async () => {
+    const markup = '<img src=x onerror=alert(1)>';
+    const note = `[click](javascript:alert(1)) ${markup}`;
+    const all = [1, 2].map((host) => ({ ...alertOf(markup, host), long: 'x'.repeat(900) }));
+    const annotations = {
+      summary: `</p>${markup} `.repeat(30),
+      runbook_url: 'javascript:alert(1)',
+    };
+    await push(all, { annotations });
+    await open(`incidents/${addressOf(all[0] ?? {})}`);
+    await textOf(section('Alerts')).toMatch(/web-1.*web-2|web-2.*web-1/);
+
+    await button('Note').click();
+    await page.getByRole('dialog').getByLabel('Note').fill(note);
+    await button('Save note').click();
+
+    await expect.poll(() => section('Notes').locator('.written').allInnerTexts()).toEqual([note]);
+    await textOf(page.locator('h1')).toContain(markup);
+    expect(await page.locator('main img, main a[href^="javascript"]').count()).toBe(0);
+    await expectUsableOnScreens(page);
+    await page.setViewportSize({ width: 360, height: 640 });
+    await page.evaluate('scrollTo(0, 0)');
+    const { y = Infinity, height = 0 } = (await button('Acknowledge').boundingBox()) ?? {};
+    expect(y + height).toBeLessThan((await page.locator('.tabs').boundingBox())?.y ?? 0);
+    await page.setViewportSize({ width: 1280, height: 800 });
+
+    await page.evaluate(`
+      Object.defineProperty(navigator, 'clipboard', { value: undefined });
+      document.addEventListener('copy', ({ target }) => {
+        globalThis.copied = target.value.slice(target.selectionStart, target.selectionEnd);
+      });`);
+    await button('Copy link').click();
+    await expectMessage(page, 'Copied the link.');
+    expect(await page.evaluate('copied')).toBe(page.url());
+    await button('Copy as Markdown').click();
+    await expectMessage(page, 'Copied the incident as Markdown.');
+    const markdown = await page.evaluate<string>('copied');
+    expect(markdown).toMatch(/^# .*img src/);
+    expect(markdown).toContain('click');
+    expect(markdown).not.toMatch(/(?<!\\)<img/);
+
+    await button('Withdraw this note').click();
+    await button('Withdraw').click();
+    await textOf(section('Notes')).toContain('Nobody has written a note.');
+  });
+
+  it.for([
+    ['Busy', 503, { detail: 'the history is busy' }, 'The history has not answered'],
+    [
+      'Fresh',
+      404,
+      { code: 'incident-unknown', detail: 'no' },
+      'has not recorded this incident yet',
+    ],
+    ['Earlier', 404, 'no such route', 'This member is too old to show incidents'],
+  ] as const)(
+    'answers the alert of the link while the history fails: %s',
+    async ([name, status, json, caveat]) => {
+      const labels = alertOf(name, 1);
+      const contentType = `application/${typeof json === 'string' ? '' : 'problem+'}json`;
+      await page.route(DOCUMENT, (route) =>
+        route.fulfill({ status, contentType, body: JSON.stringify(json) }),
+      );
+      await push([labels]);
+
+      await open(`incidents/${addressOf(labels)}`);
+
+      await textOf(page.locator('h1')).toContain(`${name} on web-1`);
+      await textOf(page.locator('.caveat')).toContain(caveat);
+      await standing().toMatch(/^Paging you, then ben/);
+      await button('Acknowledge').click();
+      await expect.poll(() => ackedBy(labels)).toBe('ana');
+      await button('Note').click();
+      await page.getByRole('dialog').getByLabel('Note').fill('Looking');
+      await button('Save note').click();
+      await page.getByRole('dialog').waitFor({ state: 'detached' });
+
+      // The page asks again by itself.
+      await page.unrouteAll({ behavior: 'wait' });
+      await textOf(section('Notes')).toContain('Looking');
+    },
+  );
+
+  it.for([
+    ['20270103-0712', 'This is not the address of an incident'],
+    ['20200103-0712-0123456789abcdef', 'The history does not reach this incident'],
+    ['20990103-0712-0123456789abcdef', 'There is no such incident'],
+  ])('says why %s opens no incident, and leads to the list', async ([address, title]) => {
+    await open(`incidents/${address}`);
+    await textOf(page.locator('.empty h2')).toBe(title);
+    await page
+      .locator('.empty')
+      .getByRole('link', { name: /incidents/ })
+      .click();
+    await textOf(page.locator('h1')).toBe('Incidents');
+  });
+
+  it('acknowledges every alert of a storm, and no alert of another incident', async () => {
+    const storm = Array.from({ length: 600 }, (_, host) => alertOf('Storm', host));
+    const [first = {}, other] = [storm[0], alertOf('Other', 1)];
+    await push([...storm, other]);
+    await open(`incidents/${addressOf(first)}`);
+    await standing().toMatch(/^Paging you for 600 alerts/);
+
+    await button('Acknowledge').click();
+
+    await standing().toBe('You have all 600 alerts.');
+    expect(await ackedBy(other)).toBeUndefined();
+    await resolve(storm.slice(0, 10));
+    await standing().toBe('You have all 590 alerts.');
+    await resolve(storm);
+  });
+
+  it('does not ask the history again about an old incident, nor act on a later firing', async () => {
+    const labels = alertOf('Old', 1);
+    await push([labels]);
+    await resolve([labels]);
+    const address = addressOf(labels);
+    const ended = await get<IncidentDocument>(`history/incidents/${address}`);
+    expect(ended.ending).toBe('resolved');
+    await push([labels]);
+    const { page: later } = await openPage(browser, 'about:blank');
+    await later.clock.install({ time: Date.now() + 365 * 86_400_000 });
+    let requests = 0;
+    await later.route(DOCUMENT, (route) => (requests++, route.fulfill({ json: ended })));
+
+    await later.goto(`${node.url}/#/incidents/${address}`);
+    await textOf(later.locator('.standing')).toMatch(/^Resolved after/);
+    await post('tocsin/v1/acks', { alerts: [fingerprintOf(labels)], author: 'ben' });
+    await later.clock.runFor(60_000);
+
+    await textOf(later.locator('.standing')).toMatch(/^Resolved after/);
+    expect(requests).toBe(1);
+    await later.close();
+  });
+
+  it('shows a reader no button that would refuse', async () => {
+    const labels = alertOf('Watched', 1);
+    await push([labels]);
+    await post('tocsin/v1/alerts/notes', {
+      alerts: [fingerprintOf(labels)],
+      author: 'ben',
+      text: 'Hm',
+    });
+    const { page: readers } = await openPage(browser, 'about:blank');
+    const access = { ...(await get<object>('access')), scopes: ['read'] };
+    await readers.route('**/v1/access', (route) => route.fulfill({ json: access }));
+
+    await readers.goto(`${node.url}/#/incidents/${addressOf(labels)}`);
+
+    await textOf(readers.getByRole('region', { name: 'Notes' })).toContain('Hm');
+    await expect
+      .poll(() => readers.locator('main button:visible').allInnerTexts())
+      .toEqual(['Copy link', 'Copy as Markdown']);
+    await readers.close();
+  });
+
+  it('is reached from an event, and from the page of an alert that has ended', async () => {
+    const labels = alertOf('Brief', 1);
+    await push([labels]);
+    await resolve([labels]);
+    for (const [from, link] of [
+      ['incidents?show=events&kind=alerts&filter=Brief', 'Incident'],
+      [`alerts/${fingerprintOf(labels)}`, 'Open the incident'],
+    ] as const) {
+      await open(from);
+      await page.getByRole('link', { name: link, exact: true }).click();
+      await textOf(page.locator('h1')).toContain('Brief on web-1');
+    }
+  });
+});
