@@ -26,7 +26,7 @@ export interface ToolQuestion extends Question {
   readonly baseline: readonly string[];
 }
 
-/** The kinds of events that the tab All of History leaves out. */
+/** The kinds of events that the choice All of the tab Events leaves out. */
 export const HIDDEN =
   'breach,recovered,deferred,ping,overdue,rule,poll,pollers,interval,notify,withhold,attempt,leader,ignored,snapshot';
 const MONTH_MS = 31 * DAY_MS;

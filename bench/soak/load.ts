@@ -1,4 +1,4 @@
-/** Plays the users of a node in real time: the hosts of the fleet, Prometheus, and a person who has History open. */
+/** Plays the users of a node in real time: the hosts of the fleet, Prometheus, and a person who has the tab Events open. */
 
 import { connect } from 'node:net';
 import { MINUTE_MS, SECOND_MS } from '../../src/io/base/lib/time/durations.ts';

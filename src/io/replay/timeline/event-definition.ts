@@ -87,9 +87,9 @@ export interface EventBehavior<Event> {
   subject?(event: Event): string;
   /** Returns the text of the column DETAIL. If the event has a `fingerprint`, the column adds it after this text. */
   text(event: Event, causeText: CauseText): string;
-  /** Returns the word that labels the event in the History view, such as `fired`. The default is the event's kind. */
+  /** Returns the word that labels the event in the tab Events, such as `fired`. The default is the event's kind. */
   label?(event: Event): string;
-  /** Returns the text that follows the label and the name in the History view. It has no ids. The default is `text`. */
+  /** Returns the text that follows the label and the name in the tab Events. It has no ids. The default is `text`. */
   shortText?(event: Event): string;
   /** Returns whether `--alert` shows the event. */
   concerns(event: Event, alerts: SelectedAlerts): boolean;

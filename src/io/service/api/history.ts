@@ -216,7 +216,7 @@ export const HISTORY_OPERATIONS = {
       ),
       inQuery(
         'texts',
-        'If true, each event has `subject` and `text`, as in the table of `tocsin replay`, and `label` and `shortText`, as in the History view. A failed attempt also has `failingSince`, the time since which its channel has failed.',
+        'If true, each event has `subject` and `text`, as in the table of `tocsin replay`, and `label` and `shortText`, as in the tab Events. A failed attempt also has `failingSince`, the time since which its channel has failed.',
         z.boolean(),
       ),
       limitParameter('Maximum number of events (default: 1,000).'),

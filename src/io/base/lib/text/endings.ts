@@ -31,7 +31,7 @@ export const ENDINGS_BY_CAUSE: Readonly<Record<Exclude<ResolvedCause, 'replaced'
   closed: 'closed',
 };
 
-/** The single word for each ending, in the tag of a message, in History, in `explain` and in a report. */
+/** The single word for each ending, in the tag of a message, in the tab Events, in `explain` and in a report. */
 export const ENDING_WORDS = {
   resolved: 'resolved',
   unknown: 'ended',

@@ -46,7 +46,7 @@ function summarySuffix({ intake }: OfIntake): string {
   return intake === undefined || intake.summary === '' ? '' : `: ${JSON.stringify(intake.summary)}`;
 }
 
-/** The History view shows the summary in place of an `alertname` that is only the name of the intake. */
+/** The tab Events shows the summary in place of an `alertname` that is only the name of the intake. */
 function shortSummarySuffix(event: Alert & OfIntake): string {
   return labelValue(event.labels, 'alertname') === event.intake?.name ? '' : summarySuffix(event);
 }

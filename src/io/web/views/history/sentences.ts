@@ -1,4 +1,4 @@
-/** Describes the events of the History view for a person, with the channels, numbers and times in the form that the page uses. */
+/** Describes the events of the tab Events for a person, with the channels, numbers and times in the form that the page uses. */
 
 import { numberText } from '#base/lib/graph/numbers.ts';
 import { failureReason } from '#base/lib/text/failure-text.ts';
