@@ -1,4 +1,4 @@
-/** What the History view says about deliveries and about the ends of alerts. */
+/** What the tab Events says about deliveries and about the ends of alerts. */
 
 import { expect, it } from 'vitest';
 import {

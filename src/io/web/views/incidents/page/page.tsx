@@ -3,7 +3,7 @@
  * it render the document that the history returns.
  */
 
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
 import { capitalized } from '#base/lib/text/capitalized.ts';
 import {
   INCIDENT_ID_EXAMPLE,
@@ -22,7 +22,6 @@ import { useData } from '../../../core/data.ts';
 import { RequestError } from '../../../core/request.ts';
 import { go, linkTo } from '../../../core/router.ts';
 import { inPageZone, now, zoneName } from '../../../core/time.ts';
-import { Before } from '../../alerts/detail/before.tsx';
 import { Buttons, mayAct } from './buttons.tsx';
 import { useRefreshing } from './document.ts';
 import { About, Heading, subjectOfAlert } from './heading.tsx';
@@ -38,6 +37,9 @@ export function IncidentPage({ address }: { readonly address: string }) {
   // The page replaces its address with the id of the incident, which must not load the page again.
   const [renamed, setRenamed] = useState({ from: '', to: '' });
   const opened = address === renamed.to ? renamed.from : address;
+  useLayoutEffect(() => {
+    if (address === renamed.from) go(linkTo(['incidents', renamed.to]), { replace: true });
+  }, [address, renamed]);
   const parsed = parseIncidentAddress(opened);
   if (parsed === null) {
     return (
@@ -53,11 +55,14 @@ export function IncidentPage({ address }: { readonly address: string }) {
       </div>
     );
   }
-  const onFound = (id: string): void => {
-    setRenamed({ from: opened, to: id });
-    go(linkTo(['incidents', id]), { replace: true });
-  };
-  return <Incident key={opened} address={opened} {...parsed} onFound={onFound} />;
+  return (
+    <Incident
+      key={opened}
+      address={opened}
+      {...parsed}
+      onFound={(to) => setRenamed({ from: opened, to })}
+    />
+  );
 }
 
 interface IncidentProps extends IncidentAddress {
@@ -73,7 +78,7 @@ function Incident({ address, at, fingerprint, onFound }: IncidentProps) {
   useRefreshing(data, row !== undefined || (incident !== null && canChange(incident)));
   useEffect(() => {
     if (incident !== null) onFound(incident.id);
-  }, [incident?.id, location.hash]);
+  }, [incident?.id]);
   // An alert that began after the minute of the address may belong to a later incident.
   const isOfAddress = row !== undefined && row.since < at + 2 * MINUTE_MS;
   const failure = failureOf(error);
@@ -88,7 +93,6 @@ function Incident({ address, at, fingerprint, onFound }: IncidentProps) {
   }
   const id = incident?.id ?? address;
   const link = new URL(location.pathname + linkTo(['incidents', id]), location.href).href;
-  const [first] = incident?.alerts ?? [];
   return (
     <div class="page incident">
       <section class="card head" aria-label="Incident">
@@ -152,9 +156,6 @@ function Incident({ address, at, fingerprint, onFound }: IncidentProps) {
             <Timeline incident={incident} />
             <Members incident={incident} />
           </div>
-          {first !== undefined && (
-            <Before alert={{ ...first, annotations: { summary: incident.summary } }} />
-          )}
           <details class="full-report">
             <summary>The command for the full report</summary>
             <Command name="the command" text={incident.fullReport} />
