@@ -16,6 +16,7 @@ import { Button, ButtonLink } from '../../../components/button.tsx';
 import { Command } from '../../../components/command.tsx';
 import { copyText } from '../../../components/copy-text.ts';
 import { Empty, Loading, Outages, Problem } from '../../../components/notices.tsx';
+import { IncidentGraph } from '../../../components/plots/incident-graph.tsx';
 import { serverUrl } from '../../../core/address.ts';
 import { resource } from '../../../core/api.ts';
 import { useData } from '../../../core/data.ts';
@@ -150,6 +151,7 @@ function Incident({ address, at, fingerprint, onFound }: IncidentProps) {
       ) : (
         <>
           <Caveats {...incident} />
+          <IncidentGraph graph={incident.graph} />
           <div class="columns">
             <People incident={incident} open={live.responders} />
             <Notes incident={incident} onChange={refresh} />
