@@ -21,6 +21,7 @@ import { valueOf } from '../shared/flag-values.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Format } from '../shared/render-table.ts';
 import { alertArgument, selectorOf } from './alert-argument.ts';
+import { byOption, unitOf, type ByFlags } from './by-option.ts';
 import { POINT_HELP, rangeOf, rangeOptions, sentenceOf, type RangeFlags } from './range-options.ts';
 import { inRange } from './recorded-range.ts';
 import { Progress } from './replay-progress.ts';
@@ -34,18 +35,19 @@ const TERMS = [
   ['policy', 'name', 'policy of the alert'],
   ['urgency', 'urgency', 'with "high", only the incidents that tocsin review counts'],
   ['answer', 'answer', 'first answer: acknowledged, held or unanswered'],
+  ['ending', 'ending', 'such as resolved, expired or closed; none if an alert still fires'],
   ['hour', 'hours', 'only incidents with a page in these hours, such as 3 or 22-7'],
   ['weekday', 'days', 'only incidents with a page on these days, such as 6,7; Monday is 1'],
   ['limit', 'number', 'the most incidents to list, up to 1000 (default: 100)'],
 ] as const;
 
-type Flags = RangeFlags & {
-  readonly output: Format;
-  readonly team?: string;
-  readonly verbose?: true;
-} & {
-  readonly [Name in (typeof TERMS)[number][0]]?: readonly string[];
-};
+type Flags = RangeFlags &
+  ByFlags & {
+    readonly team?: string;
+    readonly verbose?: true;
+  } & {
+    readonly [Name in (typeof TERMS)[number][0]]?: readonly string[];
+  };
 
 export function incidentsCommand(io: CommandIo): Command {
   const command: Command = new Command('incidents')
@@ -54,12 +56,12 @@ export function incidentsCommand(io: CommandIo): Command {
   const collect = (text: string, earlier: readonly string[] = []) => [...earlier, text];
   for (const [name, value, help] of TERMS) command.option(`--${name} <${value}>`, help, collect);
   command.option('--team <name>', 'list only the incidents of this team, as in tocsin review');
-  for (const option of [outputOption(), verboseOption(), ...rangeOptions()])
+  for (const option of [byOption(), outputOption(), verboseOption(), ...rangeOptions()])
     command.addOption(option);
   command.addHelpText('after', HELP);
   return command.action(async (directory: string, words: string | undefined, flags: Flags) => {
     const { range: written, remarks } = rangeOf(flags, command);
-    const query = new URLSearchParams({ tz: flags.tz ?? '' });
+    const query = new URLSearchParams({ by: unitOf(flags), tz: flags.tz ?? '' });
     for (const [name] of TERMS)
       for (const text of flags[name] ?? []) query.append(name === 'alert' ? 'filter' : name, text);
     const terms = parseSearchTerms(query, (name) => `--${name === 'filter' ? 'alert' : name}`);
@@ -81,7 +83,9 @@ export function incidentsCommand(io: CommandIo): Command {
 
 const HELP = `${POINT_HELP}
 
-An incident is one firing of an alert, dips included. The newest incident comes first.
+An incident is the alerts of one group that began to fire together. It is found if one of
+its alerts matches. The newest incident comes first. Give its ID to tocsin report.
+With --by firing, each firing of an alert has its own row.
 PAGED names the people whose page was delivered, and marks an unconfirmed page with "?". It
 begins with "…" if the incident began before the range, and so may have had earlier pages.
 NOTE is the newest note or comment; -o json has the earlier notes too.
@@ -122,11 +126,13 @@ async function printIncidents(
   const { count, incidents } = found;
   const findings = findingsOf(reader);
   progress.clear();
-  const columns = incidentColumns(terms.zone ?? null, output === 'csv');
+  const columns = incidentColumns(terms.by, terms.zone ?? null, output === 'csv');
   await new Output(stdout).lines(
-    listLines('incidents', columns, incidents, output, stdout.columns),
+    output === 'json' && terms.by === 'incident'
+      ? [JSON.stringify({ schema: 'tocsin.incidents/2', incidents }, null, 2)]
+      : listLines('incidents', columns, incidents, output, stdout.columns),
   );
-  const cut = `note: only the newest ${incidents.length} of ${count} incidents are listed; narrow the search, or raise --limit`;
+  const cut = `note: only the newest ${incidents.length} of ${count} ${terms.by}s are listed; narrow the search, or raise --limit`;
   await new Output(stderr).lines([
     ...(count > incidents.length ? [cut] : []),
     ...carriedNotes(incidents, output),
@@ -141,6 +147,6 @@ function carriedNotes(incidents: readonly IncidentAnswer[], output: Format): rea
   const oldest = incidents.findLast(({ isCarried }) => isCarried);
   if (oldest === undefined || !['table', 'wide', 'md'].includes(output)) return [];
   return [
-    `note: an incident with "…" began before the range, and its earlier pages and notes are left out (hint: --from ${oldest.startedAt})`,
+    `note: a row with "…" began before the range, and its earlier pages and notes are left out (hint: --from ${oldest.startedAt})`,
   ];
 }

@@ -20,17 +20,25 @@ import {
   type ReviewTable,
 } from '#service/api/review.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
+import { markdownText } from '../shared/render-cells.ts';
 import { Output } from '../shared/render-output.ts';
-import { cellText, outputOption, terminalLines } from '../shared/render-table.ts';
+import {
+  cellLines,
+  cellText,
+  outputOption,
+  terminalLines,
+  type Column,
+} from '../shared/render-table.ts';
+import { byOption, unitOf, type ByFlags } from './by-option.ts';
 import { POINT_HELP, rangeOf, sentenceOf, zoneOption, type RangeFlags } from './range-options.ts';
 import { inRange } from './recorded-range.ts';
 import { Progress } from './replay-progress.ts';
 import { exitOf } from './replay-summary.ts';
 
-interface Flags extends RangeFlags {
+interface Flags extends RangeFlags, ByFlags {
   readonly team?: string;
   readonly table?: ReviewTable;
-  readonly output: 'table' | 'json' | 'csv';
+  readonly output: 'table' | 'json' | 'csv' | 'md';
 }
 
 export function reviewCommand(io: CommandIo): Command {
@@ -47,8 +55,9 @@ export function reviewCommand(io: CommandIo): Command {
         REVIEW_TABLES,
       ),
     )
+    .addOption(byOption())
     .addOption(zoneOption())
-    .addOption(outputOption(['table', 'json', 'csv']))
+    .addOption(outputOption(['table', 'json', 'csv', 'md']))
     .addHelpText('after', HELP);
   return command.action(async (directory: string, flags: Flags) => {
     if (flags.output === 'json' && flags.table !== undefined)
@@ -70,12 +79,14 @@ export function reviewCommand(io: CommandIo): Command {
 const HELP = `${POINT_HELP}
 
 Each figure is followed by the figure of the period before, in brackets.
-  incidents      firings that began an escalation of high urgency
+  incidents      incidents with an urgent firing; with --by firing, the urgent firings
+  expired        unresolved incidents whose last alert expired, so the problem may remain
   interruptions  delivered pages; the pages of a person within five minutes count once
   working        interruptions from 08:00 to 18:00, Monday to Friday
   sleep          interruptions from 22:00 to 08:00
   healed         the share of incidents that recovered before anybody answered
   quiet-for      the value of \`for\` that would have prevented the flaps, as in tocsin noise
+  available      the share of the known time in which Tocsin was running and had a leader
 
 Without --tz, days are in UTC, and a person's hours are in the time zone of their schedule.
 
@@ -97,19 +108,27 @@ const HEADINGS: Readonly<Partial<Record<ReviewTable, string>>> = {
   people: 'People',
   schedules: 'Hours on call by schedule',
   alerts: 'The alerts that woke people most',
+  availability: "Tocsin's own availability",
 };
 
 async function printReview(
   recording: Recording,
   range: Range,
-  { output, table, team, tz }: Flags,
+  flags: Flags,
   { stderr, stdout }: Terminals,
 ): Promise<ExitCode> {
+  const { output, table, team, tz } = flags;
   const [out, diagnostics] = [new Output(stdout), new Output(stderr)];
   const progress = new Progress(stderr, recording, range.to);
   const onProgress = (index: number): void => progress.at(index);
   const zones = { zone: tz ?? 'UTC', hoursZone: tz ?? null };
-  const read = await readReview(recording, { range, team, ...zones, onProgress });
+  const read = await readReview(recording, {
+    by: unitOf(flags),
+    range,
+    team,
+    ...zones,
+    onProgress,
+  });
   progress.clear();
   if (!read.ok) return diagnostics.fail(EXIT.usage, sentenceOf(read));
   const { review } = read.value;
@@ -117,13 +136,14 @@ async function printReview(
   const findings = findingsOf(read.value.reader);
   if (output === 'json') await out.lines([JSON.stringify(review, null, 2)]);
   else if (output === 'csv') await out.lines(csvLines(review, table ?? 'people'));
+  else if (output === 'md') await out.lines(markdownLines(review, table));
   else await out.lines(textLines(review, table, stdout.columns));
   const { damages, proof, unreadable } = findings;
   await diagnostics.lines([
     ...damages.map((damage) => `damaged: ${damage}`),
     ...unreadable.map((problem) => `unreadable: ${problem}`),
     ...proof.differences.map(({ index }) => `differs: the snapshot of index ${index}`),
-    ...(output === 'table'
+    ...(output === 'table' || output === 'md'
       ? []
       : [previous, current].flatMap((period) => unknownLines(period, review.zone))),
   ]);
@@ -132,17 +152,39 @@ async function printReview(
 }
 
 const ONLY_URGENT =
-  'A review counts only the incidents of urgent escalations. tocsin incidents and tocsin noise show all firings.';
+  'A review counts only the incidents of urgent escalations. tocsin incidents and tocsin noise show the others too.';
 
 function textLines(
   review: Review,
   only: ReviewTable | undefined,
   width: number | undefined,
 ): readonly string[] {
+  return [
+    ...openingLines(review),
+    ...tablesOf(review, only).flatMap(({ columns, heading, rows }) => [
+      '',
+      ...(only ? [] : [heading]),
+      ...terminalLines(columns, rows, width),
+    ]),
+  ];
+}
+
+function markdownLines(review: Review, only: ReviewTable | undefined): readonly string[] {
+  const [title, ...remarks] = openingLines(review).map((line) => markdownText(line.trim()));
+  return [
+    `# ${title}`,
+    ...remarks.flatMap((remark) => ['', remark]),
+    ...tablesOf(review, only).flatMap(({ columns, heading, rows }) => [
+      ...(only ? [] : ['', `## ${heading}`]),
+      '',
+      ...cellLines(columns, rows, 'md'),
+    ]),
+  ];
+}
+
+/** Returns the title of the review, and the remarks that apply to all its tables. */
+function openingLines(review: Review): readonly string[] {
   const { periods, summary, team, zone } = review;
-  const tables = REVIEW_TABLES.filter((each) =>
-    only === undefined ? each in HEADINGS : each === only,
-  );
   return [
     `Review of ${team === undefined ? '' : `the team ${cellText(team)}, `}${periodText(periods.current, zone)} (${zone})`,
     ...(summary.previous === null
@@ -155,28 +197,29 @@ function textLines(
     ...dominantDayLines(review, 'current'),
     ...(summary.current?.incidents === 0 ? [ONLY_URGENT] : []),
     ...dominantDayLines(review, 'previous'),
-    ...tables.flatMap((table) => {
-      const lines = tableLines(review, table, width);
-      return lines.length === 0 ? [] : ['', ...(only ? [] : [HEADINGS[table] ?? '']), ...lines];
-    }),
   ];
 }
 
-/** Returns the lines of a table, or no line if it has no rows. */
-function tableLines(
-  review: Review,
-  table: ReviewTable,
-  width: number | undefined,
-): readonly string[] {
-  const cells = terminalCells(review, table);
-  // These tables have many figures and few rows, so each figure gets a line.
-  const [titles = [], ...rows] =
-    table === 'summary' || table === 'teams' ? byFigure(cells, table) : cells;
-  const columns = titles.map((title, i) => ({
-    title: table === 'teams' && i > 0 ? cellText(title) : title.toUpperCase().replace(' ', '-'),
-    text: (row: readonly string[]) => row[i] ?? '',
-  }));
-  return cells.length === 1 ? [] : terminalLines(columns, rows, width);
+interface PrintedTable {
+  readonly heading: string;
+  readonly columns: readonly Column<readonly string[]>[];
+  readonly rows: Cells;
+}
+
+/** Returns the table `only`, or else the tables that have a heading. It leaves out a table without rows. */
+function tablesOf(review: Review, only: ReviewTable | undefined): readonly PrintedTable[] {
+  const tables = only === undefined ? REVIEW_TABLES.filter((each) => each in HEADINGS) : [only];
+  return tables.flatMap((table) => {
+    const cells = terminalCells(review, table);
+    // These tables have many figures and few rows, so each figure gets a line.
+    const [titles = [], ...rows] =
+      table === 'summary' || table === 'teams' ? byFigure(cells, table) : cells;
+    const columns = titles.map((title, i) => ({
+      title: table === 'teams' && i > 0 ? cellText(title) : title.toUpperCase().replace(' ', '-'),
+      text: (row: readonly string[]) => row[i] ?? '',
+    }));
+    return cells.length === 1 ? [] : { heading: HEADINGS[table] ?? '', columns, rows };
+  });
 }
 
 /** Swaps the rows and the columns of a table. */
@@ -196,7 +239,7 @@ function unknownLines({ outages = [], unknown }: ReviewPeriod, zone: string): re
 }
 
 function dominantDayLines(
-  { periods, summary }: Review,
+  { periods, schema, summary }: Review,
   which: keyof Review['periods'],
 ): readonly string[] {
   const day = periods[which].days.find((each) => each.day === periods[which].dominantDay);
@@ -206,7 +249,7 @@ function dominantDayLines(
   const to = new Date(Date.parse(day.to) - 1).toISOString();
   return [
     `${day.day} had ${day.incidents} of the ${summary[which]?.incidents} incidents of ${period}, so the medians mostly describe that day.`,
-    `  To list its incidents: tocsin incidents --urgency high --from ${day.from} --to ${to}`,
+    `  To list its incidents: tocsin incidents --urgency high --from ${day.from} --to ${to}${schema === 'tocsin.review/1' ? ' --by firing' : ''}`,
   ];
 }
 

@@ -12,7 +12,7 @@ import { alertSchema, silenceSchema } from '#service/api/alertmanager.ts';
 import { calendarLinkSchema } from '#service/api/calendar-links.ts';
 import { optionalTime, time } from '#service/api/common-schemas.ts';
 import { listedDefinitionSchema } from '#service/api/definitions.ts';
-import { incidentSchema } from '#service/api/incidents.ts';
+import { firingRowSchema, incidentRowSchema } from '#service/api/incidents.ts';
 import { noiseRow } from '#service/api/noise.ts';
 import { messageSchema, pendingSchema } from '#service/api/notifications.ts';
 import {
@@ -26,7 +26,7 @@ import { signedInUserSchema } from '#service/api/people/sessions.ts';
 import { previewSchema } from '#service/api/preview.ts';
 import { receiverTestedSchema } from '#service/api/receivers.ts';
 import { definitionChangeSchema, reportSchema } from '#service/api/report.ts';
-import { reviewSchema } from '#service/api/review.ts';
+import { reviewByFiringSchema, reviewByIncidentSchema } from '#service/api/review.ts';
 import { absenceSchema, onCallNowSchema, shiftSchema } from '#service/api/schedules.ts';
 import { memberSchema } from '#service/api/status.ts';
 import { storiesSchema } from '#service/api/stories.ts';
@@ -164,7 +164,7 @@ const ROWS = {
         .describe('Median from a breach to its first notification; null without one.'),
     })
     .describe('What `tocsin tune` tried.'),
-  incidents: incidentSchema,
+  incidents: firingRowSchema,
   noise: noiseRow,
   changes: z.object({
     change: z.enum(['added', 'removed', 'changed', 'unreadable']),
@@ -200,7 +200,7 @@ export const DOCUMENTS: Readonly<Record<string, z.ZodType>> = {
   commands: commandsSchema,
   readings: readingsSchema,
   report: reportSchema,
-  review: reviewSchema,
+  review: reviewByFiringSchema,
   whatif: whatIfSchema,
   verify: z.object({
     schema: z.literal('tocsin.verify/1'),
@@ -286,4 +286,13 @@ export const DOCUMENTS: Readonly<Record<string, z.ZodType>> = {
     name: z.string(),
     role: z.string(),
   }),
+};
+
+/** The schemas of the documents `tocsin.NAME/2`, which `--by incident` prints. */
+export const SECOND_VERSIONS: Readonly<Record<string, z.ZodType>> = {
+  incidents: z.object({
+    schema: z.literal('tocsin.incidents/2'),
+    incidents: z.array(incidentRowSchema),
+  }),
+  review: reviewByIncidentSchema,
 };

@@ -85,13 +85,16 @@ export function respondsTo(labels: Labels): string | null {
 }
 
 /** Returns how a firing was first answered. */
-export function answerOf({ acknowledged, isHeld }: Firing): IncidentAnswer['answer'] {
+export function answerOf({
+  acknowledged,
+  isHeld,
+}: Pick<Firing, 'acknowledged' | 'isHeld'>): IncidentAnswer['answer'] {
   if (isHeld) return 'held';
   return acknowledged === null ? 'unanswered' : 'acknowledged';
 }
 
 /** Returns the time from the firing to the end, or null if the alert still fires or its end is unknown. */
-export function durationMsOf({ end, startedAt }: Firing): number | null {
+export function durationMsOf({ end, startedAt }: Pick<Firing, 'end' | 'startedAt'>): number | null {
   return end === null || end.cause === 'unknown' ? null : Math.max(0, end.at - startedAt);
 }
 

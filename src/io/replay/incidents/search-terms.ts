@@ -4,15 +4,24 @@ import { bad, good, type Parsed } from '#base/lib/parsed.ts';
 import { zoneNamed } from '#base/lib/time/zone.ts';
 import { labelsFrom } from '#commands/labels.ts';
 import { broadLikenessOf, type Likeness } from '#fold/alerting/on-call/held-alerts.ts';
-import { INCIDENT_ANSWERS } from '#service/api/incidents.ts';
+import {
+  COUNTED_UNITS,
+  INCIDENT_ANSWERS,
+  INCIDENT_ENDINGS,
+  type CountedUnit,
+} from '#service/api/incidents.ts';
 import { REDUCERS_MAX } from '#state/reducers.ts';
 import { parseAlertQuery, parseStrictly, type AlertQuery } from '../timeline/alert-filter.ts';
 
 /** The default and the maximum number of incidents in one answer, and the most words of a search. */
 const LIMITS = { incidentsDefault: 100, incidentsMax: 1_000, words: 100 } as const;
 
-/** An incident must meet all terms. An empty list and undefined select every incident. */
+/**
+ * A firing must meet all terms. An incident is found if one of its firings meets them, but `isUrgent`, `answer`,
+ * `hasEnded` and `endings` are about the whole incident. An empty list and undefined select everything.
+ */
 export interface SearchTerms {
+  readonly by: CountedUnit;
   /** The words, in lower case. */
   readonly words: readonly string[];
   readonly alerts: readonly AlertQuery[];
@@ -23,6 +32,7 @@ export interface SearchTerms {
   readonly isUrgent: boolean;
   readonly answer: (typeof INCIDENT_ANSWERS)[number] | undefined;
   readonly hasEnded: boolean | undefined;
+  readonly endings: readonly string[];
   /** The hours from 0 to 23, and the weekdays from 1 for Monday to 7, in which a page was sent. */
   readonly hours: readonly number[];
   readonly weekdays: readonly number[];
@@ -50,6 +60,7 @@ export function parseSearchTerms(
     });
   }
   const terms = {
+    by: all('by', oneOf(COUNTED_UNITS)).at(-1) ?? 'firing',
     words: all('text', parseWords).flat(),
     alerts: [...all('fingerprint', parseFingerprint), ...all('filter', parseAlertQuery)],
     like: all('like', parseLikeness).at(-1),
@@ -60,6 +71,7 @@ export function parseSearchTerms(
     hasEnded: all('ended', oneOf(['true', 'false']))
       .map((text) => text === 'true')
       .at(-1),
+    endings: all('ending', oneOf(INCIDENT_ENDINGS)),
     hours: all('hour', numbersBetween(0, 23, 'write for example 3, 8-17 or 22-7')).flat(),
     weekdays: all('weekday', numbersBetween(1, 7, 'Monday is 1; write for example 1-5')).flat(),
     zone: all('tz', parseZone).at(-1),

@@ -1,83 +1,149 @@
-/** Searches the incidents of a range. It keeps only the newest matching incidents, and counts the others. */
+/** Searches the incidents or the firings of a range. It keeps only the newest matches, and counts the others. */
 
-import { ENDINGS_BY_CAUSE } from '#base/lib/text/endings.ts';
-import { timeText } from '#base/lib/time/time-text.ts';
 import { localTimeIn } from '#base/lib/time/zone.ts';
 import { labelPairs } from '#commands/labels.ts';
 import { areAlike, broadLikenessOf } from '#fold/alerting/on-call/held-alerts.ts';
-import type { FoundIncidents, IncidentAnswer } from '#service/api/incidents.ts';
+import type { FoundIncidents } from '#service/api/incidents.ts';
 import { matchesAll } from '#state/match/matching.ts';
 import { compareStrings } from '#state/store/compare-strings.ts';
+import { journalOf } from '../reader/plan.ts';
 import type { Question } from '../reader/question.ts';
 import type { HistoryReader } from '../reader/reader.ts';
 import type { Recording } from '../recording/recording.ts';
+import { timeIn } from '../recording/written-range.ts';
 import type { IsOfTeam } from '../review/past-owners.ts';
-import { AlertFilter } from '../timeline/alert-filter.ts';
+import type { Period } from '../shifts/served-shifts.ts';
+import { AlertFilter, type AlertQuery } from '../timeline/alert-filter.ts';
 import { unknownText } from '../timeline/unknown-events.ts';
+import { answerToIncident } from './combined.ts';
 import { answerOf, durationMsOf, textsOf, type Firing } from './firing.ts';
+import type { Incident } from './incident.ts';
 import { readFirings } from './read-firings.ts';
+import { incidentIdsOf, readIncidents } from './read-incidents.ts';
+import { endingOf, firingRow, incidentRow } from './rows.ts';
 import { NEWEST_RULES, type SearchTerms } from './search-terms.ts';
 import type { SentPage } from './sent-pages.ts';
 
-/** The most pages and notes of one incident in an answer. */
-const LISTED = { pages: 100, notes: 20 } as const;
+/** How a firing or a whole incident went. */
+type Course = Pick<Firing, 'acknowledged' | 'end' | 'fingerprint' | 'isHeld' | 'startedAt'>;
 
-/** Returns the matching incidents, and the reader of the range. */
+/** Returns the matching incidents or firings, and the reader of the range. */
 export async function searchIncidents(
   recording: Recording,
   terms: SearchTerms,
-  question: Pick<Question, 'isQuick' | 'onProgress' | 'range'>,
+  asked: Pick<Question, 'isQuick' | 'onProgress' | 'range'>,
   isOfTeam?: IsOfTeam,
 ): Promise<{ readonly found: FoundIncidents; readonly reader: HistoryReader }> {
-  const { to } = question.range;
-  const endsAt = to?.kind === 'time' ? recording.clock.wallTimeOf(to.at) : Infinity;
-  const durationsMs: number[] = [];
-  let [newest, count] = [[] as Firing[], 0];
-  const reader = await readFirings(recording, {
+  const question = { ...asked, journal: await journalOf(recording), wantsCarried: !terms.isUrgent };
+  const alerts = alertQueryOf(terms);
+  const period = await periodOf(recording, asked.range, terms.by);
+  const isMatch = (firing: Firing): boolean =>
+    isOfTeam?.(firing.policies, firing.startedAt) !== false && meetsTerms(firing, terms, period);
+
+  if (terms.by === 'firing') {
+    const matches = new Matches<Firing>(terms.limit);
+    const reader = await readFirings(recording, {
+      ...question,
+      alertFilter: alerts && new AlertFilter(alerts),
+      onFiring(firing) {
+        if (terms.isUrgent && !firing.isUrgent) return;
+        if (hasWantedCourse(firing, terms) && isMatch(firing)) matches.add(firing);
+      },
+    });
+    const firings = matches.newest();
+    const ids = await incidentIdsOf(recording, firings, question);
+    const rows = firings.map((each) => ({ ...firingRow(each), incidentId: ids.get(each) ?? null }));
+    return { found: matches.found(rows, reader), reader };
+  }
+
+  const matches = new Matches<Course & { readonly incident: Incident }>(terms.limit);
+  const reader = await readIncidents(recording, {
     ...question,
-    alertFilter: alertFilterOf(terms),
-    wantsCarried: !terms.isUrgent,
-    onFiring(incident) {
-      if (isOfTeam?.(incident.policies, incident.startedAt) === false) return;
-      if (!meetsTerms(incident, terms, endsAt)) return;
-      count++;
-      const durationMs = durationMsOf(incident);
-      if (durationMs !== null) durationsMs.push(durationMs);
-      if (newest.push(incident) >= 2 * terms.limit) newest = newestOf(newest, terms.limit);
+    alerts,
+    onIncident(incident) {
+      const { end, firings, first } = incident;
+      const { fingerprint, startedAt } = first;
+      // The review counts an incident only for the period in which it began.
+      if (terms.isUrgent && (startedAt < period.from || !firings.some(({ isUrgent }) => isUrgent)))
+        return;
+      const course = { incident, fingerprint, startedAt, end, ...answerToIncident(incident) };
+      if (hasWantedCourse(course, terms) && firings.some(isMatch)) matches.add(course);
     },
   });
-  const found = {
-    incidents: newestOf(newest, terms.limit).map(jsonOf),
-    count,
-    medianMs: Float64Array.from(durationsMs).sort()[Math.floor(durationsMs.length / 2)] ?? null,
-    unknown: reader.unknown.map(unknownText),
-    ...(reader.outages.length > 0 && { outages: reader.outages }),
+  const rows = matches.newest().map(({ incident }) => incidentRow(incident));
+  return { found: matches.found(rows, reader), reader };
+}
+
+/** Counts and measures all matches, and keeps the newest matches. */
+class Matches<Match extends Course> {
+  readonly #limit: number;
+  readonly #durationsMs: number[] = [];
+  #kept: Match[] = [];
+  #count = 0;
+
+  constructor(limit: number) {
+    this.#limit = limit;
+  }
+
+  add(match: Match): void {
+    this.#count++;
+    const durationMs = durationMsOf(match);
+    if (durationMs !== null) this.#durationsMs.push(durationMs);
+    if (this.#kept.push(match) >= 2 * this.#limit) this.#kept = this.newest();
+  }
+
+  newest(): Match[] {
+    return this.#kept
+      .toSorted((a, b) => b.startedAt - a.startedAt || compareStrings(a.fingerprint, b.fingerprint))
+      .slice(0, this.#limit);
+  }
+
+  found(incidents: FoundIncidents['incidents'], reader: HistoryReader): FoundIncidents {
+    const sorted = Float64Array.from(this.#durationsMs).sort();
+    return {
+      incidents,
+      count: this.#count,
+      medianMs: sorted[Math.floor(sorted.length / 2)] ?? null,
+      unknown: reader.unknown.map(unknownText),
+      ...(reader.outages.length > 0 && { outages: reader.outages }),
+    };
+  }
+}
+
+/** Returns the times of the range, both included. Only incidents need its start, because they are read from the day before. */
+async function periodOf(
+  recording: Recording,
+  { from, to }: Question['range'],
+  by: SearchTerms['by'],
+): Promise<Period> {
+  const start = by === 'incident' && from !== null ? await timeIn(recording, from) : null;
+  return {
+    from: start?.ok === true ? start.value : -Infinity,
+    to: to?.kind === 'time' ? recording.clock.wallTimeOf(to.at) : Infinity,
   };
-  return { found, reader };
 }
 
-/** Returns a filter with which the reader skips the days on which no wanted alert occurs. It may select too much. */
-function alertFilterOf({ alerts: [first], like }: SearchTerms): AlertFilter | null {
-  if (first !== undefined) return new AlertFilter(first);
-  if (like === undefined) return null;
-  const matchers = [{ name: 'alertname', op: '=', value: like.alertname } as const];
-  return new AlertFilter({ kind: 'matchers', matchers });
+/** Returns a query with which the reader skips the days on which no wanted alert occurs. It may select too much. */
+function alertQueryOf({ alerts: [first], like }: SearchTerms): AlertQuery | null {
+  if (first !== undefined || like === undefined) return first ?? null;
+  return { kind: 'matchers', matchers: [{ name: 'alertname', op: '=', value: like.alertname }] };
 }
 
-function newestOf(incidents: readonly Firing[], limit: number): Firing[] {
-  return incidents
-    .toSorted((a, b) => b.startedAt - a.startedAt || compareStrings(a.fingerprint, b.fingerprint))
-    .slice(0, limit);
+/** Whether a firing or a whole incident has the wanted answer and the wanted end. */
+function hasWantedCourse(course: Course, { answer, endings, hasEnded }: SearchTerms): boolean {
+  const { end } = course;
+  return (
+    (answer === undefined || answer === answerOf(course)) &&
+    (hasEnded === undefined || hasEnded === (end !== null)) &&
+    isAnyWanted([end === null ? 'none' : endingOf(end.cause)], endings)
+  );
 }
 
-/** `endsAt` is the end of the range. The words are compared last, because that renders templates. */
-function meetsTerms(incident: Firing, terms: SearchTerms, endsAt: number): boolean {
-  const { end, fingerprint, isUrgent, labels, pages, policies } = incident;
-  const { alerts, answer, hasEnded, hours, like, weekdays } = terms;
-  if (terms.isUrgent && !isUrgent) return false;
-  if (answer !== undefined && answer !== answerOf(incident)) return false;
-  if (hasEnded !== undefined && hasEnded !== (end !== null)) return false;
-  if (!isAnyWanted(policies, terms.policies) || !isAnyWanted(peopleOf(incident), terms.people))
+/** Whether a firing meets the terms about alerts and people. The words are compared last, because that renders templates. */
+function meetsTerms(firing: Firing, terms: SearchTerms, { from, to }: Period): boolean {
+  const { fingerprint, labels, pages, policies } = firing;
+  const { alerts, hours, like, weekdays } = terms;
+  if (!isAnyWanted(policies, terms.policies) || !isAnyWanted(peopleOf(firing), terms.people))
     return false;
   if (like !== undefined && !areAlike(like, broadLikenessOf(NEWEST_RULES, { labels })))
     return false;
@@ -88,8 +154,8 @@ function meetsTerms(incident: Firing, terms: SearchTerms, endsAt: number): boole
   );
   const hasWantedPage =
     hours.length + weekdays.length === 0 ||
-    pages.some((page) => page.at <= endsAt && isWantedPage(page, terms));
-  return isSelected && hasWantedPage && hasWords(incident, terms.words);
+    pages.some((page) => from <= page.at && page.at <= to && isWantedPage(page, terms));
+  return isSelected && hasWantedPage && hasWords(firing, terms.words);
 }
 
 /** Whether one of `values` is in `wanted`. An empty `wanted` accepts everything. */
@@ -112,46 +178,14 @@ function isWantedPage(page: SentPage, { hours, people, weekdays, zone }: SearchT
   );
 }
 
-function hasWords(incident: Firing, words: readonly string[]): boolean {
+function hasWords(firing: Firing, words: readonly string[]): boolean {
   if (words.length === 0) return true;
   const text = [
-    ...Object.values(textsOf(incident)),
-    ...Array.from(labelPairs(incident.labels), ([name, value]) => `${name}=${value}`),
-    ...incident.notes.map((note) => note.text),
+    ...Object.values(textsOf(firing)),
+    ...Array.from(labelPairs(firing.labels), ([name, value]) => `${name}=${value}`),
+    ...firing.notes.map((note) => note.text),
   ]
     .join('\n')
     .toLowerCase();
   return words.every((word) => text.includes(word));
-}
-
-function jsonOf(incident: Firing): IncidentAnswer {
-  const { acknowledged, dips, end, fingerprint, isCarried, isUrgent, lastOwner } = incident;
-  const { labels, notes, pages, policies, startedAt } = incident;
-  return {
-    fingerprint,
-    labels: Object.fromEntries(labelPairs(labels)),
-    ...textsOf(incident),
-    startedAt: timeText(startedAt),
-    isCarried,
-    endedAt: end === null || end.cause === 'unknown' ? null : timeText(end.at),
-    ending: end && endingOf(end.cause),
-    dips,
-    policies,
-    isUrgent,
-    answer: answerOf(incident),
-    acknowledged: acknowledged && { at: timeText(acknowledged.at), by: acknowledged.by },
-    lastOwner,
-    pages: pages.slice(0, LISTED.pages).map(({ at, person, result }) => ({
-      at: timeText(at),
-      person,
-      result: result === 'delivered' ? result : 'unconfirmed',
-    })),
-    notes: notes
-      .slice(-LISTED.notes)
-      .map(({ at, author, text }) => ({ at: timeText(at), author, text })),
-  };
-}
-
-function endingOf(cause: NonNullable<Firing['end']>['cause']): string {
-  return cause === 'replaced' || cause === 'unknown' ? cause : ENDINGS_BY_CAUSE[cause];
 }

@@ -3,14 +3,17 @@
 import { labelValue } from '#commands/labels.ts';
 import type { AlertingState } from '#state/state.ts';
 import { answerOf, durationMsOf, isTestPage, type Firing } from '../incidents/firing.ts';
+import type { Incident } from '../incidents/incident.ts';
 import { readFirings } from '../incidents/read-firings.ts';
+import { endingOf } from '../incidents/rows.ts';
 import type { SentPage } from '../incidents/sent-pages.ts';
 import { Noise } from '../noise.ts';
 import type { Question } from '../reader/question.ts';
 import type { HistoryReader } from '../reader/reader.ts';
 import type { Recording } from '../recording/recording.ts';
 import type { Served } from '../shifts/served-shifts.ts';
-import type { CountedIncident, Facts, Scope } from './figures.ts';
+import type { CountedFiring, Span } from './counted.ts';
+import type { Facts, Scope } from './figures.ts';
 import { INTERRUPTION_MS } from './interruptions.ts';
 import { PastOwners } from './past-owners.ts';
 
@@ -18,7 +21,7 @@ import { PastOwners } from './past-owners.ts';
 export async function readFacts(
   recording: Recording,
   reading: Pick<Question, 'isQuick' | 'journal' | 'onProgress'>,
-  { current, hoursZone, previous }: Scope,
+  { by, current, hoursZone, previous }: Scope,
   { names, schedules }: Served,
   latest: AlertingState | null,
 ): Promise<{
@@ -27,9 +30,9 @@ export async function readFacts(
 }> {
   const owners = new PastOwners(latest, names);
   const noise = new Noise(['check'], null);
-  const incidents: CountedIncident[] = [];
+  const firings: CountedFiring[] = [];
   const sent: SentPage[] = [];
-  /** A page itself names only its first alerts, so its incidents supply the other names. */
+  /** A page itself names only its first alerts, so its firings supply the other names. */
   const alertnames = new Map<SentPage, Set<string>>();
   const reader = await readFirings(recording, {
     ...reading,
@@ -40,7 +43,7 @@ export async function readFacts(
     },
     tables: owners.hasTeams ? ['config', 'definitions'] : ['config'],
     alertFilter: null,
-    // A thin file has no state of alerts. That state only supplies carried incidents, which a review does not count.
+    // A thin file has no state of alerts. That state only supplies carried firings, which a review does not count.
     needsOnlyIncidents: true,
     onStart: ({ state }, { at, index }) => owners.take(state, { at, index: index - 1 }),
     onEntry(entry) {
@@ -54,12 +57,19 @@ export async function readFacts(
       // A page by hand has a group of its own, so a test page lists no other alert.
       if (!page.alerts.some(({ labels, summary }) => isTestPage(labels, summary))) sent.push(page);
     },
-    onFiring(incident) {
-      const counted = countedOf(incident, owners);
-      for (const page of incident.pages)
-        alertnames.set(page, (alertnames.get(page) ?? new Set<string>()).add(counted.alertname));
-      if (incident.isUrgent) incidents.push(counted);
+    onFiring(firing) {
+      const alertname = labelValue(firing.labels, 'alertname');
+      for (const page of firing.pages)
+        alertnames.set(page, (alertnames.get(page) ?? new Set<string>()).add(alertname));
+      if (by === 'firing' && firing.isUrgent) firings.push(countedOf(firing, owners));
     },
+    ...(by === 'incident' && {
+      onIncident(incident) {
+        if (!incident.firings.some(({ isUrgent }) => isUrgent)) return;
+        const span = spanOfIncident(incident);
+        for (const firing of incident.firings) firings.push(countedOf(firing, owners, span));
+      },
+    }),
   });
   const pages = sent.map((page) => ({
     person: names.person(page.person, owners.indexAt(page.at)),
@@ -80,22 +90,40 @@ export async function readFacts(
         .flatMap((part) => people.map((person) => ({ ...part, person, schedule }))),
     ),
   );
-  return { facts: { incidents, pages, shifts, noise: noise.rows }, reader };
+  return { facts: { firings, pages, shifts, noise: noise.rows }, reader };
 }
 
-function countedOf(incident: Firing, owners: PastOwners): CountedIncident {
-  const { acknowledged, end, labels, policies, reassignments, startedAt } = incident;
+function spanOf(course: Pick<Firing, 'end' | 'startedAt'>): Span {
+  const [{ end, startedAt }, durationMs] = [course, durationMsOf(course)];
+  const ending = end && endingOf(end.cause);
+  return {
+    firedAt: startedAt,
+    resolvedAt: durationMs === null ? null : startedAt + durationMs,
+    hasRecovered: ending === 'resolved',
+    hasExpired: ending === 'expired',
+  };
+}
+
+/** An expiry is no recovery, so an incident that ends with an expiry is not resolved. */
+function spanOfIncident({ end, first: { startedAt } }: Incident): Span {
+  const span = spanOf({ end, startedAt });
+  return span.hasExpired ? { ...span, resolvedAt: null } : span;
+}
+
+function countedOf(firing: Firing, owners: PastOwners, incident?: Span): CountedFiring {
+  const { acknowledged, labels, policies, reassignments, startedAt } = firing;
   const added = reassignments.filter(({ isNewPolicy }) => isNewPolicy).map(({ policy }) => policy);
   const firstPolicies = policies.filter((name) => !added.includes(name));
-  const [answer, durationMs] = [answerOf(incident), durationMsOf(incident)];
   return {
-    alertname: labelValue(labels, 'alertname'),
-    firedAt: startedAt,
-    escalation: incident.escalation,
-    answer,
+    alertnames: [labelValue(labels, 'alertname')],
+    timedFrom: startedAt,
+    isUrgent: firing.isUrgent,
+    dips: firing.dips,
+    escalation: firing.escalation,
+    answer: answerOf(firing),
     acknowledgedAt: acknowledged?.at ?? null,
-    resolvedAt: durationMs === null ? null : startedAt + durationMs,
-    hasHealed: answer === 'unanswered' && (end?.cause === 'recovered' || end?.cause === 'pushed'),
+    acknowledgedBy: acknowledged?.by ?? null,
+    incident,
     policies: policies.map((name) => ({
       name,
       team: owners.teamsOfPolicies([name], startedAt)[0],
@@ -107,5 +135,6 @@ function countedOf(incident: Firing, owners: PastOwners): CountedIncident {
       team: owners.teamsOfPolicies([policy], startedAt)[0],
       acknowledgedAt,
     })),
+    ...spanOf(firing),
   };
 }

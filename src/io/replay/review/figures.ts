@@ -1,6 +1,7 @@
 /** Counts the figures of a review from incidents, pages and shifts. It reads nothing, and knows no clock. */
 
 import type { Outage } from '#service/api/common-schemas.ts';
+import type { CountedUnit } from '#service/api/incidents.ts';
 import type {
   AlertFigures,
   Compared,
@@ -12,38 +13,12 @@ import type {
 } from '#service/api/review.ts';
 import { groupBy } from '#state/store/collections.ts';
 import { compareStrings } from '#state/store/compare-strings.ts';
-import type { answerOf } from '../incidents/firing.ts';
 import type { NoiseRow } from '../noise.ts';
 import type { Period } from '../shifts/served-shifts.ts';
+import { availabilityOf } from './availability.ts';
+import { firingOfTeam, joinedByIncident, type Counted, type CountedFiring } from './counted.ts';
 import { interruptionsOf, type CountedPage, type Interruption } from './interruptions.ts';
 import { coveredMs, daysOf, within } from './periods.ts';
-
-export interface CountedIncident {
-  readonly alertname: string;
-  readonly firedAt: number;
-  /** Incidents that shared their first escalation have the same number. Null if only a hold had the incident. */
-  readonly escalation: number | null;
-  readonly answer: ReturnType<typeof answerOf>;
-  /** When a person first acknowledged the incident; null if nobody did. */
-  readonly acknowledgedAt: number | null;
-  /** Null if the incident goes on, or if its end is unknown. */
-  readonly resolvedAt: number | null;
-  /** Whether the alert recovered by itself before anybody answered. */
-  readonly hasHealed: boolean;
-  /** The policies, by the names that they had then, each with its team. */
-  readonly policies: readonly { readonly name: string; readonly team: string | undefined }[];
-  readonly teams: readonly string[];
-  /** The teams that had the incident without a reassignment. */
-  readonly firstTeams: readonly string[];
-  /** The reassignments, oldest first, each with the receiving team and the first acknowledgement that followed. */
-  readonly reassignments: readonly {
-    readonly at: number;
-    readonly team: string | undefined;
-    readonly acknowledgedAt: number | null;
-  }[];
-  /** Only in the figures of a team: when a reassignment gave the incident to that team. */
-  readonly receivedAt?: number;
-}
 
 export interface CountedShift extends Period {
   readonly person: string;
@@ -57,7 +32,8 @@ export interface UnknownPeriod extends Period {
 
 /** What happened in both periods. People, schedules and teams have their latest names. */
 export interface Facts {
-  readonly incidents: readonly CountedIncident[];
+  /** By firing, the urgent firings. By incident, all firings of the incidents that have an urgent firing. */
+  readonly firings: readonly CountedFiring[];
   readonly pages: readonly CountedPage[];
   readonly shifts: readonly CountedShift[];
   readonly unknown: readonly UnknownPeriod[];
@@ -69,13 +45,17 @@ export interface Facts {
 }
 
 export interface Scope extends Pick<Review, 'hoursZone' | 'team' | 'zone'> {
+  readonly by: CountedUnit;
   readonly current: Period;
   readonly previous: Period;
 }
 
 /** The facts of one period. */
 interface Tally {
-  readonly incidents: readonly CountedIncident[];
+  readonly by: CountedUnit;
+  readonly firings: readonly CountedFiring[];
+  /** By firing, these are the firings again. */
+  readonly incidents: readonly Counted[];
   readonly interruptions: readonly Interruption[];
   readonly shifts: readonly CountedShift[];
 }
@@ -85,11 +65,11 @@ const ALERTS_LISTED = 10;
 const DOMINANT_DAY_MIN = { days: 4, incidents: 20 } as const;
 
 export function reviewOf(all: Facts, scope: Scope): Review {
-  const { hoursZone, team, zone } = scope;
+  const { by, hoursZone, team, zone } = scope;
   const facts = team === undefined ? all : factsOfTeam(all, team);
   const tallies = talliesOf(facts, scope);
   return {
-    schema: 'tocsin.review/1',
+    schema: by === 'firing' ? 'tocsin.review/1' : 'tocsin.review/2',
     zone,
     hoursZone,
     ...(team !== undefined && { team }),
@@ -108,40 +88,12 @@ export function reviewOf(all: Facts, scope: Scope): Review {
 function factsOfTeam(facts: Facts, team: string | null): Facts {
   const isOwn = ({ teams }: { readonly teams: readonly string[] }): boolean =>
     team === null ? teams.length === 0 : teams.includes(team);
-  const { incidents, pages, shifts } = facts;
+  const { firings, pages, shifts } = facts;
   return {
     ...facts,
-    incidents: incidents
-      .filter(isOwn)
-      .map((each) => (team === null ? each : incidentOfTeam(each, team))),
+    firings: firings.filter(isOwn).map((each) => (team === null ? each : firingOfTeam(each, team))),
     pages: pages.filter(isOwn),
     shifts: shifts.filter(isOwn),
-  };
-}
-
-/**
- * Returns the incident with the team's own answer. That is the first acknowledgement while the team had the incident, or
- * else the reassignment with which the team passed the incident on.
- */
-function incidentOfTeam(incident: CountedIncident, team: string): CountedIncident {
-  const { answer, firstTeams, reassignments } = incident;
-  const position = firstTeams.includes(team)
-    ? -1
-    : reassignments.findIndex((each) => each.team === team);
-  const received = reassignments[position];
-  if (reassignments.length === 0 || (received === undefined && answer === 'held')) return incident;
-  const passedOn = reassignments.slice(position + 1).find((each) => each.team !== team);
-  const acknowledged = (received === undefined ? [incident] : reassignments.slice(position)).find(
-    ({ acknowledgedAt }) => acknowledgedAt !== null,
-  );
-  const answeredAt = Math.min(acknowledged?.acknowledgedAt ?? Infinity, passedOn?.at ?? Infinity);
-  const isAnswered = answeredAt < Infinity;
-  return {
-    ...incident,
-    ...(received !== undefined && { receivedAt: received.at }),
-    answer: isAnswered ? 'acknowledged' : 'unanswered',
-    acknowledgedAt: isAnswered ? answeredAt : null,
-    hasHealed: incident.hasHealed && !isAnswered,
   };
 }
 
@@ -149,8 +101,11 @@ function talliesOf(facts: Facts, scope: Scope): Compared<Tally> {
   const interruptions = interruptionsOf(facts.pages);
   const tallyOf = (period: Period): Tally | null => {
     const isInside = (at: number): boolean => period.from <= at && at < period.to;
+    const firings = facts.firings.filter((each) => isInside((each.incident ?? each).firedAt));
     const tally = {
-      incidents: facts.incidents.filter(({ firedAt }) => isInside(firedAt)),
+      by: scope.by,
+      firings,
+      incidents: scope.by === 'firing' ? firings : joinedByIncident(firings),
       interruptions: interruptions.filter(({ at }) => isInside(at)),
       shifts: within(facts.shifts, period),
     };
@@ -177,10 +132,10 @@ function periodOf(period: Period, tally: Tally | null, facts: Facts, zone: strin
   const outages = (facts.outages ?? []).filter(
     ({ from, to }) => Date.parse(from) < period.to && Date.parse(to) > period.from,
   );
-  const firings = (tally?.incidents ?? []).map(({ firedAt }) => firedAt).sort((a, b) => b - a);
+  const starts = (tally?.incidents ?? []).map(({ firedAt }) => firedAt).sort((a, b) => b - a);
   const days = daysOf(period, zone).map((day) => {
     let count = 0;
-    for (; (firings.at(-1) ?? Infinity) < day.to; firings.pop()) count++;
+    for (; (starts.at(-1) ?? Infinity) < day.to; starts.pop()) count++;
     const isComplete = within(unknown, day).length === 0;
     return { ...withTimeTexts(day), isComplete, incidents: isComplete || count > 0 ? count : null };
   });
@@ -194,6 +149,7 @@ function periodOf(period: Period, tally: Tally | null, facts: Facts, zone: strin
     ...withTimeTexts(period),
     unknown: unknown.map(withTimeTexts),
     ...(outages.length > 0 && { outages }),
+    availability: availabilityOf(period, outages, unknown),
     days,
     ...(dominant !== undefined && { dominantDay: dominant.day }),
     hours,
@@ -216,33 +172,55 @@ function hoursOf(interruptions: readonly Interruption[]): number[][] {
 }
 
 function totalsOf(tally: Tally): Totals {
-  return { ...incidentFiguresOf(tally.incidents), ...loadOf(tally) };
+  return { ...incidentFiguresOf(tally), ...loadOf(tally) };
 }
 
-function incidentFiguresOf(incidents: readonly CountedIncident[]): IncidentFigures {
+function incidentFiguresOf({ by, firings, incidents }: Tally): IncidentFigures {
   const acknowledged = incidents.filter(({ answer }) => answer === 'acknowledged');
   const others = incidents.filter(({ answer }) => answer !== 'acknowledged');
   const held = others.filter(({ answer }) => answer === 'held').length;
+  // If one answer to a bundle counted for each of its 45 incidents, that answer would decide the medians.
+  const answers =
+    by === 'firing'
+      ? acknowledged.map((each) => [each])
+      : [
+          ...groupBy(
+            acknowledged,
+            (each) => `${each.acknowledgedAt} ${each.acknowledgedBy}`,
+          ).values(),
+        ];
   return {
     incidents: incidents.length,
-    escalations: new Set(incidents.flatMap(({ escalation }) => escalation ?? [])).size,
+    ...(by === 'firing'
+      ? { escalations: new Set(firings.flatMap(({ escalation }) => escalation ?? [])).size }
+      : { firings: firings.reduce((sum, { dips }) => sum + 1 + dips, 0) }),
     acknowledged: acknowledged.length,
     held,
     unanswered: others.length - held,
     unresolved: incidents.filter(({ resolvedAt }) => resolvedAt === null).length,
-    toAcknowledge: percentilesUntil('acknowledgedAt', acknowledged),
-    toResolve: percentilesUntil('resolvedAt', acknowledged),
-    toResolveUnacknowledged: percentilesUntil('resolvedAt', others),
+    ...(by === 'incident' && { expired: incidents.filter(({ hasExpired }) => hasExpired).length }),
+    toAcknowledge: percentilesUntil('acknowledgedAt', answers),
+    toResolve: percentilesUntil('resolvedAt', answers),
+    toResolveUnacknowledged: percentilesUntil(
+      'resolvedAt',
+      others.map((each) => [each]),
+    ),
   };
 }
 
-/** As in `noise`, a percentile is always a measured time: of two middle times, the median is the longer time. */
+/**
+ * Each sample counts with the longest time of its incidents. As in `noise`, a percentile is always a measured time: of two
+ * middle times, the median is the longer time.
+ */
 function percentilesUntil(
   end: 'acknowledgedAt' | 'resolvedAt',
-  incidents: readonly CountedIncident[],
+  samples: readonly (readonly Counted[])[],
 ): IncidentFigures['toResolve'] {
-  const sorted = incidents
-    .flatMap((each) => (each[end] === null ? [] : [each[end] - (each.receivedAt ?? each.firedAt)]))
+  const longer = (ms: number, each: Counted): number =>
+    Math.max(ms, (each[end] ?? -Infinity) - each.timedFrom);
+  const sorted = samples
+    .map((sample) => sample.reduce(longer, -Infinity))
+    .filter((ms) => ms > -Infinity)
     .sort((a, b) => a - b);
   const [medianMs, p90Ms] = [50, 90].map(
     (rank) => sorted[Math.floor((sorted.length * rank) / 100)],
@@ -250,7 +228,7 @@ function percentilesUntil(
   return medianMs === undefined || p90Ms === undefined ? null : { medianMs, p90Ms };
 }
 
-function loadOf({ interruptions, shifts }: Omit<Tally, 'incidents'>): LoadFigures {
+function loadOf({ interruptions, shifts }: Pick<Tally, 'interruptions' | 'shifts'>): LoadFigures {
   const counts = { working: 0, sleep: 0, other: 0, unconfirmed: 0 };
   for (const { kind } of interruptions) counts[kind]++;
   let onCallMs = 0;
@@ -263,8 +241,8 @@ function teamRows(facts: Facts, scope: Scope): NonNullable<Review['teams']> {
     const tallies = talliesOf(factsOfTeam(facts, team), scope);
     const hasFacts = [tallies.current, tallies.previous].some((each) => each && !isEmpty(each));
     if (team === null && !hasFacts) return [];
-    const policies = namesIn(tallies, ({ incidents }) =>
-      incidents
+    const policies = namesIn(tallies, ({ firings }) =>
+      firings
         .flatMap((each) => each.policies)
         .filter((each) => (each.team ?? null) === team)
         .map(({ name }) => name),
@@ -331,7 +309,7 @@ function alertRows(tallies: Compared<Tally>, noise: readonly NoiseRow[]): Review
     });
 }
 
-/** Counts by the name of the alert. An interruption that was about several alerts counts for each of their names. */
+/** Counts by the name of the alert. An incident or an interruption with several alerts counts for each of their names. */
 function alertFiguresOf({ incidents, interruptions }: Tally): ReadonlyMap<string, AlertFigures> {
   const byName = new Map<string, AlertFigures>();
   const figuresOf = (name: string): AlertFigures => {
@@ -345,9 +323,11 @@ function alertFiguresOf({ incidents, interruptions }: Tally): ReadonlyMap<string
       if (kind === 'sleep') figuresOf(name).sleep++;
     }
   }
-  for (const { alertname, hasHealed } of incidents) {
-    figuresOf(alertname).incidents++;
-    if (hasHealed) figuresOf(alertname).healed++;
+  for (const { alertnames, answer, hasRecovered } of incidents) {
+    for (const name of alertnames) {
+      figuresOf(name).incidents++;
+      if (hasRecovered && answer === 'unanswered') figuresOf(name).healed++;
+    }
   }
   return byName;
 }

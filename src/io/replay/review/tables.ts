@@ -31,7 +31,9 @@ interface Figure<Figures> {
 
 const UNKNOWN = 'unknown';
 
-const count = <Key extends string>(key: Key): Figure<Record<Key, number>> => ({
+const count = <Key extends string>(
+  key: Key,
+): Figure<{ readonly [Each in Key]?: number | undefined }> => ({
   title: key,
   unit: 'count',
   of: (figures) => figures[key],
@@ -60,17 +62,32 @@ const LOAD: readonly Figure<LoadFigures>[] = [
   ON_CALL,
 ];
 
-const TOTALS: readonly Figure<Totals>[] = [
-  ...(['incidents', 'acknowledged', 'held', 'unanswered', 'unresolved'] as const).map(count),
+const ANSWERS = ['acknowledged', 'held', 'unanswered', 'unresolved'] as const;
+
+const TIMES: readonly Figure<Totals>[] = [
   // `noise` and `incidents` call this time TO-ACK.
   ...percentiles('to acknowledge', 'toAcknowledge', 'to-ack'),
   ...percentiles('to resolve', 'toResolve'),
   ...percentiles('to resolve unacknowledged', 'toResolveUnacknowledged'),
-  ...LOAD,
 ];
 
-/** This figure comes after all other columns, so that these keep their released positions in CSV. */
-const ESCALATIONS = count('escalations');
+/** The figures of the summary and of each team, by the review's schema. `last` follows the columns `complete` in CSV. */
+const TOTALS: Readonly<
+  Record<Review['schema'], Record<'first' | 'last', readonly Figure<Totals>[]>>
+> = {
+  'tocsin.review/1': {
+    first: [...(['incidents', ...ANSWERS] as const).map(count), ...TIMES, ...LOAD],
+    last: [count('escalations')],
+  },
+  'tocsin.review/2': {
+    first: [
+      ...(['incidents', 'firings', ...ANSWERS, 'expired'] as const).map(count),
+      ...TIMES,
+      ...LOAD,
+    ],
+    last: [],
+  },
+};
 
 const OF_ALERT: readonly Figure<AlertFigures>[] = [
   ...(['sleep', 'interruptions', 'incidents'] as const).map(count),
@@ -83,6 +100,7 @@ const OF_ALERT: readonly Figure<AlertFigures>[] = [
 
 /** Decides how the figures of both periods become cells. */
 interface Layout {
+  readonly isCsv: boolean;
   titles(figure: Figure<never>): readonly string[];
   cells<Figures>(figure: Figure<Figures>, row: Compared<Figures>): readonly string[];
   /** The titles and cells that end each row of figures. */
@@ -94,6 +112,7 @@ interface Layout {
 export function csvLines(review: Review, table: ReviewTable): readonly string[] {
   const { current, previous } = review.periods;
   const [titles = [], ...rows] = cellsOf(review, table, {
+    isCsv: true,
     titles: (figure) => [csvTitle(figure), `${csvTitle(figure)} before`],
     cells: (figure, row) => [csvCell(figure, row.current), csvCell(figure, row.previous)],
     endTitles: ['complete', 'complete before'],
@@ -106,6 +125,7 @@ export function csvLines(review: Review, table: ReviewTable): readonly string[] 
 export function terminalCells(review: Review, table: ReviewTable): Cells {
   const { current, previous } = review.periods;
   return cellsOf(review, table, {
+    isCsv: false,
     titles: ({ shortTitle, title }) => [shortTitle ?? title],
     cells(figure, row) {
       const cell = terminalCell(figure, row.current, current.unknown.length === 0);
@@ -131,10 +151,11 @@ function cellsOf(review: Review, table: ReviewTable, layout: Layout): Cells {
     ...figures.flatMap((figure) => layout.cells(figure, row)),
     ...layout.endCells,
   ];
-  const totalTitles = [...titles(TOTALS), ...layout.titles(ESCALATIONS)];
+  const { first, last } = TOTALS[review.schema];
+  const totalTitles = [...titles(first), ...last.flatMap((figure) => layout.titles(figure))];
   const totalCells = (row: Compared<Totals>): readonly string[] => [
-    ...cells(TOTALS, row),
-    ...layout.cells<Totals>(ESCALATIONS, row),
+    ...cells(first, row),
+    ...last.flatMap((figure) => layout.cells(figure, row)),
   ];
   switch (table) {
     case 'summary':
@@ -170,7 +191,26 @@ function cellsOf(review: Review, table: ReviewTable, layout: Layout): Cells {
       return dayCells(review);
     case 'hours':
       return hourCells(review, titles, cells);
+    case 'availability':
+      return availabilityCells(review, layout);
   }
+}
+
+function availabilityCells({ periods, summary }: Review, { isCsv }: Layout): Cells {
+  const timeCell = (ms: number): string => {
+    if (isCsv) return String(ms / SECOND_MS);
+    return ms === 0 ? '' : spanText(ms);
+  };
+  const rows = (['current', 'previous'] as const).flatMap((period) => {
+    const { availability } = periods[period];
+    const isLeftOut = !isCsv && period === 'previous' && summary.previous === null;
+    if (availability === undefined || isLeftOut) return [];
+    const { downMs, percent, unknownMs, upMs } = availability;
+    const share = percent === null ? UNKNOWN : `${percent}${isCsv ? '' : '%'}`;
+    return [[period, share, ...[upMs, downMs, unknownMs].map(timeCell)]];
+  });
+  const times = ['up', 'down', UNKNOWN].map((title) => (isCsv ? `${title} seconds` : title));
+  return [['period', isCsv ? 'available percent' : 'available', ...times], ...rows];
 }
 
 /** Lists the days of both periods in the order of time. */

@@ -1,4 +1,4 @@
-/** The schema of a past incident, which `GET /history/incidents` and `tocsin incidents` share, and the search's operation. */
+/** The rows that `GET /history/incidents` and `tocsin incidents` share, by incident and by firing, and the search's operation. */
 
 import { z } from 'zod';
 import { labels, outageList, stringList, time } from './common-schemas.ts';
@@ -6,7 +6,29 @@ import { AT_ANY_TIME, inQuery, json, limitParameter, type Operation } from './op
 
 export const INCIDENT_ANSWERS = ['acknowledged', 'held', 'unanswered'] as const;
 
-export const incidentSchema = z.lazy(() =>
+/** The endings for which a search can ask. `none` means that an alert still fires. */
+export const INCIDENT_ENDINGS = [
+  'resolved',
+  'expired',
+  'edited',
+  'closed',
+  'replaced',
+  'unknown',
+  'none',
+] as const;
+
+/** What a list or a review counts. */
+export const COUNTED_UNITS = ['incident', 'firing'] as const;
+
+export type CountedUnit = (typeof COUNTED_UNITS)[number];
+
+export const BY_PARAMETER = inQuery(
+  'by',
+  'Whether to count whole incidents, or each firing of an alert (default: `firing`).',
+  z.enum(COUNTED_UNITS),
+);
+
+export const firingRowSchema = z.lazy(() =>
   z
     .object({
       fingerprint: z.string(),
@@ -18,7 +40,7 @@ export const incidentSchema = z.lazy(() =>
       isCarried: z
         .boolean()
         .describe(
-          'Whether the incident began before the range or in an unknown part. Its earlier pages and notes are then missing.',
+          'Whether it began before what was read, or in an unknown part. Its earlier pages and notes are then missing.',
         ),
       endedAt: time.nullable().describe('Null if the alert still fires, or if its end is unknown.'),
       ending: z
@@ -48,19 +70,49 @@ export const incidentSchema = z.lazy(() =>
       notes: z
         .array(z.object({ at: time, author: z.string(), text: z.string() }))
         .describe('The newest 20 notes and comments, oldest first.'),
+      incidentId: z
+        .string()
+        .nullable()
+        .optional()
+        .describe(
+          "The id of the firing's incident. Null if that incident began before what was read.",
+        ),
     })
     .describe('One firing of an alert, dips included.'),
 );
 
-export type IncidentAnswer = z.infer<typeof incidentSchema>;
+export const incidentRowSchema = z.lazy(() =>
+  firingRowSchema
+    .unwrap()
+    .omit({ incidentId: true })
+    .extend({
+      id: z.string().nullable().describe('Null if the incident began before what was read.'),
+      address: z
+        .string()
+        .describe('Opens the incident, also if `id` is null. Otherwise it equals `id`.'),
+      fingerprint: z.string().describe('The alert that began the incident.'),
+      labels: labels.describe('The labels that all alerts have.'),
+      isUrgent: z.boolean().describe('Whether one of the firings was urgent.'),
+      alertCount: z.number(),
+      firingCount: z
+        .number()
+        .describe('How often these alerts fired, including their returns from dips.'),
+    })
+    .describe('One incident: the alerts of one group that began to fire together.'),
+);
+
+/** A row by firing. A row by incident has the same fields, except for `incidentId`. */
+export type IncidentAnswer = z.infer<typeof firingRowSchema>;
+export type IncidentRow = z.infer<typeof incidentRowSchema>;
+/** A row of either kind. A member of release 0.6.0 ignores `by`, and always lists firings. */
+export type ListedIncident = IncidentAnswer & Partial<IncidentRow>;
 
 const foundIncidentsSchema = z.object({
-  incidents: z.array(incidentSchema).describe('Newest first.'),
-  count: z.number().describe('The number of matching incidents, also beyond `limit`.'),
-  medianMs: z
-    .number()
-    .nullable()
-    .describe('The median duration of all matching incidents that have ended.'),
+  incidents: z
+    .array(z.union([incidentRowSchema, firingRowSchema]))
+    .describe('Incidents or firings, as `by` says. Newest first.'),
+  count: z.number().describe('The number of matches, also beyond `limit`.'),
+  medianMs: z.number().nullable().describe('The median duration of all matches that have ended.'),
   unknown: stringList.describe('Parts of the range that are not known. They may hide incidents.'),
   outages: outageList,
 });
@@ -74,8 +126,9 @@ export const INCIDENTS_OPERATION = {
   path: '/history/incidents',
   scope: 'read',
   ...AT_ANY_TIME,
-  summary: 'Searches the incidents whose alerts fired at any time of a range, newest first.',
+  summary: 'Searches the incidents or the firings of a range, newest first.',
   parameters: [
+    BY_PARAMETER,
     inQuery('from', 'Start of the range, such as -30d (default: the start of the history).'),
     inQuery('to', 'End of the range (default: now).'),
     inQuery('text', 'Words that all occur in the title, labels, summary, description or notes.'),
@@ -90,6 +143,11 @@ export const INCIDENTS_OPERATION = {
     inQuery('urgency', 'Only the incidents that the review counts.', z.enum(['high'])),
     inQuery('answer', 'How the incident was first answered.', z.enum(INCIDENT_ANSWERS)),
     inQuery('ended', 'Whether the incident is over.', z.boolean()),
+    inQuery(
+      'ending',
+      'How the incident ended; `none` if an alert still fires.',
+      z.array(z.enum(INCIDENT_ENDINGS)),
+    ),
     inQuery('hour', 'Only incidents with a page in these hours, such as `3` or `22-7`.'),
     inQuery('weekday', 'Only incidents with a page on these days, such as `6,7`. Monday is 1.'),
     inQuery('tz', "The time zone of `hour` and `weekday` (default: the paged person's zone)."),
@@ -103,7 +161,7 @@ export const INCIDENTS_OPERATION = {
       'With `csv`: begins with a byte order mark, without which Excel does not read UTF-8.',
       z.boolean(),
     ),
-    limitParameter('Maximum number of incidents, up to 1,000 (default: 100).'),
+    limitParameter('Maximum number of rows, up to 1,000 (default: 100).'),
   ],
   answer: { ...json(foundIncidentsSchema), 'text/csv': null },
 } as const satisfies Operation;

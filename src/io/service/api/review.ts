@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { outageList, stringList, time } from './common-schemas.ts';
+import { BY_PARAMETER } from './incidents.ts';
 import { AT_ANY_TIME, inQuery, json, type Operation } from './operation.ts';
 
 /** The tables of a review. Each is also available as CSV. */
@@ -13,6 +14,7 @@ export const REVIEW_TABLES = [
   'alerts',
   'days',
   'hours',
+  'availability',
 ] as const;
 
 export type ReviewTable = (typeof REVIEW_TABLES)[number];
@@ -32,22 +34,39 @@ const percentiles = z
   .object({ medianMs: z.number(), p90Ms: z.number() })
   .nullable()
   .describe(
-    'Measured from the firing, or for a team from the reassignment to that team. Null if no incident has such a time.',
+    'Measured from the start, or for a team from the reassignment to that team. Null if no incident has such a time.',
   );
 
 const incidentFigures = z.object({
   incidents: z
     .number()
-    .describe('Firings that began an escalation of high urgency, except test pages.'),
+    .describe(
+      'Incidents with an urgent firing, except test pages. By firing, each urgent firing counts as an incident.',
+    ),
   escalations: z
     .number()
     .describe(
-      'The escalations that these incidents formed. Only the first escalation of an incident counts.',
-    ),
+      'Only by firing: the escalations that the firings formed. Only the first escalation of a firing counts.',
+    )
+    .optional(),
+  firings: z
+    .number()
+    .describe(
+      'Only by incident: how often the alerts of these incidents fired, including their returns from dips.',
+    )
+    .optional(),
   acknowledged: z.number().describe('Incidents that a person acknowledged, and no hold before.'),
   held: z.number().describe('Incidents that a hold took before any person answered.'),
   unanswered: z.number().describe('The other incidents.'),
-  unresolved: z.number().describe('Incidents whose end is not known, or has not come yet.'),
+  unresolved: z
+    .number()
+    .describe(
+      'Incidents whose end is not known, or has not come yet. By incident, the expired incidents count too.',
+    ),
+  expired: z
+    .number()
+    .describe('Only by incident: incidents whose last alert expired. Their problem may remain.')
+    .optional(),
   toAcknowledge: percentiles,
   toResolve: percentiles.describe('Of the acknowledged incidents.'),
   toResolveUnacknowledged: percentiles.describe('Of the held and the unanswered incidents.'),
@@ -73,6 +92,20 @@ const alertFigures = z.object({
   healed: z.number().describe('Incidents that recovered before anybody answered.'),
 });
 
+const availability = z
+  .object({
+    percent: z
+      .number()
+      .nullable()
+      .describe(
+        'The share of the known time without an outage, rounded down to three decimals. Null if no time is known.',
+      ),
+    upMs: z.number(),
+    downMs: z.number(),
+    unknownMs: z.number().describe('The time that counts neither as up nor as down.'),
+  })
+  .describe("Tocsin's own availability. Releases up to 0.6.0 leave it out.");
+
 const periodSchema = z.lazy(() =>
   z.object({
     from: time,
@@ -81,6 +114,7 @@ const periodSchema = z.lazy(() =>
       .array(z.object({ from: time, to: time, reason: z.string() }))
       .describe('The times that the history lacks. The figures may then be too low.'),
     outages: outageList,
+    availability: availability.optional(),
     days: z.array(
       z.object({
         day: z.string().describe('The date in `zone`.'),
@@ -103,9 +137,12 @@ const periodSchema = z.lazy(() =>
   }),
 );
 
-export const reviewSchema = z.lazy(() =>
+const reviewWith = <Name extends z.ZodType, Figures extends z.ZodType>(
+  schema: Name,
+  figures: Figures,
+) =>
   z.object({
-    schema: z.literal('tocsin.review/1'),
+    schema,
     zone: z.string().describe('The time zone of the days.'),
     hoursZone: z
       .string()
@@ -113,13 +150,13 @@ export const reviewSchema = z.lazy(() =>
       .describe("The time zone of people's hours. Null means the zone of each person's schedule."),
     team: z.string().optional().describe('The team to which the review is limited.'),
     periods: z.object({ current: periodSchema, previous: periodSchema }),
-    summary: z.object(compared(totals)),
+    summary: z.object(compared(figures)),
     teams: z
       .array(
         z.object({
           team: z.string().nullable().describe('Null for whatever belongs to no team.'),
           policies: stringList.describe("The names that the policies of the team's incidents had."),
-          ...compared(totals),
+          ...compared(figures),
         }),
       )
       .optional()
@@ -147,11 +184,35 @@ export const reviewSchema = z.lazy(() =>
         }),
       )
       .describe('The ten alerts with the most interruptions during sleep, and then at any time.'),
-  }),
+  });
+
+/** A review by firing or by incident, as the route answers. */
+export const reviewSchema = z.lazy(() =>
+  reviewWith(
+    z
+      .enum(['tocsin.review/1', 'tocsin.review/2'])
+      .describe('The version is 1 by firing, and 2 by incident.'),
+    totals,
+  ),
+);
+
+export const reviewByFiringSchema = z.lazy(() =>
+  reviewWith(
+    z.literal('tocsin.review/1'),
+    totals.omit({ firings: true, expired: true }).required({ escalations: true }),
+  ),
+);
+
+export const reviewByIncidentSchema = z.lazy(() =>
+  reviewWith(
+    z.literal('tocsin.review/2'),
+    totals.omit({ escalations: true }).required({ firings: true, expired: true }),
+  ),
 );
 
 export type Review = z.infer<typeof reviewSchema>;
 export type ReviewPeriod = z.infer<typeof periodSchema>;
+export type Availability = z.infer<typeof availability>;
 export type IncidentFigures = z.infer<typeof incidentFigures>;
 export type LoadFigures = z.infer<typeof loadFigures>;
 export type AlertFigures = z.infer<typeof alertFigures>;
@@ -164,6 +225,7 @@ export const REVIEW_OPERATION = {
   ...AT_ANY_TIME,
   summary: 'Incidents, interruptions and hours on call of a period, beside the period before.',
   parameters: [
+    BY_PARAMETER,
     inQuery('from', 'Start of the period, such as 2026-01-01 (default: 30 days before its end).'),
     inQuery('to', 'The period ends just before this time (default: now).'),
     inQuery('team', 'Only the incidents, pages and schedules of this team.'),

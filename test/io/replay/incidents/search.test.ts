@@ -45,7 +45,7 @@ async function search(...asked: Parameters<typeof answer>): Promise<FoundInciden
   return INCIDENTS_OPERATION.answer['application/json'].parse(json);
 }
 
-it('selects incidents by each term, newest first', async () => {
+it.for(['firing', 'incident'])('selects by each term, newest first, by %s', async (by) => {
   const recording = await journal();
   const expected = {
     '': '03:30 03:00 02:00 00:01',
@@ -61,6 +61,8 @@ it('selects incidents by each term, newest first', async () => {
     'urgency=high': '03:00 02:00 00:01',
     'urgency=high&answer=unanswered': '03:00 02:00',
     'ended=false': '03:30',
+    'ending=none&ending=expired': '03:30',
+    'ending=resolved&answer=unanswered': '03:00 02:00',
     'hour=23-0,3': '03:00 00:01',
     'hour=2&weekday=1&person=ben': '02:00',
     'weekday=7&tz=America/New_York&hour=21': '02:00',
@@ -69,7 +71,7 @@ it('selects incidents by each term, newest first', async () => {
 
   const actual: Record<string, string> = {};
   for (const query of Object.keys(expected)) {
-    const found = await search(recording, query);
+    const found = await search(recording, `by=${by}&${query}`);
     actual[query] = found.incidents.map(({ startedAt }) => startedAt.slice(11, 16)).join(' ');
   }
 
@@ -94,15 +96,21 @@ it('reports a range before the history as unknown', async () => {
   expect(unknown).toHaveLength(1);
 });
 
-it.for(['hour=24', 'weekday=mon', 'tz=Mars', 'limit=1001', 'fingerprint=Down', 'like=a=~"b"'])(
-  'refuses %s, and says how to write it',
-  async (query) => {
-    const response = await answer(recordingOf([]), query);
+it.for([
+  'by=alert',
+  'ending=over',
+  'hour=24',
+  'weekday=mon',
+  'tz=Mars',
+  'limit=1001',
+  'fingerprint=Down',
+  'like=a=~"b"',
+])('refuses %s, and says how to write it', async (query) => {
+  const response = await answer(recordingOf([]), query);
 
-    expect(response.status).toBe(400);
-    expect(await response.json()).toMatch(new RegExp(`^${query}: .+ \\(hint: .+\\)$`));
-  },
-);
+  expect(response.status).toBe(400);
+  expect(await response.json()).toMatch(new RegExp(`^${query}: .+ \\(hint: .+\\)$`));
+});
 
 it('CSV begins with a byte order mark only on request', async () => {
   const recording = await journal();
@@ -111,7 +119,7 @@ it('CSV begins with a byte order mark only on request', async () => {
 
   const plain = await textOf('csv=true');
 
-  expect(plain).toMatch(/^started,.*,lasted_seconds,to_ack_seconds\n/);
+  expect(plain).toMatch(/^started,.*,lasted_seconds,to_ack_seconds,incident_id\n/);
   expect(await textOf('csv=true&bom=true')).toBe(`\uFEFF${plain}`);
 });
 
@@ -125,7 +133,7 @@ it('tocsin incidents prints a table and CSV, also on a running node', async () =
 
   expect(code).toBe(0);
   expect(lines[1]).toBe(
-    `01:00 | 10m | resolved | Down on h1 | ana | acknowledged | 1m | ana | ${fingerprintOf(down('h1'))} | =Replaced the Cable`,
+    `01:00 | 10m | resolved | Down on h1 | ana | acknowledged | 1m | ana | 1 | 20260105-0001-${fingerprintOf(down('h1'))} | =Replaced the Cable`,
   );
   expect(csv).toContain('last_owner,fingerprint,note,lasted_seconds,to_ack_seconds');
   expect(csv).toContain("'=Replaced the Cable,600,60");

@@ -29,6 +29,7 @@ async function reviewed(team?: string, journals = [folder]): Promise<Review> {
   const [, from, to] = QUARTERS;
   const read = await readReview(recordingOf(company.scenario.log, journals), {
     range: { from: { kind: 'time', at: from }, to: { kind: 'time', at: to } },
+    by: 'firing',
     team,
     zone: ZONE,
     hoursZone: null,

@@ -210,7 +210,7 @@ it('says that one day has most of the incidents, and how to list them', async ()
     end(scenario, { alertname: 'Storm', host: `h${host}` });
   const directory = await recorded(night(scenario, 9));
 
-  const { lines } = await ask(reviewCommand, directory);
+  const { lines } = await ask(reviewCommand, directory, '--by', 'firing');
   const hint = lines.find((line) => line.includes('tocsin incidents')) ?? '';
   const flags = hint.slice(hint.indexOf('--')).split(' ');
   const listed = await ask(incidentsCommand, directory, ...flags, '-o', 'jsonl');

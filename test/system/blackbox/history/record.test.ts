@@ -7,7 +7,7 @@ import { mkdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { DOCUMENTS } from '../../../../src/io/cli/shared/documents.ts';
+import { DOCUMENTS, SECOND_VERSIONS } from '../../../../src/io/cli/shared/documents.ts';
 import { inProcess } from '../in-process.ts';
 import { stageIncident } from '../incident.ts';
 import { scratch, tocsin } from '../program.ts';
@@ -126,8 +126,11 @@ describe('after an incident', { timeout: 120_000 }, () => {
 });
 
 describe('docs/schema', () => {
-  it.each(Object.entries(DOCUMENTS))('has the schema of tocsin.%s/1', async (name, schema) => {
+  const all = [DOCUMENTS, SECOND_VERSIONS].flatMap((documents, i) =>
+    Object.entries(documents).map(([name, schema]) => [name, i + 1, schema] as const),
+  );
+  it.each(all)('has the schema of tocsin.%s/%i', async (name, version, schema) => {
     const text = `${JSON.stringify(z.toJSONSchema(schema, { io: 'input' }), null, 2)}\n`;
-    await expect(text).toMatchFileSnapshot(`../../../../docs/schema/${name}-1.json`);
+    await expect(text).toMatchFileSnapshot(`../../../../docs/schema/${name}-${version}.json`);
   });
 });

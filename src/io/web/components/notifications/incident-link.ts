@@ -2,7 +2,7 @@
 
 import { INCIDENT_LABEL, incidentAddress } from '#base/lib/text/incident-id.ts';
 import type { AlertAnswer } from '#service/api/alertmanager.ts';
-import type { IncidentAnswer } from '#service/api/incidents.ts';
+import type { ListedIncident } from '#service/api/incidents.ts';
 import { linkTo } from '../../core/router.ts';
 import { now } from '../../core/time.ts';
 import { isPageByHand } from './alert-names.ts';
@@ -18,10 +18,8 @@ export function incidentLinkOfAlert({ fingerprint, labels }: AlertAnswer): strin
   return named ? linkTo(['incidents', named]) : incidentLinkAt(now.peek(), fingerprint);
 }
 
-/** Returns the link to the incident that a firing belongs to. */
-export function incidentLink({ endedAt, ending, fingerprint, startedAt }: IncidentAnswer): string {
-  return incidentLinkAt(
-    ending === null ? now.peek() : Date.parse(endedAt ?? startedAt),
-    fingerprint,
-  );
+/** Returns the link of a row of the list. A member of release 0.6.0 lists firings, which have no address. */
+export function incidentLink({ address, endedAt, fingerprint, startedAt }: ListedIncident): string {
+  if (address !== undefined) return linkTo(['incidents', address]);
+  return incidentLinkAt(Date.parse(endedAt ?? startedAt), fingerprint);
 }

@@ -1,7 +1,7 @@
-/** The tab Incidents of History. Its address has the parameters of `GET /history/incidents`, so other views can link to it. */
+/** The tab List of Incidents. Its address has the parameters of `GET /history/incidents`, so other views can link to it. */
 
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
-import type { FoundIncidents, IncidentAnswer } from '#service/api/incidents.ts';
+import type { FoundIncidents, ListedIncident } from '#service/api/incidents.ts';
 import { Button } from '../../components/button.tsx';
 import { DownloadLink } from '../../components/download.tsx';
 import { Icon } from '../../components/icon.tsx';
@@ -15,9 +15,9 @@ import { resource } from '../../core/api.ts';
 import { counted } from '../../core/counted.ts';
 import { useData } from '../../core/data.ts';
 import { parseFilters } from '../../core/filters.ts';
-import { linkTo, route, setQuery, type Route } from '../../core/router.ts';
+import { setQuery, type Route } from '../../core/router.ts';
 import { inPageZone, spanText } from '../../core/time.ts';
-import { NoteButton } from '../alerts/actions/note-buttons.tsx';
+import { UNRESOLVED } from '../review/links.ts';
 import './incidents.css';
 
 /** The number of incidents in the first request, and in each further request. */
@@ -32,6 +32,7 @@ const LINKED_TERMS: Readonly<Record<string, (value: string) => string>> = {
   like: () => 'Alike alerts',
   policy: (name) => `Policy ${name}`,
   ended: (value) => (value === 'true' ? 'Ended' : 'Still firing'),
+  ending: (endings) => (endings === UNRESOLVED.join(', ') ? 'Not resolved' : `Ending: ${endings}`),
   weekday: (days) => `Paged on ${days.replace(/[1-7]/g, (day) => WEEKDAYS[+day - 1] ?? day)}`,
   hour: (hours) =>
     hours === '0-23'
@@ -57,7 +58,10 @@ export function Incidents({ field, query, range, reads }: IncidentsProps) {
   // The step applies only to the search for which the user has asked for more.
   const [more, setMore] = useState({ address, step: 0 });
   const step = more.address === address ? more.step : 0;
-  const terms = Object.fromEntries(TERMS.map((name) => [name, query.getAll(name)]));
+  const terms = {
+    by: 'incident',
+    ...Object.fromEntries(TERMS.map((name) => [name, query.getAll(name)])),
+  };
   const { isOld, problem, refresh, value } = useData(
     resource('/history/incidents', { query: { ...terms, ...range, limit: LIMITS[step] } }),
   );
@@ -72,7 +76,7 @@ export function Incidents({ field, query, range, reads }: IncidentsProps) {
       <Terms query={query} field={field} />
       <LinkedTerms query={query} />
       <Problem message={problem} onRetry={refresh} />
-      {found === null ? problem === null && <Loading /> : <Found {...found} onChange={refresh} />}
+      {found === null ? problem === null && <Loading /> : <Found {...found} />}
       {found !== null &&
         found.count > found.incidents.length &&
         (step + 1 < LIMITS.length || isOld ? (
@@ -173,19 +177,7 @@ function LinkedTerms({ query }: Pick<Route, 'query'>) {
   );
 }
 
-interface Changeable {
-  /** Called after the user has written or withdrawn a note. */
-  readonly onChange: () => void;
-}
-
-function Found({
-  count,
-  incidents,
-  medianMs,
-  onChange,
-  outages,
-  unknown,
-}: FoundIncidents & Changeable) {
+function Found({ count, incidents, medianMs, outages, unknown }: FoundIncidents) {
   const isComplete = unknown.length === 0;
   return (
     <>
@@ -210,14 +202,9 @@ function Found({
               medianMs !== null &&
               `, which usually lasted ${spanText(medianMs)}`}
           </p>
-          {count > incidents.length && <HideStorm incidents={incidents} />}
           <ol class="card entries incidents" aria-label="Incidents">
             {incidents.map((incident) => (
-              <Incident
-                key={`${incident.fingerprint} ${incident.startedAt}`}
-                {...incident}
-                onChange={onChange}
-              />
+              <Incident key={`${incident.fingerprint} ${incident.startedAt}`} {...incident} />
             ))}
           </ol>
         </>
@@ -226,36 +213,13 @@ function Found({
   );
 }
 
-/** Offers to hide the alert name that most of the listed incidents have, because a storm buries all earlier incidents. */
-function HideStorm({ incidents }: Pick<FoundIncidents, 'incidents'>) {
-  const names = incidents.map(({ labels }) => labels['alertname'] ?? '').sort();
-  const name = names[names.length >> 1] ?? '';
-  if (names.filter((each) => each === name).length <= names.length / 2) return null;
-  const query = new URLSearchParams(route.value.query);
-  query.append('filter', `alertname!=${JSON.stringify(name)}`);
-  return (
-    <p class="incidents-found">
-      <a href={linkTo(['history'], query)}>
-        Hide the incidents of <bdi>{name}</bdi>
-      </a>
-    </p>
-  );
-}
-
-function Incident({ onChange, ...incident }: IncidentAnswer & Changeable) {
-  const { endedAt, ending, fingerprint, notes, startedAt, summary, title } = incident;
-  // The messages about the end follow it by up to a group interval.
-  const until = endedAt && new Date(Date.parse(endedAt) + 15 * 60_000).toISOString();
-  const events = { filter: fingerprint, from: startedAt, ...(until && { to: until }) };
+function Incident(incident: ListedIncident) {
+  const { ending, notes, startedAt, summary, title } = incident;
   return (
     <li>
-      <a
-        class="instant"
-        href={linkTo(['history'], events)}
-        title="Show the events of this incident"
-      >
+      <span class="instant">
         <Time at={startedAt} as="exact" />
-      </a>
+      </span>
       <div>
         <h2>
           <a href={incidentLink(incident)}>
@@ -267,19 +231,18 @@ function Incident({ onChange, ...incident }: IncidentAnswer & Changeable) {
             still fires
           </Mark>
         )}
+        {ending === 'expired' && (
+          <Mark tone="warn" icon="warning">
+            expired
+          </Mark>
+        )}
         {!title.includes(summary) && (
           <p>
             <bdi>{summary}</bdi>
           </p>
         )}
         <p class="soft small">{sentencesOf(incident).join(' ')}</p>
-        <PastNotes fingerprint={fingerprint} notes={notes} onChange={onChange} />
-        <NoteButton
-          kind="quiet"
-          alerts={[fingerprint]}
-          incident={ending === null ? undefined : (endedAt ?? startedAt)}
-          onSaved={onChange}
-        />
+        <PastNotes notes={notes} />
       </div>
     </li>
   );
@@ -295,8 +258,9 @@ const ENDINGS: Readonly<Record<string, string>> = {
 };
 
 /** Says who was paged, who answered, and how the incident ended. */
-function sentencesOf(incident: IncidentAnswer): readonly string[] {
-  const { acknowledged, answer, dips, endedAt, ending, isCarried, lastOwner, pages } = incident;
+function sentencesOf(incident: ListedIncident): readonly string[] {
+  const { acknowledged, answer, endedAt, ending, isCarried, lastOwner, pages } = incident;
+  const { alertCount = 1, firingCount = 1 + incident.dips } = incident;
   const after = (at: string): string =>
     `after ${spanText(Date.parse(at) - Date.parse(incident.startedAt))}`;
   const reached = pages.filter(({ result }) => result === 'delivered').map(({ person }) => person);
@@ -306,14 +270,16 @@ function sentencesOf(incident: IncidentAnswer): readonly string[] {
   const firstOwner = acknowledged?.by ?? (answer === 'held' ? lastOwner : null);
   return [
     isCarried && 'Began earlier, so its first pages and notes may be missing.',
+    firingCount > alertCount &&
+      `${alertCount === 1 ? 'Fired' : `${counted(alertCount, 'alert')} fired`} ${counted(firingCount, 'time')}.`,
     paged.length > 0 ? `Paged ${[...new Set(paged)].join(', ')}.` : !isCarried && 'Paged nobody.',
     answer === 'held' &&
       `Held under the acknowledgement of ${acknowledged ? 'an alike alert' : lastOwner}.`,
     acknowledged !== null && `Acknowledged by ${acknowledged.by} ${after(acknowledged.at)}.`,
     answer === 'unanswered' && paged.length > 0 && 'Nobody acknowledged.',
     lastOwner !== firstOwner && `${lastOwner} had it last.`,
-    dips > 0 && `Recovered briefly ${dips === 1 ? 'once' : counted(dips, 'time')}.`,
     endedAt !== null && `${ENDINGS[ending ?? ''] ?? 'Ended'} ${after(endedAt)}.`,
+    ending === 'expired' && 'The problem may remain.',
     ending === 'unknown' && 'Its end is not known.',
   ].filter((sentence) => sentence !== false);
 }

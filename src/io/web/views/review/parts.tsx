@@ -47,6 +47,8 @@ const UNITS = {
   count: (count: number) => count.toLocaleString('en'),
   hours: (ms: number) => `${(ms / 3_600_000).toLocaleString('en', { maximumFractionDigits: 1 })}h`,
   duration: spanText,
+  /** The server has rounded this percentage down. */
+  availability: (percent: number) => `${percent}%`,
   percent: (share: number) => `${Math.round(100 * share)}%`,
 } as const;
 

@@ -16,7 +16,7 @@ import { Days, Hours } from './charts.tsx';
 import { incidentsLink } from './links.ts';
 import type { ReviewProps } from './parts.tsx';
 import './review.css';
-import { Alerts, People, Summary, Teams } from './tables.tsx';
+import { Alerts, Availability, People, Summary, Teams } from './tables.tsx';
 
 /** A period as the URL has it. `to` is the day after its last day. Without both, the period is the last 30 days. */
 interface Dates {
@@ -29,7 +29,9 @@ const UNKNOWN_SHOWN = 3;
 
 export function Review({ query }: Route) {
   const [from = null, to = null, team = null] = ['from', 'to', 'team'].map((it) => query.get(it));
-  const path = resource('/history/review', { query: { from, to, team, days_tz: zoneName() } });
+  const path = resource('/history/review', {
+    query: { by: 'incident', from, to, team, days_tz: zoneName() },
+  });
   const { isOld, problem, refresh, value: review } = useData(path);
   const teams = review?.teams?.flatMap((row) => row.team ?? []) ?? [];
   return (
@@ -143,6 +145,7 @@ function Sections({ review }: ReviewProps) {
       <Alerts review={review} />
       <Hours review={review} />
       <People review={review} />
+      <Availability review={review} />
     </>
   );
 }

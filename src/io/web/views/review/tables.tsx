@@ -1,13 +1,19 @@
-/** The tables of the review: the summary, the teams, the load of each person, and the alerts that woke people most. */
+/** The tables of the review: the summary, the teams, the load of each person, the alerts that woke people most, and availability. */
 
 import type { ComponentChildren } from 'preact';
-import type { Compared, LoadFigures, Review, Totals } from '#service/api/review.ts';
+import type {
+  Availability as Times,
+  Compared,
+  LoadFigures,
+  Review,
+  Totals,
+} from '#service/api/review.ts';
 import { isPageByHand } from '../../components/notifications/alert-names.ts';
 import { Table, type Column } from '../../components/table.tsx';
 import { counted } from '../../core/counted.ts';
 import { linkTo, route } from '../../core/router.ts';
 import { Legend } from './charts.tsx';
-import type { Selection } from './links.ts';
+import { UNRESOLVED, type Selection } from './links.ts';
 import { Figure, Section, type ReviewProps } from './parts.tsx';
 
 type FigureProps<Figures> = Parameters<typeof Figure<Figures>>[0];
@@ -30,7 +36,7 @@ const count = <Key extends string>(
 /** Selecting all hours leaves out the incidents that paged nobody. */
 const INTERRUPTIONS = count('interruptions', { hour: '0-23' });
 const SLEEP = count('sleep', { hour: '22-7' });
-const ESCALATIONS: Measure<Totals> = { of: ({ escalations }) => escalations };
+const FIRINGS: Measure<Totals> = { of: ({ firings }) => firings };
 const UNCONFIRMED: Measure<LoadFigures> = { of: ({ unconfirmed }) => unconfirmed };
 const ON_CALL: Measure<{ onCallMs: number }> = { of: ({ onCallMs }) => onCallMs, unit: 'hours' };
 
@@ -38,10 +44,10 @@ const ON_CALL: Measure<{ onCallMs: number }> = { of: ({ onCallMs }) => onCallMs,
 const TILES: readonly Readonly<Record<string, Measure<Totals>>>[] = [
   {
     Incidents: count('incidents'),
-    'Escalations they formed': ESCALATIONS,
     Acknowledged: count('acknowledged', { answer: 'acknowledged' }),
     Held: count('held', { answer: 'held' }),
     Unanswered: count('unanswered', { answer: 'unanswered' }),
+    'Firings of their alerts': FIRINGS,
   },
   {
     'Median time to acknowledge': timeTo('toAcknowledge', 'medianMs'),
@@ -54,7 +60,8 @@ const TILES: readonly Readonly<Record<string, Measure<Totals>>>[] = [
       of: (it) => it.toResolveUnacknowledged?.medianMs,
       unit: 'duration',
     },
-    'Not resolved': count('unresolved', { ended: 'false' }),
+    'Not resolved': count('unresolved', { ending: UNRESOLVED }),
+    'Of these, expired': { of: ({ expired }) => expired, selection: { ending: 'expired' } },
   },
   {
     Interruptions: INTERRUPTIONS,
@@ -69,24 +76,34 @@ export function Summary({ review }: ReviewProps) {
     <Section
       review={review}
       title="Summary"
-      about="Each urgent alert is an incident. Alerts that page together form one escalation. A person's pages within five minutes are one interruption. Test pages do not count."
+      about="An incident is the alerts of one group that began to fire together. Only urgent incidents count, and no test pages. A person's pages within five minutes are one interruption."
       tables={{ summary: 'CSV' }}
     >
       <div class="tiles">
         {TILES.map((tile, i) => (
-          <dl key={i}>
-            {Object.entries(tile).map(([title, measure]) => (
-              <div key={title}>
-                <dt>{title}</dt>
-                <dd>
-                  <Figure review={review} row={review.summary} {...measure} />
-                </dd>
-              </div>
-            ))}
-          </dl>
+          <Tile key={i} review={review} row={review.summary} measures={tile} />
         ))}
       </div>
     </Section>
+  );
+}
+
+interface TileProps<Figures> extends Pick<FigureProps<Figures>, 'review' | 'row'> {
+  readonly measures: Readonly<Record<string, Measure<Figures>>>;
+}
+
+function Tile<Figures>({ measures, review, row }: TileProps<Figures>) {
+  return (
+    <dl>
+      {Object.entries(measures).map(([title, measure]) => (
+        <div key={title}>
+          <dt>{title}</dt>
+          <dd>
+            <Figure review={review} row={row} {...measure} />
+          </dd>
+        </div>
+      ))}
+    </dl>
   );
 }
 
@@ -112,10 +129,10 @@ export function Teams({ review }: ReviewProps) {
   if (review.teams === undefined || review.team !== undefined) return null;
   const query = Object.fromEntries(route.value.query);
   const name = ({ team }: TeamRow): ComponentChildren =>
-    team === null ? 'No team' : <a href={linkTo(['review'], { ...query, team })}>{team}</a>;
+    team === null ? 'No team' : <a href={linkTo(['incidents'], { ...query, team })}>{team}</a>;
   const figures = figureColumns<Totals, TeamRow>(review, ({ policies }) => ({ policy: policies }), {
     Incidents: count('incidents'),
-    Escalations: ESCALATIONS,
+    Firings: FIRINGS,
     Unanswered: count('unanswered', { answer: 'unanswered' }),
     'To acknowledge': timeTo('toAcknowledge', 'medianMs'),
     'To resolve': timeTo('toResolve', 'medianMs'),
@@ -229,7 +246,7 @@ export function Alerts({ review }: ReviewProps) {
     <Section
       review={review}
       title="The alerts that woke people most"
-      about="Healed is the share of incidents that recovered before anybody acknowledged. A silence is no acknowledgement."
+      about="Healed is the share of incidents that recovered before anybody acknowledged. A silence is no acknowledgement, and an expiry is no recovery."
       tables={{ alerts: 'CSV' }}
     >
       {review.alerts.length === 0 ? (
@@ -266,5 +283,36 @@ function flapsOf({ flaps, quietForMs }: AlertRow): ComponentChildren {
     <>
       {counted(flaps, 'flap')}, and none with <code>for: {minutes}m</code>
     </>
+  );
+}
+
+const AVAILABILITY: Readonly<Record<string, Measure<Times>>> = {
+  Available: { of: ({ percent }) => percent ?? undefined, unit: 'availability' },
+  Down: { of: ({ downMs }) => downMs, unit: 'duration' },
+  Unknown: { of: ({ unknownMs }) => unknownMs, unit: 'duration' },
+};
+
+export function Availability({ review }: ReviewProps) {
+  const [current, previous] = [review.periods.current, review.periods.previous].map(
+    ({ availability }) => availability,
+  );
+  if (current === undefined || previous === undefined) return null;
+  const row = {
+    current: current.percent === null ? null : current,
+    previous: previous.percent === null ? null : previous,
+  };
+  return (
+    <Section
+      review={review}
+      title="Tocsin's own availability"
+      about="The share of the time in which Tocsin was running and had a leader. Unknown time counts neither as up nor as down."
+      tables={{ availability: 'CSV' }}
+    >
+      <div class="tiles">
+        {Object.entries(AVAILABILITY).map(([title, measure]) => (
+          <Tile key={title} review={review} row={row} measures={{ [title]: measure }} />
+        ))}
+      </div>
+    </Section>
   );
 }

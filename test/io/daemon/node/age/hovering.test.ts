@@ -79,7 +79,13 @@ it(
     expect(bytesOf(files)).toBeLessThanOrEqual(BYTES_MAX);
     expect(files.map(({ detail }) => detail)).toEqual(Array(DAYS).fill('full'));
 
-    const read = await readReview(recording, { range, zone: 'UTC', hoursZone: null, onProgress });
+    const read = await readReview(recording, {
+      by: 'incident',
+      range,
+      zone: 'UTC',
+      hoursZone: null,
+      onProgress,
+    });
     if (!read.ok) throw new Error(read.message);
     const { periods, summary } = read.value.review;
     const urgent = ledger.filter(({ pages }) => pages.length > 0);

@@ -1,6 +1,6 @@
 /**
- * "This has happened before": how often an alert fired in the last 90 days, how long that lasted, who had it last, and
- * what was noted. If the alert's labels are new, it describes the alike alerts.
+ * "This has happened before": how many incidents an alert had in 90 days, how long they lasted, who had the last
+ * incident, and what was noted. If the alert's labels are new, it describes the alike alerts.
  */
 
 import type { FoundIncidents } from '#service/api/incidents.ts';
@@ -30,14 +30,24 @@ const WORDS_MAX = 20;
 
 type Terms = { readonly [Name in keyof QueryAt<'/history/incidents'>]?: string };
 
-export function Before({ alert }: Pick<Row, 'alert'>) {
+type Alert = Pick<Row['alert'], 'annotations' | 'fingerprint' | 'labels'>;
+
+interface BeforeProps {
+  readonly alert: Alert;
+  /** On the page of an incident: when that incident began. The 90 days then end just before this time. */
+  readonly startedAt?: string;
+}
+
+export function Before({ alert, startedAt }: BeforeProps) {
+  const range = rangeBefore(startedAt);
+  const days = startedAt === undefined ? `the last ${DAYS} days` : `the ${DAYS} days before`;
   const ownTerms = { fingerprint: alert.fingerprint, ended: 'true' };
-  const own = useData(pathOf(ownTerms));
+  const own = useData(pathOf({ ...ownTerms, ...range }));
   const alikeTerms = own.value?.count === 0 ? alikeTermsOf(alert) : null;
-  const alike = useData(alikeTerms && pathOf(alikeTerms));
+  const alike = useData(alikeTerms && pathOf({ ...alikeTerms, ...range }));
   const { isOld, problem, refresh, value } = alikeTerms === null ? own : alike;
   if (problem !== null)
-    return <Problem message={`Earlier firings are not known: ${problem}`} onRetry={refresh} />;
+    return <Problem message={`Earlier incidents are not known: ${problem}`} onRetry={refresh} />;
   if (value === null || isOld) return null;
   const { count, incidents, medianMs, unknown } = value;
   const caveat = unknown.length > 0 && `A part of these ${DAYS} days is not recorded.`;
@@ -45,25 +55,28 @@ export function Before({ alert }: Pick<Row, 'alert'>) {
     return (
       <p class="before soft">
         {caveat
-          ? `No earlier firing is known in the last ${DAYS} days. ${caveat}`
-          : `This is new: no earlier firing has ended in the last ${DAYS} days.`}
+          ? `No earlier incident is known in ${days}. ${caveat}`
+          : `This is new: no earlier incident has ended in ${days}.`}
       </p>
     );
   }
   const [newest] = incidents;
   const owned = incidents.find(({ lastOwner }) => lastOwner !== null);
   const noted = incidents.find(({ notes }) => notes.length > 0);
-  const list = { show: 'incidents', range: `${DAYS}d`, ...(alikeTerms ?? ownTerms) };
+  const list = {
+    ...(startedAt === undefined ? { range: `${DAYS}d` } : range),
+    ...(alikeTerms ?? ownTerms),
+  };
   return (
     <section class="before card">
       <h3>{alikeTerms ? 'Alike alerts have fired before' : 'This has happened before'}</h3>
       <p>
-        {alikeTerms ? 'These labels are new. Alike alerts fired' : 'It fired'}{' '}
+        {alikeTerms ? 'These labels are new. Alike alerts had' : 'This alert had'}{' '}
         {caveat && 'at least '}
-        <strong>{count === 1 ? 'once' : counted(count, 'time')}</strong> in the last {DAYS} days
+        <strong>{counted(count, 'incident')}</strong> in {days}
         {count === 1 ? ', ' : ', most recently '}
         {newest !== undefined && (
-          <a href={incidentLink(newest)} title="Show the timeline of this incident">
+          <a href={incidentLink(newest)} title="Open this incident">
             <Time at={newest.startedAt} />
           </a>
         )}
@@ -83,21 +96,29 @@ export function Before({ alert }: Pick<Row, 'alert'>) {
         )}
         {caveat && <span class="soft">{caveat}</span>}
       </p>
-      {noted && <PastNotes {...noted} notes={noted.notes.slice(-NOTES_SHOWN)} onChange={refresh} />}
-      <a href={linkTo(['history'], list)}>Show {counted(count, 'earlier incident')}</a>
+      {noted && <PastNotes notes={noted.notes.slice(-NOTES_SHOWN)} />}
+      <a href={linkTo(['incidents'], list)}>Show {counted(count, 'earlier incident')}</a>
     </section>
   );
 }
 
+/** Returns the 90 days before a time, or else the last 90 days. */
+function rangeBefore(time: string | undefined): Pick<Terms, 'from' | 'to'> {
+  if (time === undefined && pastPoint === null) return { from: `-${DAYS}d` };
+  // On a page that shows the past, the clock stands still, so the range does not change.
+  const end = time === undefined ? now.peek() : Date.parse(time);
+  const from = new Date(end - DAYS * DAY_MS).toISOString();
+  return time === undefined ? { from } : { from, to: new Date(end - 1).toISOString() };
+}
+
 function pathOf(terms: Terms): Resource<FoundIncidents> {
-  // On a page that shows the past, the clock stands still, so the path does not change.
-  const from =
-    pastPoint === null ? `-${DAYS}d` : new Date(now.peek() - DAYS * DAY_MS).toISOString();
-  return resource('/history/incidents', { query: { ...terms, from, limit: INCIDENTS_MAX } });
+  return resource('/history/incidents', {
+    query: { ...terms, by: 'incident', limit: INCIDENTS_MAX },
+  });
 }
 
 /** Returns the terms that find the alike alerts, or null if no alert can be like this alert. */
-function alikeTermsOf({ annotations, labels }: Row['alert']): Terms | null {
+function alikeTermsOf({ annotations, labels }: Alert): Terms | null {
   const terms = { like: filtersText(equalTo(labels)), ended: 'true' };
   const name = labels['alertname'];
   // Pages by hand, and most alerts of an intake, share one name whatever their problem is. Their summary must agree too.

@@ -1,0 +1,59 @@
+/** Turns a firing or an incident into a row of a list, as the API has it. */
+
+import { ENDINGS_BY_CAUSE } from '#base/lib/text/endings.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
+import { labelPairs } from '#commands/labels.ts';
+import type { IncidentAnswer, IncidentRow } from '#service/api/incidents.ts';
+import { combinedFiring, commonLabels } from './combined.ts';
+import { answerOf, textsOf, type Firing } from './firing.ts';
+import { addressOf, idOf, type Incident } from './incident.ts';
+import { alertsOf, incidentTitle } from './title.ts';
+
+/** The most pages and notes of one row. */
+const LISTED = { pages: 100, notes: 20 } as const;
+
+export function incidentRow(incident: Incident): IncidentRow {
+  const combined = combinedFiring(incident);
+  return {
+    id: idOf(incident),
+    address: addressOf(incident),
+    ...firingRow(combined),
+    labels: Object.fromEntries(labelPairs(commonLabels(incident))),
+    title: incidentTitle(incident),
+    alertCount: alertsOf(incident).length,
+    firingCount: incident.firingCount + combined.dips,
+  };
+}
+
+export function firingRow(firing: Firing): IncidentAnswer {
+  const { acknowledged, dips, end, fingerprint, isCarried, isUrgent, lastOwner } = firing;
+  const { labels, notes, pages, policies, startedAt } = firing;
+  return {
+    fingerprint,
+    labels: Object.fromEntries(labelPairs(labels)),
+    ...textsOf(firing),
+    startedAt: timeText(startedAt),
+    isCarried,
+    endedAt: end === null || end.cause === 'unknown' ? null : timeText(end.at),
+    ending: end && endingOf(end.cause),
+    dips,
+    policies,
+    isUrgent,
+    answer: answerOf(firing),
+    acknowledged: acknowledged && { at: timeText(acknowledged.at), by: acknowledged.by },
+    lastOwner,
+    pages: pages.slice(0, LISTED.pages).map(({ at, person, result }) => ({
+      at: timeText(at),
+      person,
+      result: result === 'delivered' ? result : 'unconfirmed',
+    })),
+    notes: notes
+      .slice(-LISTED.notes)
+      .map(({ at, author, text }) => ({ at: timeText(at), author, text })),
+  };
+}
+
+/** Returns the word for an ending, such as `resolved` or `expired`. */
+export function endingOf(cause: NonNullable<Firing['end']>['cause']): string {
+  return cause === 'replaced' || cause === 'unknown' ? cause : ENDINGS_BY_CAUSE[cause];
+}

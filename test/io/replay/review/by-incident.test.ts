@@ -1,0 +1,164 @@
+/** `tocsin review` and `tocsin incidents` by incident: storms, expiries, responders, teams, and Tocsin's own availability. */
+
+import { expect, it } from 'vitest';
+import { incidentsCommand } from '../../../../src/io/cli/history/incidents.ts';
+import { reviewCommand } from '../../../../src/io/cli/history/review.ts';
+import { SECOND_VERSIONS } from '../../../../src/io/cli/shared/documents.ts';
+import { availabilityOf } from '../../../../src/io/replay/review/availability.ts';
+import { reviewByIncidentSchema } from '../../../../src/io/service/api/review.ts';
+import { end, fingerprintOf } from '../../../projections/on-call/scenario.ts';
+import type { Scenario } from '../../../support/scenario.ts';
+import { ask, recorded, scenarioWith } from '../incident.ts';
+import { acknowledge, company, COMPANY, down } from '../incidents/company.ts';
+
+const BY_INCIDENT = ['--by', 'incident', '-o', 'json'];
+const reviewOf = async (...flags: string[]) =>
+  reviewByIncidentSchema.parse(
+    JSON.parse((await ask(reviewCommand, ...flags, ...BY_INCIDENT)).text),
+  );
+
+function acknowledgeAll(scenario: Scenario, alerts: readonly object[], comment = ''): Scenario {
+  const terms = { author: 'ana', comment, durationMs: null, before: 2 ** 40 };
+  return scenario.append({ kind: 'ack', alerts: alerts.map(fingerprintOf), ...terms });
+}
+
+it('counts a storm once, so that the median is what people lived through', async () => {
+  const scenario = scenarioWith(COMPANY.replace('group_wait: 0s', 'group_wait: 5s'));
+  for (const minutes of [7, 10, 17]) {
+    const labels = { alertname: `Slow${minutes}` };
+    end(acknowledge(scenario.push(labels).wait(`${minutes}m`), labels, 'ana').wait('1m'), labels);
+  }
+  const hosts = Array.from({ length: 60 }, (_, i) => down(`h${i}`));
+  // The whole storm is in the first page.
+  for (const labels of hosts) scenario.push(labels);
+  const directory = await recorded(
+    acknowledgeAll(scenario.wait('26s'), hosts, 'Rack 7').wait('1m'),
+  );
+
+  const table = await ask(reviewCommand, directory);
+  const byFiring = await ask(reviewCommand, directory, '--by', 'firing');
+  const list = await ask(incidentsCommand, directory);
+  const json = JSON.parse((await ask(incidentsCommand, directory, ...BY_INCIDENT)).text);
+
+  expect(table.lines).toEqual(
+    expect.arrayContaining(['incidents | 4', 'firings | 63', 'to-ack median | 10m']),
+  );
+  expect(byFiring.lines).toEqual(expect.arrayContaining(['incidents | 63', 'to-ack median | 26s']));
+  const id = `20260105-0037-${hosts.map(fingerprintOf).sort()[0]}`;
+  expect(list.lines).toHaveLength(5);
+  expect(list.lines[1]).toBe(
+    `37:00 | - | still fires | Down on 60 hosts | ana | acknowledged | 26s | ana | 60 | ${id} | Rack 7`,
+  );
+  expect(SECOND_VERSIONS['incidents']?.parse(json)).toEqual(json);
+  expect(json.incidents[0]).toMatchObject({ id, address: id, notes: [{ text: 'Rack 7' }] });
+  expect(json.incidents[0].labels).toEqual({ alertname: 'Down' });
+});
+
+it('takes an expiry neither as resolved nor as healed', async () => {
+  const scenario = company().push(down('h1'), { until: '5:00' }).at('20:00');
+  const directory = await recorded(scenario);
+
+  const { alerts, summary } = await reviewOf(directory);
+
+  expect(summary.current).toMatchObject({
+    unresolved: 1,
+    expired: 1,
+    toResolveUnacknowledged: null,
+  });
+  expect(alerts[0]?.current).toMatchObject({ incidents: 1, healed: 0 });
+  expect((await ask(incidentsCommand, directory, '--ending', 'expired')).lines).toHaveLength(2);
+});
+
+it('counts the page to a responder as an interruption, and not as an incident', async () => {
+  const scenario = acknowledge(company().push(down('h1')).wait('2m'), down('h1'), 'ana');
+  const id = `20260105-0000-${fingerprintOf(down('h1'))}`;
+  const labels = ['alertname', 'TocsinPage', 'id', '1', 'incident', id, 'to', 'ben'];
+  scenario.append({ kind: 'page', labels, to: 'ben', summary: 'Help', author: 'ana' });
+  const directory = await recorded(scenario.wait('5m'));
+
+  const { summary } = await reviewOf(directory);
+  const firings = JSON.parse((await ask(incidentsCommand, directory, '-o', 'json')).text);
+
+  expect(summary.current).toMatchObject({
+    incidents: 1,
+    firings: 1,
+    unanswered: 0,
+    interruptions: 2,
+  });
+  expect((await ask(incidentsCommand, directory)).lines).toHaveLength(2);
+  expect(firings.incidents).toMatchObject([{ incidentId: id }, { incidentId: id }]);
+});
+
+it('measures a team that gets a part of a storm from the reassignment to its own answer', async () => {
+  const owned = COMPANY.replace('{name: ops,', '$& team: red,').replace(
+    '{name: help-desk,',
+    '$& team: blue,',
+  );
+  const teams = 'teams: [{name: red, people: [ana]}, {name: blue, people: [ben]}]';
+  const [hosts, scenario] = [['h1', 'h2', 'h3'].map(down), scenarioWith(owned + teams)];
+  for (const labels of hosts) scenario.push(labels);
+  acknowledgeAll(scenario.wait('1m'), hosts).wait('4m');
+  const passed = hosts.slice(1);
+  const about = { alerts: passed.map(fingerprintOf), author: 'ana', before: 2 ** 40 };
+  scenario.append({ kind: 'reassign', to: 'help-desk', ...about }).wait('3m');
+  for (const labels of passed) acknowledge(scenario, labels, 'ben').wait('1m');
+  for (const labels of hosts) end(scenario, labels);
+
+  const review = await reviewOf(await recorded(scenario.wait('5m')));
+
+  const figures = (firings: number, toAcknowledge: number, toResolve: number) => ({
+    incidents: 1,
+    firings,
+    toAcknowledge: { medianMs: toAcknowledge * 60_000 },
+    toResolve: { medianMs: toResolve * 60_000 },
+  });
+  expect(review.summary.current).toMatchObject(figures(3, 1, 10));
+  expect(review.teams).toMatchObject([
+    { team: 'blue', current: figures(2, 3, 5) },
+    { team: 'red', current: figures(3, 1, 10) },
+  ]);
+});
+
+it('prints its own availability in a table, in Markdown, in CSV and in JSON', async () => {
+  const scenario = company().at('5:00').push({ alertname: '<b>|' }).wait('1s').dies();
+  scenario.at('6:01').leads('n2').at('30:00').push(down('h1'));
+  const flags = [
+    await recorded(scenario),
+    '--from',
+    '2026-01-04T23:50',
+    '--to',
+    '2026-01-05T00:30',
+  ];
+  const printed = async (...more: string[]) => (await ask(reviewCommand, ...flags, ...more)).lines;
+
+  expect((await reviewOf(...flags)).periods).toMatchObject({
+    current: {
+      availability: { percent: 96.666, upMs: 1_740_000, downMs: 60_000, unknownMs: 600_000 },
+    },
+    previous: { availability: { percent: null } },
+  });
+  expect(await printed()).toContain('current | 96.666% | 29m | 1m | 10m');
+  expect(await printed('-o', 'md')).toEqual(
+    expect.arrayContaining([
+      "## Tocsin's own availability",
+      '| current | 96.666% | 29m | 1m | 10m |',
+      expect.stringContaining('| \\<b\\>\\| | 2+ |'),
+    ]),
+  );
+  expect(await printed('--table', 'availability', '-o', 'csv')).toEqual([
+    'period,available_percent,up_seconds,down_seconds,unknown_seconds',
+    'current,96.666,1740,60,600',
+    'previous,unknown,0,0,2400',
+  ]);
+});
+
+it.for([
+  { kind: 'no leader', expected: { percent: 99.999, downMs: 1_000, unknownMs: 0 } },
+  { kind: 'lost history', expected: { percent: 100, downMs: 0, unknownMs: 1_000 } },
+] as const)('measures a year with one second of the kind $kind', ({ expected, kind }) => {
+  const year = { from: Date.UTC(2026, 0), to: Date.UTC(2027, 0) };
+  // Only the last second of this outage lies in the year.
+  const outage = { from: '2025-12-31T23:00:00Z', to: '2026-01-01T00:00:01Z', kind, text: '' };
+
+  expect(availabilityOf(year, [outage], [])).toMatchObject(expected);
+});
