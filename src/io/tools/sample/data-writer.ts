@@ -169,6 +169,17 @@ export class DataWriter implements StoryLog {
     for (const point of waiting) await this.#applied(point);
   }
 
+  /**
+   * Appends an entry which shows that there was a leader until the time that `timeOf` returns. Otherwise the time that the
+   * writing has taken would count as an outage. The slow work of {@link close} is done first.
+   */
+  async leadUntil(timeOf: () => number): Promise<void> {
+    await this.flush();
+    await this.#snapshots.reclaim();
+    await this.#log.compressClosed();
+    this.append(Math.max(this.#options.endsAt, timeOf()), [{ kind: 'clock' }]);
+  }
+
   /** Ends with a snapshot, as a node does when it stops. */
   async close(): Promise<void> {
     await this.flush();

@@ -4,6 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { SeededRandom } from '#base/lib/seeded-random.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import { RECORDED_OFFSET_MS_MIN } from '#commands/cluster/clock-records.ts';
 import { READINGS_BETWEEN_MAX } from '#daemon/node/storage/thinning.ts';
 import { REDUCERS_MAX } from '#state/reducers.ts';
 import { DataWriter, type Release } from './data-writer.ts';
@@ -14,7 +15,7 @@ import { tellStory } from './story/story.ts';
 
 export interface AgedOptions extends Pick<
   StoryOptions,
-  'endsInIncidents' | 'incidentsPerDay' | 'jobs' | 'node' | 'standingAlerts'
+  'endsInIncidents' | 'incidentsPerDay' | 'isSample' | 'jobs' | 'node' | 'standingAlerts'
 > {
   readonly days: number;
   /** For this many hours before the end, `series` healthy series report every 10 seconds. */
@@ -71,6 +72,12 @@ export const EARLIER_RELEASES: ReadonlyMap<string, Release> = new Map([
   ['575f8a6d', { reducers: 10, readingsBetweenMax: 10_000_000, hasJournal: false }],
 ]);
 
+/**
+ * The sample's last entry lies this far in the future, so that the node can start without recording an outage. With more
+ * time, a node that starts quickly would record that its clock was set back.
+ */
+const HAND_OVER_MS = RECORDED_OFFSET_MS_MIN;
+
 const DATA_FOLDER = 'data';
 const LEDGER_FILE = 'ledger.json';
 
@@ -102,6 +109,7 @@ export async function writeInstallation(
     await writer.flush();
     onProgress?.((step.value - beginsAt) / DAY_MS);
   }
+  if (options.isSample) await writer.leadUntil(() => Date.now() + HAND_OVER_MS);
   await writer.close();
   await writeFile(path.join(folder, CONFIG_FILE), writer.state.config?.command.source ?? '');
   await writeFile(path.join(folder, LEDGER_FILE), `${JSON.stringify(step.value, null, 2)}\n`);

@@ -30,6 +30,7 @@ const SAMPLE: AgedOptions = {
   incidentsPerDay: 10,
   jobs: [{ job: 'export', intervalMs: 6 * HOUR_MS, severity: 'critical' }],
   endsInIncidents: true,
+  isSample: true,
 };
 
 /** This file in the sample's folder names the port to which all receivers send. */

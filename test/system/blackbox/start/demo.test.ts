@@ -7,6 +7,7 @@ import { mkdir, readdir, readFile, symlink } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import path from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { readInstallation } from '../../../../src/io/tools/sample/installation.ts';
 import { writeSample } from '../../../../src/io/tools/sample/sample.ts';
 import { thorough } from '../../../support/thorough.ts';
 import { foldWithoutFreezing, inProcess } from '../in-process.ts';
@@ -174,6 +175,10 @@ it(
     expect(await advice('noise')).toEqual({ code: 0, text: expect.stringMatching(/HostDown/) });
     expect(await advice('what if')).toEqual({ code: 0, text: expect.stringMatching(/^30m /m) });
     const { teams } = await first.get('tocsin/v1/history/review');
+    // The time in which the sample was written is no outage, so the node's first entry follows an entry of that moment.
+    const { endsAt } = (await readInstallation(path.join(folder, '.tocsin/sample'))).ledger;
+    const { outages = [] } = await first.get('tocsin/v1/history/incidents?from=1h');
+    expect(outages.filter(({ from }) => Date.parse(from) <= endsAt)).toEqual([]);
     expect(teams.map(({ current }) => current.incidents > 5)).toEqual([true, true, true, true]);
     await followAfterAnIncident(folder, new URL(first.url ?? '').port);
     await followInspectTheState(folder, new URL(first.url ?? '').port);

@@ -16,7 +16,12 @@ async function incidentsOfSample(now: string): Promise<readonly string[]> {
   const flags = ['--from=15d', '--limit=1000', '--output=csv'];
   const { stdout } = await inProcess('incidents', path.join(folder, 'data'), ...flags);
   const age = (time: string) => String(Math.round((Date.parse(now) - Date.parse(time)) / 60_000));
-  return stdout.split('\n').map((line) => line.replace(/^\d[^,]+/, age));
+  // An id has a date. The page that adds a responder has an id as a label, so its fingerprint depends on the date too.
+  return stdout
+    .replaceAll(/\d{8}-\d{4}-(?=[\da-f]{16})/g, '')
+    .replaceAll(/.*TocsinPage.*/g, (line) => line.replaceAll(/\b[\da-f]{16}\b/g, ''))
+    .split('\n')
+    .map((line) => line.replace(/^\d[^,]+/, age));
 }
 
 const OTHER_DATES = [
@@ -33,6 +38,8 @@ it('has the same incidents, pages and answers on every date', { timeout: 600_000
   const incidents = await incidentsOfSample('2027-01-06T15:00:00.000Z');
   // docs/guides/history.md follows this incident.
   expect(incidents).toContainEqual(expect.stringMatching(/^2016,.*RaidDegraded.*"quin, raj"/));
+  expect(incidents.filter((line) => /^1680,.*HostDown.*rack 7/.test(line))).toHaveLength(60);
+  expect(incidents).toContainEqual(expect.stringMatching(/^1192,.*payments-backlog.*settlement/));
   for (const date of sampled(OTHER_DATES, 3))
     expect({ date, incidents: await incidentsOfSample(date) }).toEqual({ date, incidents });
 });

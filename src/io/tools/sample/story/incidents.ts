@@ -2,7 +2,7 @@
 
 import { DAY_MS, MINUTE_MS, SECOND_MS, YEAR_MS } from '#base/lib/time/durations.ts';
 import { actorOf } from '#commands/actor.ts';
-import { labelsFrom } from '#commands/labels.ts';
+import { annotationsFrom, labelsFrom } from '#commands/labels.ts';
 import { requestOfEvent } from '../../pipeline-test/intake-requests.ts';
 import type { Team } from './company.ts';
 import type { Firing, LabelMap } from './ledger.ts';
@@ -32,7 +32,7 @@ export const HOSTS_PER_TEAM = 40;
 /** Prometheus sends at most this many alerts in one request. */
 const ALERTS_PER_PUSH = 64;
 /** The value of `before` with which an answer covers every firing so far. */
-const ANY_INDEX = 2 ** 48 - 1;
+export const ANY_INDEX = 2 ** 48 - 1;
 const RULES = [
   ['HostDown', 'critical'],
   ['HighErrorRate', 'critical'],
@@ -46,6 +46,11 @@ const COMMENTS = [
   'Looking',
   'Rolling back the deploy',
   'The vendor knows, see ticket 4711',
+];
+const PROBE_PROBLEMS = [
+  'Health check fails from 3 of 5 locations',
+  'TLS handshake times out',
+  'API answers with status 502',
 ];
 /** A fault that is listed more often happens more often. */
 const FAULTS = [
@@ -152,7 +157,7 @@ function randomCourse(stage: Stage): Course {
 }
 
 /** Lets the person who was paged last acknowledge. Does nothing if nobody was paged, as for a warning. */
-function acknowledge(
+export function acknowledge(
   stage: Stage,
   firing: Firing,
   comment: string,
@@ -197,7 +202,10 @@ function queueFault(stage: Stage, team: Team): Fault {
 function probeFault(stage: Stage, { name: team }: Team): Fault {
   const [intake, id] = [{ name: `${team}-probes`, severity: 'critical' }, stage.random.uuid()];
   const begin: Fault['begin'] = () => {
-    stage.send(requestOfEvent(intake, 'trigger', id, labelsFrom([['team', team]])));
+    const request = requestOfEvent(intake, 'trigger', id, labelsFrom([['team', team]]));
+    const summary = PROBE_PROBLEMS[id.charCodeAt(0) % PROBE_PROBLEMS.length] ?? '';
+    const annotations = annotationsFrom(stage.options.isSample ? [['summary', summary]] : []);
+    stage.send({ ...request, events: request.events.map((each) => ({ ...each, annotations })) });
     return () => stage.send(requestOfEvent(intake, 'close', id));
   };
   return { source: 'intake', subject: id, labels: { intake_id: id }, begin };

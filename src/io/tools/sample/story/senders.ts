@@ -137,7 +137,7 @@ export function* fleetReadings(stage: Stage): Script {
 }
 
 /** Appends readings as the carbon port does: a known series goes by its id, and times are whole seconds. */
-function observe(stage: Stage, series: readonly string[], values: Float64Array): void {
+export function observe(stage: Stage, series: readonly string[], values: Float64Array): void {
   const names: string[] = [];
   const ids = Int32Array.from(series, (name) => {
     const id = stage.log.seriesId(name);

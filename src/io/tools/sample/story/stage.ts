@@ -42,6 +42,8 @@ export interface StoryOptions {
   readonly jobs: readonly Job[];
   /** Whether two incidents are open at the end. One is acknowledged, and the other is about to page. */
   readonly endsInIncidents: boolean;
+  /** Present for the sample, which also has the incidents of `showcase.ts`, and probes that say what is wrong. */
+  readonly isSample?: true;
   /** The origin of all webhooks, and of the ntfy server. */
   readonly receiverUrl: string;
 }

@@ -15,6 +15,7 @@ import {
 } from './incidents.ts';
 import type { Departure, Firing, LabelMap, Ledger } from './ledger.ts';
 import { cronJob, fleetReadings, PushedAlerts, queueReadings } from './senders.ts';
+import { startShowcase } from './showcase.ts';
 import { Stage, type Script, type StoryLog, type StoryOptions } from './stage.ts';
 
 /** A shorter story has no room for the incidents that the ledger names. */
@@ -47,6 +48,7 @@ export function* tellStory(options: StoryOptions, log: StoryLog): Generator<numb
   stage.start(ordinaryIncidents(stage, incidents));
   startChanges(stage, departures);
   const { five, old, stormy } = startKnownIncidents(stage);
+  if (options.isSample) startShowcase(stage);
   yield* stage.play();
   const stride = Math.ceil(incidents.length / LEDGER_INCIDENTS_MAX);
   return {
