@@ -19,7 +19,7 @@ async function incidentsOfSample(now: string): Promise<readonly string[]> {
   // An id has a date. The page that adds a responder has an id as a label, so its fingerprint depends on the date too.
   return stdout
     .replaceAll(/\d{8}-\d{4}-(?=[\da-f]{16})/g, '')
-    .replaceAll(/.*TocsinPage.*/g, (line) => line.replaceAll(/\b[\da-f]{16}\b/g, ''))
+    .replaceAll(/.*,Page from .*/g, (line) => line.replaceAll(/\b[\da-f]{16}\b/g, ''))
     .split('\n')
     .map((line) => line.replace(/^\d[^,]+/, age));
 }

@@ -58,6 +58,7 @@ export interface StoryLog extends VirtualLog {
 export type Script<Result = void> = Generator<number, Result, void>;
 
 const COMMIT_MS = 2;
+const SAMPLE_ATTEMPT_MS = 140;
 /** The shares of attempts that a receiver rejects, and that it asks to repeat. */
 const REJECTED = 0.002;
 const RETRIED = 0.02;
@@ -181,7 +182,9 @@ export class Stage implements VirtualLog {
 
   #receive({ at, notification }: ModelledAttempt): ModelledOutcome {
     const chance = this.#receiverRandom.next();
-    const tookMs = 40 + Math.floor(200 * this.#receiverRandom.next());
+    const randomMs = 40 + Math.floor(200 * this.#receiverRandom.next());
+    // In the sample, two people who are paged at the same moment must get their pages in the same order on every date.
+    const tookMs = this.options.isSample ? SAMPLE_ATTEMPT_MS : randomMs;
     const person = notification.onCall?.person;
     // Only chats reject messages, so that every seed has the pages that the ledger promises.
     if (chance < REJECTED && person === undefined)
