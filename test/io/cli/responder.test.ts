@@ -1,6 +1,9 @@
 /** `tocsin page --incident`, against a node whose history knows the incident, does not know it, or is busy. */
 
-import { expect, it } from 'vitest';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { expect, it, onTestFinished } from 'vitest';
 import { fingerprint } from '../../../src/commands/labels.ts';
 import { incidentAddress } from '../../../src/io/base/lib/text/incident-id.ts';
 import { pageCommand } from '../../../src/io/cli/client/page.ts';
@@ -21,11 +24,57 @@ async function nodeWith(history: () => HistoryAnswer): Promise<ApiHarness> {
   return harness;
 }
 
-const page = ({ url }: ApiHarness, ...args: readonly string[]) =>
+const page = ({ url }: { readonly url: string }, ...args: readonly string[]) =>
   ask(pageCommand, 'ben', '--url', url, '--author', 'ana', ...args);
 
 const pagesOf = async (harness: ApiHarness) =>
   ((await harness.get('/tocsin/v1/pages')).json() as PageList).pages;
+
+const answered = (status: number, json: object): HistoryAnswer => ({
+  ok: true,
+  status,
+  headers: {},
+  body: Response.json(json).body!,
+});
+const missing = (code: string) => () => answered(404, { code, detail: 'no such incident' });
+
+it("sends the incident's title and its id, for any address of a member", async () => {
+  const harness = await nodeWith(() => answered(200, { id: ID, title: 'HostDown on 62 hosts' }));
+  await page(harness, '--incident', incidentAddress(NOON + 60_000, '0'.repeat(16)));
+  expect(await pagesOf(harness)).toMatchObject([
+    { labels: { incident: ID }, summary: 'HostDown on 62 hosts' },
+  ]);
+});
+
+it('pages for an unknown id only with a summary, and tells the user in both cases', async () => {
+  const harness = await nodeWith(missing('incident-unknown'));
+
+  const [without, withSummary] = [
+    await page(harness, '--incident', ID),
+    await page(harness, 'Help', '--incident', ID),
+  ];
+
+  expect([without.code, withSummary.code]).toEqual([1, 0]);
+  expect(without.talk).toContain('nobody was paged: no such incident');
+  expect(withSummary.talk).toContain('warning: the page was sent, but no incident shows it');
+  expect(await pagesOf(harness)).toMatchObject([{ summary: 'Help' }]);
+});
+
+it('pages if the history has a hole at the time of the id', async () => {
+  const harness = await nodeWith(missing('incident-not-recorded'));
+  expect((await page(harness, '--incident', ID)).code).toBe(0);
+});
+
+it('warns if a member of an earlier release has ignored the incident', async () => {
+  const server = createServer((_, response) => response.end('{"fingerprint": "5f2b1c0de4a79386"}'));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => server.close().closeAllConnections());
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+
+  const { code, talk } = await page({ url }, '--incident', ID);
+
+  expect([code, talk]).toEqual([0, expect.stringContaining('runs an earlier release')]);
+});
 
 it('names the alert in the id if the history is busy', async () => {
   const harness = await nodeWith(() => BUSY);

@@ -25,7 +25,7 @@ const HAS_WHY = `or .Tocsin.Step .Tocsin.FallbackFor .Tocsin.Digest.Groups ${IS_
 
 /**
  * Defines the template of a mail. `opening` stands above the buttons, and `alerts` below them. `product` names the
- * program that has sent the mail.
+ * program that has sent the mail, and `link` names the template with the link to the web interface.
  */
 const mail = ({
   title,
@@ -33,8 +33,9 @@ const mail = ({
   opening,
   alerts,
   product,
+  link,
 }: Readonly<
-  Record<'title' | 'banner' | 'opening' | 'alerts' | 'product', string>
+  Record<'title' | 'banner' | 'opening' | 'alerts' | 'product' | 'link', string>
 >): string => String.raw`
 {{- define "email.default.html" -}}
 <!DOCTYPE html>
@@ -74,7 +75,7 @@ ${opening}
 </tr></table>
 {{- end }}
 <table role="presentation" cellpadding="0" cellspacing="0" border="0"><tr>
-<td bgcolor="#2f6fd0" style="border-radius: 4px;"><a href="{{ template "__alertmanagerURL" . }}" style="display: inline-block; padding: 10px 18px; font-size: 14px; font-weight: bold; color: #ffffff; text-decoration: none;">View in ${product}</a></td>
+<td bgcolor="#2f6fd0" style="border-radius: 4px;"><a href="{{ template "${link}" . }}" style="display: inline-block; padding: 10px 18px; font-size: 14px; font-weight: bold; color: #ffffff; text-decoration: none;">View in ${product}</a></td>
 </tr></table>
 ${alerts}
 </td></tr>
@@ -127,6 +128,7 @@ const ALERTS =
 export const DEFAULT_EMAIL =
   mail({
     title: '{{ template "__subject" . }}',
+    link: '__alertmanagerURL',
     banner: `{{ if .Tocsin.Shift.Kind }}On call in {{ .Tocsin.Schedule }}{{ else }}{{ if ${IS_ACK} }}Acknowledged: {{ end }}{{ len .Alerts }} alert{{ if gt (len .Alerts) 1 }}s{{ end }} for{{ range .GroupLabels.SortedPairs }}
 {{ .Name }}={{ .Value }}{{ end }}{{ end }}`,
     product: `{{ if ${HAS_WHY} }}{{ template "__product" . }}{{ else }}{{ template "__alertmanager" . }}{{ end }}`,
@@ -150,6 +152,7 @@ ${HEADING}[{{ len .Alerts.Resolved }}] Resolved</h2>
 export const SUMMARY_EMAIL = mail({
   title: '{{ .Summary.Title }}',
   banner: '{{ .Summary.Title }}',
+  link: '__incidentURL',
   product: '{{ template "__product" . }}',
   opening: `${PARAGRAPH}{{ range .Summary.Lines }}{{ . }}<br>
 {{ end }}{{ if ${NEEDS_WHY} }}{{ template "__why" . }}{{ end }}</p>`,

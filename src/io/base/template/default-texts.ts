@@ -269,6 +269,11 @@ AlertmanagerUrl:
 {{- end }}
 `;
 
+/** The templates that hold a link to the web interface. */
+export const WEB_LINKS = `slack.default.titlelink rocketchat.default.titlelink
+  mattermost.default.titlelink pagerduty.default.clientURL opsgenie.default.source
+  pushover.default.url`;
+
 /**
  * Templates that only call shared parts. Each key lists the parts to call, and its value lists the templates that call
  * them.
@@ -278,9 +283,7 @@ const SAME_AS: Readonly<Record<string, string>> = {
     opsgenie.default.message victorops.default.entity_display_name
     pushover.default.title discord.default.title msteams.default.title msteams.default.summary
     msteamsv2.default.title sns.default.subject email.default.subject jira.default.summary`,
-  __alertmanagerURL: `slack.default.titlelink rocketchat.default.titlelink
-    mattermost.default.titlelink pagerduty.default.clientURL opsgenie.default.source
-    pushover.default.url`,
+  __alertmanagerURL: WEB_LINKS,
   __alertmanager: `slack.default.username mattermost.default.username pagerduty.default.client
     victorops.default.monitoring_tool rocketchat.default.alias`,
   __color: 'slack.default.color mattermost.default.color',

@@ -19,13 +19,17 @@ export interface SummaryTexts {
   readonly details: () => readonly string[];
   readonly sms: () => string;
   readonly speech: () => string;
+  /** The address of the incident of the alert that caused the message. Empty if the message is about no incident. */
+  readonly incident: () => string;
 }
 
 const SUMMARY: GoStructType = {
   name: 'template.Summary',
   methods: new Map(),
   fields: [],
-  unlistedFields: 'Tag Title Subject Lines Details SMS Speech Alerts Slack Markdown'.split(' '),
+  unlistedFields: 'Tag Title Subject Lines Details SMS Speech Incident Alerts Slack Markdown'.split(
+    ' ',
+  ),
 };
 
 /** `alerts` returns the alerts that a long message lists. Each field is computed only when a template reads it. */
@@ -42,6 +46,7 @@ export function summaryValue(
     Details: () => new GoList(STRINGS, texts.details().map(escape)),
     SMS: texts.sms,
     Speech: texts.speech,
+    Incident: texts.incident,
     Alerts: alerts,
     Slack: () => summaryValue(texts, alerts, escapeSlack),
     Markdown: () => summaryValue(texts, alerts, escapeMarkdown),

@@ -7,7 +7,7 @@
  */
 
 import { NEEDS_WHY, SUMMARY_EMAIL } from './default-email.ts';
-import { definitions } from './default-texts.ts';
+import { definitions, WEB_LINKS } from './default-texts.ts';
 import type { Source } from './parse/ast.ts';
 
 const KIND = '{{ template "__kind" . }}';
@@ -73,6 +73,9 @@ const WITH_ALERT_LIST = `${opening(PLAIN)}${NEWLINE}{{ template "__text_alert_li
 
 /** Each key lists the templates that have the text in its value. */
 const TEXTS: Readonly<Record<string, string>> = {
+  __incidentURL:
+    '{{ with .Summary.Incident }}{{ $.ExternalURL }}/#/incidents/{{ . }}{{ else }}{{ template "__alertmanagerURL" . }}{{ end }}',
+  [WEB_LINKS]: '{{ template "__incidentURL" . }}',
   'ntfy.default.title pushover.default.title rocketchat.default.title mattermost.default.title': `${KIND}{{ .Summary.Title }}`,
   'slack.default.title': `${KIND}{{ .Summary.Slack.Title }}`,
   'discord.default.title msteams.default.title msteamsv2.default.title': `${KIND}{{ .Summary.Markdown.Title }}`,

@@ -118,11 +118,9 @@ async function addResponder(
   return openPage({ ...body, incident: id, summary: oneLine(title, PAGE_SUMMARY_MAX) }, flags, io);
 }
 
-/** Returns the node's message if the node says that it has no such incident. A busy history does not say that. */
+/** Returns the node's message if its history shows that there is no such incident. A busy or incomplete history cannot. */
 function whyUnknown(found: NodeResponse<unknown>): string | undefined {
-  return !found.ok && found.status === 404 && found.code !== 'unknown-route'
-    ? found.reason
-    : undefined;
+  return !found.ok && found.code === 'incident-unknown' ? found.reason : undefined;
 }
 
 /** Returns the title of the alert whose fingerprint ends the id, if the live state still has that alert. */

@@ -9,6 +9,7 @@
 import { alertLink } from '#base/lib/alert-link.ts';
 import { isOfIntake } from '#base/lib/text/alert-places.ts';
 import { describeBreach } from '#base/lib/text/breach-text.ts';
+import { INCIDENT_LABEL } from '#base/lib/text/incident-id.ts';
 import { listText, oneLine } from '#base/lib/text/message-words.ts';
 import type { DescribedAlert } from '#base/lib/text/problem-text.ts';
 import { quoteMeta } from '#base/lib/text/quote-meta.ts';
@@ -30,6 +31,7 @@ import type { OnCallData } from '#base/template/on-call-data.ts';
 import { summaryValue, type SummaryTexts } from '#base/template/summary-data.ts';
 import type { GoStruct, GoValue } from '#base/template/values.ts';
 import type { Config } from '#commands/config/config.ts';
+import { labelValue } from '#commands/labels.ts';
 import type { Notification, NotifiedAlert } from '#state/state.ts';
 import {
   runToCompletion,
@@ -49,6 +51,8 @@ import { withFailureCause } from './failure-causes.ts';
 export interface Summary extends SummaryTexts {
   /** The alerts whose labels and annotations a long message lists, in the order in which the summary names them. */
   readonly alerts: readonly NotifiedAlert[];
+  /** Returns the address of an alert's incident. Absent if the message is about no incident. */
+  readonly incidentOf?: (alert: NotifiedAlert) => string;
 }
 
 /** The template data about the group as a whole, without the list of alerts. */
@@ -233,13 +237,20 @@ function statusOf({ resolved }: NotifiedAlert): AlertStatus {
  * The alert of a check, which is the only kind with a value, links to its page on this cluster. So does a forwarded
  * alert that links to its page on a shard, because only a silence or an acknowledgement on this cluster stops its
  * notifications. So does the alert of an intake whose sender has given no URL.
+ *
+ * With `incidentOf`, these alerts link to their incident instead, and so does a page that adds a responder.
  */
 function sourceOf(
-  { fingerprint, generatorUrl, labels, value }: NotifiedAlert,
+  alert: NotifiedAlert,
   externalUrl: string,
+  incidentOf?: Summary['incidentOf'],
 ): string {
+  const { fingerprint, generatorUrl, labels, value } = alert;
   const isOwn = value !== null || generatorUrl.includes(`#/alerts/${fingerprint}?tocsin-via=`);
   const lacksUrl = generatorUrl === '' && isOfIntake(labels);
+  const isResponder = generatorUrl === '' && labelValue(labels, INCIDENT_LABEL) !== '';
+  if (incidentOf && (isOwn || lacksUrl || isResponder))
+    return `${externalUrl.replace(/\/$/, '')}/#/incidents/${incidentOf(alert)}`;
   return isOwn || lacksUrl ? alertLink(externalUrl, fingerprint) : generatorUrl;
 }
 
@@ -259,11 +270,14 @@ export function templateValue(
   summary?: Summary,
   escape?: (text: string) => string,
 ): GoValue {
-  const valuesOf = (list: readonly NotifiedAlert[]): readonly GoStruct[] =>
-    list.map((alert) => alertOfFields(new AlertFields(alert, data.ExternalURL, spend)));
+  const valuesOf = (
+    list: readonly NotifiedAlert[],
+    incidentOf?: Summary['incidentOf'],
+  ): readonly GoStruct[] =>
+    list.map((alert) => alertOfFields(new AlertFields(alert, data.ExternalURL, spend, incidentOf)));
   // If the message shows only some alerts of its group, the summary lists no more alerts than that.
   const listed = (): GoValue =>
-    alertsValue(valuesOf(summary?.alerts.slice(0, alerts.length) ?? []));
+    alertsValue(valuesOf(summary?.alerts.slice(0, alerts.length) ?? [], summary?.incidentOf));
   return exactDataValue(data, valuesOf(alerts), summary && summaryValue(summary, listed, escape));
 }
 
@@ -275,13 +289,20 @@ class AlertFields {
   readonly #alert: DescribedAlert;
   readonly #externalUrl: string;
   readonly #spend: Spend;
+  readonly #incidentOf: Summary['incidentOf'];
   #labels: GoValue = null;
   #annotations: GoValue = null;
 
-  constructor(alert: NotifiedAlert, externalUrl: string, spend: Spend) {
+  constructor(
+    alert: NotifiedAlert,
+    externalUrl: string,
+    spend: Spend,
+    incidentOf: Summary['incidentOf'],
+  ) {
     this.#alert = alert;
     this.#externalUrl = externalUrl;
     this.#spend = spend;
+    this.#incidentOf = incidentOf;
   }
 
   get Status(): GoValue {
@@ -307,7 +328,7 @@ class AlertFields {
   }
 
   get GeneratorURL(): GoValue {
-    return sourceOf(this.#alert, this.#externalUrl);
+    return sourceOf(this.#alert, this.#externalUrl, this.#incidentOf);
   }
 
   get Fingerprint(): GoValue {

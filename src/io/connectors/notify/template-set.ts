@@ -24,11 +24,12 @@ const withSummaryByFiles = new WeakMap<readonly TemplateFile[], Templates>();
 const NO_FILES: readonly TemplateFile[] = [];
 
 /**
- * Maps a shared part to the part that a mail with Tocsin's texts calls in its place. If a file redefines the shared part,
+ * Maps a shared part to the part that Tocsin's texts call in its place. If a file redefines the shared part,
  * that definition applies to both.
  */
 const STAND_INS: Readonly<Record<string, string>> = {
   __alertmanager: '__product',
+  __alertmanagerURL: '__incidentURL',
   __email_alerts: '__email_details',
 };
 

@@ -29,10 +29,38 @@ function textsOf(others: Partial<Notification>, { hasSummary = true, file = '' }
 }
 
 const linkOf = (others: Partial<Notification>): string =>
-  textsOf(others).text('{{ template "slack.default.titlelink" . }}');
+  textsOf(others).text('{{ template "__alertmanagerURL" . }}');
 const filtersIn = (link: string) => filtersOf(new URLSearchParams(link.split('?')[1]));
 
-describe('the link to the web interface', () => {
+describe("the link of Tocsin's texts", () => {
+  const page = {
+    ...TO_ANA,
+    decidedAt: Date.UTC(2027, 0, 3, 7, 12, 40),
+    alerts: [alert({ alertname: 'Down' }, { fingerprint: A })],
+  };
+  const LINK = `${HOME}/#/incidents/20270103-0712-${A}`;
+  const TITLE_LINK = '{{ template "slack.default.titlelink" . }}';
+
+  it('leads to the incident, in text and in HTML', () => {
+    expect(textsOf(page).text(TITLE_LINK)).toBe(LINK);
+    expect(textsOf(page).html(MAIL)).toContain(`href="${LINK}"`);
+  });
+
+  it('stays the same in a later message that may be a duplicate', () => {
+    const key = { notification: '7.0', since: page.decidedAt };
+    expect(textsOf({ ...page, key, decidedAt: key.since + 300_000 }).text(TITLE_LINK)).toBe(LINK);
+  });
+
+  it("gives way to a file's own __alertmanagerURL, and the mail keeps Tocsin's texts", () => {
+    const texts = textsOf(page, {
+      file: '{{ define "__alertmanagerURL" }}https://own.example/{{ end }}',
+    });
+    expect(texts.text(TITLE_LINK)).toBe('https://own.example/');
+    expect(texts.html(MAIL)).toMatch(/href="https:..own.example."[^]*View in Tocsin[^]*Details/);
+  });
+});
+
+describe('__alertmanagerURL', () => {
   const two = [A, B].map((fingerprint) => alert({ alertname: 'Down' }, { fingerprint }));
 
   it.each([
@@ -42,7 +70,9 @@ describe('the link to the web interface', () => {
   ])('leads %s to the alert, in text and in HTML', (_, to) => {
     const page = { ...to, alerts: two.slice(0, 1) };
     expect(linkOf(page)).toBe(`${HOME}/#/alerts/${A}`);
-    expect(textsOf(page).html(MAIL)).toContain(`href="${HOME}/#/alerts/${A}"`);
+    expect(textsOf(page, { hasSummary: false }).html(MAIL)).toContain(
+      `href="${HOME}/#/alerts/${A}"`,
+    );
   });
 
   it('selects several alerts by the labels of their group, whatever characters these have', () => {
@@ -50,7 +80,8 @@ describe('the link to the web interface', () => {
     const page = { ...TO_ANA, alerts: two, groupLabels: ['job', value, 'long', 'x'.repeat(999)] };
     const expected = { ok: true, filters: [{ name: 'job', operator: '=', value }] };
     expect(filtersIn(linkOf(page))).toEqual(expected);
-    const [, href = ''] = /href="([^"]*#[^"]*)"/.exec(textsOf(page).html(MAIL)) ?? [];
+    const [, href = ''] =
+      /href="([^"]*#[^"]*)"/.exec(textsOf(page, { hasSummary: false }).html(MAIL)) ?? [];
     expect(filtersIn(href.replaceAll('&#43;', '+'))).toEqual(expected);
   });
 

@@ -25,6 +25,7 @@ import {
 } from '#state/tables/notifications.ts';
 import type { Summary } from '../template-data.ts';
 import { codeLine, fitsLongSms, fitsShortSms } from '../twilio/sms.ts';
+import { incidentLinksOf } from './incident-links.ts';
 import { noteLinesOf, withLongestNote } from './notes.ts';
 import { listingOf, Phrases, type Extent, type Listing } from './phrases.ts';
 import type { Summarized } from './sections.ts';
@@ -142,6 +143,7 @@ export function* bundleSummaryOf(
       .join(' ');
   };
   return {
+    ...incidentLinksOf(delivery, listings),
     tag: `[${word}:${total}]`,
     title,
     subject: title,

@@ -14,6 +14,7 @@ import { FAILURES_ALERT_NAME } from '#state/tables/failures.ts';
 import type { Summary } from '../template-data.ts';
 import { codeLine, fitsShortSms } from '../twilio/sms.ts';
 import { bundleSummaryOf } from './bundle.ts';
+import { incidentLinksOf } from './incident-links.ts';
 import { NOTE_MIN, withLongestNote } from './notes.ts';
 import { hasAlertWithPolicy } from './paged-alerts.ts';
 import { firstFitting, NAMED_MAX, type Extent } from './phrases.ts';
@@ -85,7 +86,9 @@ export function* summaryOf(delivery: Summarized): Interruptible<Summary> {
   const word = (story.owners && OWNED_TAGS[notification.reason]) || topic.toUpperCase();
   const tag = topic === 'firing' ? `[${word}:${firing.length}]` : `[${word}]`;
   const [first] = isNotice(notification.reason) ? [] : leading.kinds;
+  const ended = [...story.unrecovered.map(({ alerts }) => alerts), story.resolved];
   return {
+    ...incidentLinksOf(delivery, [leading, story.downgraded, ...ended]),
     tag,
     title: () => `${tag} ${headline(story, TITLE)}`,
     subject: () => `${tag} ${inSentences([headline(story, SUBJECT), ...ownerLines(story)])}`,
@@ -113,6 +116,7 @@ function testSummaryOf({ alerts, firing, receiver }: Notification): Summary {
     details: () => [],
     sms: () => `Tocsin: ${text()}`,
     speech: text,
+    incident: () => '',
     alerts,
   };
 }

@@ -1,5 +1,6 @@
 /** Renders what the page of a link says about its alerts: their texts, links, notes and acknowledgements. */
 
+import { addressOfAlert } from '#base/lib/incident-link.ts';
 import { helpTexts, webUrl } from '#base/lib/text/alert-links.ts';
 import { isOfIntake, placeLabels } from '#base/lib/text/alert-places.ts';
 import { titleAmong } from '#base/lib/text/alert-title.ts';
@@ -77,7 +78,8 @@ export function alertItem(moment: Moment, item: ItemData): Markup {
     </ol>
     <p class="links">
       ${count > 1 ? helpLinks(moment, alert) : ''}
-      ${tool === null ? '' : link(tool.href, `Open at ${tool.host}`)} ${webLink(fingerprint)}
+      ${tool === null ? '' : link(tool.href, `Open at ${tool.host}`)}
+      ${webLink(moment, fingerprint)}
     </p>
   </li>`;
 }
@@ -154,9 +156,14 @@ function agoText(ms: number): string {
   return ms < MINUTE_MS ? 'just now' : `${durationText(ms - (ms % MINUTE_MS))} ago`;
 }
 
-/** Links to an alert in the web interface. The URL is relative to `/ack/TOKEN`, so it also works behind a proxy. */
-export function webLink(fingerprint: string): Markup {
-  return link(`../#/alerts/${fingerprint}`, 'Open in Tocsin');
+/** Links to the incident of an alert. The URL is relative to `/ack/TOKEN`, so it also works behind a proxy. */
+export function webLink({ now, state }: Moment, fingerprint: string): Markup {
+  const address = addressOfAlert(
+    { ...existing(state.alerts, fingerprint), fingerprint },
+    now,
+    state,
+  );
+  return link(`../#/incidents/${address}`, 'Open in Tocsin');
 }
 
 function link(href: string, title: string): Markup {

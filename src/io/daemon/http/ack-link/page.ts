@@ -328,7 +328,7 @@ export function endedPage(data: PageData, answer: AnswerInDip | undefined): stri
     ${newerWarning(data)} ${notesList(data, noted)}
     ${isPaused || hasField ? (data.nameFields ?? '') : ''}
     ${ack ? [ack.main, moreActions(data, ack.rare)] : field}
-    ${noted[0] === undefined ? '' : html`<p class="links">${webLink(noted[0])}</p>`}`;
+    ${noted[0] === undefined ? '' : html`<p class="links">${webLink(data, noted[0])}</p>`}`;
   return page(title, isPaused || hasField ? answerForm(data, isPaused, body) : body);
 }
 

@@ -303,7 +303,7 @@ describe('a link', () => {
     const { text } = await harness.get(linkOf(harness));
     expect(text).toContain('&#60;i&#62;97 %');
     expect(text).toContain('<a href="http://g/d" rel="noreferrer">Dashboard</a>');
-    expect(text).toContain(`<a href="../#/alerts/${print('A')}"`);
+    expect(text).toMatch(new RegExp(`<a href="../#/incidents/\\d{8}-\\d{4}-${print('A')}"`));
   });
 
   it.each(['acknowledge', 'take', 'escalate', 'silence', 'close', 'note'])(

@@ -1,0 +1,223 @@
+/** Takes the links out of delivered messages, and opens them in the history of the same node. */
+
+import { expect, onTestFinished, test } from 'vitest';
+import { clockDetail } from '../../../src/commands/cluster/clock-records.ts';
+import {
+  incidentAddress,
+  parseIncidentAddress,
+} from '../../../src/io/base/lib/text/incident-id.ts';
+import { timeZones } from '../../../src/io/base/lib/time/template-zones.ts';
+import type { Notifier } from '../../../src/io/base/ports/notifier.ts';
+import { readConfig } from '../../../src/io/config/read.ts';
+import { createNotifiers } from '../../../src/io/connectors/notify/notifiers.ts';
+import { findIncident } from '../../../src/io/replay/incidents/lookup.ts';
+import { withTimes } from '../../../src/io/replay/reader/times.ts';
+import { NOON, openHarness } from '../../io/daemon/http/harness.ts';
+import { logOf } from '../../io/daemon/http/noted-firings.ts';
+import { recordingOf } from '../../io/replay/journal/journals.ts';
+import { fingerprintOf, MINUTE } from '../../projections/on-call/scenario.ts';
+import { Leader } from './leader.ts';
+import { EXTERNAL_URL } from './team.ts';
+
+const DAY = 1_440;
+const SLACK =
+  "slack_configs: [{api_url: 'http://127.0.0.1:1/', channel: ops, send_resolved: true}]";
+const PUSHOVER = 'pushover_configs: [{user_key: ana, token: app}]';
+const TELEGRAM = 'telegram_configs: [{bot_token: bot, chat_id: 1}]';
+
+const host = (name: string, alertname = 'HostDown') => ({ alertname, instance: name });
+
+/** Runs a leader whose receivers only keep what they get. All times are minutes after noon. */
+async function company({ chat = SLACK, phone = PUSHOVER, route = 'repeat_interval: 3d' } = {}) {
+  const harness = await openHarness();
+  const file = `
+route: {receiver: chat, group_by: [alertname], escalation: ops, ${route}}
+receivers: [{name: chat, ${chat}}]
+people: [{name: ana, ${phone}}]
+escalations: [{name: ops, steps: [{notify: [ana], wait: 10d}]}]
+checks: [{name: DiskFull, series: '*.disk', above: 90}]`;
+  const read = readConfig(file, { file: 'c.yml', externalUrl: EXTERNAL_URL });
+  if (!read.ok) throw new Error(JSON.stringify(read.problems));
+  harness.node.fold([
+    { kind: 'config', ...read.command },
+    { kind: 'linkKey', key: 'the key' },
+  ]);
+  const real = createNotifiers({ version: '1' }, { clock: harness.clock, zones: timeZones });
+  onTestFinished(() => real.close());
+  const attempts: { to: string; reason: string; text: string; isDelivered: boolean }[] = [];
+  const service = { isDown: false };
+  const keeping = (notifier: Notifier): Notifier => ({
+    ...notifier,
+    async send(delivery) {
+      const { reason, receiver: to } = delivery.notification;
+      const text = JSON.stringify(await notifier.render?.(delivery));
+      attempts.push({ to, reason, text, isDelivered: !service.isDown });
+      return service.isDown
+        ? { result: 'retry', status: 503, detail: '', retryAfterMs: 30 * MINUTE }
+        : { result: 'delivered', status: 200, detail: '' };
+    },
+  });
+  const leader = new Leader(
+    harness,
+    'n1',
+    new Map([...real.byType].map(([type, each]) => [type, keeping(each)])),
+  );
+
+  async function until(minute: number): Promise<void> {
+    const [{ clock }, end] = [harness, NOON + minute * MINUTE];
+    while (clock.now() < end) {
+      clock.advance(Math.max(1, Math.min(end, leader.wakeAt) - clock.now()));
+      await leader.work();
+    }
+  }
+
+  /** Lets alerts fire from the minute `from` to the minute `to`. */
+  async function fire(from: number, to: number, ...all: readonly object[]): Promise<void> {
+    await until(from);
+    const endsAt = new Date(NOON + to * MINUTE);
+    await harness.post(
+      '/api/v2/alerts',
+      all.map((labels) => ({ labels, endsAt })),
+    );
+  }
+
+  /** Names the incident that the first link of a text opens, by its first host and its start. */
+  async function open(text: string): Promise<string> {
+    const address = parseIncidentAddress(/#\/incidents\/([\w-]+)/.exec(text)?.[1] ?? '');
+    if (address === null) return 'no link';
+    const recording = await withTimes(recordingOf(logOf(harness.node)));
+    const { incident } = await findIncident(recording, address, { onProgress: () => undefined });
+    if (incident === null) return 'not found';
+    return `${incident.first.labels.at(-1)} at ${Math.round((incident.first.seenAt - NOON) / MINUTE)}`;
+  }
+
+  const deliveredTo = (name: string) =>
+    attempts.filter(({ isDelivered, to }) => isDelivered && to === name);
+  const opened = (name: string) =>
+    Promise.all(
+      deliveredTo(name).map(async ({ reason, text }) => `${reason}: ${await open(text)}`),
+    );
+  return { attempts, deliveredTo, fire, harness, open, opened, service, until };
+}
+
+test('the first page, a repeat after three days and the resolution open one incident, and a later page opens the next', async () => {
+  const { fire, opened, until } = await company({
+    route: 'repeat_interval: 3d, group_interval: 3h',
+  });
+  await fire(1, 4 * DAY + 10, host('web1'));
+  await fire(4 * DAY + 200, 5 * DAY, host('web1'));
+  await until(4 * DAY + 400);
+
+  expect(await opened('chat')).toEqual([
+    'first notification: web1 at 1',
+    'repeat interval elapsed: web1 at 1',
+    'all alerts resolved: web1 at 1',
+    'first notification: web1 at 5960',
+  ]);
+  expect((await opened('ana'))[0]).toBe('escalation step: web1 at 1');
+});
+
+test('in a group with an old and a new incident, the link opens the incident of the alert that caused the message', async () => {
+  const { fire, opened, until } = await company();
+  await fire(1, DAY, host('web1'));
+  await fire(180, 200, host('web2'));
+  await until(220);
+
+  expect(await opened('chat')).toEqual([
+    'first notification: web1 at 1',
+    'new alerts added: web2 at 180',
+    'some alerts resolved: web2 at 180',
+  ]);
+});
+
+test('a message that is retried for hours keeps its text', async () => {
+  const { attempts, fire, opened, service, until } = await company({ route: 'group_interval: 1d' });
+  service.isDown = true;
+  await fire(1, DAY, host('web1'));
+  await until(300);
+  service.isDown = false;
+  await until(400);
+
+  const texts = attempts.filter(({ to }) => to === 'chat').map(({ text }) => text);
+  expect([texts.length > 5, new Set(texts).size]).toEqual([true, 1]);
+  expect(await opened('chat')).toEqual(['first notification: web1 at 1']);
+});
+
+test('a bundle and a digest open the incident of the first alert that they name', async () => {
+  const { deliveredTo, fire, open, until } = await company({
+    chat: `${SLACK}, digest: {limit: 2, per: 1h}`,
+  });
+  await fire(1, 20, ...[...'ABCDEFGHIJKL'].map((name) => host(`host-${name}`, name)));
+  await until(200);
+
+  const messages = [...deliveredTo('ana'), ...deliveredTo('chat')];
+  expect(messages.map(({ reason }) => reason)).toEqual(
+    expect.arrayContaining(['bundle', 'digest']),
+  );
+  for (const { text } of messages)
+    expect(await open(text)).toBe(`${/host-\w/.exec(text)?.[0]} at 1`);
+});
+
+test('after the clock was set back by two hours, a link still opens its own incident', async () => {
+  const { fire, harness, opened, until } = await company();
+  await until(1);
+  const detail = clockDetail('n1', -120 * MINUTE);
+  harness.node.fold([
+    {
+      kind: 'admin',
+      action: 'acceptClock',
+      subject: 'n1',
+      detail,
+      actor: { kind: 'node', name: 'n1' },
+    },
+  ]);
+  await fire(200, 210, host('web1'));
+  await fire(310, 330, host('web1'));
+  await until(320);
+
+  // The wall clock gains one minute on log time in about a hundred minutes.
+  expect(await opened('chat')).toEqual([
+    'first notification: web1 at 82',
+    'all alerts resolved: web1 at 82',
+    'first notification: web1 at 193',
+  ]);
+});
+
+test.for([PUSHOVER, TELEGRAM])(
+  "a responder's message says what is wrong and who asks, and its links open the incident: %s",
+  async (phone) => {
+    const { deliveredTo, fire, harness, open, until } = await company({ phone });
+    await fire(1, DAY, host('web1'));
+    await until(5);
+    const incident = incidentAddress(NOON + MINUTE, fingerprintOf(host('web1')));
+    await harness.post('/tocsin/v1/pages', {
+      to: 'ana',
+      summary: 'HostDown on web1',
+      author: 'ben',
+      incident,
+    });
+    await until(6);
+
+    const { text = '' } = deliveredTo('ana').at(-1) ?? {};
+    const page = await harness.get(/\/ack\/[\w-]+/.exec(text)?.[0] ?? '');
+    expect(text).toContain('Page from ben to ana: HostDown on web1');
+    expect([await open(text), await open(page.text)]).toEqual(['web1 at 1', 'web1 at 1']);
+  },
+);
+
+test("the source of a check's alert is its incident", async () => {
+  const { harness, opened, until } = await company({ phone: TELEGRAM });
+  await until(1);
+  harness.node.fold([
+    {
+      kind: 'observe',
+      source: 'carbon',
+      names: ['db1.disk'],
+      ids: Int32Array.of(-1),
+      values: Float64Array.of(97),
+    },
+  ]);
+  await until(5);
+
+  expect(await opened('ana')).toEqual(['escalation step: db1.disk at 1']);
+});
