@@ -1,5 +1,9 @@
 /** Takes the links out of delivered messages, and opens them in the history of the same node. */
 
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text as textOf } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 import { clockDetail } from '../../../src/commands/cluster/clock-records.ts';
 import {
@@ -12,20 +16,32 @@ import { readConfig } from '../../../src/io/config/read.ts';
 import { createNotifiers } from '../../../src/io/connectors/notify/notifiers.ts';
 import { findIncident } from '../../../src/io/replay/incidents/lookup.ts';
 import { withTimes } from '../../../src/io/replay/reader/times.ts';
+import { temporaryFolder } from '../../io/cli/recording.ts';
 import { NOON, openHarness } from '../../io/daemon/http/harness.ts';
 import { logOf } from '../../io/daemon/http/noted-firings.ts';
-import { recordingOf } from '../../io/replay/journal/journals.ts';
+import { recordingOf, writeJournal } from '../../io/replay/journal/journals.ts';
 import { fingerprintOf, MINUTE } from '../../projections/on-call/scenario.ts';
 import { Leader } from './leader.ts';
 import { EXTERNAL_URL } from './team.ts';
 
 const DAY = 1_440;
-const SLACK =
-  "slack_configs: [{api_url: 'http://127.0.0.1:1/', channel: ops, send_resolved: true}]";
-const PUSHOVER = 'pushover_configs: [{user_key: ana, token: app}]';
-const TELEGRAM = 'telegram_configs: [{bot_token: bot, chat_id: 1}]';
+const SLACK = 'slack_configs: [{api_url: ORIGIN, channel: ops, send_resolved: true}]';
+const PUSHOVER = 'pushover_configs: [{api_url: ORIGIN, user_key: ana, token: app}]';
+const TELEGRAM = 'telegram_configs: [{api_url: ORIGIN, bot_token: bot, chat_id: 1}]';
 
 const host = (name: string, alertname = 'HostDown') => ({ alertname, instance: name });
+
+/** Starts a server that passes on the query and the body of each request, and returns its origin. */
+async function listen(onRequest: (text: string) => void): Promise<string> {
+  const server = createServer(async (request, response) => {
+    const query = [...new URL(request.url ?? '', 'http://sink').searchParams.values()];
+    onRequest([...query, await textOf(request)].join('\n'));
+    response.end('ok');
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => server.close().closeAllConnections());
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
 
 /** Runs a leader whose receivers only keep what they get. All times are minutes after noon. */
 async function company({ chat = SLACK, phone = PUSHOVER, route = 'repeat_interval: 3d' } = {}) {
@@ -36,7 +52,12 @@ receivers: [{name: chat, ${chat}}]
 people: [{name: ana, ${phone}}]
 escalations: [{name: ops, steps: [{notify: [ana], wait: 10d}]}]
 checks: [{name: DiskFull, series: '*.disk', above: 90}]`;
-  const read = readConfig(file, { file: 'c.yml', externalUrl: EXTERNAL_URL });
+  const requests: string[] = [];
+  const origin = await listen((text) => requests.push(text));
+  const read = readConfig(file.replaceAll('ORIGIN', origin), {
+    file: 'c.yml',
+    externalUrl: EXTERNAL_URL,
+  });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
   harness.node.fold([
     { kind: 'config', ...read.command },
@@ -48,9 +69,10 @@ checks: [{name: DiskFull, series: '*.disk', above: 90}]`;
   const service = { isDown: false };
   const keeping = (notifier: Notifier): Notifier => ({
     ...notifier,
-    async send(delivery) {
+    async send(delivery, signal) {
       const { reason, receiver: to } = delivery.notification;
-      const text = JSON.stringify(await notifier.render?.(delivery));
+      await notifier.send(delivery, signal);
+      const text = requests.pop() ?? '';
       attempts.push({ to, reason, text, isDelivered: !service.isDown });
       return service.isDown
         ? { result: 'retry', status: 503, detail: '', retryAfterMs: 30 * MINUTE }
@@ -85,7 +107,9 @@ checks: [{name: DiskFull, series: '*.disk', above: 90}]`;
   async function open(text: string): Promise<string> {
     const address = parseIncidentAddress(/#\/incidents\/([\w-]+)/.exec(text)?.[1] ?? '');
     if (address === null) return 'no link';
-    const recording = await withTimes(recordingOf(logOf(harness.node)));
+    const [folder, log] = [await temporaryFolder(), logOf(harness.node)];
+    await writeJournal(folder, log);
+    const recording = await withTimes(recordingOf(log, [folder]));
     const { incident } = await findIncident(recording, address, { onProgress: () => undefined });
     if (incident === null) return 'not found';
     return `${incident.first.labels.at(-1)} at ${Math.round((incident.first.seenAt - NOON) / MINUTE)}`;
