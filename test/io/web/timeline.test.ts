@@ -60,6 +60,9 @@ receivers: [{name: default}]`,
   await expectUsableOnScreens(page);
 
   await link('Open in Tocsin').click();
+  await page.waitForURL(/#\/incidents\/\d{8}-\d{4}-/);
+  await textOf(page.locator('main')).toMatch(/DiskFull[^]*ana was paged/);
+  await visit(page, `${node.url}/#/alerts/${alerts[0]}`);
   const timeline = page.getByRole('region', { name: 'Timeline' });
   await textOf(timeline).toContain('was paged');
   await post('tocsin/v1/acks', { alerts, author: 'ana', comment: 'rotating logs' });

@@ -5,6 +5,7 @@ import { fingerprint, labelsFrom } from '../../../../src/commands/labels.ts';
 import { timeText } from '../../../../src/io/base/lib/text/reader-time.ts';
 import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
 import type { Delivery } from '../../../../src/io/base/ports/notifier.ts';
+import { WEB_LINKS } from '../../../../src/io/base/template/default-texts.ts';
 import { SUMMARY_TEMPLATES } from '../../../../src/io/base/template/summary-texts.ts';
 import { parseTemplates } from '../../../../src/io/base/template/templates.ts';
 import { notificationTexts } from '../../../../src/io/connectors/notify/notification-texts.ts';
@@ -19,7 +20,10 @@ import { alert, notification, STARTED } from './notifications.ts';
 type Pairs = Readonly<Record<string, string>>;
 
 const clock = new HandClock(STARTED);
-const NAMES = [...parseTemplates(SUMMARY_TEMPLATES).definitions.keys()];
+const LINKS = ['__incidentURL', ...WEB_LINKS.split(/\s+/)];
+const NAMES = [...parseTemplates(SUMMARY_TEMPLATES).definitions.keys()].filter(
+  (name) => !LINKS.includes(name),
+);
 
 function firing(labels: Pairs, annotations: Pairs = {}): NotifiedAlert {
   const plain = alert({ alertname: 'Disk', ...labels });
