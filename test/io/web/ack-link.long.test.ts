@@ -1,6 +1,7 @@
 /** The link in a real mail, on a phone: it stops the escalation, and no tool shows its token or key. */
 
 import path from 'node:path';
+import type { Route } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
 import {
   configFile,
@@ -76,5 +77,44 @@ it.skipIf(CHROMIUM === '' || !hasSmtpServer)(
     expect(JSON.parse(stdout)).toMatchObject({
       state: { secrets: { links: { value: '<secret>' } } },
     });
+  },
+);
+
+it.skipIf(CHROMIUM === '' || !hasSmtpServer)(
+  'the graph on the page of a link arrives without moving anything',
+  { timeout: 120_000 },
+  async () => {
+    const [folder, smtp, browser] = await Promise.all([
+      scratch(),
+      startSmtpServer({ tls: 'none' }),
+      openBrowser(),
+    ]);
+    onTestFinished(() => browser.close());
+    const file = `${configOf(smtp.port)}checks: [{name: Hot, series: 'cpu.*', above: 90}]`;
+    const dataDir = path.join(folder, 'data');
+    const daemon = await start({ config: await configFile(folder, file), dataDir });
+    await until(() => isReady(daemon));
+    await daemon.carbon('cpu.a 95 -1\ncpu.b 97 -1\n');
+    await until(() => smtp.mails.length > 0);
+    const [link = ''] = /\/ack\/\w+/.exec(smtp.mails[0]?.parts['text/html'] ?? '') ?? [];
+    const { complaints, page } = await openPage(browser, 'about:blank');
+    await show(page, { width: 390, colorScheme: 'dark' });
+    const heldImage = new Promise<Route>((hold) => void page.route(/\?graph=/, hold));
+    const places = () =>
+      Promise.all(['button.go', 'main ul'].map((each) => page.locator(each).boundingBox()));
+
+    await page.goto(daemon.url(link), { waitUntil: 'domcontentloaded' });
+    const before = await places();
+    await (await heldImage).continue();
+    await page.evaluate('document.querySelector("img").decode()');
+
+    expect(await places()).toEqual(before);
+    await expectUsable(page);
+    expect(complaints).toEqual([]);
+    await page.unroute(/\?graph=/);
+    await page.goto(daemon.url(link + (await page.locator('img').getAttribute('src'))));
+    expect(await page.locator('.graph').getAttribute('aria-label')).toContain(
+      'cpu.a: from 95 to 95, last 95',
+    );
   },
 );

@@ -33,7 +33,7 @@ const SUMMARIES: Readonly<Record<string, string>> = {
     'Whether the node accepts `oidc`, a `password` and a `token`, as three booleans. With `--accounts`, `accounts.needsAdmin` says that no admin has a password yet. With `proxy_auth`, `proxy.problem` says why the headers of the request are not believed.',
   'POST /logout': 'Ends the session of the cookie on all members; 204.',
   'GET /ack/{token}':
-    'The page of the link in a message; it changes nothing. The token is the credential.',
+    'The page of the link in a message; it changes nothing. The token is the credential. With `graph`, it is the image of the graph on that page.',
   'POST /ack/{token}':
     'Acknowledges the alerts of that message; takes a form with `comment`, `duration` and `action`, or no body.',
   'POST /ack/{token}/call':
