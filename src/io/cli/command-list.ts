@@ -136,7 +136,7 @@ export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
   },
   report: {
     group: 'history',
-    description: 'write the postmortem of one incident: its timeline, pages and delays',
+    description: 'start the postmortem of an incident, or write the full report of a range',
     load: async (io) => (await import('./history/report.ts')).reportCommand(io),
   },
   review: {

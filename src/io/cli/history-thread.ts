@@ -8,6 +8,7 @@
 import { setPriority } from 'node:os';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
+import { webUrl } from '#base/lib/text/alert-links.ts';
 import { pastRoutesOf } from '#daemon/app/history/past-routes-of.ts';
 import { Past, refused, type QueryContext } from '#daemon/app/history/past.ts';
 import {
@@ -108,6 +109,7 @@ async function responseTo(
       sendsProgress: target.searchParams.get('progress') === 'true',
       // A terminal that does not know its width has 0 columns.
       columns: columns === null ? undefined : Math.trunc(Number(columns)) || 0,
+      askedUrl: webUrl(target.searchParams.get('url') ?? '')?.href.replace(/\/$/, ''),
       closedTables: target.searchParams.get('closed')?.split(',').filter(Boolean),
     };
     return body === undefined

@@ -33,6 +33,7 @@ export interface ToolNode {
   readonly checkpoint?: Checkpoint;
   readonly behind?: Terminals['behind'];
   readonly quietUntil?: Terminals['quietUntil'];
+  readonly askedUrl?: Terminals['askedUrl'];
   readonly closedTables?: Terminals['closedTables'];
   /** The files that the client has sent. Only the route for what-ifs sets this, after it has checked the scope. */
   readonly files?: Terminals['files'];
@@ -112,6 +113,7 @@ export function runTool([name = '', ...args]: readonly string[], node: ToolNode)
     quietUntil,
     checkpoint,
     closedTables,
+    askedUrl: node.askedUrl,
     files: node.files,
     stdout: Object.assign(
       stream((out) => ({ out })),

@@ -259,7 +259,7 @@ describe('a report', () => {
     expect(html).toContain(
       '<p class="notes" dir="auto"># Ann\n- 03:12 restarted `db` &#60;script&#62;x&#60;/script&#62;\n\n| a |\ufffd</p>',
     );
-    expect(html).toContain(' --incident NOTES --title');
+    expect(html).toContain(' --notes NOTES --title');
     const markdown = (await written(folder, { incident, output: 'md' })).text;
     expect(markdown).toContain(
       '\n## Notes\n\n> \\# Ann  \n> - 03:12 restarted \\`db\\` \\<script\\>x\\</script\\>  \n',

@@ -139,7 +139,9 @@ async function printAnswer(
     ? pathOf(HISTORY_OPERATIONS.whatIf, {
         query: { ...query, not_leader: asked.hasChoice || null },
       })
-    : pathOf(HISTORY_OPERATIONS.output, { query: { ...query, arg: asked.line } });
+    : pathOf(HISTORY_OPERATIONS.output, {
+        query: { ...query, arg: asked.line, url: asked.line[0] === 'report' ? asked.url : null },
+      });
   // Messages name the URL without its long query.
   const url = asked.url + path.replace(/\?.*/, '');
   // Once a part of the answer is printed, no other member is asked, because it would print that part again.

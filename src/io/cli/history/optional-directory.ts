@@ -19,6 +19,8 @@ import { FILE_FLAG, isWhatIfCall, NODE_FLAGS } from './node-flags.ts';
 const HELP = `
 Without a data directory, the command asks the running node at --url, which answers from its log.`;
 
+const WITHOUT_URL_HINT = 'hint: to read a data directory, leave out --url';
+
 /** The flags that the client handles itself, and does not send to the node. */
 const CLIENT_FLAGS = ['--url', '--timeout', '--web-client-config', FILE_FLAG];
 
@@ -91,12 +93,22 @@ function hasDirectory(tool: Command, command: Command, flags: readonly WrittenFl
     const isWhatIf = isWhatIfCall([tool.name(), ...flags.map(({ name }) => name)]);
     return needsDirectory !== undefined || isWhatIf || mayBeDirectory(first);
   }
+  if (takesIncident(command)) return !mayBeIncident(first);
   // The other arguments are optional points. A mistyped directory must be reported, and not be sent to a node.
   return existsSync(first) || !isPoint(first);
 }
 
 function takesAlert({ registeredArguments: [, second] }: Command): boolean {
   return second?.name() === 'alert' && !second.required;
+}
+
+function takesIncident({ registeredArguments: [, second] }: Command): boolean {
+  return second?.name() === 'incident';
+}
+
+/** Whether `text` is meant as the id of an incident or as a link, even if it is malformed. A path that exists never is. */
+function mayBeIncident(text: string): boolean {
+  return /^(?:\d[^/]*$|https?:\/\/)|#\/incidents\//.test(text) && !existsSync(text);
 }
 
 const WORD = /^[\w.-]+$/;
@@ -106,13 +118,16 @@ function mayBeDirectory(text: string): boolean {
   return /^(?:$|[./~]|[^\s={]*\/)/.test(text) || existsSync(text);
 }
 
-/** Makes a history tool whose only argument is the data directory say where the name of an alert belongs. */
+/** Makes a history tool that takes no alert as an argument say where the name of an alert belongs. */
 export function withAlertHint(command: Command, { stderr }: CommandIo): void {
-  if (command.registeredArguments.map((each) => each.name()).join() !== 'data-dir') return;
-  const hintFor = (text: string): string =>
-    `hint: the only argument of ${command.name()} is a data directory; ${alertHint(command, text)}`;
+  const names = command.registeredArguments.map((each) => each.name()).join();
+  if (names !== 'data-dir' && !takesIncident(command)) return;
+  const expected = takesIncident(command)
+    ? `${command.name()} takes a data directory, the id of an incident, or both`
+    : `the only argument of ${command.name()} is a data directory`;
+  const hintFor = (text: string): string => `hint: ${expected}; ${alertHint(command, text)}`;
   beforeArguments(command, () => {
-    const [, excess] = command.args;
+    const excess = command.args[command.registeredArguments.length];
     if (excess !== undefined)
       command.error(`error: too many arguments\n${escapedLine(hintFor(excess))}`);
   });
@@ -148,12 +163,19 @@ export function excessForNode(tool: Command, args: readonly string[]): string | 
     else if (name === args[i] && (option.required || option.optional)) i++;
   }
   const [directory, ...expected] = command.registeredArguments;
+  const [first = ''] = given;
+  if (
+    takesIncident(command) &&
+    given.length === 1 &&
+    mayBeDirectory(first) &&
+    !mayBeIncident(first)
+  )
+    return `error: with --url, the only argument of ${command.name()} is an incident\n${WITHOUT_URL_HINT}`;
   if (!directory || given.length <= expected.length || expected.at(-1)?.variadic) return null;
   const limit =
     expected.length === 0 ? 'no arguments' : `at most ${counted(expected.length, 'argument')}`;
   const error = `error: too many arguments: with --url, ${command.name()} takes ${limit}, but got ${given.length}`;
-  const [first = ''] = given;
-  if (mayBeDirectory(first)) return `${error}\nhint: to read a data directory, leave out --url`;
+  if (mayBeDirectory(first)) return `${error}\n${WITHOUT_URL_HINT}`;
   return command === tool && expected.length === 0
     ? `${error}\nhint: ${escapedLine(alertHint(command, first))}`
     : error;

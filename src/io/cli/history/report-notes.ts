@@ -1,5 +1,5 @@
 /**
- * Reads the file of `tocsin report --incident`: notes about the incident that people wrote, as plain text or Markdown.
+ * Reads the file of `tocsin report --notes`: notes about the incident that people wrote, as plain text or Markdown.
  */
 
 import { open } from 'node:fs/promises';
@@ -11,23 +11,23 @@ const NOTES_BYTES_MAX = 64 * 1024;
 
 /**
  * Returns the notes in `file`. Reading stops just beyond the limit, so a huge file or an endless pipe is rejected at
- * once.
+ * once. An error names `flag`.
  */
-export async function notesIn(file: string): Promise<Parsed<string>> {
+export async function notesIn(flag: string, file: string): Promise<Parsed<string>> {
   let bytes: Uint8Array;
   try {
     bytes = await firstBytes(file, NOTES_BYTES_MAX + 1);
   } catch (error) {
     const why = (error as Error).message.replace(/, \w+(?: '.*)?$/s, '');
-    return bad(`--incident ${file} cannot be read: ${why}`);
+    return bad(`${flag} ${file} cannot be read: ${why}`);
   }
   if (bytes.length > NOTES_BYTES_MAX) {
-    return bad(`--incident ${file} has more than 64 KiB`, 'link to longer notes from a short text');
+    return bad(`${flag} ${file} has more than 64 KiB`, 'link to longer notes from a short text');
   }
   const text = decodeText(bytes);
-  if (!text.ok) return bad(`--incident ${textProblemLine(file, text)}`);
+  if (!text.ok) return bad(`${flag} ${textProblemLine(file, text)}`);
   const lines = text.value.replace(/\r\n?/g, '\n').replace(CONTROL, '\ufffd').trim();
-  return lines === '' ? bad(`--incident ${file} has no text`) : good(lines);
+  return lines === '' ? bad(`${flag} ${file} has no text`) : good(lines);
 }
 
 /** Matches control characters other than line breaks and tabs, and the characters that change the direction of text. */

@@ -1,5 +1,5 @@
 /**
- * `tocsin report DATA-DIR` writes one document about what happened in a range of the log.
+ * `tocsin report DATA-DIR` writes one document about what happened in a range of the log, or about one incident.
  *
  * The data directory is only read. An output file is written completely or not at all. The directories of all members
  * produce identical documents.
@@ -8,6 +8,13 @@
 import { Command, Option } from 'commander';
 import { EXIT, type ExitCode } from '#base/exit.ts';
 import { good } from '#base/lib/parsed.ts';
+import { escapedLine } from '#base/lib/text/characters.ts';
+import {
+  INCIDENT_ID_EXAMPLE,
+  INCIDENT_ID_HINT,
+  parseIncidentAddress,
+} from '#base/lib/text/incident-id.ts';
+import { oneLine } from '#base/lib/text/message-words.ts';
 import { localTimeIn } from '#base/lib/time/zone.ts';
 import { VERSION } from '#base/version.ts';
 import { redactSecrets } from '#config/redact.ts';
@@ -25,7 +32,7 @@ import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { notEmpty } from '../shared/flag-values.ts';
 import { Output } from '../shared/render-output.ts';
 import { POINT_HELP, rangeOf, rangeOptions, sentenceOf, type RangeFlags } from './range-options.ts';
-import { inRange } from './recorded-range.ts';
+import { inRange, inRecording } from './recorded-range.ts';
 import { Progress } from './replay-progress.ts';
 import { closingLines, exitOf, verboseOption } from './replay-summary.ts';
 import {
@@ -35,10 +42,13 @@ import {
   writeReport,
   type ReportFormat,
 } from './report-file.ts';
+import { reportIncident } from './report-incident.ts';
 import { notesIn } from './report-notes.ts';
 
 interface Flags extends RangeFlags {
   readonly title?: string;
+  readonly notes?: string;
+  /** The former name of `--notes`. */
   readonly incident?: string;
   readonly whatIf?: true;
   readonly verbose?: true;
@@ -49,19 +59,21 @@ interface Flags extends RangeFlags {
 export function reportCommand(io: CommandIo): Command {
   const command: Command = new Command('report')
     .argument('<data-dir>', 'data directory of a node, which may be running, or a backup file')
+    .argument('[incident]', 'the id of an incident, or the link to its page (default: a range)')
     .addOption(
       new Option(
         '-o, --output <format>',
-        'output format; html is a single file without scripts (default: the extension of --out, or else html)',
+        'output format; html is a single file without scripts (default: the extension of --out, or else md for an incident and html for a range)',
       ).choices(REPORT_FORMATS),
     )
     .option('--out <file>', 'write to this file instead of stdout', notEmpty)
     .option('--title <text>', 'the title of the document')
     .option(
-      '--incident <file>',
+      '--notes <file>',
       'text or Markdown file with notes about the incident, to show at the top',
       notEmpty,
     )
+    .addOption(new Option('--incident <file>').argParser(notEmpty).conflicts('notes').hideHelp())
     .option(
       '--what-if',
       'also show what would have happened without each silence and without each reload',
@@ -69,44 +81,74 @@ export function reportCommand(io: CommandIo): Command {
     .addOption(verboseOption())
     .addHelpText('after', HELP);
   for (const option of rangeOptions()) command.addOption(option);
-  return command.action(async (directory: string, flags: Flags) => {
+  return command.action(async (directory: string, incident: string | undefined, flags: Flags) => {
+    const id = incident === undefined ? undefined : idIn(incident, flags, command);
     const { range, remarks } = rangeOf(flags, command);
     await new Output(io.stderr).lines(remarks);
-    io.finish(await report({ directory, range, ...flags }, io));
+    io.finish(await report({ directory, range, id, ...flags }, io));
   });
+}
+
+/** Returns the id in the argument, which may be a link. Ends with a usage error if there is none, or if a flag needs a range. */
+function idIn(argument: string, flags: Flags, command: Command): string {
+  const id = /\/incidents\/([^/?#]*)/.exec(argument)?.[1] ?? argument;
+  if (parseIncidentAddress(id) === null) {
+    const ofAlert = /^[a-z]\w*$/i.test(id) ? `; for an alert, run tocsin explain ${id}` : '';
+    const error = `"${oneLine(id)}" is not the id of an incident (hint: ${INCIDENT_ID_HINT}${ofAlert})`;
+    command.error(`error: ${escapedLine(error)}`);
+  }
+  const { around, from, to, whatIf, within } = flags;
+  if ([around, from, to, whatIf, within].some((value) => value !== undefined))
+    command.error(
+      'error: the report of an incident takes neither a range nor --what-if (hint: its last line is the command for the full report, which takes both)',
+    );
+  return id;
 }
 
 const HELP = `${POINT_HELP}
 
-Without a range, the report covers the whole log. It contains labels, names and comments, but no
-secrets of the configuration. All members that have the history of the range give the same report,
-and the report includes the command that reproduces it.
+With an incident, the report is the start of its postmortem. It ends with the command for the full
+report of that time. Of a link, only the id is used: --url or TOCSIN_URL still names the node.
 
-The file of --incident can describe what people saw and did. It may have up to 64 KiB, and is shown
+With neither an incident nor a range, the report covers the whole log. It contains labels, names
+and comments, but no secrets of the configuration. All members that have the history of the range
+give the same report, and the report includes the command that reproduces it.
+
+The file of --notes can describe what people saw and did. It may have up to 64 KiB, and is shown
 as it is written.
 
 The exit codes are the same as for tocsin replay. In addition, 6 means that the file cannot be
-written.
+written. For an incident, 2 means that the id is malformed, 1 that there is no such incident, and 3
+that the history lacks all or part of its time.
 
 Examples:
+  tocsin report ${INCIDENT_ID_EXAMPLE} > postmortem.md
   tocsin report /var/lib/tocsin --from 03:00 --to 04:30 --title 'Database outage' --out outage.html
-  tocsin report /var/lib/tocsin --from 03:00 --to 04:30 --incident notes.md --out outage.html
+  tocsin report /var/lib/tocsin --from 03:00 --to 04:30 --notes notes.md --out outage.html
   tocsin report /var/lib/tocsin --around config:7 -o md`;
 
 export interface ReportArgs extends Pick<
   Flags,
-  'title' | 'incident' | 'out' | 'output' | 'tz' | 'verbose' | 'whatIf'
+  'title' | 'incident' | 'notes' | 'out' | 'output' | 'tz' | 'verbose' | 'whatIf'
 > {
   readonly directory: string;
   readonly range: WrittenRange;
+  /** The id of an incident, which takes the place of the range. */
+  readonly id?: string | undefined;
 }
 
 export async function report(args: ReportArgs, io: Terminals): Promise<ExitCode> {
-  const { out } = args;
+  const { id, out } = args;
   const refused = out === undefined ? null : await problemOfReport(out, new Output(io.stderr));
   if (refused !== null) return refused;
-  const notes = args.incident === undefined ? good(null) : await notesIn(args.incident);
+  const [flag, file] =
+    args.notes === undefined ? ['--incident', args.incident] : ['--notes', args.notes];
+  const notes = file === undefined ? good(null) : await notesIn(flag, file);
   if (!notes.ok) return new Output(io.stderr).fail(EXIT.usage, sentenceOf(notes));
+  if (id !== undefined)
+    return inRecording(args.directory, { ...io, acceptsBackup: true }, (recording) =>
+      reportIncident(recording, { ...args, id, notes: notes.value }, io),
+    );
   return inRange(
     { directory: args.directory, written: args.range },
     { ...io, acceptsBackup: args.whatIf !== true },
@@ -125,7 +167,7 @@ async function write(
     tz,
     verbose: isVerbose,
     whatIf,
-  }: ReportArgs & { readonly notes: string | null },
+  }: Omit<ReportArgs, 'notes'> & { readonly notes: string | null },
   io: Terminals,
 ): Promise<ExitCode> {
   const began = performance.now();

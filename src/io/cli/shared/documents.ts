@@ -12,6 +12,7 @@ import { alertSchema, silenceSchema } from '#service/api/alertmanager.ts';
 import { calendarLinkSchema } from '#service/api/calendar-links.ts';
 import { optionalTime, time } from '#service/api/common-schemas.ts';
 import { listedDefinitionSchema } from '#service/api/definitions.ts';
+import { incidentDocumentSchema } from '#service/api/incident.ts';
 import { firingRowSchema, incidentRowSchema } from '#service/api/incidents.ts';
 import { noiseRow } from '#service/api/noise.ts';
 import { messageSchema, pendingSchema } from '#service/api/notifications.ts';
@@ -199,6 +200,7 @@ export const DOCUMENTS: Readonly<Record<string, z.ZodType>> = {
   against: againstSchema,
   commands: commandsSchema,
   readings: readingsSchema,
+  incident: incidentDocumentSchema,
   report: reportSchema,
   review: reviewByFiringSchema,
   whatif: whatIfSchema,

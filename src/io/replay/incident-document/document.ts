@@ -2,7 +2,6 @@
 
 import { helpTexts, webUrl } from '#base/lib/text/alert-links.ts';
 import { headlineOf } from '#base/lib/text/alert-title.ts';
-import { ENDINGS_BY_CAUSE } from '#base/lib/text/endings.ts';
 import { MINUTE_MS } from '#base/lib/time/durations.ts';
 import { timeOrNull, timeText } from '#base/lib/time/time-text.ts';
 import { alertTexts } from '#base/template/alert-texts.ts';
@@ -16,6 +15,7 @@ import { textsOf, type Firing } from '../incidents/firing.ts';
 import { graphOf } from '../incidents/graph.ts';
 import { addressOf, type Incident } from '../incidents/incident.ts';
 import type { Reading } from '../incidents/read-incidents.ts';
+import { endingOf } from '../incidents/rows.ts';
 import { incidentTitle } from '../incidents/title.ts';
 import { HistoryReader } from '../reader/reader.ts';
 import type { Recording } from '../recording/recording.ts';
@@ -198,9 +198,5 @@ function alertsOf({ all }: Members): IncidentDocument['alerts'] {
 function fullReportOf(beganAt: number, endedAt: number, knownUntil: number): string {
   const minute = (at: number): string => `${timeText(at).slice(0, 16)}:00Z`;
   const to = endedAt + REPORT_MARGIN_MS;
-  return `tocsin report --from ${minute(beganAt - REPORT_MARGIN_MS)}${to > knownUntil ? '' : ` --to ${minute(to)}`} --out report.html`;
-}
-
-function endingOf(cause: NonNullable<Firing['end']>['cause']): string {
-  return cause === 'replaced' || cause === 'unknown' ? cause : ENDINGS_BY_CAUSE[cause];
+  return `tocsin report --from ${minute(beganAt - REPORT_MARGIN_MS)}${to > knownUntil ? '' : ` --to ${minute(to)}`} --out full-report.html`;
 }

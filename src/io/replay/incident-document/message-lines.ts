@@ -42,7 +42,8 @@ export class MessageLines {
   readonly #asides = new Set<string>();
   /** The last step that has tried each person, by group and person. */
   readonly #steps = new Map<string, EventOf<'step'>>();
-  readonly #toldOfEnd = { names: new Set<string>(), isRecovery: true };
+  /** The people and receivers that were told of the incident's end. */
+  readonly #toldOfEnd = new Set<string>();
 
   constructor(lines: Lines, members: Members, endedAt: number) {
     [this.#lines, this.#members, this.#endedAt] = [lines, members, endedAt];
@@ -131,13 +132,11 @@ export class MessageLines {
   }
 
   /** One line names all who were told of the incident's end. Messages about earlier ends of alerts get no line. */
-  #takeEnding({ at, unrecovered = [], what }: Delivery, { name }: Recipient): void {
+  #takeEnding({ at, what }: Delivery, { name }: Recipient): void {
     if (what === 'accepted' || at < this.#endedAt) return;
-    const told = this.#toldOfEnd;
-    told.names.add(name);
-    told.isRecovery &&= unrecovered.length === 0;
+    const told = this.#toldOfEnd.add(name);
     const text = (): string =>
-      `${wordList(told.names)} ${told.names.size > 1 ? 'were' : 'was'} told that it ${told.isRecovery ? 'resolved' : 'ended without a recovery'}`;
+      `${wordList(told)} ${told.size > 1 ? 'were' : 'was'} told of the end`;
     this.#lines.add({ at, what: 'told' }, { kind: '', merging: 'always', text });
   }
 }

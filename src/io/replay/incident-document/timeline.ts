@@ -176,7 +176,9 @@ export class IncidentTimeline {
         return `${name} ${count > 1 ? 'were' : 'was'} ${replacedText(hasRisen)}`;
       if (forgottenBy === undefined && ENDINGS_BY_CAUSE[cause] === 'resolved')
         return `${name} resolved`;
-      return `${name} ended without a recovery${count > 1 ? ', each because' : ':'} ${causeText(event)}`;
+      if (cause === 'expired')
+        return `${name} expired without a recovery, because nothing had renewed ${count > 1 ? 'them' : 'it'}`;
+      return `${name} ended without a recovery (${count > 1 ? 'for each, ' : ''}${causeText(event)})`;
     };
     this.#tell(event, { kind: sentence('', 1), merging: 'burst', members: [member] }, sentence);
   }

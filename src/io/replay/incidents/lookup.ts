@@ -74,6 +74,7 @@ async function findFrom(
     alertFilter: null,
     wantsCarried: true,
     wantsOrigins: true,
+    needsOnlyIncidents: true,
     selects: (firing) => firing.fingerprint === fingerprint && firing.seenAt < at + 2 * MINUTE_MS,
     onResponder: (page) => pages.push(page),
     onIncident(incident) {

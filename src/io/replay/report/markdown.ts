@@ -1,6 +1,6 @@
 /** Prints a report as Markdown, for tickets and wikis. It has the same tables as the HTML, but no pictures. */
 
-import { codeBlock, escapeMarkdown, tableLines } from '#base/lib/text/markdown.ts';
+import { codeBlock, escapeMarkdown, quoteLines, tableLines } from '#base/lib/text/markdown.ts';
 import type { Block, Sheet } from './blocks.ts';
 
 export function markdownOf({ figures, footer, sections, subtitle, title }: Sheet): string {
@@ -28,8 +28,7 @@ function linesOf(block: Block): readonly string[] {
     case 'text':
       return [escapeMarkdown(block.text)];
     case 'notes':
-      // Two trailing spaces make a line break in Markdown. A list in the notes remains a list.
-      return block.text.split('\n').map((line) => `> ${escapeMarkdown(line)}  `.trimStart());
+      return quoteLines(block.text);
     case 'code':
       return codeBlock('', block.text.split('\n'));
     case 'diff':

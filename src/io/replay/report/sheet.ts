@@ -462,7 +462,7 @@ function proofSection({ report }: SectionContext): Section {
   const { build, chain, clusterId, facts, readings, root, title, zone } = report;
   const tz = zone === null ? '' : ` --tz ${zone}`;
   const whatIf = report.without === null ? '' : ' --what-if';
-  const notes = report.notes === null ? '' : ' --incident NOTES';
+  const notes = report.notes === null ? '' : ' --notes NOTES';
   const range = `--from ${facts.firstIndex} --to ${facts.lastIndex}`;
   const rows: readonly (readonly [string, string])[] = [
     ['Cluster', clusterId],

@@ -278,6 +278,10 @@ export const HISTORY_OPERATIONS = {
           z.array(z.string()),
         ),
       ),
+      inQuery(
+        'url',
+        'The address of this node as the client knows it, for the link and the command in the report of an incident.',
+      ),
       ...TOOL_PARAMETERS,
     ],
     answer: { 'application/x-ndjson': toolLineSchema },

@@ -5,7 +5,7 @@
 
 import { capitalized } from '#base/lib/text/capitalized.ts';
 import { countedWithCommas as counted } from '#base/lib/text/counted.ts';
-import { codeBlock, escapeMarkdown, tableLines } from '#base/lib/text/markdown.ts';
+import { codeBlock, escapeMarkdown, quoteLines, tableLines } from '#base/lib/text/markdown.ts';
 import { durationText } from '#base/lib/time/durations.ts';
 import type { IncidentDocument } from './incident.ts';
 
@@ -23,11 +23,13 @@ export interface PostmortemOptions {
   readonly url?: string | undefined;
   /** The path of the data directory that was read, as a word of the shell. The full report then reads it too. */
   readonly directory?: string | undefined;
+  /** What people wrote about the incident outside of Tocsin. It is shown at the top, with its line breaks. */
+  readonly preface?: string | null;
 }
 
 /** These are blocks of the full report too, so the report's HTML can print them. */
 type Block =
-  | { readonly kind: 'text' | 'code'; readonly text: string }
+  | { readonly kind: 'text' | 'code' | 'notes'; readonly text: string }
   | { readonly kind: 'links'; readonly links: readonly Readonly<Record<'title' | 'url', string>>[] }
   | ({ readonly kind: 'table'; readonly rows: readonly (readonly string[])[] } & Omit<
       Parameters<typeof tableLines>[0],
@@ -59,6 +61,7 @@ export function postmortemMarkdown({ sections, subtitle, title }: Postmortem): s
 
 function linesOf(block: Block): readonly string[] {
   if (block.kind === 'table') return tableLines(block);
+  if (block.kind === 'notes') return quoteLines(block.text);
   if (block.kind === 'links')
     return [
       block.links
@@ -70,17 +73,22 @@ function linesOf(block: Block): readonly string[] {
 
 /** Returns the content of the text. Each paragraph begins with Tocsin's own words, so that no label can begin a list. */
 export function postmortemOf(incident: IncidentDocument, options: PostmortemOptions): Postmortem {
-  const { directory, url } = options;
+  const { directory, preface, url } = options;
   const times = new Times(incident.startedAt, options.zone);
   const { notes, timeline } = incident;
   const source = directory ?? (url && `--url '${url.replaceAll("'", '%27')}'`);
   const sections = [
+    {
+      id: 'preface',
+      title: 'In short',
+      blocks: preface ? [{ kind: 'notes', text: preface } as const] : [],
+    },
     { id: 'summary', title: 'What happened', blocks: summaryBlocks(incident, times, url) },
     { id: 'people', title: 'Who was paged', blocks: peopleBlocks(incident, times) },
     {
       id: 'minutes',
       title: 'Where the time went',
-      blocks: table(['Time', 'Stage', 'After'], stageRows(incident, times)),
+      blocks: table(['Time', 'Stage', 'Since the stage before'], stageRows(incident, times)),
     },
     {
       id: 'notes',
@@ -157,7 +165,7 @@ function summaryBlocks(
   ];
   return [
     ...paragraphs([
-      `${began}${when}. ${endSentence(incident, times)}`,
+      `${began}${when}. ${answerSentence(incident)}${endSentence(incident, times)}`,
       said && `${alertCount === 1 ? 'The alert' : 'The first alert'} said: ${said}`,
       incident.isCarried &&
         'The history lacks the start of this incident, so earlier alerts, pages and notes may be missing.',
@@ -166,6 +174,19 @@ function summaryBlocks(
     ]),
     ...(links.length === 0 ? [] : [{ kind: 'links', links } as const]),
   ];
+}
+
+/** Returns a sentence with a space after it. It is empty if no acknowledgement was due, or if the history may lack it. */
+function answerSentence({
+  acknowledged,
+  firstPagedAt,
+  isCarried,
+  startedAt,
+  unknown,
+}: IncidentDocument): string {
+  if (acknowledged !== null)
+    return `The first acknowledgement came after ${spanText(startedAt, acknowledged.at)}, from ${acknowledged.by}. `;
+  return firstPagedAt === null || isCarried || unknown.length > 0 ? '' : 'Nobody acknowledged. ';
 }
 
 function endSentence(incident: IncidentDocument, times: Times): string {
@@ -215,7 +236,7 @@ function peopleBlocks(
         pagedAt && times.of(pagedAt) + (channels.length > 0 ? ` by ${channels.join(', ')}` : ''),
         pages > 1 && `${counted(pages, 'page')} in all`,
         result === 'unconfirmed' && 'delivery unconfirmed',
-        wasWoken && 'woken at night',
+        wasWoken && 'woken during their night',
       ];
       return [person, paged.filter(Boolean).join('; ') || 'no', answered(pagedAt, acknowledgedAt)];
     }),

@@ -28,7 +28,7 @@ export const reportSchema = z.object({
     .string()
     .nullable()
     .optional()
-    .describe('What people wrote about the incident, as in the file of --incident.'),
+    .describe('What people wrote about the incident, as in the file of --notes.'),
   build: z.string().describe('The version of Tocsin that wrote the report.'),
   clusterId: z.string(),
   range: z.object({

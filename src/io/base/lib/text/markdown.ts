@@ -7,6 +7,11 @@ export function escapeMarkdown(text: string): string {
   return text.replace(/[\\`*_[\]<>|#~&!]/g, '\\$&').replace(/\s+/g, ' ');
 }
 
+/** Quotes what a person wrote. Two trailing spaces make a line break in Markdown. A list in the text remains a list. */
+export function quoteLines(text: string): readonly string[] {
+  return text.split('\n').map((line) => `> ${escapeMarkdown(line)}  `);
+}
+
 /** Writes a table. `more` is a sentence that follows the table, and may be empty. */
 export function tableLines(table: {
   readonly columns: readonly string[];

@@ -1,0 +1,280 @@
+/** The document of an incident, and its timeline. */
+
+import { expect, it } from 'vitest';
+import { labelsFrom } from '../../../../src/commands/labels.ts';
+import { incidentMarkdown } from '../../../../src/io/service/api/incident-markdown.ts';
+import { ack, end, fingerprintOf, MINUTE, START } from '../../../projections/on-call/scenario.ts';
+import type { Scenario } from '../../../support/scenario.ts';
+import { configOf, scenarioWith } from '../incident.ts';
+import { acknowledge, COMPANY, company, down } from '../incidents/company.ts';
+import { documentOf, idOf, linesOf, oneAlert } from './opening.ts';
+
+const ANY = 2 ** 40;
+const UTC = { zone: null, url: 'https://tocsin.example' };
+
+function note(
+  scenario: Scenario,
+  alerts: readonly object[],
+  text: string,
+  author = 'ana',
+): Scenario {
+  return scenario.append({
+    kind: 'note',
+    alerts: alerts.map(fingerprintOf),
+    author,
+    text,
+    before: ANY,
+  });
+}
+
+/** Sixty hosts are down from 00:01 to 00:19, and two more from 00:04 on. One of ana's channels fails at first. */
+function storm(): Scenario {
+  const scenario = company().answers('ana/webhook[1]', 503, 503, 503, 'ok').at('1:00');
+  const hosts = Array.from({ length: 62 }, (_, i) => down(`h${i}`));
+  const push = (some: typeof hosts, endsAt: number) =>
+    scenario.append({
+      kind: 'alerts',
+      source: 'test',
+      alerts: some.map((labels) => ({
+        labels: labelsFrom(Object.entries(labels)),
+        annotations: [],
+        startsAt: 0,
+        endsAt,
+        generatorUrl: '',
+      })),
+    });
+  const alerts = hosts.slice(0, 60).map(fingerprintOf);
+  push(hosts.slice(0, 60), 0).at('1:26');
+  scenario.append({
+    kind: 'ack',
+    alerts,
+    author: 'ana',
+    comment: '',
+    durationMs: null,
+    before: ANY,
+  });
+  note(scenario.at('3:00'), hosts.slice(0, 60), 'Rolled back release 412').at('4:00');
+  push(hosts.slice(60), 0).at('19:00');
+  return push(hosts, scenario.now).wait('1h');
+}
+
+it('writes the postmortem of one alert', async () => {
+  const markdown = incidentMarkdown(await documentOf(oneAlert()), {
+    ...UTC,
+    zone: 'Europe/Berlin',
+  });
+
+  await expect(markdown).toMatchFileSnapshot('one-alert.txt');
+});
+
+it('tells a storm once, in about 60 lines', async () => {
+  const incident = await documentOf(storm());
+
+  expect(incident).toMatchObject({
+    alertCount: 62,
+    firingCount: 62,
+    firing: [],
+    notes: { length: 1 },
+  });
+  await expect(incidentMarkdown(incident, UTC)).toMatchFileSnapshot('storm.txt');
+});
+
+it('tells a flap in one line, and merges the pages of each step', async () => {
+  const scenario = company().at('1:00');
+  for (let i = 0; i < 6; i++) end(scenario.push(down('h1')).wait('4m'), down('h1')).wait('4m');
+
+  const incident = await documentOf(scenario.push(down('h1')).wait('2m'));
+
+  expect(incident).toMatchObject({
+    firingCount: 7,
+    ending: null,
+    firing: [fingerprintOf(down('h1'))],
+  });
+  expect(linesOf(incident)).toMatchInlineSnapshot(`
+    [
+      "01:00 the alert fired",
+      "01:00 ana was paged by webhook and webhook 2, 7 times",
+      "05:00 the alert flapped: it ended and fired again 6 times",
+      "19:00 ben was paged by webhook, 5 times (step 2)",
+    ]
+  `);
+  expect(incidentMarkdown(incident, UTC)).toMatch(
+    /The alert fired 7 times.* Nobody acknowledged.* it still fired/,
+  );
+});
+
+it('lists a responder apart, and changes no figure for the responder', async () => {
+  const [alone, helped] = await Promise.all(
+    [false, true].map((isHelped) => {
+      const scenario = company().at('1:00').push(down('h1')).at('2:00');
+      const labels = { alertname: 'TocsinPage', id: '1', incident: idOf(down('h1')), to: 'ben' };
+      const page = {
+        labels: labelsFrom(Object.entries(labels)),
+        to: 'ben',
+        summary: 'Help',
+        author: 'ana',
+      };
+      if (isHelped)
+        acknowledge(scenario.append({ kind: 'page', ...page }).at('3:00'), labels, 'ben');
+      return documentOf(end(scenario.at('5:00'), down('h1')).wait('1h'));
+    }),
+  );
+
+  expect(helped?.responders).toMatchObject([
+    { to: 'ben', askedBy: 'ana', summary: 'Help', paged: ['ben'], acknowledged: { by: 'ben' } },
+  ]);
+  expect({
+    ...helped,
+    responders: [],
+    timeline: helped?.timeline.filter(({ what }) => what !== 'responder'),
+  }).toEqual(alone);
+  expect(linesOf(helped!)).toEqual(
+    expect.arrayContaining([
+      '02:00 ana asked ben for help',
+      '03:00 ben answered the request for help',
+    ]),
+  );
+});
+
+it('has lines for holds, expired acknowledgements, reassignments, silences and relevant reloads', async () => {
+  const reload = (scenario: Scenario, source: string) =>
+    scenario.append({
+      kind: 'config',
+      origin: 'tocsin.yml',
+      source,
+      externalUrl: null,
+      config: configOf(source),
+    });
+  const scenario = company().at('0:30').silence('s-0', ['host="h3"'], { until: '9:00:00' });
+  scenario.at('1:00').push(down('h1')).push(down('h3')).push({ alertname: 'Other' }).at('2:00');
+  ack(scenario, down('h1'), 'ana', 5 * MINUTE)
+    .at('3:00')
+    .push(down('h2'));
+  reload(scenario.at('4:00'), COMPANY.replace('wait: 4h', 'wait: 5h'));
+  reload(
+    scenario.at('5:00'),
+    COMPANY.replace('wait: 4h', 'wait: 5h').replace('wait: 30m', 'wait: 40m'),
+  );
+  scenario.at('12:00').silence('s-1', ['host="h2"'], { until: '14:00' });
+  scenario.silence('s-2', ['alertname="Other"'], { until: '14:00' }).at('15:00');
+  const alerts = [down('h1'), down('h2')].map(fingerprintOf);
+  scenario.append({ kind: 'reassign', alerts, to: 'help-desk', author: 'ana', before: ANY });
+
+  expect(linesOf(await documentOf(scenario.wait('4m')))).toMatchInlineSnapshot(`
+    [
+      "01:00 2 alerts fired",
+      "01:00 ana was paged by webhook and webhook 2",
+      "02:00 ana acknowledged Down on h1",
+      "02:00 2 alerts were held, because ana had acknowledged a similar alert",
+      "03:00 Down on h2 fired",
+      "04:00 the hold under the acknowledgement of ana ended (Down on h3)",
+      "04:00 Down on h3 was muted by silence s-0 of alice",
+      "04:00 ana was notified by webhook and webhook 2",
+      "05:00 the configuration was reloaded: escalation ops: steps [ana, wait 10m; ben, wait 30m] → [ana, wait 10m; ben, wait 40m]",
+      "07:00 the acknowledgement of ana expired (Down on h1)",
+      "07:00 the hold under the acknowledgement of ana ended (Down on h2)",
+      "07:00 ana was paged by webhook and webhook 2",
+      "12:00 alice silenced host="h2", until 2026-01-05T00:14:00.000Z (Down on h2)",
+      "14:00 the silence of alice ran out (Down on h2)",
+      "15:00 ana reassigned it to help-desk (2 alerts)",
+      "15:00 tickets was notified by webhook",
+    ]
+  `);
+});
+
+it('never tells an expiry as a recovery', async () => {
+  const scenario = company().at('1:00').push(down('h1'), { until: '5:00' }).push(down('h2'));
+
+  const incident = await documentOf(end(scenario.at('9:00'), down('h2')).wait('1h'));
+
+  expect(incident.endings).toEqual({ expired: 1, resolved: 1 });
+  expect(linesOf(incident)).toMatchInlineSnapshot(`
+    [
+      "01:00 2 alerts fired",
+      "01:00 ana was paged by webhook and webhook 2, 2 times",
+      "05:00 Down on h1 expired without a recovery, because nothing had renewed it",
+      "09:00 Down on h2 resolved",
+      "10:00 ana was told of the end",
+    ]
+  `);
+  const markdown = incidentMarkdown(incident, UTC);
+  expect(markdown).toContain('the problem may have remained: 1 alert expired without a recovery');
+  expect(markdown).not.toContain('The incident resolved');
+});
+
+it('gives the start of the breach, and the links that are web addresses', async () => {
+  const annotations = `{runbook_url: 'https://wiki.example/a b', dashboard: 'javascript:alert(1)'}`;
+  const scenario = scenarioWith(
+    `${COMPANY}checks: [{name: Hot, series: cpu, above: 90, for: 30s, annotations: ${annotations}}]`,
+  );
+
+  const incident = await documentOf(scenario.at('0:40').reading('cpu', 97).at('2:00'), {
+    alertname: 'Hot',
+    series: 'cpu',
+  });
+
+  expect(incident).toMatchObject({
+    breachedAt: '2026-01-05T00:00:40.000Z',
+    links: [{ kind: 'runbook', url: 'https://wiki.example/a%20b' }],
+    timeline: { 0: { text: 'the alert fired, at a value of 97' } },
+  });
+  expect(incidentMarkdown(incident, UTC)).toContain('| 00:01:10 | The first alert fired | 30s |');
+});
+
+it('leaves out the middle of a long timeline, and says so', async () => {
+  const scenario = company().at('1:00').push(down('h1'));
+  for (let i = 0; i < 60; i++) ack(scenario.wait('2m'), down('h1'), 'ana', MINUTE);
+
+  const { timeline } = await documentOf(end(scenario, down('h1')));
+
+  expect(timeline).toHaveLength(101);
+  expect(timeline[70]).toMatchObject({
+    what: 'omitted',
+    text: expect.stringMatching(/^\d+ lines are left out/),
+  });
+  expect(timeline.at(-1)?.text).toBe('the alert resolved');
+});
+
+it('has the same alerts, people and times from the thin journal of a storm', async () => {
+  const { timeline: _, ...whole } = await documentOf(oneAlert());
+
+  expect(await documentOf(oneAlert(), down('h1'), { dayBytesMax: 1 })).toMatchObject(whole);
+});
+
+it('keeps labels and notes as text in Markdown', async () => {
+  const hostile = '<img src=x>|[a](http://x) `b` *c*\n# d\u001b[2J\u202e';
+  const labels = { alertname: `- ${hostile}`, host: hostile };
+  const scenario = note(
+    company().at('1:00').push(labels).at('2:00'),
+    [labels],
+    `${hostile}\n\n\`\`\``,
+    '# eve|',
+  );
+
+  const markdown = incidentMarkdown(await documentOf(scenario.wait('1m'), labels), {
+    zone: null,
+    url: "https://t.example/a'b>",
+  });
+
+  const lines = markdown.split('\n');
+  expect(lines.filter((line) => /^[#\-`]/.test(line)).map((line) => line.slice(0, 6))).toEqual([
+    ...[
+      '# - \\<',
+      '## Wha',
+      '## Who',
+      '## Whe',
+      '## Not',
+      '## Tim',
+      '## Ale',
+      '## Ful',
+      '```sh',
+      '```',
+    ],
+  ]);
+  expect(markdown).not.toMatch(/(?<!\\)(<img|\[a\]|`b|\*c)|[^\P{Cc}\n]|\u202e/u);
+  expect(lines.find((line) => line.includes('eve'))?.match(/(?<!\\)\|/g)).toHaveLength(4);
+  expect(markdown).toContain(`--url 'https://t.example/a%27b>'`);
+  expect(markdown).toContain(
+    `(<https://t.example/a'b%3E/#/incidents/${idOf(labels, START + MINUTE)}>)`,
+  );
+});
