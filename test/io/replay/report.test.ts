@@ -255,16 +255,16 @@ describe('a report', () => {
       incident,
       '# Ann\r\n- 03:12 restarted `db` <script>x</script>\n\n| a |\u0007\n',
     );
-    const html = (await written(folder, { incident })).text;
+    const html = (await written(folder, { notes: incident })).text;
     expect(html).toContain(
       '<p class="notes" dir="auto"># Ann\n- 03:12 restarted `db` &#60;script&#62;x&#60;/script&#62;\n\n| a |\ufffd</p>',
     );
     expect(html).toContain(' --notes NOTES --title');
-    const markdown = (await written(folder, { incident, output: 'md' })).text;
+    const markdown = (await written(folder, { notes: incident, output: 'md' })).text;
     expect(markdown).toContain(
       '\n## Notes\n\n> \\# Ann  \n> - 03:12 restarted \\`db\\` \\<script\\>x\\</script\\>  \n',
     );
-    const json = (await written(folder, { incident, output: 'json' })).text;
+    const json = (await written(folder, { notes: incident, output: 'json' })).text;
     expect(reportSchema.parse(JSON.parse(json)).notes).toMatch(/^# Ann\n- 03:12/);
   });
 
@@ -277,7 +277,7 @@ describe('a report', () => {
     const folder = await stored(new Scenario());
     const incident = path.join(await temporaryFolder(), 'notes');
     if (content !== null) await writeFile(incident, content);
-    const { code, talk, text } = await written(folder, { incident });
+    const { code, talk, text } = await written(folder, { notes: incident });
     expect([code, text]).toEqual([2, '']);
     expect(talk).toMatch(message);
   });

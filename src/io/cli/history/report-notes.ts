@@ -11,23 +11,23 @@ const NOTES_BYTES_MAX = 64 * 1024;
 
 /**
  * Returns the notes in `file`. Reading stops just beyond the limit, so a huge file or an endless pipe is rejected at
- * once. An error names `flag`.
+ * once.
  */
-export async function notesIn(flag: string, file: string): Promise<Parsed<string>> {
+export async function notesIn(file: string): Promise<Parsed<string>> {
   let bytes: Uint8Array;
   try {
     bytes = await firstBytes(file, NOTES_BYTES_MAX + 1);
   } catch (error) {
     const why = (error as Error).message.replace(/, \w+(?: '.*)?$/s, '');
-    return bad(`${flag} ${file} cannot be read: ${why}`);
+    return bad(`--notes ${file} cannot be read: ${why}`);
   }
   if (bytes.length > NOTES_BYTES_MAX) {
-    return bad(`${flag} ${file} has more than 64 KiB`, 'link to longer notes from a short text');
+    return bad(`--notes ${file} has more than 64 KiB`, 'link to longer notes from a short text');
   }
   const text = decodeText(bytes);
-  if (!text.ok) return bad(`${flag} ${textProblemLine(file, text)}`);
+  if (!text.ok) return bad(`--notes ${textProblemLine(file, text)}`);
   const lines = text.value.replace(/\r\n?/g, '\n').replace(CONTROL, '\ufffd').trim();
-  return lines === '' ? bad(`${flag} ${file} has no text`) : good(lines);
+  return lines === '' ? bad(`--notes ${file} has no text`) : good(lines);
 }
 
 /** Matches control characters other than line breaks and tabs, and the characters that change the direction of text. */

@@ -48,8 +48,6 @@ import { notesIn } from './report-notes.ts';
 interface Flags extends RangeFlags {
   readonly title?: string;
   readonly notes?: string;
-  /** The former name of `--notes`. */
-  readonly incident?: string;
   readonly whatIf?: true;
   readonly verbose?: true;
   readonly out?: string;
@@ -69,11 +67,10 @@ export function reportCommand(io: CommandIo): Command {
     .option('--out <file>', 'write to this file instead of stdout', notEmpty)
     .option('--title <text>', 'the title of the document')
     .option(
-      '--notes <file>',
+      '--incident, --notes <file>',
       'text or Markdown file with notes about the incident, to show at the top',
       notEmpty,
     )
-    .addOption(new Option('--incident <file>').argParser(notEmpty).conflicts('notes').hideHelp())
     .option(
       '--what-if',
       'also show what would have happened without each silence and without each reload',
@@ -129,7 +126,7 @@ Examples:
 
 export interface ReportArgs extends Pick<
   Flags,
-  'title' | 'incident' | 'notes' | 'out' | 'output' | 'tz' | 'verbose' | 'whatIf'
+  'title' | 'notes' | 'out' | 'output' | 'tz' | 'verbose' | 'whatIf'
 > {
   readonly directory: string;
   readonly range: WrittenRange;
@@ -141,9 +138,7 @@ export async function report(args: ReportArgs, io: Terminals): Promise<ExitCode>
   const { id, out } = args;
   const refused = out === undefined ? null : await problemOfReport(out, new Output(io.stderr));
   if (refused !== null) return refused;
-  const [flag, file] =
-    args.notes === undefined ? ['--incident', args.incident] : ['--notes', args.notes];
-  const notes = file === undefined ? good(null) : await notesIn(flag, file);
+  const notes = args.notes === undefined ? good(null) : await notesIn(args.notes);
   if (!notes.ok) return new Output(io.stderr).fail(EXIT.usage, sentenceOf(notes));
   if (id !== undefined)
     return inRecording(args.directory, { ...io, acceptsBackup: true }, (recording) =>
