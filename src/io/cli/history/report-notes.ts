@@ -4,6 +4,7 @@
 
 import { open } from 'node:fs/promises';
 import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import { parseIncidentAddress } from '#base/lib/text/incident-id.ts';
 import { decodeText, textProblemLine } from '#base/lib/text/text.ts';
 
 /** The maximum size of the notes, about ten thousand words. It keeps a report below half a megabyte. */
@@ -19,7 +20,9 @@ export async function notesIn(file: string): Promise<Parsed<string>> {
     bytes = await firstBytes(file, NOTES_BYTES_MAX + 1);
   } catch (error) {
     const why = (error as Error).message.replace(/, \w+(?: '.*)?$/s, '');
-    return bad(`--notes ${file} cannot be read: ${why}`);
+    const hint =
+      parseIncidentAddress(file) === null ? '' : `for that incident, write tocsin report ${file}`;
+    return bad(`--notes ${file} cannot be read: ${why}`, hint);
   }
   if (bytes.length > NOTES_BYTES_MAX) {
     return bad(`--notes ${file} has more than 64 KiB`, 'link to longer notes from a short text');
