@@ -52,7 +52,7 @@ describe.skipIf(CHROMIUM === '')('the graph of an incident', () => {
     await page.unroute(READINGS);
     await figure.getByRole('button').click();
 
-    await textOf(figure.getByRole('img')).toMatch(
+    expect(await figure.getByRole('img').textContent()).toMatch(
       /fired.*breach above 90.*cpu\.<b>a.*fired at 95/s,
     );
     await expectUsableOnScreens(page);

@@ -130,7 +130,11 @@ export function drawGraph(graph: Graph): SvgNode {
       }),
     ),
     // The first series is drawn last, so that it lies on top.
-    node('svg', area, series.map((each, i) => seriesNode(each, i, scales)).toReversed()),
+    node(
+      'svg',
+      { ...area, 'aria-hidden': 'true' },
+      series.map((each, i) => seriesNode(each, i, scales)).toReversed(),
+    ),
     ...ticks.map(([value, label]) =>
       text(label, { x: `${left}%`, dx: -6, y: y(value) + 4, 'text-anchor': 'end' }),
     ),
