@@ -2,7 +2,7 @@
 
 import { helpTexts, webUrl } from '#base/lib/text/alert-links.ts';
 import { headlineOf } from '#base/lib/text/alert-title.ts';
-import { MINUTE_MS } from '#base/lib/time/durations.ts';
+import { HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
 import { timeOrNull, timeText } from '#base/lib/time/time-text.ts';
 import { alertTexts } from '#base/template/alert-texts.ts';
 import { labelPairs, labelValue } from '#commands/labels.ts';
@@ -28,6 +28,8 @@ import { IncidentTimeline, TIMELINE_SECTIONS } from './timeline.ts';
 
 /** The most alerts that a document lists with their labels. */
 const ALERTS_MAX = 200;
+/** The reading begins this long before the incident, to learn the names of alerts that inhibit it, and to find outages during its breach. */
+const LEAD_MS = HOUR_MS;
 /** The range of the full report begins this long before the incident, and ends this long after it. */
 const REPORT_MARGIN_MS = 10 * MINUTE_MS;
 
@@ -53,8 +55,13 @@ export async function incidentDocument(
     .sort((a, b) => a.at - b.at);
   const policies = [...new Set(firings.flatMap((firing) => firing.policies))];
   const { description, summary } = textsOf(first);
-  const endedAt = end?.at ?? Infinity;
-  const outages = reader.outages.filter(({ from }) => Date.parse(from) <= endedAt);
+  const [beganAt, endedAt] = [breachedAt ?? first.seenAt, end?.at ?? Infinity];
+  const unknown = reader.unknown.filter(
+    ({ fromAt, to, toAt }) => fromAt <= endedAt && (to === null || toAt >= first.seenAt),
+  );
+  const outages = reader.outages.filter(
+    ({ from, to }) => Date.parse(from) <= endedAt && Date.parse(to) >= beganAt,
+  );
   return {
     schema: 'tocsin.incident/1',
     id: addressOf(incident),
@@ -91,11 +98,11 @@ export async function incidentDocument(
     timeline: timeline.lines.worded(),
     graph: await graphOf(recording, incident),
     unknown: [
-      ...reader.unknown.filter(({ fromAt }) => fromAt <= endedAt).map(unknownText),
+      ...unknown.map(unknownText),
       ...([...reader.filesRead].some(({ detail }) => detail === 'pages') ? [ONLY_PAGES] : []),
     ],
     ...(outages.length > 0 && { outages }),
-    fullReport: fullReportOf(breachedAt ?? first.seenAt, endedAt, reader.endsAt),
+    fullReport: fullReportOf(beganAt, endedAt, reader.endsAt),
   };
 }
 
@@ -115,24 +122,27 @@ interface Read {
 /** Passes the events of the incident's time to the timeline. */
 async function readEvents(
   recording: Recording,
-  { end, firingCount, first }: Incident,
+  { end, first }: Incident,
   timeline: IncidentTimeline,
   reading: Reading,
 ): Promise<Read> {
   const { clock } = recording;
   const reader = new HistoryReader(recording, {
     ...reading,
-    range: { from: clock.pointAt(first.seenAt), to: end && clock.pointAt(end.at + AFTERMATH_MS) },
+    range: {
+      from: clock.pointAt(first.seenAt - LEAD_MS),
+      to: end && clock.pointAt(end.at + AFTERMATH_MS),
+    },
     alertFilter: null,
     sections: TIMELINE_SECTIONS,
     tables: ['config', 'definitions', 'silences'],
-    // The table of alerts only gives the names of inhibiting alerts. In a storm, that is not worth loading it.
-    startTables: firingCount > ALERTS_MAX ? [] : ['alerts'],
     needsOnlyIncidents: true,
   });
   const read: Read = { reader };
   let state: AlertingState | null = null;
   await reader.read((event) => {
+    if (event.what === 'firing') timeline.rememberAlert(event);
+    if (event.at < first.seenAt) return;
     state = reader.state ?? state;
     read.state ??= state;
     const annex = reader.annexOf(event);

@@ -7,9 +7,10 @@ import { countedWithCommas } from '#base/lib/text/counted.ts';
 import { ENDINGS_BY_CAUSE } from '#base/lib/text/endings.ts';
 import { numberText } from '#base/lib/text/evaluation-text.ts';
 import { oneLine } from '#base/lib/text/message-words.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
 import { singular } from '#commands/config/definitions.ts';
-import { labelValue } from '#commands/labels.ts';
-import { causeName, mutedPhrase } from '#service/queries/wording/names.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
+import { alertName, causeName, mutedPhrase } from '#service/queries/wording/names.ts';
 import { ackEndSentence, actionSentence, bySuffix } from '#service/queries/wording/sentences.ts';
 import { matchesAll } from '#state/match/matching.ts';
 import type { AlertingState } from '#state/state.ts';
@@ -38,6 +39,8 @@ export const TIMELINE_SECTIONS = sectionsOf(
 
 /** An alert flaps if it fires this often in one incident. Its ends and returns then share one line. */
 const FLAP_FIRINGS_MIN = 3;
+/** The most alerts whose labels are remembered. Beyond this number, an inhibiting alert is named by its fingerprint. */
+const OTHERS_MAX = 20_000;
 /** The most characters of a sentence that quotes a silence or a change of the configuration. */
 const SENTENCE_MAX = 300;
 
@@ -52,6 +55,11 @@ export class IncidentTimeline {
   readonly #names: ReadonlySet<string>;
   /** The silences that have a line, as a decision names them. */
   readonly #silences = new Set<string>();
+  /** The labels of the alerts that have lately fired, by fingerprint. They name the alerts that inhibit a member. */
+  readonly #others = new Map<string, Labels>();
+  /** The latest line about a hold. */
+  #held: Line | undefined;
+  /** How often the flapping alerts have fired again. */
   #returns = 0;
 
   constructor({ end, firings }: Incident, members: Members) {
@@ -64,6 +72,11 @@ export class IncidentTimeline {
       names.add(person).add(schedule);
     names.delete('');
     this.#names = names;
+  }
+
+  /** Takes the firing of any alert, also from before the incident. */
+  rememberAlert({ fingerprint, labels }: EventOf<'firing'>): void {
+    if (this.#others.size < OTHERS_MAX) this.#others.set(fingerprint, labels);
   }
 
   /** `state` has at least the configuration, unless it is null. */
@@ -127,9 +140,10 @@ export class IncidentTimeline {
     event: Pick<Line, 'at' | 'what'>,
     told: Omit<Told, 'text'>,
     sentence: (name: string, count: number) => string,
-  ): void {
-    const text = ({ members }: Line): string => sentence(this.#members.name(members), members.size);
-    this.lines.add(event, { ...told, text });
+  ): Line {
+    const text = ({ members }: Line): string =>
+      members.size === 0 ? '' : sentence(this.#members.name(members), members.size);
+    return this.lines.add(event, { ...told, text });
   }
 
   #takeFiring(event: EventOf<'firing'>, member: Member): void {
@@ -137,12 +151,10 @@ export class IncidentTimeline {
     // The line of its `page` event says who has paged whom.
     if (isPage) return;
     const burst = { merging: 'burst', members: [member] } as const;
-    if (replaces !== undefined && !hasRisen)
-      return this.#tell(
-        event,
-        { ...burst, kind: 'edit' },
-        (name) => `an edit gave ${name} other labels`,
-      );
+    if (replaces !== undefined && !hasRisen) {
+      this.#tell(event, { ...burst, kind: 'edit' }, (name) => `an edit gave ${name} other labels`);
+      return;
+    }
     const isAgain = at > member.first.seenAt;
     if (isAgain && member.firings >= FLAP_FIRINGS_MIN) {
       this.#returns++;
@@ -195,7 +207,10 @@ export class IncidentTimeline {
       return actionSentence(event, action);
     };
     const merging = isHeld ? 'repeat' : 'turn';
-    this.#tell(event, { kind: sentence('', 1), merging, members: [member] }, sentence);
+    const line = this.#tell(event, { kind: sentence('', 1), merging, members: [member] }, sentence);
+    // A client acknowledges a storm in several requests. The first request then holds the alerts of the later requests.
+    if (isHeld) this.#held = line;
+    else if (this.#held && at - this.#held.until < MINUTE_MS) this.#held.members.delete(member);
   }
 
   /** The lines of pages name their steps. So a step gets a line only for the people whom it has passed over. */
@@ -221,7 +236,7 @@ export class IncidentTimeline {
       const kind = causes.join();
       const phrase =
         phrases.get(kind) ??
-        oneLine(mutedPhrase(causes.map((each) => causeName(each, state))), SENTENCE_MAX);
+        oneLine(mutedPhrase(causes.map((each) => this.#causeName(each, state))), SENTENCE_MAX);
       phrases.set(kind, phrase);
       this.#tell(
         { at, what: 'muted' },
@@ -229,6 +244,11 @@ export class IncidentTimeline {
         (name, count) => `${name} ${count > 1 ? 'were' : 'was'} ${phrase}`,
       );
     }
+  }
+
+  #causeName(cause: string, state: AlertingState | null): string {
+    const labels = this.#others.get(cause.replace(/^inhibited:/, ''));
+    return labels === undefined ? causeName(cause, state) : `inhibited by ${alertName(labels)}`;
   }
 
   #takeSilence(event: EventOf<'silence' | 'expired'>): void {

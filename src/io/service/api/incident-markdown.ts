@@ -6,7 +6,7 @@
 import { capitalized } from '#base/lib/text/capitalized.ts';
 import { countedWithCommas as counted } from '#base/lib/text/counted.ts';
 import { codeBlock, escapeMarkdown, quoteLines, tableLines } from '#base/lib/text/markdown.ts';
-import { durationText } from '#base/lib/time/durations.ts';
+import { DAY_MS, durationText, HOUR_MS } from '#base/lib/time/durations.ts';
 import type { IncidentDocument } from './incident.ts';
 
 /** The most alerts that the text names. It counts the others. */
@@ -283,10 +283,11 @@ function alertBlocks({ alertCount, alerts, labels }: IncidentDocument): readonly
   ]);
 }
 
-/** Returns the time between two instants, as the whole seconds that the text shows for them differ. */
+/** Returns the time between two instants, so that it agrees with the whole seconds that the text shows. From a day on, it has only whole hours. */
 function spanText(from: string, to: string): string {
   const second = (at: string): number => Math.floor(Date.parse(at) / 1_000) * 1_000;
-  return durationText(Math.max(0, second(to) - second(from)));
+  const ms = Math.max(0, second(to) - second(from));
+  return durationText(ms < DAY_MS ? ms : Math.round(ms / HOUR_MS) * HOUR_MS);
 }
 
 /** Writes times in one zone. A time on the day on which the incident began has no date. */

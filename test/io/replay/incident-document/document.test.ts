@@ -182,6 +182,29 @@ it('has lines for holds, expired acknowledgements, reassignments, silences and r
   `);
 });
 
+it('names the alert that has inhibited a member', async () => {
+  const rule = `inhibit_rules: [{source_matchers: ['alertname="Outage"'], target_matchers: ['alertname="Down"']}]`;
+  const scenario = scenarioWith(COMPANY + rule)
+    .at('0:10')
+    .push({ alertname: 'Outage' });
+
+  const incident = await documentOf(scenario.at('1:00').push(down('h1')).wait('10m'));
+
+  expect(linesOf(incident)).toEqual([
+    '01:00 the alert fired',
+    '01:00 the alert was inhibited by Outage',
+  ]);
+});
+
+it('tells no hold of the alerts that a person acknowledges one by one', async () => {
+  const hosts = ['h1', 'h2', 'h3'].map(down);
+  const scenario = company().at('1:00');
+  for (const host of hosts) scenario.push(host);
+  for (const host of hosts) acknowledge(scenario.wait('1s'), host, 'ana');
+
+  expect(linesOf(await documentOf(scenario)).slice(2)).toEqual(['01:01 ana acknowledged 3 alerts']);
+});
+
 it('never tells an expiry as a recovery', async () => {
   const scenario = company().at('1:00').push(down('h1'), { until: '5:00' }).push(down('h2'));
 
@@ -258,18 +281,16 @@ it('keeps labels and notes as text in Markdown', async () => {
 
   const lines = markdown.split('\n');
   expect(lines.filter((line) => /^[#\-`]/.test(line)).map((line) => line.slice(0, 6))).toEqual([
-    ...[
-      '# - \\<',
-      '## Wha',
-      '## Who',
-      '## Whe',
-      '## Not',
-      '## Tim',
-      '## Ale',
-      '## Ful',
-      '```sh',
-      '```',
-    ],
+    '# - \\<',
+    '## Wha',
+    '## Who',
+    '## Whe',
+    '## Not',
+    '## Tim',
+    '## Ale',
+    '## Ful',
+    '```sh',
+    '```',
   ]);
   expect(markdown).not.toMatch(/(?<!\\)(<img|\[a\]|`b|\*c)|[^\P{Cc}\n]|\u202e/u);
   expect(lines.find((line) => line.includes('eve'))?.match(/(?<!\\)\|/g)).toHaveLength(4);
