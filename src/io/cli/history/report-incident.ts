@@ -2,15 +2,19 @@
 
 import { EXIT, type ExitCode } from '#base/exit.ts';
 import { shellQuoted } from '#base/lib/text/text.ts';
+import type { Markup } from '#base/template/markup.ts';
 import { openIncident } from '#replay/incident-document/open.ts';
+import { readGraph } from '#replay/incidents/graph.ts';
 import type { Recording } from '#replay/recording/recording.ts';
 import type { Block } from '#replay/report/blocks.ts';
+import { graphSection } from '#replay/report/html-graph.ts';
 import { htmlOf } from '#replay/report/html.ts';
 import {
   postmortemMarkdown,
   postmortemOf,
   type Postmortem,
 } from '#service/api/incident-markdown.ts';
+import type { IncidentDocument } from '#service/api/incident.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { Progress } from './replay-progress.ts';
@@ -48,12 +52,12 @@ export async function reportIncident(
     { ...incident, title: title ?? incident.title },
     { ...source, zone: tz ?? null, preface: notes },
   );
-  const texts: Readonly<Record<ReportFormat, () => string>> = {
+  const texts: Readonly<Record<ReportFormat, () => string | Promise<string>>> = {
     md: () => postmortemMarkdown(postmortem),
-    html: () => postmortemHtml(postmortem),
+    html: async () => postmortemHtml(postmortem, await graphIn(recording, incident, tz)),
     json: () => `${JSON.stringify(incident, null, 2)}\n`,
   };
-  const text = texts[output ?? (out === undefined ? 'md' : formatOf(out))]();
+  const text = await texts[output ?? (out === undefined ? 'md' : formatOf(out))]();
   const lacks = [
     ...(incident.isCarried ? ['the history lacks the start of the incident'] : []),
     ...incident.unknown,
@@ -65,16 +69,23 @@ export async function reportIncident(
   return exit;
 }
 
-function postmortemHtml({ sections, subtitle, title }: Postmortem): string {
-  return htmlOf({
-    title,
-    subtitle,
-    figures: [],
-    ticks: [],
-    lanes: [],
-    sections: sections.map((section) => ({ ...section, blocks: section.blocks.map(blockOf) })),
-    footer: '',
-  });
+/** Returns the section with the graph, or undefined if no alert of the incident comes from a series. */
+async function graphIn(
+  recording: Recording,
+  { graph, knownUntil }: IncidentDocument,
+  zone = 'UTC',
+): Promise<Markup | undefined> {
+  if (graph === null) return undefined;
+  return graphSection(graph, await readGraph(recording, graph, knownUntil), zone);
+}
+
+function postmortemHtml(
+  { sections, subtitle, title }: Postmortem,
+  graph: Markup | undefined,
+): string {
+  const shown = sections.map((section) => ({ ...section, blocks: section.blocks.map(blockOf) }));
+  const sheet = { title, subtitle, figures: [], ticks: [], lanes: [], sections: shown, footer: '' };
+  return htmlOf(sheet, graph);
 }
 
 /** A report has no links, so it shows each address as text. */

@@ -52,29 +52,28 @@ export type GraphReadings = Pick<Graph, 'from' | 'series' | 'to'> & {
   readonly damages: readonly string[];
 };
 
-/** Reads the series of a graph from the log. `endsAt` is the end of the history, by the wall clock. */
+/** Reads the series of a graph from the log. While an alert fires, the graph ends at `knownUntil`. */
 export async function readGraph(
   recording: Recording,
   graph: IncidentGraph,
-  { endsAt, onProgress }: { readonly endsAt: number; readonly onProgress: () => void },
+  knownUntil: string,
 ): Promise<GraphReadings> {
   const { clock } = recording;
-  const shown = {
-    from: Date.parse(graph.from),
-    to: graph.to === null ? endsAt : Math.min(endsAt, Date.parse(graph.to)),
-  };
+  const shown = { from: Date.parse(graph.from), to: Date.parse(graph.to ?? knownUntil) };
   if (Date.parse(graph.keptFrom ?? graph.from) > shown.to)
     return { ...shown, series: [], damages: [] };
   const [from, to] = [clock.logTimeOf(shown.from), clock.logTimeOf(shown.to)];
   const stepMs = stepMsOf(shown.to - shown.from);
+  // The recording itself lets other queries run, and stops a cancelled query.
+  const onProgress = (): void => undefined;
   const options = { begins: new Map(), found: new Map(), committedIndex: 0, onProgress };
-  const idOf = await seriesAt(recording, to, onProgress);
+  const idOf = await seriesAt(recording, to);
   const [series, allDamages]: [Graph['series'][number][], string[]] = [[], []];
-  for (const { name, value } of graph.series) {
+  for (const { name } of graph.series) {
     const query = { series: await identityOf(recording, name, idOf(name), to), from, to, stepMs };
     const { damages, ...columns } = await readingsOf(recording, query, options);
     const at = columns.at.map((each) => clock.wallTimeOf(each + stepMs) - stepMs);
-    series.push({ name, value, ...columns, at });
+    series.push({ name, ...columns, at });
     allDamages.push(...damages);
   }
   return { ...shown, series, damages: [...new Set(allDamages)] };

@@ -42,12 +42,11 @@ export function seriesIn(state: State, name: string): SeriesNow | null {
 export async function seriesAt(
   recording: Recording,
   at: number,
-  onProgress: () => void,
 ): Promise<(name: string) => SeriesNow | null> {
   const manifest = recording.manifests.find((each) => each.at >= at);
   const state = manifest
     ? await snapshotTables(recording, manifest, TABLES)
-    : (await stateAt(recording, { kind: 'time', at }, { onProgress }))?.state;
+    : (await stateAt(recording, { kind: 'time', at }))?.state;
   return (name) => (state ? seriesIn(state, name) : null);
 }
 

@@ -8,30 +8,26 @@
 import { createHash } from 'node:crypto';
 import { html as markup, Markup } from '#base/template/markup.ts';
 import type { Block, Cell, Figure, Section, Sheet, Shares } from './blocks.ts';
+import { GRAPH_SECTION_STYLE } from './html-graph.ts';
 import { lanesMarkup } from './html-lanes.ts';
 import { percent } from './percent.ts';
 import { STYLE } from './style.ts';
 
-export function htmlOf({
-  figures,
-  footer,
-  lanes,
-  sections,
-  subtitle,
-  ticks,
-  title,
-}: Sheet): string {
-  const policy = `default-src 'none'; style-src 'sha256-${createHash('sha256').update(STYLE).digest('base64')}'`;
+/** `graph` is a section that `graphSection` has rendered. It follows the first section. */
+export function htmlOf(sheet: Sheet, graph?: Markup): string {
+  const { figures, footer, lanes, sections, subtitle, ticks, title } = sheet;
+  const style = graph === undefined ? STYLE : STYLE + GRAPH_SECTION_STYLE;
+  const policy = `default-src 'none'; style-src 'sha256-${createHash('sha256').update(style).digest('base64')}'`;
   // The tag is called `markup` because the formatter would indent an `html` template, and white space would be a third
   // of the file.
-  const head = markup`<meta charset="utf-8"><meta http-equiv="Content-Security-Policy" content="${policy}"><meta name="viewport" content="width=device-width, initial-scale=1"><meta name="color-scheme" content="light dark"><meta name="referrer" content="no-referrer"><title>${title}</title><style>${new Markup(STYLE)}</style>`;
+  const head = markup`<meta charset="utf-8"><meta http-equiv="Content-Security-Policy" content="${policy}"><meta name="viewport" content="width=device-width, initial-scale=1"><meta name="color-scheme" content="light dark"><meta name="referrer" content="no-referrer"><title>${title}</title><style>${new Markup(style)}</style>`;
   const lines = [
     markup`<!doctype html>`,
     markup`<html lang="en"><head>${head}</head><body>`,
     markup`<header><h1 dir="auto">${title}</h1><p>${subtitle}</p></header>`,
     markup`<main><dl class="figures">${figures.map(figureMarkup)}</dl>`,
     ...(lanes.length === 0 ? [] : [lanesMarkup(lanes, ticks)]),
-    ...sections.map(sectionMarkup),
+    ...sections.map(sectionMarkup).toSpliced(1, 0, ...(graph === undefined ? [] : [graph])),
     markup`</main><footer>${footer}</footer></body></html>`,
   ];
   return `${lines.map(({ text }) => text).join('\n')}\n`;

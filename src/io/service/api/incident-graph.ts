@@ -23,7 +23,7 @@ export const incidentGraphSchema = z.object({
     .array(
       z.object({
         name: z.string(),
-        value: z.number().nullable().describe('The reading at which the alert fired, if known.'),
+        value: z.number().nullable().describe('The reading with which the alert fired, if known.'),
       }),
     )
     .readonly()

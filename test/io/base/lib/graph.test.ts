@@ -63,13 +63,13 @@ function elementsOf(xml: string): ReadonlySet<string> {
 
 it('shows the thresholds, the marks and the times of the reader, and says the same in words', () => {
   const graph = draw({
-    series: [{ ...seriesOf('cpu.a', [10, 20, 95, 97.3, 30]), value: 95 }],
+    series: [seriesOf('cpu.a', [10, 20, 95, 97.3, 30])],
     lines: [{ value: 90, title: 'critical above 90', tone: 'bad' }],
     span: { from: START + 2 * MINUTE, to: START + 4 * MINUTE, title: 'fired' },
   });
 
   expect(textsOf(graph).join('|')).toBe(
-    'fired|ended|0|20|40|60|80|100|critical above 90|08:02|08:04|08:06|08:08|2027-01-03, Europe/Berlin|cpu.a|fired at 95',
+    'fired|ended|0|20|40|60|80|100|critical above 90|08:02|08:04|08:06|08:08|2027-01-03, Europe/Berlin|cpu.a|',
   );
   expect(graph.attributes['aria-label']).toBe(
     'Readings from 2027-01-03 08:00:00 to 2027-01-03 08:10:00, Europe/Berlin. cpu.a: from 10 to 97.3, last 30. critical above 90',
@@ -96,7 +96,9 @@ it('breaks a line at a gap, but not at a single missed reading', () => {
 });
 
 it('draws five series at most, and shortens long names to the part that differs', () => {
-  const names = [...'1234567'].map((host) => `${'long.'.repeat(20)}host${host}${'.x'.repeat(40)}`);
+  const names = [1, 2, 3, 4, 5, 6, 7].map(
+    (host) => `${'long.'.repeat(20)}host${host}${'.x'.repeat(40)}`,
+  );
 
   const graph = draw({ series: names.map((name) => seriesOf(name, [1, 2])) });
 

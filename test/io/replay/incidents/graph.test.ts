@@ -128,7 +128,7 @@ it.each(['a later snapshot', 'no snapshot'])('reads the readings with %s', async
   onTestFinished(() => opened.recording.close());
   const graph = await graphIn(scenario, HOT_A);
 
-  const read = await readGraph(opened.recording, graph!, { endsAt: scenario.now, onProgress });
+  const read = await readGraph(opened.recording, graph!, time(40));
 
-  expect(read.series).toMatchObject([{ name: 'cpu.a', value: 95, last: [10, 95, 20] }]);
+  expect(read.series).toMatchObject([{ name: 'cpu.a', last: [10, 95, 20] }]);
 });

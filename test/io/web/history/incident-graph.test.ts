@@ -53,7 +53,7 @@ describe.skipIf(CHROMIUM === '')('the graph of an incident', () => {
     await figure.getByRole('button').click();
 
     expect(await figure.getByRole('img').textContent()).toMatch(
-      /fired.*breach above 90.*cpu\.<b>a.*fired at 95/s,
+      /fired.*breach above 90.*cpu\.<b>a/s,
     );
     await expectUsableOnScreens(page);
   });

@@ -1,5 +1,6 @@
 /** One incident of a running node, through its route and through `tocsin report ID`. */
 
+import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { incidentAddress } from '../../../../src/io/base/lib/text/incident-id.ts';
@@ -7,7 +8,7 @@ import { incidentDocumentSchema } from '../../../../src/io/service/api/incident.
 import { PROBLEM_JSON } from '../../../../src/io/service/api/problems.ts';
 import { fingerprintOf } from '../../../projections/on-call/scenario.ts';
 import { inProcess } from '../in-process.ts';
-import { configFile, scratch, start, tocsin } from '../program.ts';
+import { configFile, scratch, start, tocsin, until } from '../program.ts';
 
 it('a node serves an incident, names what is wrong with an id, and writes the report', async () => {
   const folder = await scratch();
@@ -61,4 +62,34 @@ it('a node serves an incident, names what is wrong with an id, and writes the re
     .split(' ');
   expect(await inProcess(...words)).toMatchObject({ code: 0 });
   expect(await readFile(`${folder}/report.html`, 'utf8')).toContain('Down on b');
+});
+
+it('the HTML report of an incident has its graph, from a node and from a directory', async () => {
+  const folder = await scratch();
+  const file = `route: {receiver: team}
+receivers: [{name: team}]
+checks: [{name: Hot, series: 'cpu.*', above: 90}]`;
+  const node = await start({ config: await configFile(folder, file), dataDir: `${folder}/n1` });
+  const observe = (line: string) =>
+    fetch(node.url('/tocsin/v1/observations'), { method: 'POST', body: line });
+  await until(async () => (await observe('cpu.<b> 95')).ok);
+  const address = incidentAddress(
+    Date.now(),
+    fingerprintOf({ alertname: 'Hot', series: 'cpu.<b>' }),
+  );
+  await observe('cpu.<b> 20');
+  const flags = ['-o', 'html', '--tz', 'Asia/Tokyo'];
+
+  const served = await tocsin('report', address, ...flags, '--url', node.url(''));
+  await node.kill('SIGTERM');
+  const local = await inProcess('report', `${folder}/n1`, address, ...flags);
+
+  for (const { stdout } of [served, local]) {
+    expect(stdout).toMatch(
+      /Asia\/Tokyo\. cpu\.&#60;b&#62;: from 20 to 95, last 20\. breach above 90/,
+    );
+    expect(stdout).not.toMatch(/<script|<b>| style=/);
+    const style = /<style>(.*)<\/style>/s.exec(stdout)![1]!;
+    expect(stdout).toContain(createHash('sha256').update(style).digest('base64'));
+  }
 });

@@ -26,8 +26,6 @@ export interface GraphSeries extends Readonly<
 > {
   /** The name for the legend. A series with an empty name has no entry there. */
   readonly name: string;
-  /** The reading at which the alert fired. */
-  readonly value?: number | null;
 }
 
 export interface Graph {
@@ -269,10 +267,9 @@ function legendNodes(all: readonly GraphSeries[], top: number, length: number): 
   return all
     .map((series, i) => ({ ...series, fill: COLOURS[i] ?? '' }))
     .filter(({ name }) => name !== '')
-    .flatMap(({ at, fill, name, value = null }, row) => {
+    .flatMap(({ at, fill, name }, row) => {
       const y = top + row * ROW + 13;
-      const fired = value === null ? '' : `fired at ${numberText(value)}`;
-      const remark = at.length === 0 ? 'no readings' : fired;
+      const remark = at.length === 0 ? 'no readings' : '';
       return [
         node('rect', { y: y - 6, width: 12, height: 4, rx: 2, fill }),
         node('text', { x: 18, y }, [

@@ -25,11 +25,7 @@ function Figure({ graph }: { readonly graph: Described }) {
   const { problem, readings, retry } = useReadings(graph);
   const plot = useMemo(() => {
     if (!readings?.some(({ at }) => at.length > 0)) return null;
-    const series = readings.map((each) => ({
-      ...each,
-      name: each.series,
-      value: graph.series.find(({ name }) => name === each.series)?.value ?? null,
-    }));
+    const series = readings.map((each) => ({ ...each, name: each.series }));
     const to = endedAt === null ? null : Date.parse(endedAt);
     const span = { from: Date.parse(firedAt), to, title: 'fired' };
     const range = { from: Date.parse(graph.from), to: Math.max(...series.map((each) => each.to)) };
@@ -40,10 +36,10 @@ function Figure({ graph }: { readonly graph: Described }) {
     ...new Set(readings?.flatMap(({ unknown = [] }) => unknown)),
   ];
   return (
-    <figure class="incident-graph">
-      <figcaption>
+    <section class="card incident-graph" aria-label="Readings">
+      <h2>
         Readings of <bdi>{check}</bdi>
-      </figcaption>
+      </h2>
       {readings === null && problem === null && <p class="soft loading">Loading the readings…</p>}
       <Problem message={problem} onRetry={retry} />
       {plot}
@@ -52,7 +48,7 @@ function Figure({ graph }: { readonly graph: Described }) {
           {inPageZone(text)}
         </p>
       ))}
-    </figure>
+    </section>
   );
 }
 
