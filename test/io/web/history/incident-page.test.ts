@@ -98,12 +98,15 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
 
     await push([late]);
     await standing().toMatch(/^Paging you for 1 alert, .* You have 6 alerts\.$/);
-    await textOf(section('Alerts')).toMatch(/7 alerts, 7 firing$/);
+    await textOf(section('Alerts')).toMatch(/7 alerts, all firing$/);
 
     await resolve([...hosts, late]);
     await standing().toMatch(/^Resolved after .* ana acknowledged after /);
     await textOf(section('Timeline')).toMatch(/fired.*ana.*acknowledged.*resolved/);
-    expect(await page.locator('.doing button').allInnerTexts()).toEqual(['Note']);
+    expect(await page.locator('.doing button').allInnerTexts()).toEqual([
+      'Note',
+      'Copy as Markdown',
+    ]);
   });
 
   it("shows the id in place of a member's address, without a new entry in the history", async () => {

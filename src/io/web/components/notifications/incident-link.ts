@@ -13,9 +13,11 @@ export function incidentLinkAt(at: number, fingerprint: string): string {
 }
 
 /** Returns the link to the incident of a firing alert. A page that has added a responder names its incident in a label. */
-export function incidentLinkOfAlert({ fingerprint, labels }: AlertAnswer): string {
+export function incidentLinkOfAlert({ fingerprint, labels, startsAt }: AlertAnswer): string {
   const named = isPageByHand(labels) && labels[INCIDENT_LABEL];
-  return named ? linkTo(['incidents', named]) : incidentLinkAt(now.peek(), fingerprint);
+  if (named) return linkTo(['incidents', named]);
+  // The browser's clock may be behind, and the alert did not fire before its start.
+  return incidentLinkAt(Math.max(now.peek(), Date.parse(startsAt)), fingerprint);
 }
 
 /** Returns the link of a row of the list. A member of release 0.6.0 lists firings, which have no address. */

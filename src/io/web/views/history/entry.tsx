@@ -128,7 +128,6 @@ export function Entry({ isOver, logFrom, repeats }: EntryProps) {
           <strong>{link === null || subject === '' ? name : <a href={link}>{name}</a>}</strong>
           {page?.headline || SENTENCES.has(event.what) ? ': ' : ' '}
           <bdi class="soft">{page?.headline ?? headlineOf(event, isOver)}</bdi>
-          <IncidentLink {...event} />
         </p>
         {page === null && event.labels && event.what !== 'intakeEvent' && (
           <Labels labels={labels} without={['alertname']} />
@@ -163,6 +162,7 @@ export function Entry({ isOver, logFrom, repeats }: EntryProps) {
           </details>
         )}
       </div>
+      <IncidentLink {...event} />
     </li>
   );
 }
@@ -171,12 +171,9 @@ function IncidentLink(event: HistoryEvent) {
   const [fingerprint] = alertsOf(event);
   if (fingerprint === undefined || event.at === null || !OF_FIRING.has(event.what)) return null;
   return (
-    <>
-      {' '}
-      <a class="to-incident" href={incidentLinkAt(Date.parse(event.at), fingerprint)}>
-        Incident
-      </a>
-    </>
+    <a class="to-incident" href={incidentLinkAt(Date.parse(event.at), fingerprint)}>
+      Incident
+    </a>
   );
 }
 

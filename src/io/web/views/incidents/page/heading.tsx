@@ -6,7 +6,7 @@ import { Mark, SEVERITY_ICONS } from '../../../components/mark.tsx';
 import { titleOf } from '../../../components/notifications/alert-title.ts';
 import { safeUrl } from '../../../core/address.ts';
 import { counted } from '../../../core/counted.ts';
-import { dayOf, dayText, hourText } from '../../../core/days.ts';
+import { dayOf, dayText, hourText, momentText } from '../../../core/days.ts';
 import { now, spanText, zoneName } from '../../../core/time.ts';
 import { toneOfSeverity } from '../../../core/tones.ts';
 import { splitAnnotations } from '../../alerts/detail/annotations.tsx';
@@ -54,7 +54,6 @@ export function subjectOfAlert({ alert, severity }: Row): Subject {
 export function Heading(props: Subject & { readonly isFiring: boolean }) {
   const { alertCount, endedAt, firingCount, isFiring, severity, startedAt, teams, title } = props;
   const [tone, start] = [toneOfSeverity(severity), Date.parse(startedAt)];
-  const end = isFiring ? now.value : Date.parse(endedAt ?? '');
   return (
     <div class="titled">
       <h1 title={title}>
@@ -71,18 +70,21 @@ export function Heading(props: Subject & { readonly isFiring: boolean }) {
             <bdi>{team}</bdi>
           </a>
         ))}
+        {isFiring && <strong>firing for {spanText(Math.max(0, now.value - start))}</strong>}
         <time dateTime={startedAt} title={zoneName()}>
-          {dayText(dayOf(start))} {dayOf(start).slice(0, 4)}, {hourText(start)}
+          {isFiring && dayOf(start) === dayOf(now.value)
+            ? `since ${hourText(start)}`
+            : `${dayText(dayOf(start))} ${dayOf(start).slice(0, 4)}, ${hourText(start)}`}
+          {!isFiring && endedAt !== null && ` to ${endText(start, Date.parse(endedAt))}`}
         </time>
-        {!Number.isNaN(end) && (
-          <span>
-            {isFiring ? 'for' : 'lasted'} {spanText(end - start)}
-          </span>
-        )}
         {firingCount > alertCount && <span>fired {counted(firingCount, 'time')}</span>}
       </p>
     </div>
   );
+}
+
+function endText(start: number, end: number): string {
+  return dayOf(end) === dayOf(start) ? hourText(end) : momentText(end);
 }
 
 const LINK_TITLES = { runbook: 'Runbook', dashboard: 'Dashboard', source: 'Source' } as const;

@@ -1,6 +1,7 @@
 /** Loads the present state of an incident's alerts. It comes from the node's state, so it never waits for the history. */
 
 import { useMemo } from 'preact/hooks';
+import type { IncidentAddress } from '#base/lib/text/incident-id.ts';
 import type { IncidentDocument } from '#service/api/incident.ts';
 import { equalTo } from '../../../components/matchers/equal-to.ts';
 import { ownerKey } from '../../../components/notifications/alert-owners.ts';
@@ -16,6 +17,9 @@ import { rowOf, type Row } from '../../alerts/list/rows.ts';
 /** An alert that fires again within this time rejoins its incident. */
 export const RETURN_MS = 30 * 60_000;
 
+/** A longer matcher is left out of a request, because a URL has a limit. The answer then has some more alerts. */
+const MATCHER_MAX = 200;
+
 export interface LiveState {
   /** The alerts of the incident that fire now. */
   readonly rows: readonly Row[];
@@ -28,15 +32,19 @@ export interface LiveState {
   readonly problem: string | null;
 }
 
-/** Without the document, `fingerprint` stands for the incident. It is the alert in the address. */
-export function useLiveState(incident: IncidentDocument | null, fingerprint: string): LiveState {
+/** Without the document, the alert in the address of the link stands for the incident. */
+export function useLiveState(incident: IncidentDocument | null, link: IncidentAddress): LiveState {
   const members = useMemo(
-    () => (incident === null ? [fingerprint] : candidatesOf(incident)),
-    [incident, fingerprint],
+    () => (incident === null ? [link.fingerprint] : candidatesOf(incident, link)),
+    [incident],
   );
   // A storm has too many fingerprints for a URL. The labels that its alerts share select them, and maybe others too.
   const isStorm = members.length > ASKED_MAX;
-  const filter = isStorm ? equalTo(incident?.labels ?? {}).map(filterText) : [];
+  const filter = isStorm
+    ? equalTo(incident?.labels ?? {})
+        .map(filterText)
+        .filter(({ length }) => length <= MATCHER_MAX)
+    : [];
   const alerts = useData(
     isStorm ? resource('/api/v2/alerts', { query: { owners: 'true', filter } }) : pathOf(members),
     TOPICS,
@@ -82,16 +90,18 @@ function pathOf(fingerprint: readonly string[]) {
 }
 
 /** Returns the alerts that belong to the incident if they fire now: its firing alerts, and the alerts that can still return. */
-function candidatesOf({ alerts, firing }: IncidentDocument): readonly string[] {
+function candidatesOf(incident: IncidentDocument, link: IncidentAddress): readonly string[] {
   const at = now.peek();
-  const recent = alerts.filter(
-    ({ endedAt, ending, startedAt }) =>
-      (ending === null || at - Date.parse(endedAt ?? '') < RETURN_MS) &&
-      (pastPoint === null || Date.parse(startedAt) <= at),
-  );
-  return [
-    ...new Set([...(pastPoint === null ? firing : []), ...recent.map((each) => each.fingerprint)]),
-  ];
+  const members = incident.alerts
+    .filter(({ endedAt, ending }) => ending === null || at - Date.parse(endedAt ?? '') < RETURN_MS)
+    .filter(({ startedAt }) => pastPoint === null || Date.parse(startedAt) <= at)
+    .map(({ fingerprint }) => fingerprint);
+  if (pastPoint !== null) return members;
+  // A new link may open the alert's previous incident, until the history has recorded the present firing.
+  const isNew =
+    at - link.at < RETURN_MS &&
+    incident.responders.every(({ fingerprint }) => fingerprint !== link.fingerprint);
+  return [...new Set([...incident.firing, ...members, ...(isNew ? [link.fingerprint] : [])])];
 }
 
 /** Groups the rows by their policies. Each group gets its own sample of details, so a reassigned alert is not missed. */

@@ -23,6 +23,7 @@ import { useData } from '../../../core/data.ts';
 import { RequestError } from '../../../core/request.ts';
 import { go, linkTo } from '../../../core/router.ts';
 import { inPageZone, now, zoneName } from '../../../core/time.ts';
+import { Before } from '../../alerts/detail/before.tsx';
 import { Buttons, mayAct } from './buttons.tsx';
 import { useRefreshing } from './document.ts';
 import { About, Heading, subjectOfAlert } from './heading.tsx';
@@ -35,12 +36,14 @@ import { Status } from './status.tsx';
 const MINUTE_MS = 60_000;
 
 export function IncidentPage({ address }: { readonly address: string }) {
-  // The page replaces its address with the id of the incident, which must not load the page again.
-  const [renamed, setRenamed] = useState({ from: '', to: '' });
-  const opened = address === renamed.to ? renamed.from : address;
+  // The page replaces the address of the link with the id of the incident, which must not load the page again. The id
+  // can change, if the history had not yet recorded the newest firing.
+  const [found, setFound] = useState({ link: '', ids: [] as readonly string[] });
+  const opened = found.ids.includes(address) ? found.link : address;
+  const ids = opened === found.link ? found.ids : [];
   useLayoutEffect(() => {
-    if (address === renamed.from) go(linkTo(['incidents', renamed.to]), { replace: true });
-  }, [address, renamed]);
+    if (ids[0] !== undefined) go(linkTo(['incidents', ids[0]]), { replace: true });
+  }, [address, ids[0]]);
   const parsed = parseIncidentAddress(opened);
   if (parsed === null) {
     return (
@@ -61,7 +64,7 @@ export function IncidentPage({ address }: { readonly address: string }) {
       key={opened}
       address={opened}
       {...parsed}
-      onFound={(to) => setRenamed({ from: opened, to })}
+      onFound={(id) => setFound({ link: opened, ids: [id, ...ids] })}
     />
   );
 }
@@ -74,7 +77,7 @@ interface IncidentProps extends IncidentAddress {
 function Incident({ address, at, fingerprint, onFound }: IncidentProps) {
   const data = useData(resource('/history/incidents/{id}', { id: address }));
   const { error, problem, refresh, value: incident } = data;
-  const live = useLiveState(incident, fingerprint);
+  const live = useLiveState(incident, { at, fingerprint });
   const [row] = live.rows;
   useRefreshing(data, row !== undefined || (incident !== null && canChange(incident)));
   useEffect(() => {
@@ -90,7 +93,7 @@ function Incident({ address, at, fingerprint, onFound }: IncidentProps) {
   }, [subject?.title]);
   if (subject === null) {
     if (problem === null || (live.isLoading && live.problem === null)) return <Loading />;
-    return <NotShown {...{ at, fingerprint, problem }} {...failure} onRetry={refresh} />;
+    return <NotShown {...{ fingerprint, problem }} {...failure} onRetry={refresh} />;
   }
   const id = incident?.id ?? address;
   const link = new URL(location.pathname + linkTo(['incidents', id]), location.href).href;
@@ -111,28 +114,18 @@ function Incident({ address, at, fingerprint, onFound }: IncidentProps) {
               onChange={refresh}
             />
           )}
+          {/* After the end, the postmortem is the main thing left to do. */}
+          {incident !== null && row === undefined && (
+            <CopyMarkdown incident={incident} kind="plain" />
+          )}
         </div>
         <About {...subject} />
         <div class="bar sharing">
-          <Button kind="quiet" icon="link" onClick={() => void copyText('the link', link)}>
+          <Button kind="quiet" icon="copy" onClick={() => void copyText('the link', link)}>
             Copy link
           </Button>
-          {incident !== null && (
-            <Button
-              kind="quiet"
-              icon="copy"
-              onClick={() =>
-                void copyText(
-                  'the incident as Markdown',
-                  incidentMarkdown(incident, {
-                    url: serverUrl('').replace(/\/$/, ''),
-                    zone: zoneName(),
-                  }),
-                )
-              }
-            >
-              Copy as Markdown
-            </Button>
+          {incident !== null && row !== undefined && (
+            <CopyMarkdown incident={incident} kind="quiet" />
           )}
         </div>
       </section>
@@ -158,6 +151,7 @@ function Incident({ address, at, fingerprint, onFound }: IncidentProps) {
             <Timeline incident={incident} />
             <Members incident={incident} />
           </div>
+          <Earlier {...incident} />
           <details class="full-report">
             <summary>The command for the full report</summary>
             <Command name="the command" text={incident.fullReport} />
@@ -168,10 +162,34 @@ function Incident({ address, at, fingerprint, onFound }: IncidentProps) {
   );
 }
 
+interface CopyMarkdownProps {
+  readonly incident: IncidentDocument;
+  readonly kind: 'plain' | 'quiet';
+}
+
+function CopyMarkdown({ incident, kind }: CopyMarkdownProps) {
+  const copy = (): void => {
+    const options = { url: serverUrl('').replace(/\/$/, ''), zone: zoneName() };
+    void copyText('the incident as Markdown', incidentMarkdown(incident, options));
+  };
+  return (
+    <Button kind={kind} icon="copy" onClick={copy}>
+      Copy as Markdown
+    </Button>
+  );
+}
+
 /** Returns whether an alert can still join or leave the incident, or a responder can still answer. */
 function canChange({ endedAt, ending, responders }: IncidentDocument): boolean {
   const isRecent = now.peek() - Date.parse(endedAt ?? '') < RETURN_MS;
   return ending === null || isRecent || responders.some((each) => each.endedAt === null);
+}
+
+/** Says whether the alert that began the incident has fired before. In a storm, any listed alert may stand for that alert. */
+function Earlier({ alerts, id, startedAt, summary }: IncidentDocument) {
+  const first = alerts.find(({ fingerprint }) => id.endsWith(fingerprint)) ?? alerts[0];
+  if (first === undefined) return null;
+  return <Before alert={{ ...first, annotations: { summary } }} startedAt={startedAt} />;
 }
 
 function Caveats({ isCarried, outages, unknown }: IncidentDocument) {
@@ -214,22 +232,20 @@ function failureOf(error: unknown): Failure {
   return { title: 'The history has not answered', isMissing: false, canRetry: true };
 }
 
-interface NotShownProps extends IncidentAddress, Failure {
+interface NotShownProps extends Failure {
+  readonly fingerprint: string;
   readonly problem: string;
   readonly onRetry: () => void;
 }
 
-function NotShown({ at, canRetry, fingerprint, onRetry, problem, title }: NotShownProps) {
-  const after = (hours: number): string => new Date(at + hours * 60 * MINUTE_MS).toISOString();
+function NotShown({ canRetry, fingerprint, onRetry, problem, title }: NotShownProps) {
   return (
     <div class="page incident">
       <h1>Incident</h1>
       <Empty title={title}>
         <p>{capitalized(inPageZone(problem))}</p>
         {canRetry && <Button onClick={onRetry}>Try again</Button>}{' '}
-        <ButtonLink href={linkTo(['incidents'], { from: after(-12), to: after(12) })}>
-          Show the incidents around that time
-        </ButtonLink>{' '}
+        <ButtonLink href={linkTo(['incidents'])}>Show all incidents</ButtonLink>{' '}
         <ButtonLink href={linkTo(['alerts', fingerprint])}>Show the alert</ButtonLink>
       </Empty>
     </div>

@@ -55,8 +55,8 @@ function Person(props: IncidentDocument['people'][number] & Start) {
           <bdi>{person}</bdi>
         </strong>
         {acknowledgedAt === null ? (
-          <Mark tone="calm" icon="dot">
-            did not acknowledge
+          <Mark tone="calm" icon="question">
+            no answer
           </Mark>
         ) : (
           <Mark tone="good" icon="check">
@@ -126,11 +126,11 @@ function Responder(props: ResponderProps) {
         <span class="end">
           {isUnacked(row) && (
             <Button
-              kind="quiet"
-              icon="check"
-              name={`Acknowledge the page to ${to}`}
+              name={`Ack: acknowledge the page to ${to}`}
               onClick={() => acknowledge([fingerprint])}
-            />
+            >
+              Ack
+            </Button>
           )}
           <Button name={`Close the page to ${to}`} onClick={() => closePage(fingerprint, to)}>
             Close

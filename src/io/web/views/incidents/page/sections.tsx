@@ -155,7 +155,8 @@ export function Members({ incident }: SectionProps) {
         <details>
           <summary>
             {counted(alertCount, 'alert')}
-            {firing.length > 0 && `, ${firing.length.toLocaleString('en')} firing`}
+            {firing.length > 0 &&
+              `, ${firing.length === alertCount ? 'all' : firing.length.toLocaleString('en')} firing`}
           </summary>
           {list}
           {alerts.length < alertCount && (

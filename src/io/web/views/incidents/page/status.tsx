@@ -55,7 +55,7 @@ export function Status({
     rows.length === 1 ? 'it' : counted(some.length, 'alert');
   const hasEnded = rows.length === 0 && incident !== null && incident.ending !== null;
   return (
-    <div class="standing" role="status">
+    <div class="standing">
       {open.length > 0 && <Unanswered rows={open} live={live} />}
       {troubles.map(({ brief, full }) => (
         <p key={brief}>{full}</p>
@@ -172,13 +172,19 @@ function Owners({ rows, total }: { readonly rows: readonly Row[]; readonly total
   );
 }
 
-function Ended({ acknowledged, endedAt, ending, firstPagedAt, startedAt }: IncidentDocument) {
-  const isRecovery = ending === 'resolved';
+function Ended(incident: IncidentDocument) {
+  const { acknowledged, alertCount, endedAt, ending, endings, firstPagedAt, startedAt } = incident;
+  // A replaced alert goes on in its successor, which has its own ending.
+  const unrecovered = alertCount - (endings['resolved'] ?? 0) - (endings['replaced'] ?? 0);
+  const isRecovery = ending === 'resolved' && unrecovered === 0;
   return (
     <Line tone={isRecovery ? 'good' : 'calm'} icon={isRecovery ? 'check' : 'question'}>
       {endedAt === null
         ? 'The end of this incident is not known.'
         : `${endingText(ending ?? '')} ${afterText(startedAt, endedAt)}.`}{' '}
+      {ending === 'resolved' &&
+        unrecovered > 0 &&
+        `${counted(unrecovered, 'alert')} ended without a recovery. `}
       {ending === 'expired' && 'Its source stopped reporting, so the problem may have remained. '}
       {acknowledged === null ? (
         firstPagedAt !== null && 'Nobody acknowledged.'
