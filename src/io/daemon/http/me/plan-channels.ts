@@ -102,10 +102,10 @@ function readChannel(
   const to = kept?.to ?? TYPES[type].parse(text);
   if (to !== null) return good({ ...channel, to });
   if (text.startsWith('<secret'))
-    return bad(
-      `to: this mask stands for none of your ${type} channels`,
-      'read your channels again',
-    );
+    return bad(`to: this mask stands for none of your ${type} channels`, {
+      hint: 'read your channels again',
+      inForm: { message: 'This page shows a channel that has changed', hint: 'reload the page' },
+    });
   const inForm = { message: 'This is not a destination' };
   return bad('to: is not a destination', { hint: `write ${TYPES[type].expected}`, inForm });
 }

@@ -190,6 +190,21 @@ it('warns a person who removes their last channel for quiet messages', async () 
   expect((await put(sms(OLD))).json()).not.toHaveProperty('warnings');
 });
 
+it.each(['<secret>', 'not a key'])('refuses %s in words for the dialog', async (to) => {
+  const { harness } = await openRig();
+
+  const answer = await harness.request('/tocsin/v1/me/channels', {
+    method: 'PUT',
+    headers: { authorization: `Basic ${btoa('ana:secret')}`, accept: 'application/problem+json' },
+    body: JSON.stringify({ channels: [{ type: 'pushover', to }] }),
+  });
+
+  expect(answer.json()).toMatchObject({
+    detail: expect.stringMatching(/^channels\[0\]\.to: /),
+    problems: [{ message: expect.stringMatching(/^This /) }],
+  });
+});
+
 describe('a refused change sends nothing and changes nothing', () => {
   it.each([
     [[sms(OLD, { api_url: 'http://127.0.0.1:1/' })], 'channels[0]: Unrecognized key'],
