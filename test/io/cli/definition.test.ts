@@ -182,6 +182,27 @@ describe('apply', () => {
     expect(err[0]).toMatch(/^f\.yml:1:13: .*admin/);
   });
 
+  it('points at the key `team` or `name` that ownership forbids', async () => {
+    const [harness, token] = [await open(), 'token-of-the-pipeline'];
+    const ana = "{name: ana, webhook_configs: [{url: 'http://127.0.0.1:1/hook'}]}";
+    expect((await apply(harness, `people: [${ana}]\nteams: [{name: pay}]`)).code).toBe(0);
+    const hash = createHash('sha256').update(token).digest('hex');
+    harness.use({ ...OPEN, tokens: new Map([[hash, { name: 'ci', scopes: ['define'] }]]) });
+    const source = `checks:
+  - {name: A, series: a, above: 1,
+    team: pay}
+escalations:
+  - steps: [{notify: [ana]}]
+    name: ana`;
+    const flags = ['--web-client-config', await saved(`bearer_token: ${token}`)];
+
+    const { code, err } = await apply(harness, source, ...flags);
+
+    expect(code).toBe(1);
+    expect(err[0]).toMatch(/^f\.yml:6:5: name: pages by hand to "ana"/);
+    expect(err[1]).toMatch(/^f\.yml:3:5: team: only members of the team "pay"/);
+  });
+
   it('takes the export of a cluster without definitions', async () => {
     const harness = await open();
     const exported = (await run(harness, 'export')).out.join('\n');

@@ -4,6 +4,7 @@
  */
 
 import type { Parsed } from '#base/lib/parsed.ts';
+import type { FormMessage } from '#base/ports/forms.ts';
 import type { Command } from '#commands/command.ts';
 import { ACKS_PER_COMMAND } from '#commands/on-call/acks.ts';
 import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
@@ -26,6 +27,8 @@ export interface Refusal {
   readonly code: 'invalid' | 'forbidden' | 'not-found' | 'conflict' | 'too-many' | 'full';
   /** The error text of the API. */
   readonly message: string;
+  /** The parts of `message`, if a team's ownership forbids a change of definitions. They name the key at fault. */
+  readonly problems?: readonly FormMessage[];
 }
 
 /** The result of an action. `Details` has what the caller needs to describe the result. */

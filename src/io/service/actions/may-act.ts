@@ -76,10 +76,10 @@ export function noPersonText(actor: Principal['actor']): string {
 
 /** Returns null if the principal may take the action, or else the refusal. */
 export function mayAct(principal: Principal, action: Action, target: Target): Refusal | null {
-  const reason =
-    whyNot(principal, action, target) ??
-    whyNotOwner(target.state, principal, target.definitions ?? []);
-  return reason === null ? null : refusal('forbidden', reason);
+  const reason = whyNot(principal, action, target);
+  if (reason !== null) return refusal('forbidden', reason);
+  const problem = whyNotOwner(target.state, principal, target.definitions ?? []);
+  return problem && { ...refusal('forbidden', problem.detail), problems: [problem] };
 }
 
 /**

@@ -3,9 +3,11 @@
  * only definitions: they never limit who reads, answers, silences, overrides or pages.
  */
 
+import { worded } from '#base/lib/text/form-messages.ts';
 import { isObject } from '#base/lib/text/json-values.ts';
 import { listText } from '#base/lib/text/message-words.ts';
 import type { WantedChange } from '#base/ports/definitions.ts';
+import type { FormMessage } from '#base/ports/forms.ts';
 import { hasScope, type Principal } from '#base/ports/principal.ts';
 import { actorText } from '#commands/actor.ts';
 import { isOwnable, KINDS, type DefinitionKind } from '#commands/config/kinds.ts';
@@ -49,20 +51,21 @@ export function whyNotOwner(
   state: State,
   principal: Principal,
   changes: readonly WantedChange[],
-): string | null {
+): FormMessage | null {
   const config = state.config?.command.config;
   const isIgnored = config === undefined || config.shard !== undefined;
   if (isIgnored || changes.length === 0 || hasScope(principal.scopes, 'admin')) return null;
   const own = teamsOfPrincipal(state, principal);
-  const refuse = (reason: string): string => {
+  const refuse = (reason: string, path = ''): FormMessage => {
     const named = own.slice(0, TEAMS_NAMED_MAX).map((team) => JSON.stringify(team));
     const teams = own.length === 0 ? 'no team' : listText(named, own.length);
     const { matchedPerson } = principal;
     const hint =
       matchedPerson === undefined
         ? ''
-        : ` (hint: to get the teams of ${titleOf('people', matchedPerson)}, ask an admin to enter your user name as that person's login)`;
-    return `${reason}; ${actorText(principal.actor ?? null)} is a member of ${teams}${hint}`;
+        : `to get the teams of ${titleOf('people', matchedPerson)}, ask an admin to enter your user name as that person's login`;
+    const message = `${reason}; ${actorText(principal.actor ?? null)} is a member of ${teams}`;
+    return worded(message, hint, { path });
   };
   // Check all stored teams first. A rename is a creation and a deletion, and its refusal should be about the old name.
   const checked = changes.filter(({ followsRename, kind }) => !followsRename && isOwnable(kind));
@@ -78,19 +81,24 @@ export function whyNotOwner(
     // The reader of the definition refuses a team that does not exist, and suggests a similar name.
     if (team === undefined || own.includes(team) || !isTeam(state, team)) continue;
     return refuse(
-      `team: only members of ${titleOf('teams', team)} and admins can give ${titleOf(kind, name)} to that team`,
+      `only members of ${titleOf('teams', team)} and admins can give ${titleOf(kind, name)} to that team`,
+      'team',
     );
   }
   for (const { kind, name, value } of checked) {
     if (value === null || hasItem(config, kind, name)) continue;
     for (const holder of NAMESAKES[kind] ?? []) {
       if (!hasItem(config, holder, name)) continue;
-      const taken = `name: pages by hand to ${JSON.stringify(name)} go to ${titleOf(holder, name)}`;
+      const taken = `pages by hand to ${JSON.stringify(name)} go to ${titleOf(holder, name)}`;
       const fix = `can give that name to a ${KINDS[kind].noun}. Choose another name`;
-      if (holder === 'people') return `${taken}, so only admins ${fix}`;
+      if (holder === 'people')
+        return worded(`${taken}, so only admins ${fix}`, '', { path: 'name' });
       const team = teamOf(state, holder, name);
       if (team !== undefined && !own.includes(team))
-        return refuse(`${taken}, so only members of ${titleOf('teams', team)} and admins ${fix}`);
+        return refuse(
+          `${taken}, so only members of ${titleOf('teams', team)} and admins ${fix}`,
+          'name',
+        );
     }
   }
   return null;

@@ -179,7 +179,7 @@ export class DefinitionChanges implements Definitions {
       const wanted = state.config === null ? [] : await plan(state);
       if ('declined' in wanted) return wanted;
       const denied = mayAct(principal, 'define', { state, definitions: wanted });
-      if (denied !== null) return { ok: false, code: 'forbidden', message: denied.message };
+      if (denied !== null) return { ...denied, code: 'forbidden' };
       const keys = wanted.map(({ kind, name }) => definitionKey(kind, name));
       const other = keys.find((key) => this.#busy.has(key));
       if (other !== undefined) {

@@ -152,7 +152,7 @@ export function refusedChange(
     case 'taken':
       return problem(c, 400, message, { problems });
     case 'forbidden':
-      return problem(c, 403, message);
+      return problem(c, 403, message, { problems });
     case 'not-found':
       return problem(c, 404, message);
     case 'file':
