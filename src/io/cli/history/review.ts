@@ -6,6 +6,7 @@
 
 import { Command, Option } from 'commander';
 import { EXIT, type ExitCode } from '#base/exit.ts';
+import { escapeMarkdown } from '#base/lib/text/markdown.ts';
 import { timeTextIn } from '#base/lib/time/time-text.ts';
 import { findingsOf } from '#replay/reader/findings.ts';
 import { outageNotes } from '#replay/reader/outages.ts';
@@ -20,7 +21,6 @@ import {
   type ReviewTable,
 } from '#service/api/review.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
-import { markdownText } from '../shared/render-cells.ts';
 import { Output } from '../shared/render-output.ts';
 import {
   cellLines,
@@ -170,7 +170,7 @@ function textLines(
 }
 
 function markdownLines(review: Review, only: ReviewTable | undefined): readonly string[] {
-  const [title, ...remarks] = openingLines(review).map((line) => markdownText(line.trim()));
+  const [title, ...remarks] = openingLines(review).map((line) => escapeMarkdown(line.trim()));
   return [
     `# ${title}`,
     ...remarks.flatMap((remark) => ['', remark]),

@@ -2,13 +2,9 @@
 
 import { prefixOf, widthOf } from './render-width.ts';
 
-/** Returns a text on one line, with its signs of Markdown escaped. */
-export function markdownText(text: string): string {
-  return text.replace(/[\\|`*_<>[\]]/g, '\\$&').replace(/\r?\n/g, ' ');
-}
-
 export function markdownLine(cells: readonly string[]): string {
-  return `| ${cells.map(markdownText).join(' | ')} |`;
+  const safe = cells.map((cell) => cell.replace(/[\\|`*_<>[\]]/g, '\\$&').replace(/\r?\n/g, ' '));
+  return `| ${safe.join(' | ')} |`;
 }
 
 /** Returns the header row of a Markdown table and the separator line below it. */
