@@ -80,7 +80,7 @@ async function askTool({ args, baseline }: ToolQuestion): Promise<Answer> {
   };
 }
 
-async function askNode(
+export async function askNode(
   { child, url }: RunningNode,
   { body, path }: Pick<RouteQuestion, 'body' | 'path'>,
 ): Promise<Answer> {

@@ -35,10 +35,9 @@ const NEW_LABELS = '{alertname="HostDown",severity="critical",env="prod",instanc
 const QUARTER_MS = 91 * DAY_MS;
 
 export function routeQuestions(ledger: Ledger): readonly RouteQuestion[] {
-  const { alwaysFiring, beginsAt, endsAt, fiveFirings, oldIncident } = ledger;
+  const { alwaysFiring, beginsAt, fiveFirings, oldIncident } = ledger;
   const story = ({ fingerprint }: Firing, from: number): string =>
     `history/explain?alert=${fingerprint}&from=${timeText(from)}&quick=true`;
-  const earlier = `from=${timeText(ledger.endsAt - 90 * DAY_MS)}&ended=true&limit=25`;
   const person = oldIncident.pages[0]?.person ?? '';
   return [
     {
@@ -53,24 +52,7 @@ export function routeQuestions(ledger: Ledger): readonly RouteQuestion[] {
       path: story(fiveFirings[0] as Firing, beginsAt),
       shows: fiveFirings.flatMap(factsOf),
     },
-    {
-      what: 'earlier firings of an alert, 90 days',
-      target: 1,
-      path: `history/incidents?fingerprint=${oldIncident.fingerprint}&${earlier}`,
-      shows: factsOf(oldIncident),
-    },
-    {
-      what: 'earlier firings of alike alerts, 90 days',
-      target: 1,
-      path: `history/incidents?like=${encodeURIComponent(NEW_LABELS)}&${earlier}`,
-      shows: ['"alertname":"HostDown"', '"answer":"acknowledged"'],
-    },
-    {
-      what: 'search for words, 90 days',
-      target: 1,
-      path: `history/incidents?text=ticket+4711&${earlier}`,
-      shows: ['The vendor knows'],
-    },
+    ...incidentQuestions(ledger).map((each) => ({ ...each, path: `${each.path}&by=incident` })),
     {
       what: 'page of the old incident',
       target: 1,
@@ -90,17 +72,53 @@ export function routeQuestions(ledger: Ledger): readonly RouteQuestion[] {
       shows: [`"${person}"`, 'CheckoutDown'],
     },
     {
-      what: 'review of a quarter, and of the quarter before',
-      target: 1,
-      path: `history/review?from=${timeText(Math.max(beginsAt, endsAt - QUARTER_MS))}`,
-      shows: [`"person":"${person}"`, '"alertname":"', '"toAcknowledge":{'],
-    },
-    {
       what: 'preview of a subscription',
       target: 1,
       path: 'subscription-preview',
       body: { subscription: { matchers: ['severity="critical"'], escalation: 'search-on-call' } },
       shows: ['"isFiring":false', '"unknown":[]'],
+    },
+  ];
+}
+
+/** Returns the searches and the review. Their paths do not say yet whether to count incidents or firings. */
+export function incidentQuestions({
+  beginsAt,
+  endsAt,
+  oldIncident,
+}: Ledger): readonly RouteQuestion[] {
+  const earlier = `from=${timeText(endsAt - 90 * DAY_MS)}&ended=true&limit=25`;
+  const person = oldIncident.pages[0]?.person ?? '';
+  return [
+    {
+      what: 'list of 30 days',
+      target: 1,
+      path: `history/incidents?from=${timeText(endsAt - 30 * DAY_MS)}&limit=50`,
+      shows: ['"answer":"acknowledged"'],
+    },
+    {
+      what: 'an alert before, 90 days',
+      target: 1,
+      path: `history/incidents?fingerprint=${oldIncident.fingerprint}&${earlier}`,
+      shows: factsOf(oldIncident),
+    },
+    {
+      what: 'alike alerts before, 90 days',
+      target: 1,
+      path: `history/incidents?like=${encodeURIComponent(NEW_LABELS)}&${earlier}`,
+      shows: ['"alertname":"HostDown"', '"answer":"acknowledged"'],
+    },
+    {
+      what: 'search for words, 90 days',
+      target: 1,
+      path: `history/incidents?text=ticket+4711&${earlier}`,
+      shows: ['The vendor knows'],
+    },
+    {
+      what: 'review of two quarters',
+      target: 1,
+      path: `history/review?from=${timeText(Math.max(beginsAt, endsAt - QUARTER_MS))}`,
+      shows: [`"person":"${person}"`, '"alertname":"', '"toAcknowledge":{'],
     },
   ];
 }

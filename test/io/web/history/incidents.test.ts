@@ -1,4 +1,4 @@
-/** "This has happened before" and the tab Incidents, in a browser in front of a real node. */
+/** "This has happened before" and the list of incidents, in a browser in front of a real node. */
 
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
@@ -82,37 +82,30 @@ describe.skipIf(CHROMIUM === '')('past incidents, in a browser', () => {
     );
   });
 
-  it('opens the timeline of a past incident, although its alert fires again', async () => {
+  it('keeps an alert that returns in one row, which opens the incident', async () => {
     const labels = { alertname: 'BackupLate' };
     await push(labels);
     await push(labels, { endsAt: new Date().toISOString() });
-    await open('history?show=incidents&text=BackupLate');
-    const title = page.locator('.incidents h2 a', { hasText: 'BackupLate' });
-    await textOf(page.locator('.incidents')).toContain('Paged nobody. Resolved');
+    await open(`alerts/${fingerprintOf(labels)}`);
+    await textOf(page.locator('.before')).toMatch(
+      /^This has happened before This alert had 1 incident/,
+    );
     await push(labels);
-    const timeline = page.getByRole('region', { name: 'Timeline' });
-    const firstFiringAlone = /it fired.*resolved(?!.*fired)/i;
 
-    await title.click();
+    await open('incidents?text=BackupLate');
+    await textOf(page.locator('.incidents')).toMatch(
+      /still fires.*Fired 2 times\. Paged nobody\.$/,
+    );
+    await page.locator('.incidents h2 a').click();
 
-    await textOf(timeline).toMatch(firstFiringAlone);
-    await expectUsable(page, true);
-    await expectUsableOnScreens(page);
-    const address = page.url();
-
-    await controlsOf(page).link('Show the alert as it is now').click();
-    await textOf(page.locator('.before')).toMatch(/^This has happened before It fired once/);
-    await textOf(timeline.locator('.begins-firing')).toMatch(/fired.*\d\d:\d\d:\d\d$/);
-    await page.locator('.before p a').click();
-
-    await textOf(timeline).toMatch(firstFiringAlone);
-    expect(page.url()).toBe(address);
+    await textOf(page.locator('h1')).toContain('BackupLate');
+    expect(page.url()).toMatch(new RegExp(`#/incidents/\\d{8}-\\d{4}-${fingerprintOf(labels)}$`));
   });
 
   it('shows alike alerts if the labels are new, but none from another environment', async () => {
     await open(`alerts/${fingerprintOf(full('db-2'))}`);
     await textOf(page.locator('.before')).toContain(
-      'These labels are new. Alike alerts fired once',
+      'These labels are new. Alike alerts had 1 incident',
     );
 
     await open(`alerts/${fingerprintOf(full('db-3', 'staging'))}`);
@@ -141,30 +134,6 @@ describe.skipIf(CHROMIUM === '')('past incidents, in a browser', () => {
     await field('Words or matchers').fill('env="staging"');
     await button('Search').click();
     await textOf(page.locator('.incidents h2')).toBe('DiskFull on db-3 (staging)');
-  });
-
-  it('adds a note to a past incident while its alert fires again, and withdraws it', async () => {
-    const { button, field } = controlsOf(page);
-    const cause = 'The <i>tape</i> was full';
-    await open('history?show=incidents&text=BackupLate');
-    const older = page.locator('.incidents > li').nth(1);
-
-    await older.getByRole('button', { name: 'Add note' }).click();
-    await field('Note').fill(cause);
-    await field('Author').fill('ana');
-    await button('Save note').click();
-
-    await textOf(older).toContain(cause);
-    await textOf(page.locator('.incidents > li').first()).not.toContain(cause);
-    await older.locator('h2 a').click();
-    const timeline = page.getByRole('region', { name: 'Timeline' });
-    await textOf(timeline).toContain(cause);
-    await expectUsableOnScreens(page);
-
-    await button('Withdraw this note').click();
-    await button('Withdraw').click();
-
-    await textOf(timeline).not.toContain(cause);
   });
 
   it('shows a range before the history as not known', async () => {
