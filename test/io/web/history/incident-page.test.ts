@@ -308,6 +308,14 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
     await readers.close();
   });
 
+  it('leads from a past instant to the present', async () => {
+    const labels = alertOf('Travelled', 1);
+    await push([labels]);
+    await page.goto(`${node.url}/?at=${new Date().toISOString()}#/incidents/${addressOf(labels)}`);
+    await page.getByRole('link', { name: 'Open the incident in the present' }).click();
+    await textOf(page.locator('h1')).toContain('Travelled on web-1');
+  });
+
   it('is reached from an event, and from the page of an alert that has ended', async () => {
     const labels = alertOf('Brief', 1);
     await push([labels]);

@@ -5,7 +5,6 @@ import { knownAuthor } from '../../../components/account/author.tsx';
 import { Button } from '../../../components/button.tsx';
 import { missingScopeMessage } from '../../../core/access.ts';
 import { useKeys } from '../../../core/keys.ts';
-import { pastPoint } from '../../../core/past.ts';
 import { ActionMenu } from '../../alerts/actions/action-menu.tsx';
 import { NoteForm } from '../../alerts/actions/note-buttons.tsx';
 import { ROW_ACTIONS } from '../../alerts/actions/row-actions.ts';
@@ -16,7 +15,7 @@ import type { LiveState } from './live-state.ts';
 
 /** Returns whether the user may answer alerts. Any other user sees no button that would only refuse. */
 export function mayAct(): boolean {
-  return pastPoint === null && missingScopeMessage('silence') === null;
+  return missingScopeMessage('silence') === null;
 }
 
 interface ButtonsProps {

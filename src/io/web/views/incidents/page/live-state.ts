@@ -8,7 +8,6 @@ import { ownerKey } from '../../../components/notifications/alert-owners.ts';
 import { resource } from '../../../core/api.ts';
 import { useData } from '../../../core/data.ts';
 import { filterText } from '../../../core/filters.ts';
-import { pastPoint } from '../../../core/past.ts';
 import { now } from '../../../core/time.ts';
 import { patchFor } from '../../alerts/list/data.ts';
 import { ASKED_MAX, useDetails, type DetailsByAlert } from '../../alerts/list/details.ts';
@@ -94,9 +93,7 @@ function candidatesOf(incident: IncidentDocument, link: IncidentAddress): readon
   const at = now.peek();
   const members = incident.alerts
     .filter(({ endedAt, ending }) => ending === null || at - Date.parse(endedAt ?? '') < RETURN_MS)
-    .filter(({ startedAt }) => pastPoint === null || Date.parse(startedAt) <= at)
     .map(({ fingerprint }) => fingerprint);
-  if (pastPoint !== null) return members;
   // A new link may open the alert's previous incident, until the history has recorded the present firing.
   const isNew =
     at - link.at < RETURN_MS &&

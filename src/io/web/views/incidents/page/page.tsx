@@ -20,16 +20,17 @@ import { IncidentGraph } from '../../../components/plots/incident-graph.tsx';
 import { serverUrl } from '../../../core/address.ts';
 import { resource } from '../../../core/api.ts';
 import { useData } from '../../../core/data.ts';
+import { pastPoint, pastUrl } from '../../../core/past.ts';
 import { RequestError } from '../../../core/request.ts';
 import { go, linkTo } from '../../../core/router.ts';
 import { inPageZone, now, zoneName } from '../../../core/time.ts';
 import { Before } from '../../alerts/detail/before.tsx';
 import { Buttons, mayAct } from './buttons.tsx';
-import { useRefreshing } from './document.ts';
 import { About, Heading, subjectOfAlert } from './heading.tsx';
 import { RETURN_MS, useLiveState } from './live-state.ts';
-import './page.css';
 import { People } from './people.tsx';
+import './page.css';
+import { useRefreshing } from './refreshing.ts';
 import { Members, Notes, Timeline } from './sections.tsx';
 import { Status } from './status.tsx';
 
@@ -55,6 +56,19 @@ export function IncidentPage({ address }: { readonly address: string }) {
             off.
           </p>
           <ButtonLink href={linkTo(['incidents'])}>Show all incidents</ButtonLink>
+        </Empty>
+      </div>
+    );
+  }
+  // The document tells the whole incident, so it would mix later events with the state of a past instant.
+  if (pastPoint !== null) {
+    return (
+      <div class="page">
+        <h1>Incident</h1>
+        <Empty title="This page tells the whole incident, and not one instant">
+          <a class="button plain" href={pastUrl(null)}>
+            Open the incident in the present
+          </a>
         </Empty>
       </div>
     );

@@ -1,11 +1,10 @@
-/** Loads the document of an incident from the history, and loads it again while the incident can still change. */
+/** Decides when the document of an incident is loaded again. Each request is a query of the history, so it has a cost. */
 
 import { useEffect, useRef } from 'preact/hooks';
 import type { Changed } from '#service/api/events.ts';
 import type { IncidentDocument } from '#service/api/incident.ts';
 import type { Data } from '../../../core/data.ts';
 import { onChange } from '../../../core/live.ts';
-import { pastPoint } from '../../../core/past.ts';
 
 /** The shortest time between two requests, after a change that probably concerns the incident. */
 const GAP_MS = 3_000;
@@ -21,19 +20,18 @@ export function useRefreshing(data: Data<IncidentDocument>, canChange: boolean):
   const newest = useRef(data);
   newest.current = data;
   const { error } = data;
-  const isWanted = canChange && pastPoint === null;
   const retryMs = useRef(GAP_MS);
   useEffect(() => {
     if (error === undefined) retryMs.current = GAP_MS;
-    if (!isWanted || error === undefined) return undefined;
+    if (!canChange || error === undefined) return undefined;
     const timer = setTimeout(() => {
       retryMs.current = Math.min(RETRY_MAX_MS, retryMs.current * 2);
       newest.current.refresh();
     }, retryMs.current);
     return () => clearTimeout(timer);
-  }, [isWanted, error]);
+  }, [canChange, error]);
   useEffect(() => {
-    if (!isWanted) return undefined;
+    if (!canChange) return undefined;
     let timer: ReturnType<typeof setTimeout> | undefined;
     let [askedAt, dueAt] = [Date.now(), Infinity];
     const ask = (): void => {
@@ -52,7 +50,7 @@ export function useRefreshing(data: Data<IncidentDocument>, canChange: boolean):
       stop();
       clearTimeout(timer);
     };
-  }, [isWanted]);
+  }, [canChange]);
 }
 
 /** Returns the shortest time since the last request for which a change is worth another request. Infinity means never. */
