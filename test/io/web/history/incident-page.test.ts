@@ -94,7 +94,7 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
     await expectUsableOnScreens(page);
     await button('Acknowledge').click();
     await standing().toBe('You have all 6 alerts.');
-    await textOf(section('People')).toMatch(/ana acknowledged after .* Paged at/);
+    await textOf(section('People')).toMatch(/ana acknowledged.* Paged at/);
 
     await push([late]);
     await standing().toMatch(/^Paging you for 1 alert, .* You have 6 alerts\.$/);
@@ -143,7 +143,7 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
     await gitas.getByRole('link', { name: 'Open the incident' }).click();
     await textOf(gitas.locator('.standing')).toContain('No answer yet from you');
     await gitas.getByRole('button', { name: 'Acknowledge', exact: true }).click();
-    await textOf(section('People')).toContain('gita acknowledged after');
+    await textOf(section('People')).toMatch(/gita acknowledged .* after the page/);
     await gitas.close();
     expect(await ackedBy(labels)).toBe('ana');
 

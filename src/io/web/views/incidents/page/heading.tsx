@@ -89,7 +89,7 @@ function endText(start: number, end: number): string {
 
 const LINK_TITLES = { runbook: 'Runbook', dashboard: 'Dashboard', source: 'Source' } as const;
 
-export function About({ description, links, summary, title }: Subject) {
+export function About({ alertCount, description, links, summary, title }: Subject) {
   const urls = links.flatMap(({ kind, url }) => {
     const href = safeUrl(url);
     return href === null ? [] : { href, kind };
@@ -98,6 +98,7 @@ export function About({ description, links, summary, title }: Subject) {
     <>
       {!title.includes(summary) && (
         <p class="gist" dir="auto" title={summary}>
+          {alertCount > 1 && <span class="soft">First alert: </span>}
           {summary}
         </p>
       )}

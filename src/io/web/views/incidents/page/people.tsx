@@ -6,10 +6,10 @@ import { Mark } from '../../../components/mark.tsx';
 import { acknowledge } from '../../../components/notifications/acknowledge.ts';
 import { closePage } from '../../../components/notifications/escalate.ts';
 import { counted } from '../../../core/counted.ts';
+import { spanText } from '../../../core/time.ts';
 import { isUnacked, type Row } from '../../alerts/list/rows.ts';
 import { mayAct } from './buttons.tsx';
 import { Clock } from './clock.tsx';
-import { afterText } from './status.tsx';
 
 interface PeopleProps {
   readonly incident: IncidentDocument;
@@ -44,6 +44,12 @@ export function People({ incident, open }: PeopleProps) {
   );
 }
 
+/** Counts from the person's own page, whereas the head of the page counts from the start of the incident. */
+function answerText(pagedAt: string | null, acknowledgedAt: string): string {
+  const ms = Date.parse(acknowledgedAt) - Date.parse(pagedAt ?? '');
+  return ms >= 0 ? `acknowledged ${spanText(ms)} after the page` : 'acknowledged';
+}
+
 type Start = Pick<IncidentDocument, 'startedAt'>;
 
 function Person(props: IncidentDocument['people'][number] & Start) {
@@ -60,7 +66,7 @@ function Person(props: IncidentDocument['people'][number] & Start) {
           </Mark>
         ) : (
           <Mark tone="good" icon="check">
-            {`acknowledged ${afterText(pagedAt !== null && pagedAt <= acknowledgedAt ? pagedAt : startedAt, acknowledgedAt)}`}
+            {answerText(pagedAt, acknowledgedAt)}
           </Mark>
         )}
         {wasWoken && (
@@ -105,7 +111,7 @@ function Responder(props: ResponderProps) {
         </strong>
         {acknowledged ? (
           <Mark tone="good" icon="check">
-            {`${acknowledged.by === to ? '' : `${acknowledged.by} `}acknowledged ${afterText(askedAt, acknowledged.at)}`}
+            {`${acknowledged.by === to ? '' : `${acknowledged.by} `}${answerText(askedAt, acknowledged.at)}`}
           </Mark>
         ) : (
           <Mark tone={endedAt === null ? 'warn' : 'calm'} icon="question">

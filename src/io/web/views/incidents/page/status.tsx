@@ -160,7 +160,7 @@ function Owners({ rows, total }: { readonly rows: readonly Row[]; readonly total
   const count = `${rows.length === total ? 'all ' : ''}${counted(rows.length, 'alert')}`;
   const [expiresAt] = acks.flatMap((ack) => ack.expiresAt ?? []).toSorted();
   return (
-    <Line tone="good" icon="check">
+    <Line tone="info" icon="person">
       <bdi>{names}</bdi> {isOne ? 'has' : 'have'} {total === 1 ? 'it' : count}.
       {expiresAt !== undefined && (
         <>
