@@ -33,10 +33,12 @@ const host = (name: string, alertname = 'HostDown') => ({ alertname, instance: n
 
 /** Starts a server that passes on the query and the body of each request, and returns its origin. */
 async function listen(onRequest: (text: string) => void): Promise<string> {
-  const server = createServer(async (request, response) => {
+  const server = createServer((request, response) => {
     const query = [...new URL(request.url ?? '', 'http://sink').searchParams.values()];
-    onRequest([...query, await textOf(request)].join('\n'));
-    response.end('ok');
+    void textOf(request).then((body) => {
+      onRequest([...query, body].join('\n'));
+      response.end('ok');
+    });
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => server.close().closeAllConnections());
@@ -171,7 +173,11 @@ test('a bundle and a digest open the incident of the first alert that they name'
   const { deliveredTo, fire, open, until } = await company({
     chat: `${SLACK}, digest: {limit: 2, per: 1h}`,
   });
-  await fire(1, 20, ...[...'ABCDEFGHIJKL'].map((name) => host(`host-${name}`, name)));
+  await fire(
+    1,
+    20,
+    ...'A B C D E F G H I J K L'.split(' ').map((name) => host(`host-${name}`, name)),
+  );
   await until(200);
 
   const messages = [...deliveredTo('ana'), ...deliveredTo('chat')];

@@ -3,7 +3,6 @@
 import type { Actor } from '#commands/actor.ts';
 import type { Labels } from '#commands/labels.ts';
 import type { Matcher } from '#commands/matchers.ts';
-import type { IncidentAddress } from '../lib/text/incident-id.ts';
 
 /** The path of the query. No HTTP route leads to it. Its parameter `query` holds a {@link WantedFirings} or a {@link WantedIncident}. */
 export const NOTED_FIRINGS_PATH = '/noted-firings';
@@ -31,7 +30,8 @@ export interface WantedFirings {
  * withdrawal selects each firing that has the note.
  */
 export interface WantedIncident extends Pick<WantedFirings, 'text' | 'withdrawal'> {
-  readonly incident: IncidentAddress;
+  /** The minute and the fingerprint in the id of the incident. */
+  readonly incident: { readonly at: number; readonly fingerprint: string };
 }
 
 /** A firing in the answer to the query. Its times are log times. */

@@ -10,6 +10,7 @@ import { z } from 'zod';
 import { EXIT, type ExitCode } from '#base/exit.ts';
 import { countedWithCommas } from '#base/lib/text/counted.ts';
 import {
+  beginsLikeIncidentId,
   INCIDENT_ID_EXAMPLE,
   INCIDENT_ID_HINT,
   parseIncidentAddress,
@@ -101,8 +102,7 @@ export function noteCommands(io: CommandIo): readonly Command[] {
 
 function idOrTimeOf(text: string): string | TimeFlag {
   if (parseIncidentAddress(text) !== null) return text;
-  // No time begins like an id, so such a text is an id that was cut or mistyped.
-  if (/^\d{8}-/.test(text)) throw new InvalidArgumentError(`${INCIDENT_ID_HINT}.`);
+  if (beginsLikeIncidentId(text)) throw new InvalidArgumentError(`${INCIDENT_ID_HINT}.`);
   return timeParser('past')(text);
 }
 

@@ -1,7 +1,6 @@
 /** The API schemas for acknowledgements, notes and reassignments of alerts, and for running escalations. */
 
 import { z } from 'zod';
-import { INCIDENT_ID_HINT, parseIncidentAddress } from '#base/lib/text/incident-id.ts';
 import { labels, optionalTime, stringList, time, trueOrAbsent } from './common-schemas.ts';
 import { inPath, inQuery, json, type Operations } from './operation.ts';
 
@@ -87,10 +86,10 @@ const SELECTION = {
 
 const TIME_HINT = 'write a time such as 2026-01-05T03:00:00Z';
 const givenTime = z.iso.datetime({ offset: true, error: TIME_HINT });
-const INCIDENT_ERROR = { error: `${TIME_HINT}, or ${INCIDENT_ID_HINT}` };
+const INCIDENT_ERROR = { error: `${TIME_HINT}, or the id of an incident` };
 const incidentId = z
   .string()
-  .refine((text) => parseIncidentAddress(text) !== null, { ...INCIDENT_ERROR, abort: true });
+  .regex(/^\d{8}-\d{4}-[\da-f]{16}$/, { ...INCIDENT_ERROR, abort: true });
 
 export const noteRequestSchema = z.object({
   ...SELECTION,

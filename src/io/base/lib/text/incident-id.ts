@@ -23,6 +23,11 @@ export function incidentAddress(at: number, fingerprint: string): string {
   return `${minute.replaceAll(/[-:]/g, '').replace('T', '-')}-${fingerprint}`;
 }
 
+/** Whether a text is meant as an id, even if it is cut or mistyped. No time begins in this way. */
+export function beginsLikeIncidentId(text: string): boolean {
+  return /^\d{8}-/.test(text);
+}
+
 /** Returns null if the text has another form, or names a minute that does not exist. */
 export function parseIncidentAddress(text: string): IncidentAddress | null {
   const [, year, month, day, hour, minute, fingerprint] =

@@ -4,7 +4,11 @@ import type { Context } from 'hono';
 import type { ZodType } from 'zod';
 import { proposeInTurn } from '#base/lib/proposals.ts';
 import { alertTitle } from '#base/lib/text/alert-title.ts';
-import { parseIncidentAddress } from '#base/lib/text/incident-id.ts';
+import {
+  beginsLikeIncidentId,
+  INCIDENT_ID_HINT,
+  parseIncidentAddress,
+} from '#base/lib/text/incident-id.ts';
 import { listText } from '#base/lib/text/message-words.ts';
 import {
   AMENDED_FIRINGS_MAX,
@@ -62,8 +66,9 @@ async function readNoteRequest<Body extends NoteRequest>(
   isEligible: () => boolean,
 ): Promise<AlertRequest<Body> | Response> {
   const body: Partial<Record<keyof NoteRequest, unknown>> = c.get('body') ?? {};
-  const address = typeof body.incident === 'string' ? parseIncidentAddress(body.incident) : null;
-  if (address !== null) {
+  if (typeof body.incident === 'string' && beginsLikeIncidentId(body.incident)) {
+    const address = parseIncidentAddress(body.incident);
+    if (address === null) return problem(c, 400, `incident: ${INCIDENT_ID_HINT}`);
     if ((body.alerts ?? body.filter ?? null) !== null)
       return problem(c, 400, 'incident is an id, which selects the alerts: omit alerts and filter');
     c.set('body', { ...body, alerts: [address.fingerprint] });
@@ -201,7 +206,8 @@ async function findFirings(
       404,
       `the history has no incident ${incident}: \`tocsin incidents\` lists the ids`,
     );
-  if (!Array.isArray(json)) return problem(c, 503, `the history cannot be read: ${String(json)}`);
+  if (!Array.isArray(json))
+    return problem(c, 503, `the history cannot be read: ${JSON.stringify(json)}`);
   const max = address === null ? AMENDED_FIRINGS_MAX : NOTED_PER_REQUEST;
   if (json.length <= max) return json as readonly NotedFiring[];
   return problem(c, 400, `more than ${max} firings match: select fewer alerts`);
