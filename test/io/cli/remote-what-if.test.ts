@@ -141,11 +141,14 @@ test('the route for readers runs no what-if, and the route for what-ifs runs not
   expect(lanes).toEqual(['whatIf', 'tool']);
 });
 
-test.for(['what-if', 'tune'])('a member accepts every flag of %s', async (name) => {
-  const { options } = await COMMANDS[name].load({}, () => undefined);
+test.for(['what-if', 'tune', 'incidents', 'review', 'noise', 'explain'])(
+  'a member accepts every flag of %s',
+  async (name) => {
+    const { options } = await COMMANDS[name].load({}, () => undefined);
 
-  expect(NODE_FLAGS[name]).toEqual(expect.arrayContaining(options.map(({ long }) => long)));
-});
+    expect(NODE_FLAGS[name]).toEqual(expect.arrayContaining(options.map(({ long }) => long)));
+  },
+);
 
 test('the client and the member refuse a request over the limit', async () => {
   const [folder, harness] = [await temporaryFolder(), await openHarness()];

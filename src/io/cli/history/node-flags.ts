@@ -56,6 +56,8 @@ export const NODE_FLAGS: Readonly<Record<string, readonly string[]>> = {
     ...OUTPUT,
     ...SEARCH_TERMS,
     ...PAGE_TIMES,
+    '--ending',
+    '--by',
     '--team',
     '--limit',
     '--verbose',
@@ -63,7 +65,7 @@ export const NODE_FLAGS: Readonly<Record<string, readonly string[]>> = {
   log: [...RANGE, ...OUTPUT, '--kind', '--series'],
   message: OUTPUT,
   noise: [...RANGE, ...OUTPUT, '--group-by', '--by', '--team', '--verbose'],
-  review: [...PERIOD, ...OUTPUT, '--team', '--table'],
+  review: [...PERIOD, ...OUTPUT, '--by', '--team', '--table'],
   config: [...OUTPUT, '--tz'],
   report: [...RANGE, ...OUTPUT, '--title', '--what-if', '--verbose'],
   snapshot: [
