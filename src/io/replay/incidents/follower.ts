@@ -47,7 +47,7 @@ export interface Listeners {
   /** Called with each page by hand that has added a responder, also before and after the range. */
   readonly onResponder?: (page: Firing) => void;
   /** In place of the range, selects the firings whose incidents are wanted. It is asked whenever an alert fires. */
-  readonly selects?: (firing: Firing) => boolean;
+  readonly selects?: (firing: Firing, isInRange: boolean) => boolean;
   /** Called once with each page of the range that was not rejected, oldest first, whenever its alerts began. */
   readonly onPage?: (page: SentPage) => void;
 }
@@ -141,8 +141,13 @@ export class IncidentFollower {
     for (const followed of this.#incomplete) this.#complete(followed);
   }
 
+  /** Notes that all events before the time `at` have been taken. */
+  advance(at: number): void {
+    if (at >= this.#sweptAt + SETTLE_MS) this.#sweep(at);
+  }
+
   take(event: TimelineEvent, annex: Annex | undefined): void {
-    if (event.at >= this.#sweptAt + SETTLE_MS) this.#sweep(event.at);
+    this.advance(event.at);
     switch (event.what) {
       case 'firing':
         return this.#onFired(event, annex ?? {});
@@ -230,7 +235,7 @@ export class IncidentFollower {
     const [{ firing, incident }, { selects, wantsCarried }] = [followed, this.#listeners];
     followed.isInRange ||= this.#rangeBeganAt < Infinity && this.#rangeEndedAt === Infinity;
     if (incident === undefined || (incident.isCarried && wantsCarried !== true)) return;
-    if (selects?.(firing) ?? followed.isInRange) this.#wanted.add(incident);
+    if (selects?.(firing, followed.isInRange) ?? followed.isInRange) this.#wanted.add(incident);
   }
 
   #onEscalation(event: EventOf<'step' | 'paused' | 'stopped'>): void {

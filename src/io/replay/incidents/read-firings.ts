@@ -108,6 +108,9 @@ export async function readFirings(
         if (event.what !== 'gap' || event.cause !== 'after the log')
           follower.take(event, outer.annexOf(event));
       }
+      // An alert filter may hide every event for months. Without this, such a reading would go on to the end of the history.
+      const file = alertFilter === null ? undefined : [...outer.filesRead].at(-1);
+      if (file !== undefined) follower.advance(recording.clock.wallTimeOf(file.base.at));
       if (follower.isDone) break;
     }
   };

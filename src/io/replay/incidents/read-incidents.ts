@@ -1,10 +1,12 @@
 /**
  * Reads whole incidents for a search. An alert filter lets the reader skip most days, but it also hides the other members
- * of an incident. So the times at which the filter has found something are read again without it, where that is needed.
+ * of an incident. So the times at which the filter has found something are read again with a wider filter,
+ * where that is needed.
  */
 
 import { DAY_MS } from '#base/lib/time/durations.ts';
-import { labelValue } from '#commands/labels.ts';
+import { labelPairs, labelValue, type Labels } from '#commands/labels.ts';
+import type { Matcher } from '#commands/matchers.ts';
 import { matchesAll } from '#state/match/matching.ts';
 import { groupBy } from '#state/store/collections.ts';
 import { journalOf } from '../reader/plan.ts';
@@ -39,6 +41,8 @@ export async function readIncidents(
   if (alerts === null) return readFirings(recording, { ...asked, alertFilter: null });
   const question = { ...asked, journal: asked.journal ?? (await journalOf(recording)) };
   const partial: Period[] = [];
+  /** The labels that the homes of all partly read incidents have. Each hidden member has these labels too. */
+  let shared: readonly Matcher[] | undefined;
   const reader = await readFirings(recording, {
     ...question,
     alertFilter: new AlertFilter(alerts),
@@ -48,9 +52,13 @@ export async function readIncidents(
       const { end, first, isCarried } = incident;
       // If an edit has given an alert the wanted labels, its incident began under other labels.
       const isEdited = isCarried && first.isCarried && first.seenAt === first.startedAt;
-      if (isEdited || !selectsAllOf(incident, alerts))
+      if (isEdited || !selectsAllOf(incident, alerts)) {
         partial.push({ from: first.seenAt, to: end?.at ?? Infinity });
-      else if (wantsCarried || !isCarried) onIncident(incident);
+        const labels = isEdited || end?.cause === 'replaced' ? [] : incident.home.labels;
+        shared = (shared ?? equalTo(labels)).filter(
+          ({ name, value }) => labelValue(labels, name) === value,
+        );
+      } else if (wantsCarried || !isCarried) onIncident(incident);
     },
   });
   const { beginsAt, endsAt } = reader;
@@ -61,16 +69,20 @@ export async function readIncidents(
         from: from <= beginsAt ? range.from : recording.clock.pointAt(Math.min(from, endsAt)),
         to: to >= endsAt ? range.to : recording.clock.pointAt(Math.max(to, beginsAt)),
       },
-      alertFilter: null,
+      alertFilter: shared?.length ? new AlertFilter({ kind: 'matchers', matchers: shared }) : null,
+      // An incident without a wanted alert need not be followed to its end.
+      selects: ({ fingerprint, labels }, isInRange) =>
+        isInRange && isSelectedBy(alerts, labels, fingerprint),
       onIncident(incident) {
-        const isFound = incident.firings.some((each) =>
-          isSelectedBy(alerts, each.labels, each.fingerprint),
-        );
-        if (isFound && !selectsAllOf(incident, alerts)) onIncident(incident);
+        if (!selectsAllOf(incident, alerts)) onIncident(incident);
       },
     });
   }
   return reader;
+}
+
+function equalTo(labels: Labels): readonly Matcher[] {
+  return Array.from(labelPairs(labels), ([name, value]) => ({ name, op: '=', value }));
 }
 
 /** Whether the query selects each alert of the incident's home, so that it hides no member. */

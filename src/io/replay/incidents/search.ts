@@ -66,8 +66,9 @@ export async function searchIncidents(
       // The review counts an incident only for the period in which it began.
       if (terms.isUrgent && (startedAt < period.from || !firings.some(({ isUrgent }) => isUrgent)))
         return;
+      if (!firings.some(isMatch)) return;
       const course = { incident, fingerprint, startedAt, end, ...answerToIncident(incident) };
-      if (hasWantedCourse(course, terms) && firings.some(isMatch)) matches.add(course);
+      if (hasWantedCourse(course, terms)) matches.add(course);
     },
   });
   const rows = matches.newest().map(({ incident }) => incidentRow(incident));
