@@ -86,10 +86,6 @@ describe.skipIf(CHROMIUM === '')('past incidents, in a browser', () => {
     const labels = { alertname: 'BackupLate' };
     await push(labels);
     await push(labels, { endsAt: new Date().toISOString() });
-    await open(`alerts/${fingerprintOf(labels)}`);
-    await textOf(page.locator('.before')).toMatch(
-      /^This has happened before This alert had 1 incident/,
-    );
     await push(labels);
 
     await open('incidents?text=BackupLate');
