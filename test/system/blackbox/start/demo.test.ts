@@ -89,12 +89,15 @@ async function followInspectTheState(folder: string, port: string): Promise<void
 /** Like {@link followInspectTheState}, for the guide to the history. */
 async function followAfterAnIncident(folder: string, port: string): Promise<void> {
   const page = await openGuide('history.md', folder, port);
-  const [, started = ''] =
-    /^(\S+) +27m +resolved/m.exec(await page.follow('Find the incident')) ?? [];
+  const [, id = ''] =
+    /^\S+ +27m +resolved .* (\d{8}-\d{4}-\w+)/m.exec(await page.follow('Find the incident')) ?? [];
+  expect(
+    await page.follow('Start the postmortem', { '20261231-1530-132e2a0a97c44578': id }),
+  ).toMatch(/^# RaidDegraded on archive-1[^]* \| raj acknowledged \| 21m30s \|[^]*Disk 2 failed/m);
   const story = await page.follow('See who was paged, and why');
   const [, index = '', second] = /#(\d+) +(\w+) was paged .*step 2/.exec(story) ?? [];
   expect(await page.follow('Why somebody was not notified')).toMatch(/^why not pia: /m);
-  const copied = { 7956: index, '2026-12-31T15:30:05.314Z': started };
+  const copied = { 7956: index };
   expect(await page.follow('Look at one moment', copied)).toMatch(
     /has lost a disk[^]* firing [^]* outcome /,
   );
@@ -106,7 +109,7 @@ async function followAfterAnIncident(folder: string, port: string): Promise<void
     code: 1,
     stdout: expect.stringMatching(new RegExp(`only A +${second}/ntfy.*RaidDegraded`)),
   });
-  expect(await page.follow('Write it down', copied)).toContain(`${second} acknowledged`);
+  expect(await page.follow('Keep the evidence', copied)).toContain(`${second} acknowledged`);
   await page.run(`tocsin export .tocsin/sample/data --around ${index} --redact --out redacted`);
   expect(await readFile(path.join(page.folder, 'incident.html'), 'utf8')).toContain(
     'Disk 2 failed',
