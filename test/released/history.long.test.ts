@@ -5,6 +5,7 @@
 
 import { rm } from 'node:fs/promises';
 import { expect, it } from 'vitest';
+import { incidentAddress } from '../../src/io/base/lib/text/incident-id.ts';
 import type { NodeStatusAnswer } from '../../src/io/service/api/status.ts';
 import type { Stories } from '../../src/io/service/api/stories.ts';
 import { REDUCERS_MAX } from '../../src/projections/fold/state/reducers.ts';
@@ -79,9 +80,19 @@ it.for(['575f8a6d', '044f716f', '9b162487b'] as const)(
     const told = await storiesOn(first);
     const notified = told[0]?.lines.filter(({ what }) => what === 'notified') ?? [];
     expect(new Set(notified.map(({ receiver }) => receiver))).toEqual(new Set(['ana', 'ben']));
+    const fired = told[0]?.lines.find(({ what }) => what === 'firing');
+    const id = incidentAddress(Date.parse(fired?.at ?? ''), told[0]?.fingerprint ?? '');
     const expectSameStory = async (members: readonly Daemon[], step: string): Promise<void> => {
-      for (const member of members)
+      for (const member of members) {
         expect({ [step]: await storiesOn(member) }).toEqual({ [step]: told });
+        expect({ [step]: await member.get(`/tocsin/v1/history/incidents/${id}`) }).toMatchObject({
+          [step]: {
+            id,
+            acknowledged: { by: 'ben' },
+            people: [{ person: 'ana' }, { person: 'ben' }],
+          },
+        });
+      }
     };
 
     await cluster.roll(TODAY);

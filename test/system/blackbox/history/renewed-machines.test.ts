@@ -58,6 +58,13 @@ it(
       return answers;
     };
     const before = await answersOf(aged.dataDir);
+    const idsOn = async (member: Daemon): Promise<readonly string[]> => {
+      const question = `/tocsin/v1/history/incidents?by=incident&to=${timeText(aged.ledger.endsAt)}`;
+      const { incidents } = (await member.getWhenReady(question)) as {
+        incidents: { id: string }[];
+      };
+      return incidents.map(({ id }) => id);
+    };
     const dataDirOf = (name: string): string =>
       name === 'aged' ? aged.dataDir : `${folder}/${name}`;
     const members = new Map([
@@ -77,6 +84,8 @@ it(
     };
     const hasWholeLog = async (member: Daemon): Promise<boolean> =>
       (await reachOf(member)).logRanges?.map(({ fromIndex }) => fromIndex).join() === '1';
+    const ids = await idsOn(members.get('aged')!);
+    expect(ids.filter(Boolean).length).toBeGreaterThan(5);
     await join('n2');
     await join('n3');
     await together([...members.values()]);
@@ -110,6 +119,10 @@ it(
     const { stdout } = await inProcess('status', '--url', members.get('n4')?.url('') ?? '');
     for (const [name, member] of members) {
       expect(await answersOf(dataDirOf(name))).toEqual(before);
+      expect(await idsOn(member)).toEqual(ids);
+      expect(await member.get(`/tocsin/v1/history/incidents/${ids[0]}`)).toMatchObject({
+        id: ids[0],
+      });
       const { logFrom } = await reachOf(member);
       expect(Date.parse(logFrom ?? '')).toBeLessThan(firedAt);
       expect(stdout).toMatch(new RegExp(`^${name} +\\S+ .* 0 +[\\d.]+ .?B$`, 'm'));
