@@ -100,9 +100,14 @@ export class IncidentFollower {
     return awaited.size === 0 && this.#sweptAt > this.#rangeEndedAt + SETTLE_MS;
   }
 
+  /** Whether {@link begin} would use a state now. */
+  get needsState(): boolean {
+    return !this.#hasBegun || this.#lostAt !== null;
+  }
+
   /** Takes the state at the time `at`, which is the start of the range or the end of an unknown part. */
   begin(state: AlertingState, at: number): void {
-    if (this.#hasBegun && this.#lostAt === null) return;
+    if (!this.needsState) return;
     this.#endLost(state);
     this.#hasBegun = true;
     this.config = state.config?.command.config ?? this.config;

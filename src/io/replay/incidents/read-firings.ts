@@ -1,5 +1,6 @@
 /** Reads the firings, incidents and pages of a range in one pass over a few small sections of the journal. */
 
+import { isThin } from '../journal/sections.ts';
 import { Amendments } from '../reader/amendments.ts';
 import { journalOf } from '../reader/plan.ts';
 import { sectionsOf, type Question } from '../reader/question.ts';
@@ -115,6 +116,8 @@ export async function readFirings(
     }
   };
 
+  /** Whether the part before the range has shown all alerts, so that the state at its end can add none. */
+  let knowsAlerts = false;
   if (leadIn !== null) {
     earliest = new HistoryReader(recording, {
       ...shared,
@@ -122,11 +125,14 @@ export async function readFirings(
       needsOnlyIncidents: true,
     });
     await follow(earliest);
+    knowsAlerts =
+      !follower.needsState && ![...earliest.filesRead].some(({ detail }) => isThin(detail));
     follower.beginRange(leadIn.to);
   }
   const reader = new HistoryReader(recording, {
     ...shared,
     range,
+    isContinued: knowsAlerts && onStart === undefined,
     tables: [...tables, ...(question.tables ?? [])],
     sections: new Set([...sections, ...(question.sections ?? [])]),
     onStart(before, entry) {
@@ -149,7 +155,8 @@ export async function readFirings(
   const rest = isGroupingOnly ? null : rangeAfter(reader, range);
   if (rest !== null) {
     follower.endRange(reader.endsAt);
-    await follow(new HistoryReader(recording, { ...shared, range: rest, startTables: ['alerts'] }));
+    const start = { startTables: ['alerts'], isContinued: !follower.needsState } as const;
+    await follow(new HistoryReader(recording, { ...shared, ...start, range: rest }));
   }
   follower.finish();
   return reader;

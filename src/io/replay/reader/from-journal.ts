@@ -118,7 +118,8 @@ export class FromJournal implements EntryLookup {
     const isAtEdge = first === null || isLast;
     // Without a selected alert, only reloads matter, and these only once an alert has a history.
     const isSkipped = isIdle && alertFilter?.size === 0 && !isLost && !isAtEdge && !isTimeline;
-    const startTables = first === null || isLost ? (question.startTables ?? []) : [];
+    const isStart = (first === null && question.isContinued !== true) || isLost;
+    const startTables = isStart ? (question.startTables ?? []) : [];
     const tables = [...question.tables, ...startTables].filter((name) => {
       if (isSkipped) return false;
       if (isTimeline && name === 'overrides') return true;

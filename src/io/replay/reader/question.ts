@@ -44,6 +44,8 @@ export interface Question {
   readonly tables: readonly JournalTable[];
   /** Further tables that the tool reads only in `onStart`. The journal loads them from few files. */
   readonly startTables?: readonly JournalTable[];
+  /** True if the tool has read up to the range, and so needs `startTables` only after an unknown part. */
+  readonly isContinued?: boolean;
   /** The sections with the events that the tool needs: see {@link sectionsOf}. It may get other events too. */
   readonly sections: ReadonlySet<Section>;
   /** Selects the alerts whose events are yielded. Null selects all events. */
