@@ -1,9 +1,10 @@
 /**
- * `npm run bench -- history [--only=questions,release,readings,start,log] [--rounds=N] …` measures questions about the past on the
+ * `npm run bench -- history [--only=questions,release,incident,readings,start,log] [--rounds=N] …` measures questions about the past on the
  * aged installation, whose flags it also takes. The run fails if an answer is wrong or a figure misses its target.
  *
  * - `questions`: the processor time of each question, on the command line and through a node's routes.
  * - `release`: the processor time of the list of incidents and of the review, compared with the last release.
+ * - `incident`: the cost of opening an incident, compared with the page of one of its alerts.
  * - `readings`: how much more each question costs with twenty times the healthy readings.
  * - `start`: a node's start and memory with the whole journal, compared with a journal that is as short as the log.
  * - `log`: the cost of `tocsin log --series` for the busy hours, compared with their replay, and its memory.
@@ -23,12 +24,14 @@ import { inScratch, percentile } from './cluster/process.ts';
 import { onThisMachine } from './cluster/yardstick.ts';
 import { comparedWithRelease, RELEASE } from './history/against-release.ts';
 import { costsOf } from './history/costs.ts';
+import { incidentCostsOf } from './history/incident.ts';
 import { withNode, type RunningNode } from './history/running-node.ts';
 import { runTool, type ToolFigures } from './record/tool.ts';
 
 const BASELINE_SECONDS_MAX = 10;
 /** A question must keep 0.8 of the speed that it has in the last release. */
 const RELEASE_RATIO_MAX = 1 / 0.8;
+const INCIDENT_RATIO_MAX = 1;
 const READINGS_FACTOR = 20;
 const READINGS_RATIO_MAX = 2;
 /** Readings are compared on a short history, because the cost of many quiet days would hide their cost. */
@@ -44,6 +47,7 @@ const NTFY_CONFIRMATION = '{"id":"1","event":"message"}';
 const PARTS = new Map([
   ['questions', measureQuestions],
   ['release', measureAgainstRelease],
+  ['incident', measureIncident],
   ['readings', measureReadings],
   ['start', measureStart],
   ['log', measureLog],
@@ -88,6 +92,17 @@ async function measureAgainstRelease(): Promise<void> {
   const row = table(`processor seconds, to those of ${RELEASE}`);
   for (const { ours, theirs, what } of compared)
     row(`${what}: ${ours.toFixed(2)} to ${theirs.toFixed(2)}`, ours / theirs, RELEASE_RATIO_MAX);
+}
+
+async function measureIncident(): Promise<void> {
+  const costs = await incidentCostsOf(await installationWith({}), rounds);
+  const row = table('an incident, to the page of its alert');
+  for (const { alert, incident, what } of costs)
+    row(
+      `${what}: ${incident.toFixed(2)} s to ${alert.toFixed(2)} s`,
+      incident / alert,
+      INCIDENT_RATIO_MAX,
+    );
 }
 
 async function measureReadings(): Promise<void> {

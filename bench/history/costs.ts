@@ -38,10 +38,19 @@ export function costsOf(cached: Installation, rounds: number): Promise<readonly 
       // The first query starts the history thread, which the targets exclude.
       await askNode(node, { path: 'history/timeline?from=-1s' });
       for (const question of routeQuestions(copy.ledger))
-        costs.push(await costOf(question, rounds, () => askNode(node, question)));
+        costs.push(await routeCostOf(node, question, rounds));
     });
     return costs;
   });
+}
+
+/** Returns the median cost of a question to a node. */
+export function routeCostOf(
+  node: RunningNode,
+  question: RouteQuestion,
+  rounds: number,
+): Promise<Cost> {
+  return costOf(question, rounds, () => askNode(node, question));
 }
 
 async function costOf(

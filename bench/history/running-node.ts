@@ -70,7 +70,7 @@ export async function withNode<Result>(
   }
 }
 
-async function untilIdle(child: ChildProcess): Promise<void> {
+export async function untilIdle(child: ChildProcess): Promise<void> {
   for (let check = 0; check < IDLE_CHECKS_MAX; check++) {
     const before = cpuSeconds(child);
     await pause(IDLE_MS);
