@@ -41,7 +41,9 @@ describe.each(['explain', 'replay', 'incidents'])('%s', (tool) => {
       `[${id}]`,
       id.slice(0, 8),
     ]) {
-      const answer = await tocsin(tool, folder, words);
+      // Both servers are in one incident, whose row would name them both.
+      const flags = tool === 'incidents' ? ['--by', 'firing'] : [];
+      const answer = await tocsin(tool, folder, words, ...flags);
       expect(answer, `${words}`).toMatchObject({
         code: 0,
         text: expect.stringContaining('web1.cpu'),

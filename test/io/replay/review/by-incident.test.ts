@@ -54,6 +54,22 @@ it('counts a storm once, so that the median is what people lived through', async
   expect(json.incidents[0].labels).toEqual({ alertname: 'Down' });
 });
 
+it('lists an incident that began days before the range with an address, but without an id', async () => {
+  const warning = { alertname: 'Full', severity: 'warning' };
+  const scenario = scenarioWith(COMPANY.replace('interval: 3m', 'interval: 1d')).push(warning);
+  const flags = [await recorded(scenario.wait('4d')), '--from', '2026-01-08'];
+
+  const { incidents } = JSON.parse((await ask(incidentsCommand, ...flags, ...BY_INCIDENT)).text);
+  const table = await ask(incidentsCommand, ...flags);
+
+  expect(incidents).toMatchObject([{ id: null, isCarried: true }]);
+  expect(table.lines[1]).toContain(incidents[0].address);
+  expect(table.text).toContain('…');
+  expect(incidents[0].address).toMatch(
+    new RegExp(`^2026010[78]-\\d{4}-${fingerprintOf(warning)}$`),
+  );
+});
+
 it('takes an expiry neither as resolved nor as healed', async () => {
   const scenario = company().push(down('h1'), { until: '5:00' }).at('20:00');
   const directory = await recorded(scenario);

@@ -120,6 +120,21 @@ it.for(['', '&filter=host="web-0"', '&filter=Alert1', '&text=edge'])(
   },
 );
 
+it('stops reading two days after the range, even if the filter lets no event pass', async () => {
+  const terms = parseSearchTerms(new URLSearchParams('by=incident&filter=Nothing'));
+  if (!terms.ok) throw new Error(terms.message);
+  const { log } = days.scenario;
+  let reached = 0;
+  const onProgress = (index: number): void => void (reached = Math.max(reached, index));
+
+  await searchIncidents(recordingOf(log, [folder]), terms.value, {
+    ...asked(START, START + 1),
+    onProgress,
+  });
+
+  expect(reached).toBeLessThan(0.75 * log.length);
+});
+
 it('has the figures of the ledger', async () => {
   const { summary } = await reviewed(START, END);
 

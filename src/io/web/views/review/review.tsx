@@ -141,11 +141,11 @@ function Sections({ review }: ReviewProps) {
       <DominantDay review={review} which="previous" />
       <Summary review={review} />
       <Teams review={review} />
+      <Availability review={review} />
       <Days review={review} />
       <Alerts review={review} />
       <Hours review={review} />
       <People review={review} />
-      <Availability review={review} />
     </>
   );
 }

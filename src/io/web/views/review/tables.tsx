@@ -61,7 +61,7 @@ const TILES: readonly Readonly<Record<string, Measure<Totals>>>[] = [
       unit: 'duration',
     },
     'Not resolved': count('unresolved', { ending: UNRESOLVED }),
-    'Of these, expired': { of: ({ expired }) => expired, selection: { ending: 'expired' } },
+    'Expired, so not resolved': { of: ({ expired }) => expired, selection: { ending: 'expired' } },
   },
   {
     Interruptions: INTERRUPTIONS,
@@ -308,7 +308,7 @@ export function Availability({ review }: ReviewProps) {
       about="The share of the time in which Tocsin was running and had a leader. Unknown time counts neither as up nor as down."
       tables={{ availability: 'CSV' }}
     >
-      <div class="tiles">
+      <div class="tiles availability">
         {Object.entries(AVAILABILITY).map(([title, measure]) => (
           <Tile key={title} review={review} row={row} measures={{ [title]: measure }} />
         ))}
