@@ -145,7 +145,7 @@ function Incident({ address, at, fingerprint, onFound }: IncidentProps) {
       </section>
       {problem !== null && (
         <p class="caveat tone-warn">
-          {failure.isMissing ? 'The history has not recorded this incident yet' : failure.title}, so{' '}
+          {failure.isMissing ? 'The history has not recorded this incident' : failure.title}, so{' '}
           {incident === null
             ? 'this page shows only the alert of the link. The incident may have more alerts. '
             : 'newer alerts and events may be missing. '}
