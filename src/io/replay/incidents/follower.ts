@@ -301,7 +301,8 @@ export class IncidentFollower {
   }
 
   #followedAmong(fingerprints: readonly string[]): readonly Followed[] {
-    return fingerprints.flatMap((key) => this.#latest.get(key) ?? []);
+    // This runs for each alert of each page and step, where `flatMap` is slower.
+    return fingerprints.map((key) => this.#latest.get(key)).filter((each) => each !== undefined);
   }
 
   #add(

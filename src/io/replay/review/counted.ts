@@ -85,12 +85,12 @@ export function joinedByIncident(firings: readonly CountedFiring[]): readonly Co
         ? members.filter((each) => each === first || (each.isUrgent && each.answer !== 'held'))
         : members;
     return {
-      ...span,
       alertnames: [...new Set(members.flatMap(({ alertnames }) => alertnames))],
       timedFrom: timed.reduce((earliest, each) => Math.min(earliest, each.timedFrom), Infinity),
       answer,
       acknowledgedAt: first?.acknowledgedAt ?? null,
       acknowledgedBy: first?.acknowledgedBy ?? null,
+      ...span,
     };
   });
 }
