@@ -10,7 +10,7 @@ import { textOf } from './expectations.ts';
 const SIZE = { days: 90, tickDays: 1, denseHours: 1, busyHours: 0.05, stormAlerts: 200 };
 
 it.skipIf(CHROMIUM === '')(
-  'History opens, and the link to an alert of 80 days ago shows who was paged',
+  'the events open, and the link to an alert of 80 days ago shows who was paged',
   async () => {
     const receiver = await Receiver.listen();
     const options = { ...AGED_DEFAULTS, ...SIZE, port: Number(new URL(receiver.url).port) };
