@@ -14,6 +14,7 @@ import { groupBy } from '#state/store/collections.ts';
 import { textsOf, type Firing } from '../incidents/firing.ts';
 import { graphOf } from '../incidents/graph.ts';
 import { addressOf, type Incident } from '../incidents/incident.ts';
+import { AFTERMATH_MS, Members, type Member } from '../incidents/members.ts';
 import type { Reading } from '../incidents/read-incidents.ts';
 import { endingOf } from '../incidents/rows.ts';
 import { incidentTitle } from '../incidents/title.ts';
@@ -22,7 +23,6 @@ import type { Recording } from '../recording/recording.ts';
 import { AlertNames } from '../report/alert-names.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import { unknownText } from '../timeline/unknown-events.ts';
-import { AFTERMATH_MS, Members, type Member } from './members.ts';
 import { answerJson, notesOf, peopleOf, respondersOf } from './people.ts';
 import { IncidentTimeline, TIMELINE_SECTIONS } from './timeline.ts';
 

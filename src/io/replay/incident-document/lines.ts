@@ -5,7 +5,7 @@ import { countedWithCommas } from '#base/lib/text/counted.ts';
 import { MINUTE_MS } from '#base/lib/time/durations.ts';
 import { timeText } from '#base/lib/time/time-text.ts';
 import type { IncidentDocument } from '#service/api/incident.ts';
-import type { Member } from './members.ts';
+import type { Member } from '../incidents/members.ts';
 
 /** A long timeline keeps this many of its first and of its last lines. One line counts the lines between them. */
 const KEPT = { first: 70, last: 30 } as const;

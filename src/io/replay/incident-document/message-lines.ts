@@ -10,11 +10,11 @@ import {
   type Recipient,
 } from '#service/queries/wording/sentences.ts';
 import type { AlertingState } from '#state/state.ts';
+import type { Members } from '../incidents/members.ts';
 import type { AnnexPage } from '../journal/annexes.ts';
 import { answerOf, failureSentence, unconfirmedSentence } from '../story/progress.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import { timesSuffix, wordList, type Line, type Lines } from './lines.ts';
-import type { Members } from './members.ts';
 
 /** The most notifications whose outcome is awaited. Beyond this number, the oldest notification is forgotten. */
 const AWAITED_MAX = 10_000;

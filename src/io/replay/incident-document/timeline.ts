@@ -15,6 +15,7 @@ import { ackEndSentence, actionSentence, bySuffix } from '#service/queries/wordi
 import { matchesAll } from '#state/match/matching.ts';
 import type { AlertingState } from '#state/state.ts';
 import type { Incident } from '../incidents/incident.ts';
+import type { Member, Members } from '../incidents/members.ts';
 import type { Annex } from '../journal/annexes.ts';
 import { sectionsOf } from '../reader/question.ts';
 import { replacedText } from '../story/alert-lines.ts';
@@ -24,7 +25,6 @@ import { escalateText, pageText, reassignmentText } from '../timeline/events/on-
 import { passedOverText } from '../timeline/passed-over-steps.ts';
 import { textsOfEvent, type EventOf, type TimelineEvent } from '../timeline/timeline-event.ts';
 import { Lines, type Line, type Told } from './lines.ts';
-import type { Member, Members } from './members.ts';
 import { MessageLines } from './message-lines.ts';
 
 /** The sections of the journal that the timeline needs. */

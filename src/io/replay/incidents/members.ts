@@ -2,8 +2,8 @@
 
 import { countedWithCommas } from '#base/lib/text/counted.ts';
 import { DIP_MS_MAX } from '#fold/alerting/on-call/dips.ts';
-import { textsOf, type Firing } from '../incidents/firing.ts';
-import type { Incident } from '../incidents/incident.ts';
+import { textsOf, type Firing } from './firing.ts';
+import type { Incident } from './incident.ts';
 
 /**
  * The events of an alert belong to its incident for this long after the alert's end, so that the timeline has the
