@@ -7,7 +7,7 @@ import type { Matcher } from '#commands/matchers.ts';
 /** The path of the query. No HTTP route leads to it. Its parameter `query` holds a {@link WantedFirings} or a {@link WantedIncident}. */
 export const NOTED_FIRINGS_PATH = '/noted-firings';
 
-/** The most firings that fingerprints or matchers may select, because each amendment is a command and an audit event. */
+/** The most firings that one request may amend. Each amendment is an audit event, and pushes an older event out of the audit. */
 export const AMENDED_FIRINGS_MAX = 1_000;
 
 /** Selects one firing of each alert. The times are times of the wall clock. */

@@ -421,7 +421,22 @@ it("withdraws only one's own note from an incident on which a colleague has writ
   ]);
 });
 
-it('writes a note on a storm, and withdraws it', async () => {
+it("withdraws a note from the page of an incident's responder", async () => {
+  const harness = await openHarness({}, onCall());
+  await push(harness, WEB3);
+  const page = { to: 'ana', summary: 'Help', author: 'ben', incident: BY_ID.incident };
+  const { fingerprint } = (await harness.post('/tocsin/v1/pages', page)).json() as {
+    fingerprint: string;
+  };
+  await harness.post(NOTES, { ...CAUSE, alerts: [fingerprint] });
+  expect((await notesOf(harness)).join('')).toBe(CAUSE.text);
+
+  const { status } = await harness.post(WITHDRAW, BY_ID);
+
+  expect([status, await notesOf(harness)]).toEqual([200, ['', '']]);
+});
+
+it('writes a note on so few alerts of a storm that its withdrawal cannot empty the audit', async () => {
   const harness = await quietHarness();
   const length = thorough(NOTED_PER_REQUEST, AMENDED_FIRINGS_MAX + 1);
   await harness.post(
@@ -432,8 +447,13 @@ it('writes a note on a storm, and withdraws it', async () => {
   const { noted } = (await harness.post(NOTES, BY_ID)).json() as { noted: string[] };
   const { incidents } = (await harness.post(WITHDRAW, BY_ID)).json() as { incidents: object[] };
 
-  expect([noted.length, incidents.length]).toEqual([length, length]);
+  expect([noted.length, incidents.length]).toEqual([AMENDED_FIRINGS_MAX, AMENDED_FIRINGS_MAX]);
   expect((await harness.post(WITHDRAW, BY_ID)).status).toBe(404);
+  await harness.post(NOTES, { ...CAUSE, alerts: undefined, filter: 'alertname=A' });
+  expect(await harness.post(WITHDRAW, BY_ID)).toMatchObject({
+    status: 400,
+    text: expect.stringContaining('in place of the id'),
+  });
 });
 
 it.for([

@@ -17,7 +17,6 @@ import { BelievedClock } from '#replay/recording/believed-clock.ts';
 import type { Point } from '#replay/recording/point.ts';
 import type { Recording } from '#replay/recording/recording.ts';
 import { AlertFilter } from '#replay/timeline/alert-filter.ts';
-import { NOTED_PER_REQUEST } from '#service/api/acks.ts';
 import { matchesAll } from '#state/match/matching.ts';
 import type { Work } from './event-queries.ts';
 
@@ -64,8 +63,9 @@ async function firingsOfIncident(
   { asked: { onProgress } }: Work,
   { incident: address, text, withdrawal }: WantedIncident,
 ): Promise<readonly NotedFiring[] | null> {
-  const { incident } = await findIncident(recording, address, { isQuick: true, onProgress });
-  if (incident === null) return null;
+  const found = await findIncident(recording, address, { isQuick: true, onProgress });
+  if (found.incident === null) return null;
+  const { incident, responders } = found;
   const { clock } = recording;
   const notesOf = ({ notes }: Firing): Firing['notes'] =>
     notes.filter((note) => note.text.trim() === text.trim());
@@ -80,16 +80,18 @@ async function firingsOfIncident(
     notes: notes.map((note) => ({ ...note, at: clock.logTimeOf(note.at) })),
   });
   if (withdrawal === undefined) {
-    // The incident shows a note once, so in a larger storm it is enough that the first alerts have the note.
-    const firing = incident.firings.filter(({ end }) => end === null).slice(0, NOTED_PER_REQUEST);
+    // In a larger storm, only the first alerts get the note, so that one request can withdraw it.
+    const firing = incident.firings.filter(({ end }) => end === null).slice(0, AMENDED_FIRINGS_MAX);
     return firing.length > 0
       ? firing.map((each) => noted(each, []))
       : [noted(incident.first, notesOf(incident.first))];
   }
   const { writtenAt } = withdrawal;
-  const all = incident.firings.flatMap(notesOf);
+  // The incident also shows the notes on the pages of its responders.
+  const firings = [...incident.firings, ...responders];
+  const all = firings.flatMap(notesOf);
   const selected = new Set(withRepetitions(all, ({ at }) => at === (writtenAt ?? at)));
-  return incident.firings
+  return firings
     .map((each) =>
       noted(
         each,
@@ -97,7 +99,7 @@ async function firingsOfIncident(
       ),
     )
     .filter(({ notes }) => notes.length > 0)
-    .slice(0, NOTED_PER_REQUEST + 1);
+    .slice(0, AMENDED_FIRINGS_MAX + 1);
 }
 
 /** How well a firing fits the given time. A lower number is a better fit. */

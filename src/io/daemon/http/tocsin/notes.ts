@@ -26,7 +26,6 @@ import { note, preferOwnNotes, withdrawNotes } from '#service/actions/note.ts';
 import { readText } from '#service/actions/posted-fields.ts';
 import { reassign } from '#service/actions/reassign.ts';
 import {
-  NOTED_PER_REQUEST,
   noteRequestSchema,
   reassignRequestSchema,
   withdrawalRequestSchema,
@@ -208,9 +207,9 @@ async function findFirings(
     );
   if (!Array.isArray(json))
     return problem(c, 503, `the history cannot be read: ${JSON.stringify(json)}`);
-  const max = address === null ? AMENDED_FIRINGS_MAX : NOTED_PER_REQUEST;
-  if (json.length <= max) return json as readonly NotedFiring[];
-  return problem(c, 400, `more than ${max} firings match: select fewer alerts`);
+  if (json.length <= AMENDED_FIRINGS_MAX) return json as readonly NotedFiring[];
+  const hint = `select fewer alerts${address === null ? '' : ', with matchers in place of the id'}`;
+  return problem(c, 400, `more than ${AMENDED_FIRINGS_MAX} firings match: ${hint}`);
 }
 
 function firingJson({
