@@ -21,6 +21,8 @@ export interface Counted {
   /** Whether the last alert has recovered by itself. */
   readonly hasRecovered: boolean;
   readonly hasExpired: boolean;
+  /** Whether there was any answer. Unlike `answer`, this field includes the answers of other teams. */
+  readonly hasAnyAnswer: boolean;
 }
 
 /** The start and the end of a whole incident. They are the same for each of its teams. */
@@ -68,6 +70,7 @@ export function firingOfTeam(firing: CountedFiring, team: string): CountedFiring
     ...(received !== undefined && { timedFrom: received.at }),
     answer: isAnswered ? 'acknowledged' : 'unanswered',
     acknowledgedAt: isAnswered ? answeredAt : null,
+    hasAnyAnswer: firing.hasAnyAnswer || isAnswered,
   };
 }
 
@@ -88,6 +91,7 @@ export function joinedByIncident(firings: readonly CountedFiring[]): readonly Co
       alertnames: [...new Set(members.flatMap(({ alertnames }) => alertnames))],
       timedFrom: timed.reduce((earliest, each) => Math.min(earliest, each.timedFrom), Infinity),
       answer,
+      hasAnyAnswer: members.some(({ hasAnyAnswer }) => hasAnyAnswer),
       acknowledgedAt: first?.acknowledgedAt ?? null,
       acknowledgedBy: first?.acknowledgedBy ?? null,
       ...span,

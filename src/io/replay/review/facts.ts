@@ -121,6 +121,7 @@ function countedOf(firing: Firing, owners: PastOwners, incident?: Span): Counted
     dips: firing.dips,
     escalation: firing.escalation,
     answer: answerOf(firing),
+    hasAnyAnswer: answerOf(firing) !== 'unanswered',
     acknowledgedAt: acknowledged?.at ?? null,
     acknowledgedBy: acknowledged?.by ?? null,
     incident,

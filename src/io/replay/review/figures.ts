@@ -323,10 +323,10 @@ function alertFiguresOf({ incidents, interruptions }: Tally): ReadonlyMap<string
       if (kind === 'sleep') figuresOf(name).sleep++;
     }
   }
-  for (const { alertnames, answer, hasRecovered } of incidents) {
+  for (const { alertnames, hasAnyAnswer, hasRecovered } of incidents) {
     for (const name of alertnames) {
       figuresOf(name).incidents++;
-      if (hasRecovered && answer === 'unanswered') figuresOf(name).healed++;
+      if (hasRecovered && !hasAnyAnswer) figuresOf(name).healed++;
     }
   }
   return byName;
