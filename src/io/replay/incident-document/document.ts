@@ -11,23 +11,26 @@ import { SEVERITY_RANKS, severityOf } from '#service/api/severity.ts';
 import { teamOfPaged } from '#service/queries/alerts/alert-teams.ts';
 import type { AlertingState } from '#state/state.ts';
 import { groupBy } from '#state/store/collections.ts';
+import { combinedFiring, commonLabels, distinctNotes } from '../incidents/combined.ts';
 import { textsOf, type Firing } from '../incidents/firing.ts';
 import { graphOf } from '../incidents/graph.ts';
 import { addressOf, type Incident } from '../incidents/incident.ts';
 import { AFTERMATH_MS, Members, type Member } from '../incidents/members.ts';
 import type { Reading } from '../incidents/read-incidents.ts';
-import { endingOf } from '../incidents/rows.ts';
+import { answerJson, endingOf, endJson, noteJson } from '../incidents/rows.ts';
 import { incidentTitle } from '../incidents/title.ts';
 import { HistoryReader } from '../reader/reader.ts';
 import type { Recording } from '../recording/recording.ts';
 import { AlertNames } from '../report/alert-names.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import { unknownText } from '../timeline/unknown-events.ts';
-import { answerJson, notesOf, peopleOf, respondersOf } from './people.ts';
+import { peopleOf, respondersOf } from './people.ts';
 import { IncidentTimeline, TIMELINE_SECTIONS } from './timeline.ts';
 
 /** The most alerts that a document lists with their labels. */
 const ALERTS_MAX = 200;
+/** The most notes in a document. It keeps the newest notes. */
+const NOTES_MAX = 100;
 /** The reading begins this long before the incident, to learn the names of alerts that inhibit it, and to find outages during its breach. */
 const LEAD_MS = HOUR_MS;
 /** The range of the full report begins this long before the incident, and ends this long after it. */
@@ -49,11 +52,10 @@ export async function incidentDocument(
     reading,
   );
   const latest = members.all.map((member) => member.latest);
-  const pages = [...new Set(firings.flatMap((firing) => firing.pages))].sort((a, b) => a.at - b.at);
+  const { dips, pages, policies } = combinedFiring(incident);
   const [answer = null] = firings
     .flatMap((each) => each.acknowledged ?? [])
     .sort((a, b) => a.at - b.at);
-  const policies = [...new Set(firings.flatMap((firing) => firing.policies))];
   const { description, summary } = textsOf(first);
   const [beganAt, endedAt] = [breachedAt ?? first.seenAt, end?.at ?? Infinity];
   const unknown = reader.unknown.filter(
@@ -66,17 +68,13 @@ export async function incidentDocument(
     schema: 'tocsin.incident/1',
     id: addressOf(incident),
     isCarried,
-    title: incidentTitle(incident),
+    title: incidentTitle(incident, members),
     summary,
     description,
     severity: severityAmong(latest),
     teams: [...new Set(policies.flatMap((name) => (state && teamOfPaged(state, name)) ?? []))],
     policies,
-    labels: Object.fromEntries(
-      [...labelPairs(first.labels)].filter(([name, value]) =>
-        latest.every(({ labels }) => labelValue(labels, name) === value),
-      ),
-    ),
+    labels: Object.fromEntries(labelPairs(commonLabels(incident))),
     links: linksOf(first, fired),
     breachedAt: timeOrNull(breachedAt ?? 0),
     startedAt: timeText(first.startedAt),
@@ -86,15 +84,14 @@ export async function incidentDocument(
     endings: endingsOf(latest),
     knownUntil: timeText(end?.at ?? reader.endsAt),
     alertCount: latest.length,
-    firingCount: members.all.reduce(
-      (sum, each) => sum + each.firings,
-      incident.firingCount - firings.length,
-    ),
+    firingCount: incident.firingCount + dips,
     alerts: alertsOf(members),
     firing: latest.flatMap((firing) => (firing.end === null ? firing.fingerprint : [])),
     people: peopleOf(pages, timeline),
     responders: respondersOf(responders, timeline),
-    notes: notesOf([...firings, ...responders]),
+    notes: distinctNotes([...firings, ...responders])
+      .slice(-NOTES_MAX)
+      .map(noteJson),
     timeline: timeline.lines.worded(),
     graph: await graphOf(recording, incident),
     unknown: [
@@ -170,13 +167,6 @@ function linksOf({ labels, source }: Firing, fired: Read['fired']): IncidentDocu
     const url = webUrl(texts[kind]);
     return url === null ? [] : { kind, url: url.href };
   });
-}
-
-function endJson(end: Firing['end']): Pick<IncidentDocument, 'endedAt' | 'ending'> {
-  return {
-    endedAt: end === null || end.cause === 'unknown' ? null : timeText(end.at),
-    ending: end && endingOf(end.cause),
-  };
 }
 
 function endingsOf(firings: readonly Firing[]): IncidentDocument['endings'] {

@@ -1,4 +1,4 @@
-/** Lists the people of an incident: who was paged, who has answered, who was asked for help, and what they wrote. */
+/** Lists the people of an incident: who was paged, who has answered, and who was asked for help. */
 
 import { pageAuthor } from '#base/lib/text/alert-title.ts';
 import { timeOrNull, timeText } from '#base/lib/time/time-text.ts';
@@ -6,14 +6,13 @@ import { labelValue } from '#commands/labels.ts';
 import type { IncidentDocument } from '#service/api/incident.ts';
 import { groupBy } from '#state/store/collections.ts';
 import { textsOf, type Firing } from '../incidents/firing.ts';
+import { answerJson } from '../incidents/rows.ts';
 import type { SentPage } from '../incidents/sent-pages.ts';
 import { interruptionsOf } from '../review/interruptions.ts';
 import type { IncidentTimeline } from './timeline.ts';
 
-/** The most people, responders and notes in a document. It keeps the first people and responders, and the newest notes. */
-const LISTED = { people: 100, responders: 20, notes: 100 } as const;
-/** A person's equal notes within this time are one note. A client may write to the alerts of a storm in several requests. */
-const SAME_NOTE_MS = 60_000;
+/** The most people and responders in a document. It keeps the first of each. */
+const LISTED = { people: 100, responders: 20 } as const;
 
 /** `pages` is oldest first. */
 export function peopleOf(
@@ -72,24 +71,4 @@ export function respondersOf(
       endedAt: timeOrNull(end?.at ?? 0),
     };
   });
-}
-
-export function answerJson(answer: Firing['acknowledged']): IncidentDocument['acknowledged'] {
-  return answer && { at: timeText(answer.at), by: answer.by };
-}
-
-/** Returns the notes of some firings, oldest first. A note on several alerts appears once. */
-export function notesOf(firings: readonly Firing[]): IncidentDocument['notes'] {
-  const lastAt = new Map<string, number>();
-  return firings
-    .flatMap(({ notes }) => notes)
-    .sort((a, b) => a.at - b.at)
-    .filter(({ at, author, text }) => {
-      const key = `${author}\n${text}`;
-      const isNew = at - (lastAt.get(key) ?? -Infinity) > SAME_NOTE_MS;
-      lastAt.set(key, at);
-      return isNew;
-    })
-    .slice(-LISTED.notes)
-    .map(({ at, author, text }) => ({ at: timeText(at), author, text }));
 }

@@ -1,8 +1,11 @@
 /** Combines the firings of an incident, so that a list can show the incident as it shows one firing. */
 
 import { labelPairs, labelsFrom, labelValue, type Labels } from '#commands/labels.ts';
-import { answerOf, type Firing } from './firing.ts';
+import { answerOf, type Firing, type FiringNote } from './firing.ts';
 import type { Incident } from './incident.ts';
+
+/** A person's equal notes within this time are one note. A client may write to the alerts of a storm in several requests. */
+const SAME_NOTE_MS = 60_000;
 
 type Answer = ReturnType<typeof answerOf>;
 
@@ -26,12 +29,6 @@ export function combinedFiring(incident: Incident): Firing {
   const { end, firings, first, isCarried } = incident;
   const endOf = (firing: Firing): number => firing.end?.at ?? Number.MAX_SAFE_INTEGER;
   const owned = firings.filter(({ lastOwner }) => lastOwner !== null);
-  // A note on a storm is stored with each of its alerts.
-  const notes = new Map(
-    firings
-      .flatMap((firing) => firing.notes)
-      .map((note) => [JSON.stringify([note.at, note.author, note.text]), note]),
-  );
   return {
     ...first,
     ...answerToIncident(incident),
@@ -42,8 +39,22 @@ export function combinedFiring(incident: Incident): Firing {
     isUrgent: firings.some(({ isUrgent }) => isUrgent),
     lastOwner: owned.sort((a, b) => endOf(a) - endOf(b)).at(-1)?.lastOwner ?? null,
     pages: [...new Set(firings.flatMap(({ pages }) => pages))].sort((a, b) => a.at - b.at),
-    notes: [...notes.values()].sort((a, b) => a.at - b.at),
+    notes: distinctNotes(firings),
   };
+}
+
+/** Returns the notes of some firings, oldest first. A note on several alerts appears once. */
+export function distinctNotes(firings: readonly Firing[]): FiringNote[] {
+  const lastAt = new Map<string, number>();
+  return firings
+    .flatMap(({ notes }) => notes)
+    .sort((a, b) => a.at - b.at)
+    .filter(({ at, author, text }) => {
+      const key = `${author}\n${text}`;
+      const isNew = at - (lastAt.get(key) ?? -Infinity) > SAME_NOTE_MS;
+      lastAt.set(key, at);
+      return isNew;
+    });
 }
 
 /** Returns the labels that all alerts of an incident have. */

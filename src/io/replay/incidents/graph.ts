@@ -12,6 +12,7 @@ import { identityOf, seriesAt } from '../readings/series-identity.ts';
 import { firstTimeIn } from '../recording/first-entry.ts';
 import type { Recording } from '../recording/recording.ts';
 import type { Incident } from './incident.ts';
+import { endJson } from './rows.ts';
 
 /** The graph goes on for at least this long after the incident, to show the recovery. */
 const AFTER_END_MS_MIN = 5 * MINUTE_MS;
@@ -42,7 +43,7 @@ export async function graphOf(
     from: timeText(firedAt - Math.max(leadMs, marginMs)),
     to: end && timeText(end.at + Math.max(AFTER_END_MS_MIN, marginMs)),
     firedAt: timeText(firedAt),
-    endedAt: end === null || end.cause === 'unknown' ? null : timeText(end.at),
+    endedAt: endJson(end).endedAt,
     keptFrom: keptFrom > firedAt ? timeText(keptFrom) : null,
   };
 }

@@ -5,22 +5,24 @@ import { timeText } from '#base/lib/time/time-text.ts';
 import { labelPairs } from '#commands/labels.ts';
 import type { IncidentAnswer, IncidentRow } from '#service/api/incidents.ts';
 import { combinedFiring, commonLabels } from './combined.ts';
-import { answerOf, textsOf, type Firing } from './firing.ts';
+import { answerOf, textsOf, type Firing, type FiringNote } from './firing.ts';
 import { addressOf, idOf, type Incident } from './incident.ts';
-import { alertsOf, incidentTitle } from './title.ts';
+import { Members } from './members.ts';
+import { incidentTitle } from './title.ts';
 
 /** The most pages and notes of one row. */
 const LISTED = { pages: 100, notes: 20 } as const;
 
 export function incidentRow(incident: Incident): IncidentRow {
   const combined = combinedFiring(incident);
+  const members = new Members(incident);
   return {
     id: idOf(incident),
     address: addressOf(incident),
     ...firingRow(combined),
     labels: Object.fromEntries(labelPairs(commonLabels(incident))),
-    title: incidentTitle(incident),
-    alertCount: alertsOf(incident).length,
+    title: incidentTitle(incident, members),
+    alertCount: members.all.length,
     firingCount: incident.firingCount + combined.dips,
   };
 }
@@ -34,23 +36,35 @@ export function firingRow(firing: Firing): IncidentAnswer {
     ...textsOf(firing),
     startedAt: timeText(startedAt),
     isCarried,
-    endedAt: end === null || end.cause === 'unknown' ? null : timeText(end.at),
-    ending: end && endingOf(end.cause),
+    ...endJson(end),
     dips,
     policies,
     isUrgent,
     answer: answerOf(firing),
-    acknowledged: acknowledged && { at: timeText(acknowledged.at), by: acknowledged.by },
+    acknowledged: answerJson(acknowledged),
     lastOwner,
     pages: pages.slice(0, LISTED.pages).map(({ at, person, result }) => ({
       at: timeText(at),
       person,
       result: result === 'delivered' ? result : 'unconfirmed',
     })),
-    notes: notes
-      .slice(-LISTED.notes)
-      .map(({ at, author, text }) => ({ at: timeText(at), author, text })),
+    notes: notes.slice(-LISTED.notes).map(noteJson),
   };
+}
+
+export function endJson(end: Firing['end']): Pick<IncidentAnswer, 'endedAt' | 'ending'> {
+  return {
+    endedAt: end === null || end.cause === 'unknown' ? null : timeText(end.at),
+    ending: end && endingOf(end.cause),
+  };
+}
+
+export function answerJson(answer: Firing['acknowledged']): IncidentAnswer['acknowledged'] {
+  return answer && { at: timeText(answer.at), by: answer.by };
+}
+
+export function noteJson({ at, author, text }: FiringNote): IncidentAnswer['notes'][number] {
+  return { at: timeText(at), author, text };
 }
 
 /** Returns the word for an ending, such as `resolved` or `expired`. */

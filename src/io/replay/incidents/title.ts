@@ -4,9 +4,10 @@ import { placeLabels, placeTexts, nameWithPlace } from '#base/lib/text/alert-pla
 import { contextSuffix, headlineOf } from '#base/lib/text/alert-title.ts';
 import { countedWithCommas } from '#base/lib/text/counted.ts';
 import { listText } from '#base/lib/text/message-words.ts';
-import { labelValue, type Labels } from '#commands/labels.ts';
-import { textsOf, type Firing } from './firing.ts';
+import { labelPairs, labelValue, type Labels } from '#commands/labels.ts';
+import { textsOf } from './firing.ts';
 import type { Incident } from './incident.ts';
+import type { Members } from './members.ts';
 
 /** A title names up to this many places. It counts further places. */
 const PLACES_MAX = 2;
@@ -19,15 +20,14 @@ const PLURALS: ReadonlyMap<string, string> = new Map([
   ['series', 'series'],
 ]);
 
-/** Returns the latest firing of each alert of an incident, in the order in which the alerts first fired. */
-export function alertsOf({ firings }: Incident): readonly Firing[] {
-  return [...new Map(firings.map((firing) => [firing.fingerprint, firing])).values()];
-}
-
 /** Returns a title such as `DiskFull on db-1 /var`, `HostDown on 62 hosts` or `HostDown on web-1 and 2 other alerts`. */
-export function incidentTitle(incident: Incident): string {
-  const { first } = incident;
-  const alerts = alertsOf(incident).map(({ labels }) => labels);
+export function incidentTitle({ first }: Incident, { all }: Members): string {
+  // Alerts that differ only in their severity, such as the levels of a check, are one problem in one place.
+  const problemOf = (labels: Labels): string =>
+    JSON.stringify([...labelPairs(labels)].filter(([name]) => name !== 'severity'));
+  const alerts = [
+    ...new Map(all.map(({ latest: { labels } }) => [problemOf(labels), labels])).values(),
+  ];
   const name = labelValue(first.labels, 'alertname');
   const texts = textsOf(first);
   // The alerts of an intake share one name whatever their problem is.

@@ -4,6 +4,7 @@
  */
 
 import { capitalized } from '#base/lib/text/capitalized.ts';
+import { escapedLines } from '#base/lib/text/characters.ts';
 import { countedWithCommas as counted } from '#base/lib/text/counted.ts';
 import { codeBlock, escapeMarkdown, quoteLines, tableLines } from '#base/lib/text/markdown.ts';
 import { DAY_MS, durationText, HOUR_MS } from '#base/lib/time/durations.ts';
@@ -13,8 +14,6 @@ import type { IncidentDocument } from './incident.ts';
 const NAMED_ALERTS_MAX = 5;
 /** Matches a time within a sentence of the document. */
 const UTC_TIME = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z/g;
-/** Matches the characters that would steer a terminal, or change the direction of text. */
-const CONTROL = /(?![\t\n\r])[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
 
 export interface PostmortemOptions {
   /** The time zone of all times, such as `Europe/Berlin`. Null means UTC. */
@@ -56,7 +55,7 @@ export function postmortemMarkdown({ sections, subtitle, title }: Postmortem): s
     [escapeMarkdown(subtitle)],
     ...sections.flatMap((section) => [[`## ${section.title}`], ...section.blocks.map(linesOf)]),
   ];
-  return `${paragraphs.map((lines) => lines.join('\n')).join('\n\n')}\n`.replace(CONTROL, '\ufffd');
+  return escapedLines(`${paragraphs.map((lines) => lines.join('\n')).join('\n\n')}\n`);
 }
 
 function linesOf(block: Block): readonly string[] {
@@ -199,8 +198,10 @@ function endSentence(incident: IncidentDocument, times: Times): string {
   return `The incident ended at ${at}, after ${span}, but the problem may have remained: ${endingsText(incident)}.`;
 }
 
-function isRecovered({ alertCount, endings }: IncidentDocument): boolean {
-  return endings['resolved'] === alertCount;
+/** An alert that gave way to a successor, as after a rise of its severity, leaves no problem behind if the incident then resolves. */
+function isRecovered({ alertCount, ending, endings }: IncidentDocument): boolean {
+  const { replaced = 0, resolved = 0 } = endings;
+  return ending === 'resolved' && resolved + replaced === alertCount;
 }
 
 const ENDING_WORDS: Readonly<Record<string, string>> = {
@@ -221,7 +222,7 @@ function endingsText({ alertCount, endings }: IncidentDocument): string {
 }
 
 function peopleBlocks(
-  { isCarried, people, responders, unknown }: IncidentDocument,
+  { isCarried, people, responders, timeline, unknown }: IncidentDocument,
   times: Times,
 ): readonly Block[] {
   const answered = (askedAt: string | null, at: string | null): string => {
@@ -247,7 +248,13 @@ function peopleBlocks(
     ]),
   ];
   if (rows.length > 0) return table(['Person', 'Paged', 'Acknowledged'], rows);
-  return paragraphs([isCarried || unknown.length > 0 ? 'No page is known.' : 'Nobody was paged.']);
+  if (isCarried || unknown.length > 0) return paragraphs(['No page is known.']);
+  // A receiver may be a service that pages people itself.
+  return paragraphs([
+    timeline.some(({ what }) => what === 'notified')
+      ? 'No policy paged anybody. The timeline says who was notified.'
+      : 'Nobody was paged.',
+  ]);
 }
 
 /** Returns the stages in the order of time, each with the time since the stage before it. */

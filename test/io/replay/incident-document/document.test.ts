@@ -225,6 +225,42 @@ it('never tells an expiry as a recovery', async () => {
   expect(markdown).not.toContain('The incident resolved');
 });
 
+it('names a place once, although each level of its check has an alert', async () => {
+  const scenario = scenarioWith(
+    `${COMPANY}checks: [{name: Hot, series: 'cpu.*', above: {minor: 80, critical: 90}}]`,
+  );
+  scenario.at('1:00').reading('cpu.a', 85).at('3:00').reading('cpu.a', 95).wait('1m');
+
+  const labels = { alertname: 'Hot', series: 'cpu.a', severity: 'minor' };
+
+  expect(await documentOf(scenario, labels)).toMatchObject({
+    title: 'Hot on cpu.a',
+    alertCount: 2,
+  });
+});
+
+it.for([
+  ['resolved', 'The incident resolved at'],
+  ['replaced', 'the problem may have remained'],
+] as const)(
+  'words the end after a rise of the severity, if the last alert was %s',
+  async ([ending, words]) => {
+    const endings = ending === 'resolved' ? { replaced: 1, resolved: 1 } : { replaced: 2 };
+    const incident = { ...(await documentOf(oneAlert())), alertCount: 2, ending, endings };
+
+    expect(incidentMarkdown(incident, UTC)).toContain(words);
+  },
+);
+
+it('does not say that nobody was paged if a receiver was notified', async () => {
+  const pager = "{name: pager, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}";
+  const scenario = scenarioWith(`route: {receiver: pager}\nreceivers: [${pager}]`);
+
+  const incident = await documentOf(scenario.at('1:00').push(down('h1')).wait('2m'));
+
+  expect(incidentMarkdown(incident, UTC)).toContain('The timeline says who was notified.');
+});
+
 it('gives the start of the breach, and the links that are web addresses', async () => {
   const annotations = `{runbook_url: 'https://wiki.example/a b', dashboard: 'javascript:alert(1)'}`;
   const scenario = scenarioWith(

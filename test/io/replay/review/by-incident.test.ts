@@ -135,6 +135,39 @@ it('measures a team that gets a part of a storm from the reassignment to its own
   ]);
 });
 
+it.for(['incident', 'firing'])(
+  'by %s, counts nothing as healed for a team if another team had answered',
+  async (by) => {
+    const owned = COMPANY.replace('{name: ops,', '$& team: red,').replace(
+      '{name: later, urgency: low, steps: [{notify: [ana]',
+      '{name: later, team: blue, steps: [{notify: [ben]',
+    );
+    const teams = 'teams: [{name: red, people: [ana]}, {name: blue, people: [ben]}]';
+    const scenario = scenarioWith(owned + teams).push(down('h1'));
+    acknowledge(scenario.wait('1m'), down('h1'), 'ana').wait('10m');
+    const about = { alerts: [fingerprintOf(down('h1'))], author: 'ana', before: 2 ** 40 };
+    end(scenario.append({ kind: 'reassign', to: 'later', ...about }).wait('3m'), down('h1'));
+    const directory = await recorded(scenario.wait('5m'));
+
+    const { text } = await ask(reviewCommand, directory, '--team=blue', '--by', by, '-o', 'json');
+
+    expect(JSON.parse(text)).toMatchObject({
+      summary: { current: { unanswered: 1 } },
+      alerts: [{ current: { incidents: 1, healed: 0 } }],
+    });
+  },
+);
+
+it('lists a comment once if a client has acknowledged a storm in several requests', async () => {
+  const [hosts, scenario] = [['h1', 'h2', 'h3'].map(down), company()];
+  for (const labels of hosts) scenario.push(labels);
+  for (const labels of hosts) acknowledge(scenario.wait('1s'), labels, 'ana', 'Rack 7');
+
+  const { text } = await ask(incidentsCommand, await recorded(scenario), ...BY_INCIDENT);
+
+  expect(JSON.parse(text).incidents).toMatchObject([{ notes: [{ text: 'Rack 7' }] }]);
+});
+
 it('prints its own availability in a table, in Markdown, in CSV and in JSON', async () => {
   const scenario = company().at('5:00').push({ alertname: '<b>|' }).wait('1s').dies();
   scenario.at('6:01').leads('n2').at('30:00').push(down('h1'));
