@@ -6,6 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { text as textOf } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 import { clockDetail } from '../../../src/commands/cluster/clock-records.ts';
+import { addressOfAlert } from '../../../src/io/base/lib/incident-link.ts';
 import {
   incidentAddress,
   parseIncidentAddress,
@@ -211,6 +212,26 @@ test('after the clock was set back by two hours, a link still opens its own inci
     'all alerts resolved: web1 at 82',
     'first notification: web1 at 193',
   ]);
+});
+
+test('the links of a message with many alerts search the audit for a clock record only once', async () => {
+  const { node } = await openHarness();
+  const actor = { kind: 'user', name: 'ana' } as const;
+  const event = { kind: 'admin', action: 'acceptClock', subject: 'n1', detail: '', actor } as const;
+  node.fold(Array.from({ length: 100 }, () => event));
+  let reads = 0;
+  const audit = new Proxy(node.view().state.audit, {
+    get: (target, key) => (reads++, Reflect.get(target, key) as unknown),
+  });
+  const state = { ...node.view().state, audit };
+  const alert = { endsAt: 0, fingerprint: fingerprintOf(host('web1')), resolved: false };
+
+  addressOfAlert(alert, NOON + MINUTE, state);
+  const readsForOneLink = reads;
+  for (let i = 0; i < 50; i++) addressOfAlert(alert, NOON + MINUTE + i, state);
+
+  expect(readsForOneLink).toBeGreaterThanOrEqual(100);
+  expect(reads).toBe(readsForOneLink);
 });
 
 test.for([PUSHOVER, TELEGRAM])(

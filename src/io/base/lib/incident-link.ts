@@ -1,8 +1,8 @@
 /** Chooses the address with which a message, or the page of its link, opens the incident of an alert. It reads no history. */
 
-import { clockRecordOf, offsetAfter } from '#commands/cluster/clock-records.ts';
+import { clockRecordOf, offsetAfter, type ClockRecord } from '#commands/cluster/clock-records.ts';
+import { auditEvents } from '#state/audit.ts';
 import type { NotifiedAlert, State } from '#state/state.ts';
-import { rowAt } from '#state/store/paged-table.ts';
 import { logTimeOf } from '#state/time/client-time.ts';
 import { incidentAddress } from './text/incident-id.ts';
 import { DAY_MS, MINUTE_MS } from './time/durations.ts';
@@ -25,12 +25,21 @@ export function addressOfAlert(alert: LinkedAlert, at: number, state: State | un
 }
 
 /** An address has the time of the wall clock, which is behind log time after that clock was set back. */
-function wallTimeOf(at: number, { audit, facts }: State): number {
-  for (let number = facts.audited ?? 0; number > 0; number--) {
-    const event = rowAt(audit, number);
-    if (event === undefined || event.at < at - CLOCK_RECORD_MS_MAX) break;
-    const record = event.at <= at && event.action === 'acceptClock' ? clockRecordOf(event) : null;
-    if (record !== null) return at + offsetAfter(record, at);
-  }
-  return at;
+function wallTimeOf(at: number, state: State): number {
+  const record = clockRecordsOf(state).find((each) => each.at <= at);
+  return record && record.at >= at - CLOCK_RECORD_MS_MAX ? at + offsetAfter(record, at) : at;
+}
+
+/** A message can have a link for each of thousands of alerts, so each version of the audit is searched only once. */
+const recordsByAudit = new WeakMap<State['audit'], readonly ClockRecord[]>();
+
+/** Returns the clock records that the audit still has, newest first. */
+function clockRecordsOf(state: State): readonly ClockRecord[] {
+  const records =
+    recordsByAudit.get(state.audit) ??
+    auditEvents(state, { before: Infinity, limit: Infinity }).flatMap(
+      (event) => clockRecordOf(event) ?? [],
+    );
+  recordsByAudit.set(state.audit, records);
+  return records;
 }
