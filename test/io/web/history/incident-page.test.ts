@@ -17,7 +17,10 @@ people:
   - {name: ana, webhook_configs: [{url: '${url}/ana'}]}
   - {name: ben, webhook_configs: [{url: '${url}/ben'}]}
   - {name: gita, webhook_configs: [{url: '${url}/gita'}]}
-escalations: [{name: ops, steps: [{notify: [ana], wait: 1h}, {notify: [ben], wait: 1h}]}]
+  - {name: omar, webhook_configs: [{url: '${url}/omar'}]}
+escalations:
+  - {name: ops, steps: [{notify: [ana], wait: 1h}, {notify: [ben], wait: 1h}]}
+  - {name: tickets, urgency: low, steps: [{notify: [omar], wait: 1h}]}
 route: {receiver: chat, escalation: ops, group_by: [alertname], group_wait: 0s, group_interval: 1s}
 receivers: [{name: chat}]
 `;
@@ -149,6 +152,17 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
 
     await button('Close the page to gita').click();
     await textOf(section('People')).toContain('The page ended at');
+  });
+
+  it('names a responder who gets only a quiet message', async () => {
+    const labels = alertOf('Leak', 1);
+    await push([labels]);
+    const incident = addressOf(labels);
+    await post('tocsin/v1/pages', { to: 'tickets', summary: 'Leak', author: 'ana', incident });
+
+    await open(`incidents/${incident}`);
+
+    await standing().toContain('No answer yet from omar,');
   });
 
   it('keeps hostile labels and notes as text, and copies without navigator.clipboard', async () => {

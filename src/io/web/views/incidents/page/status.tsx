@@ -53,6 +53,11 @@ export function Status({
   });
   const share = (some: readonly unknown[]): string =>
     rows.length === 1 ? 'it' : counted(some.length, 'alert');
+  const askedIn = ({ alert }: Row): readonly string[] => {
+    const { notifying = [], paging = [] } = details.get(alert.fingerprint)?.escalation ?? {};
+    const names = [...paging, ...notifying];
+    return names.length > 0 ? names : [alert.labels['to'] ?? ''];
+  };
   const hasEnded = rows.length === 0 && incident !== null && incident.ending !== null;
   return (
     <div class="standing">
@@ -62,16 +67,8 @@ export function Status({
       ))}
       {waiting.length > 0 && (
         <Line tone="warn" icon="up">
-          No answer yet from{' '}
-          <bdi>
-            {namesText(
-              waiting.flatMap(
-                ({ alert }) =>
-                  details.get(alert.fingerprint)?.escalation?.paging ?? alert.labels['to'] ?? [],
-              ),
-            )}
-          </bdi>
-          , asked to help <Time at={waiting[0]?.since ?? null} />.
+          No answer yet from <bdi>{namesText(waiting.flatMap(askedIn))}</bdi>, asked to help{' '}
+          <Time at={waiting[0]?.since ?? null} />.
         </Line>
       )}
       {held.length > 0 && (
