@@ -58,6 +58,29 @@ describe.skipIf(CHROMIUM === '')('the graph of an incident', () => {
     await expectUsableOnScreens(page);
   });
 
+  it('reads the readings of a week again only when the graph can have a new point', async () => {
+    const incident = (await (await fetch(documentUrl)).json()) as IncidentDocument;
+    const graph = { ...incident.graph, from: new Date(Date.now() - 7 * 86_400_000).toISOString() };
+    const { page } = await openPage(browser, 'about:blank');
+    await page.clock.install();
+    let requests = 0;
+    await page.route(READINGS, (route) => (requests++, route.continue()));
+    await page.route('**/v1/history/incidents/*', (route) =>
+      route.fulfill({ json: { ...incident, graph } }),
+    );
+    await page.goto(pageUrl);
+    await page.locator('.incident-graph').getByRole('img').waitFor();
+
+    await page.clock.fastForward('10:00');
+    await page.clock.runFor(1_000);
+    await textOf(page.locator('.titled')).toContain('firing for 10m');
+    expect(requests).toBe(1);
+
+    await page.clock.fastForward('30:00');
+    await expect.poll(() => requests).toBe(2);
+    await page.close();
+  });
+
   it('shows the value at the firing, and asks for no readings, once they have expired', async () => {
     const incident = (await (await fetch(documentUrl)).json()) as IncidentDocument;
     const graph = { ...incident.graph, to: incident.startedAt, keptFrom: '2100-01-01T00:00:00Z' };

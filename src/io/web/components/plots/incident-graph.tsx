@@ -13,7 +13,10 @@ import { Problem } from '../notices.tsx';
 import { Plot } from './plot.tsx';
 import './incident-graph.css';
 
-/** While the range of the graph reaches the present, its readings are loaded again at this interval. */
+/**
+ * While the graph reaches the present, its readings are loaded again, at most this often. Each request reads the whole
+ * range from the log, so a graph of many days waits for the time between two of its points.
+ */
 const RELOAD_MS = 30_000;
 
 export function IncidentGraph({ graph }: { readonly graph: Described | null }) {
@@ -67,10 +70,11 @@ function useReadings({ from, keptFrom, series, to }: Described): Loaded & { retr
   useEffect(() => {
     if (isExpired) return undefined;
     const end = Math.min(now.peek(), to === null ? Infinity : Date.parse(to));
+    const stepMs = stepMsOf(end - Date.parse(from));
     const query = {
       from,
       to: pastPoint === null ? to : new Date(end).toISOString(),
-      step: `${stepMsOf(end - Date.parse(from)) / 1_000}s`,
+      step: `${stepMs / 1_000}s`,
     };
     const controller = new AbortController();
     const { signal } = controller;
@@ -89,7 +93,7 @@ function useReadings({ from, keptFrom, series, to }: Described): Loaded & { retr
       })
       .then(() => {
         if (isLive && !signal.aborted)
-          timer = setInterval(() => document.hidden || retry(), RELOAD_MS);
+          timer = setInterval(() => document.hidden || retry(), Math.max(RELOAD_MS, stepMs));
       });
     return () => {
       controller.abort();
