@@ -175,6 +175,8 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     await page.locator('button.shift').first().waitFor();
     await expectUsable(page);
     await open('#/on-call?show=people&open=ben', 360);
+    // The sentence must also hold for a person whose page has failed.
+    await page.getByText('Tocsin has tried to reach ben about').waitFor();
     await page.getByRole('link', { name: '1 alert that nobody has acknowledged' }).click();
     await button('Ack: acknowledge this alert').click();
     await expect.poll(acked).toEqual(['db-1 nina', 'web-1 omar']);

@@ -118,7 +118,7 @@ function Person({ item }: { readonly item: DefinitionItem }) {
       )}
       {escalations.length > 0 && (
         <p>
-          <bdi>{name}</bdi> was notified of{' '}
+          Tocsin has tried to reach <bdi>{name}</bdi> about{' '}
           <a href={linkTo(['alerts'], { q: name })}>
             {counted(new Set(escalations.flatMap(({ alerts = [] }) => alerts)).size, 'alert')} that
             nobody has acknowledged
