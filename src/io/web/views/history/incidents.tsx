@@ -7,6 +7,7 @@ import { DownloadLink } from '../../components/download.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { Empty, Loading, Outages, Problem } from '../../components/notices.tsx';
+import { afterText, endingText } from '../../components/notifications/ending-text.ts';
 import { incidentLink } from '../../components/notifications/incident-link.ts';
 import { PastNotes } from '../../components/notifications/past-notes.tsx';
 import { submitWith } from '../../components/submit.ts';
@@ -248,21 +249,10 @@ function Incident(incident: ListedIncident) {
   );
 }
 
-/** How each ending is worded, before "after 12m". */
-const ENDINGS: Readonly<Record<string, string>> = {
-  resolved: 'Resolved',
-  expired: 'Expired',
-  closed: 'Closed',
-  edited: 'Ended by an edit',
-  replaced: 'Replaced by another alert',
-};
-
 /** Says who was paged, who answered, and how the incident ended. */
 function sentencesOf(incident: ListedIncident): readonly string[] {
   const { acknowledged, answer, endedAt, ending, isCarried, lastOwner, pages } = incident;
-  const { alertCount = 1, firingCount = 1 + incident.dips } = incident;
-  const after = (at: string): string =>
-    `after ${spanText(Date.parse(at) - Date.parse(incident.startedAt))}`;
+  const { alertCount = 1, firingCount = 1 + incident.dips, startedAt } = incident;
   const reached = pages.filter(({ result }) => result === 'delivered').map(({ person }) => person);
   const paged = pages.map(({ person }) =>
     reached.includes(person) ? person : `${person} (unconfirmed)`,
@@ -275,10 +265,11 @@ function sentencesOf(incident: ListedIncident): readonly string[] {
     paged.length > 0 ? `Paged ${[...new Set(paged)].join(', ')}.` : !isCarried && 'Paged nobody.',
     answer === 'held' &&
       `Held under the acknowledgement of ${acknowledged ? 'an alike alert' : lastOwner}.`,
-    acknowledged !== null && `Acknowledged by ${acknowledged.by} ${after(acknowledged.at)}.`,
+    acknowledged !== null &&
+      `Acknowledged by ${acknowledged.by} ${afterText(startedAt, acknowledged.at)}.`,
     answer === 'unanswered' && paged.length > 0 && 'Nobody acknowledged.',
     lastOwner !== firstOwner && `${lastOwner} had it last.`,
-    endedAt !== null && `${ENDINGS[ending ?? ''] ?? 'Ended'} ${after(endedAt)}.`,
+    endedAt !== null && endingText(ending, startedAt, endedAt),
     ending === 'expired' && 'The problem may remain.',
     ending === 'unknown' && 'Its end is not known.',
   ].filter((sentence) => sentence !== false);

@@ -45,15 +45,12 @@ export function ReassignForm({ present, ...props }: ReassignFormProps) {
   );
 }
 
-export function NoteButton({
-  kind = 'plain',
-  ...props
-}: Pick<NoteFormProps, 'alerts' | 'incident' | 'onSaved'> & { readonly kind?: 'plain' | 'quiet' }) {
+export function NoteButton(props: Pick<NoteFormProps, 'alerts' | 'incident' | 'onSaved'>) {
   const [isAsking, setAsking] = useState(false);
   if (pastPoint !== null) return null;
   return (
     <>
-      <Button kind={kind} icon="edit" needs="silence" onClick={() => setAsking(true)}>
+      <Button icon="edit" needs="silence" onClick={() => setAsking(true)}>
         Add note
       </Button>
       {isAsking && <NoteForm {...props} policies={null} onClose={() => setAsking(false)} />}

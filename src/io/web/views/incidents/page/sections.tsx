@@ -7,6 +7,7 @@ import { Button } from '../../../components/button.tsx';
 import { Icon, type IconName } from '../../../components/icon.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import { Mark, type Tone } from '../../../components/mark.tsx';
+import { endingText } from '../../../components/notifications/ending-text.ts';
 import { WithdrawNote } from '../../../components/notifications/withdraw-note.tsx';
 import { counted } from '../../../core/counted.ts';
 import { dayOf, dayText } from '../../../core/days.ts';
@@ -14,7 +15,6 @@ import { linkTo } from '../../../core/router.ts';
 import { inPageZone } from '../../../core/time.ts';
 import { mayAct } from './buttons.tsx';
 import { Clock } from './clock.tsx';
-import { afterText, endingText } from './status.tsx';
 
 interface SectionProps {
   readonly incident: IncidentDocument;
@@ -138,7 +138,7 @@ export function Members({ incident }: SectionProps) {
           <p class="soft">
             Fired {firings > 1 ? `${counted(firings, 'time')} from` : 'at'}{' '}
             <Clock at={startedAt} day={incident.startedAt} />.{' '}
-            {endedAt !== null && `${endingText(ending ?? '')} ${afterText(startedAt, endedAt)}.`}
+            {endedAt !== null && endingText(ending, startedAt, endedAt)}
             {ending === 'unknown' && 'Its end is not known.'}
           </p>
         </li>

@@ -5,9 +5,9 @@ import type { IncidentDocument } from '#service/api/incident.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
 import { Icon, type IconName } from '../../../components/icon.tsx';
 import type { Tone } from '../../../components/mark.tsx';
+import { afterText, endingText } from '../../../components/notifications/ending-text.ts';
 import { Time } from '../../../components/time/time.tsx';
 import { counted } from '../../../core/counted.ts';
-import { spanText } from '../../../core/time.ts';
 import { AckTerms } from '../../alerts/actions/acks.tsx';
 import { isSameName } from '../../alerts/list/needs.ts';
 import { troublesOf } from '../../alerts/list/progress.tsx';
@@ -16,24 +16,6 @@ import type { LiveState } from './live-state.ts';
 
 /** A sentence names at most this many people, and counts the others. */
 const NAMES_MAX = 3;
-
-/** How each ending is worded, before "after 12m". */
-const ENDINGS: Readonly<Record<string, string>> = {
-  resolved: 'Resolved',
-  expired: 'Expired',
-  closed: 'Closed',
-  edited: 'Ended by an edit',
-  replaced: 'Replaced by another alert',
-};
-
-export function endingText(ending: string): string {
-  return ENDINGS[ending] ?? 'Ended';
-}
-
-/** Returns a text such as `after 12m`. */
-export function afterText(from: string, to: string): string {
-  return `after ${spanText(Date.parse(to) - Date.parse(from))}`;
-}
 
 export function Status({
   incident,
@@ -178,7 +160,7 @@ function Ended(incident: IncidentDocument) {
     <Line tone={isRecovery ? 'good' : 'calm'} icon={isRecovery ? 'check' : 'question'}>
       {endedAt === null
         ? 'The end of this incident is not known.'
-        : `${endingText(ending ?? '')} ${afterText(startedAt, endedAt)}.`}{' '}
+        : endingText(ending, startedAt, endedAt)}{' '}
       {ending === 'resolved' &&
         unrecovered > 0 &&
         `${counted(unrecovered, 'alert')} ended without a recovery. `}
