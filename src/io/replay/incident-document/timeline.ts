@@ -57,6 +57,8 @@ export class IncidentTimeline {
   readonly #silences = new Set<string>();
   /** The labels of the alerts that have lately fired, by fingerprint. They name the alerts that inhibit a member. */
   readonly #others = new Map<string, Labels>();
+  /** For each muted alert, by fingerprint: the group in which it is muted, and the kind of the line that says so. */
+  readonly #muted = new Map<string, Readonly<Record<'group' | 'kind', string>>>();
   /** The latest line about a hold. */
   #held: Line | undefined;
   /** How often the flapping alerts have fired again. */
@@ -227,7 +229,15 @@ export class IncidentTimeline {
   }
 
   /** Tells what has muted the alerts, unless that is a silence whose creation has a line. */
-  #takeMuted({ at, muted }: EventOf<'notify' | 'withhold'>, state: AlertingState | null): void {
+  #takeMuted(event: EventOf<'notify' | 'withhold'>, state: AlertingState | null): void {
+    const { at, firing, group, muted } = event;
+    // The line ends when its alert is no longer muted. Otherwise two short inhibitions would read as one long inhibition.
+    for (const fingerprint of firing) {
+      const earlier = this.#muted.get(fingerprint);
+      if (earlier?.group !== group) continue;
+      this.lines.end('muted', earlier.kind);
+      this.#muted.delete(fingerprint);
+    }
     const phrases = new Map<string, string>();
     for (const { by, fingerprint } of muted) {
       const members = this.#members.among([fingerprint], at);
@@ -238,6 +248,7 @@ export class IncidentTimeline {
         phrases.get(kind) ??
         oneLine(mutedPhrase(causes.map((each) => this.#causeName(each, state))), SENTENCE_MAX);
       phrases.set(kind, phrase);
+      this.#muted.set(fingerprint, { group, kind });
       this.#tell(
         { at, what: 'muted' },
         { kind, merging: 'always', members },
