@@ -83,7 +83,7 @@ interface Note extends Authored {
 
 export function noteWords(note: Note): Worded {
   const about = note.isLate
-    ? ` about the incident of ${timeText(note.incidentStartedAt ?? 0)}`
+    ? ` about the firing of ${timeText(note.incidentStartedAt ?? 0)}`
     : '';
   return worded(`${authorName(note)} wrote${about}`, { note: note.text });
 }
