@@ -2,7 +2,7 @@
 
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { incidentAddress } from '../../../../src/io/base/lib/text/incident-id.ts';
 import type { AckAnswer } from '../../../../src/io/service/api/acks.ts';
 import type { IncidentDocument } from '../../../../src/io/service/api/incident.ts';
@@ -163,6 +163,22 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
     await open(`incidents/${incident}`);
 
     await standing().toContain('No answer yet from omar,');
+  });
+
+  it("opens the incident of an alert whose sender's clock is hours ahead", async () => {
+    // Only a configuration without on-call keys keeps a start that lies in the future.
+    const plain = await startNode(path.resolve(import.meta.dirname, '../../../..'), {
+      'tocsin.yml': 'route: {receiver: chat}\nreceivers: [{name: chat}]',
+    });
+    const own = await openAs('ana', `${plain.url}/`);
+    onTestFinished(() => own.close().then(() => plain.close()));
+    const inHours = (hours: number) => new Date(Date.now() + hours * 3_600_000).toISOString();
+    const alert = { labels: alertOf('Ahead', 1), startsAt: inHours(2), endsAt: inHours(3) };
+    await fetch(`${plain.url}/api/v2/alerts`, { method: 'POST', body: JSON.stringify([alert]) });
+
+    await own.getByRole('link', { name: 'Open the incident' }).click();
+
+    await textOf(own.locator('main')).toMatch(/Timeline.*Ahead on web-1/);
   });
 
   it('keeps hostile labels and notes as text, and copies without navigator.clipboard', async () => {

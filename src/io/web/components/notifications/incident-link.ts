@@ -13,11 +13,14 @@ export function incidentLinkAt(at: number, fingerprint: string): string {
 }
 
 /** Returns the link to the incident of a firing alert. A page that has added a responder names its incident in a label. */
-export function incidentLinkOfAlert({ fingerprint, labels, startsAt }: AlertAnswer): string {
+export function incidentLinkOfAlert(alert: AlertAnswer): string {
+  const { fingerprint, labels, startsAt, updatedAt } = alert;
   const named = isPageByHand(labels) && labels[INCIDENT_LABEL];
   if (named) return linkTo(['incidents', named]);
-  // The browser's clock may be behind, and the alert did not fire before its start.
-  return incidentLinkAt(Math.max(now.peek(), Date.parse(startsAt)), fingerprint);
+  // A sender whose clock is ahead gives a start in the future. The time of the last update comes from the node's clock.
+  const firedAt = Math.min(Date.parse(startsAt), Date.parse(updatedAt));
+  // The browser's clock may be behind, and then shows a time before the alert fired.
+  return incidentLinkAt(Math.max(now.peek(), firedAt), fingerprint);
 }
 
 /** Returns the link of a row of the list. A member of release 0.6.0 lists firings, which have no address. */
