@@ -2,13 +2,14 @@
 
 import { AlikeRuns } from '#base/lib/text/alike-runs.ts';
 import { countedWithCommas } from '#base/lib/text/counted.ts';
-import { MINUTE_MS } from '#base/lib/time/durations.ts';
 import { timeText } from '#base/lib/time/time-text.ts';
 import type { IncidentDocument } from '#service/api/incident.ts';
 import type { Member } from '../incidents/members.ts';
 
 /** A long timeline keeps this many of its first and of its last lines. One line counts the lines between them. */
 const KEPT = { first: 70, last: 30 } as const;
+/** A line shows a range of times if its events are at least this far apart. The channels of one page are usually closer. */
+const RANGE_MS_MIN = 3_000;
 
 /**
  * Says which later events of the same kind join a line.
@@ -81,7 +82,7 @@ export class Lines {
       .sort((a, b) => a.at - b.at)
       .map((line) => ({
         at: timeText(line.at),
-        ...(line.until - line.at >= MINUTE_MS && { until: timeText(line.until) }),
+        ...(line.until - line.at >= RANGE_MS_MIN && { until: timeText(line.until) }),
         what: line.what,
         text: line.text,
         isTrouble: line.isTrouble,
