@@ -80,7 +80,7 @@ const HELP = `${POINT_HELP}
 
 Each figure is followed by the figure of the period before, in brackets.
   incidents      incidents with an urgent firing; with --by firing, the urgent firings
-  expired        unresolved incidents whose last alert expired, so the problem may remain
+  expired        unresolved incidents with an expired alert, so the problem may remain
   interruptions  delivered pages; the pages of a person within five minutes count once
   working        interruptions from 08:00 to 18:00, Monday to Friday
   sleep          interruptions from 22:00 to 08:00

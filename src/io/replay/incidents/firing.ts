@@ -4,6 +4,7 @@
  */
 
 import { alertTitle } from '#base/lib/text/alert-title.ts';
+import { ENDINGS_BY_CAUSE } from '#base/lib/text/endings.ts';
 import { INCIDENT_LABEL, parseIncidentAddress } from '#base/lib/text/incident-id.ts';
 import { isTestSummary } from '#base/lib/text/test-page.ts';
 import { alertTexts } from '#base/template/alert-texts.ts';
@@ -106,4 +107,9 @@ export function textsOf({
   const texts = alertTexts({ ...source, labels });
   const { description = '', summary = '' } = texts;
   return { title: alertTitle(labels, texts), summary, description };
+}
+
+/** Returns the word for an ending, such as `resolved` or `expired`. */
+export function endingOf(cause: NonNullable<Firing['end']>['cause']): string {
+  return cause === 'replaced' || cause === 'unknown' ? cause : ENDINGS_BY_CAUSE[cause];
 }

@@ -8,6 +8,7 @@ import { DIP_MS_MAX } from '#fold/alerting/on-call/dips.ts';
 import type { Firing } from './firing.ts';
 import type { Home } from './home.ts';
 import { FIRINGS_MAX, type Incident } from './incident.ts';
+import { endOf } from './members.ts';
 
 /** An alert that fires again within this time rejoins its own incident. */
 const RETURN_MS = DIP_MS_MAX;
@@ -91,6 +92,7 @@ export class Grouping {
     incomplete.delete(firing);
     if (incident.end !== null && (end === null || end.at >= incident.end.at)) incident.end = end;
     if (incomplete.size > 0) return undefined;
+    incident.end = endOf(incident);
     if (this.#newestByHome.get(incident.home.key) === open)
       this.#newestByHome.delete(incident.home.key);
     return incident;

@@ -14,7 +14,7 @@ export interface Incident {
   readonly firings: Firing[];
   /** The number of firings, also beyond the limit. */
   firingCount: number;
-  /** The end of the firing that ended last. Null while an alert fires. */
+  /** When the last firing ended, with the cause that `endOf` chooses. Null while an alert fires. */
   end: Firing['end'];
 }
 

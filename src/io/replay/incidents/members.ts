@@ -2,7 +2,7 @@
 
 import { countedWithCommas } from '#base/lib/text/counted.ts';
 import { DIP_MS_MAX } from '#fold/alerting/on-call/dips.ts';
-import { textsOf, type Firing } from './firing.ts';
+import { endingOf, textsOf, type Firing } from './firing.ts';
 import type { Incident } from './incident.ts';
 
 /**
@@ -58,4 +58,19 @@ export class Members {
   suffix(some: ReadonlySet<Member>): string {
     return some.size < this.all.length ? ` (${this.name(some)})` : '';
   }
+}
+
+/**
+ * Decides how a complete incident has ended, for its document, the list and the review. The incident has recovered only
+ * if each of its alerts has. So if one host expires and another host then resolves, the incident has expired.
+ */
+export function endOf(incident: Incident): Incident['end'] {
+  const { end, firings } = incident;
+  const isUnrecovered = ({ end: own }: Firing): boolean =>
+    own !== null && !['resolved', 'replaced'].includes(endingOf(own.cause));
+  if (end === null || end.cause === 'unknown' || !firings.some(isUnrecovered)) return end;
+  const unrecovered = new Members(incident).all.map(({ latest }) => latest).filter(isUnrecovered);
+  const causes = unrecovered.flatMap((firing) => firing.end?.cause ?? []);
+  const cause = causes.find((each) => endingOf(each) === 'expired') ?? causes[0] ?? end.cause;
+  return { at: end.at, cause };
 }

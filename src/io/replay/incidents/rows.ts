@@ -1,11 +1,10 @@
 /** Turns a firing or an incident into a row of a list, as the API has it. */
 
-import { ENDINGS_BY_CAUSE } from '#base/lib/text/endings.ts';
 import { timeText } from '#base/lib/time/time-text.ts';
 import { labelPairs } from '#commands/labels.ts';
 import type { IncidentAnswer, IncidentRow } from '#service/api/incidents.ts';
 import { combinedFiring, commonLabels } from './combined.ts';
-import { answerOf, textsOf, type Firing, type FiringNote } from './firing.ts';
+import { answerOf, endingOf, textsOf, type Firing, type FiringNote } from './firing.ts';
 import { addressOf, idOf, type Incident } from './incident.ts';
 import { Members } from './members.ts';
 import { incidentTitle } from './title.ts';
@@ -65,9 +64,4 @@ export function answerJson(answer: Firing['acknowledged']): IncidentAnswer['ackn
 
 export function noteJson({ at, author, text }: FiringNote): IncidentAnswer['notes'][number] {
   return { at: timeText(at), author, text };
-}
-
-/** Returns the word for an ending, such as `resolved` or `expired`. */
-export function endingOf(cause: NonNullable<Firing['end']>['cause']): string {
-  return cause === 'replaced' || cause === 'unknown' ? cause : ENDINGS_BY_CAUSE[cause];
 }

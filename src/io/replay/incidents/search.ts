@@ -16,11 +16,11 @@ import type { Period } from '../shifts/served-shifts.ts';
 import { AlertFilter, type AlertQuery } from '../timeline/alert-filter.ts';
 import { unknownText } from '../timeline/unknown-events.ts';
 import { answerToIncident } from './combined.ts';
-import { answerOf, durationMsOf, textsOf, type Firing } from './firing.ts';
+import { answerOf, durationMsOf, endingOf, textsOf, type Firing } from './firing.ts';
 import type { Incident } from './incident.ts';
 import { readFirings } from './read-firings.ts';
 import { incidentIdsOf, readIncidents } from './read-incidents.ts';
-import { endingOf, firingRow, incidentRow } from './rows.ts';
+import { firingRow, incidentRow } from './rows.ts';
 import { NEWEST_RULES, type SearchTerms } from './search-terms.ts';
 import type { SentPage } from './sent-pages.ts';
 

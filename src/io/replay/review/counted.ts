@@ -18,7 +18,7 @@ export interface Counted {
   readonly acknowledgedBy: string | null;
   /** Null if an alert still fires, or if the end is unknown. For an incident, it is also null after an expiry. */
   readonly resolvedAt: number | null;
-  /** Whether the last alert has recovered by itself. */
+  /** Whether each alert has recovered by itself. */
   readonly hasRecovered: boolean;
   readonly hasExpired: boolean;
   /** Whether there was any answer. Unlike `answer`, this field includes the answers of other teams. */

@@ -2,10 +2,9 @@
 
 import { labelValue } from '#commands/labels.ts';
 import type { AlertingState } from '#state/state.ts';
-import { answerOf, durationMsOf, isTestPage, type Firing } from '../incidents/firing.ts';
+import { answerOf, durationMsOf, endingOf, isTestPage, type Firing } from '../incidents/firing.ts';
 import type { Incident } from '../incidents/incident.ts';
 import { readFirings } from '../incidents/read-firings.ts';
-import { endingOf } from '../incidents/rows.ts';
 import type { SentPage } from '../incidents/sent-pages.ts';
 import { Noise } from '../noise.ts';
 import type { Question } from '../reader/question.ts';
@@ -104,7 +103,7 @@ function spanOf(course: Pick<Firing, 'end' | 'startedAt'>): Span {
   };
 }
 
-/** An expiry is no recovery, so an incident that ends with an expiry is not resolved. */
+/** An expiry is no recovery, so an incident with an expired alert is not resolved. */
 function spanOfIncident({ end, first: { startedAt } }: Incident): Span {
   const span = spanOf({ end, startedAt });
   return span.hasExpired ? { ...span, resolvedAt: null } : span;

@@ -193,15 +193,10 @@ function endSentence(incident: IncidentDocument, times: Times): string {
   const [at, span] = [times.of(knownUntil), spanText(startedAt, knownUntil)];
   if (ending === null)
     return `At ${at}, after ${span}, ${alertCount === 1 ? 'it' : firing.length} still fired.`;
-  if (endedAt === null) return `The end is not known: the history stops at ${at}, after ${span}.`;
-  if (isRecovered(incident)) return `The incident resolved at ${at}, after ${span}.`;
+  if (endedAt === null)
+    return `The history lacks the end of an alert. The incident lasted at least until ${at}, for ${span}.`;
+  if (ending === 'resolved') return `The incident resolved at ${at}, after ${span}.`;
   return `The incident ended at ${at}, after ${span}, but the problem may have remained: ${endingsText(incident)}.`;
-}
-
-/** An alert that gave way to a successor, as after a rise of its severity, leaves no problem behind if the incident then resolves. */
-function isRecovered({ alertCount, ending, endings }: IncidentDocument): boolean {
-  const { replaced = 0, resolved = 0 } = endings;
-  return ending === 'resolved' && resolved + replaced === alertCount;
 }
 
 const ENDING_WORDS: Readonly<Record<string, string>> = {
@@ -266,7 +261,7 @@ function stageRows(incident: IncidentDocument, times: Times): readonly (readonly
     [startedAt, 'The first alert fired'],
     [firstPagedAt, 'The first page was sent'],
     [acknowledged?.at, `${acknowledged?.by} acknowledged`],
-    [endedAt, isRecovered(incident) ? 'The incident resolved' : 'The incident ended'],
+    [endedAt, ending === 'resolved' ? 'The incident resolved' : 'The incident ended'],
     [ending === null && knownUntil, 'The incident still went on'],
   ].filter((stage): stage is [string, string] => typeof stage[0] === 'string');
   return stages

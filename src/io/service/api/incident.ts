@@ -59,7 +59,7 @@ const lineSchema = z.object({
   at: time,
   until: time
     .optional()
-    .describe('The last of the merged events, if it came a minute or more later.'),
+    .describe('The last of the merged events, if it came three seconds or more later.'),
   what: z
     .string()
     .describe(
@@ -93,7 +93,9 @@ export const incidentDocumentSchema = z.lazy(() =>
     firstPagedAt: optionalTime,
     acknowledged: acknowledged.describe('The first acknowledgement by a person.'),
     endedAt: optionalTime.describe('Null while an alert fires, and if the end is unknown.'),
-    ending: ending.describe('How the last alert has ended. Null while an alert fires.'),
+    ending: ending.describe(
+      '`resolved` only if each alert has recovered, and `expired` if any alert has expired. Null while an alert fires.',
+    ),
     endings: z
       .record(z.string(), z.number())
       .describe('Counts the ended alerts by their `ending`.'),

@@ -65,7 +65,9 @@ const incidentFigures = z.object({
     ),
   expired: z
     .number()
-    .describe('Only by incident: incidents whose last alert expired. Their problem may remain.')
+    .describe(
+      'Only by incident: incidents in which an alert ended by expiring. Their problem may remain.',
+    )
     .optional(),
   toAcknowledge: percentiles,
   toResolve: percentiles.describe('Of the acknowledged incidents.'),

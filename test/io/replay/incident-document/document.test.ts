@@ -220,7 +220,7 @@ it('never tells an expiry as a recovery', async () => {
 
   const incident = await documentOf(end(scenario.at('9:00'), down('h2')).wait('1h'));
 
-  expect(incident.endings).toEqual({ expired: 1, resolved: 1 });
+  expect([incident.ending, incident.endings]).toEqual(['expired', { expired: 1, resolved: 1 }]);
   expect(linesOf(incident)).toMatchInlineSnapshot(`
     [
       "01:00 2 alerts fired",
@@ -344,4 +344,14 @@ it('keeps labels and notes as text in Markdown', async () => {
   expect(markdown).toContain(
     `(<https://t.example/a'b%3E/#/incidents/${idOf(labels, START + MINUTE)}>)`,
   );
+});
+
+it('shows a range for alerts that fire or resolve within one minute', async () => {
+  const scenario = company().at('1:00').push(down('h1')).at('1:50').push(down('h2'));
+  end(end(scenario.at('5:00'), down('h1')).at('5:45'), down('h2')).wait('1h');
+
+  const markdown = incidentMarkdown(await documentOf(scenario), UTC);
+
+  expect(markdown).toContain('| 00:01:00 to 00:01:50 | 2 alerts fired |');
+  expect(markdown).toContain('| 00:05:00 to 00:05:45 | 2 alerts resolved |');
 });

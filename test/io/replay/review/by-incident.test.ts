@@ -211,3 +211,23 @@ it.for([
 
   expect(availabilityOf(year, [outage], [])).toMatchObject(expected);
 });
+
+it.for([
+  { returns: false, ending: 'expired', healed: 0 },
+  { returns: true, ending: 'resolved', healed: 1 },
+])(
+  'says $ending in the list and the review if one host expires, returns ($returns), and the last host resolves',
+  async ({ ending, healed, returns }) => {
+    const scenario = company().push(down('h1'), { until: '5:00' }).push(down('h2')).at('7:00');
+    if (returns) end(scenario.push(down('h1')).at('8:00'), down('h1'));
+    const directory = await recorded(end(scenario.at('9:00'), down('h2')).wait('1h'));
+
+    const { alerts, summary } = await reviewOf(directory);
+    const list = await ask(incidentsCommand, directory, '--ending', ending, ...BY_INCIDENT);
+
+    expect(JSON.parse(list.text).incidents).toMatchObject([
+      { ending, endedAt: '2026-01-05T00:09:00.000Z' },
+    ]);
+    expect([alerts[0]?.current?.healed, summary.current?.expired]).toEqual([healed, 1 - healed]);
+  },
+);

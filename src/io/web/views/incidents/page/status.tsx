@@ -155,16 +155,16 @@ function Ended(incident: IncidentDocument) {
   const { acknowledged, alertCount, endedAt, ending, endings, firstPagedAt, startedAt } = incident;
   // A replaced alert goes on in its successor, which has its own ending.
   const unrecovered = alertCount - (endings['resolved'] ?? 0) - (endings['replaced'] ?? 0);
-  const isRecovery = ending === 'resolved' && unrecovered === 0;
+  const isRecovery = ending === 'resolved';
   return (
     <Line tone={isRecovery ? 'good' : 'calm'} icon={isRecovery ? 'check' : 'question'}>
       {endedAt === null
         ? 'The end of this incident is not known.'
         : endingText(ending, startedAt, endedAt)}{' '}
-      {ending === 'resolved' &&
+      {alertCount > 1 &&
         unrecovered > 0 &&
         `${counted(unrecovered, 'alert')} ended without a recovery. `}
-      {ending === 'expired' && 'Its source stopped reporting, so the problem may have remained. '}
+      {ending === 'expired' && 'A source stopped reporting, so the problem may have remained. '}
       {acknowledged === null ? (
         firstPagedAt !== null && 'Nobody acknowledged.'
       ) : (
