@@ -140,6 +140,7 @@ async function printReview(
   else await out.lines(textLines(review, table, stdout.columns));
   const { damages, proof, unreadable } = findings;
   await diagnostics.lines([
+    ...(flags.by === undefined && unitOf(flags) === 'firing' ? [BY_FIRING_NOTE] : []),
     ...damages.map((damage) => `damaged: ${damage}`),
     ...unreadable.map((problem) => `unreadable: ${problem}`),
     ...proof.differences.map(({ index }) => `differs: the snapshot of index ${index}`),
@@ -150,6 +151,9 @@ async function printReview(
   const exit = exitOf({ ...findings, unknown: [] });
   return exit === EXIT.ok && current.unknown.length > 0 ? EXIT.unknown : exit;
 }
+
+const BY_FIRING_NOTE =
+  'note: CSV and JSON count each urgent firing under "incidents" (hint: add --by incident to get the figures of the table, or --by firing to hide this note)';
 
 const ONLY_URGENT =
   'A review counts only the incidents of urgent escalations. tocsin incidents and tocsin noise show the others too.';
