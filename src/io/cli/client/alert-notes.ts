@@ -142,6 +142,8 @@ function* confirmationLines(
   { incident, tz, withdraw }: NoteFlags,
 ): Generator<string> {
   const done = withdraw ? 'withdrew the note from' : 'added the note to';
+  // A note on an incident that has ended is stored with only one of its alerts, so a list of alerts would mislead.
+  if (typeof incident === 'string') return yield `${done} the incident ${incident}`;
   yield `${done} ${countedWithCommas(noted.length, 'alert')}${titles.length > 0 ? ':' : ''}`;
   const firing = titles.filter(({ isFiring }) => isFiring);
   const resolved = titles.filter(({ isFiring }) => !isFiring);

@@ -375,7 +375,8 @@ it("gives a note to the first firing of an incident that has ended, by any membe
   const harness = await overlapping();
   await firing(harness, [WEB1]);
 
-  const { code } = await noteOn(harness, '--incident', BY_ID.incident);
+  const { code, talk } = await noteOn(harness, '--incident', BY_ID.incident);
+  expect(talk).toBe(`added the note to the incident ${BY_ID.incident}\n`);
   await noteOn(harness, '--incident', BY_ID.incident);
 
   expect([code, await notesOf(harness)]).toEqual([0, ['', '', 'x']]);
