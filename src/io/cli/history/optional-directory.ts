@@ -6,6 +6,7 @@ import type { Command } from 'commander';
 import { EXIT } from '#base/exit.ts';
 import { escapedLine } from '#base/lib/text/characters.ts';
 import { counted } from '#base/lib/text/counted.ts';
+import { beginsLikeIncidentId } from '#base/lib/text/incident-id.ts';
 import { shellQuoted } from '#base/lib/text/text.ts';
 import { parseTime } from '#base/lib/time/written-time.ts';
 import { parsePoint } from '#replay/recording/point.ts';
@@ -111,6 +112,15 @@ function mayBeIncident(text: string): boolean {
   return /^(?:\d[^/]*$|https?:\/\/)|#\/incidents\//.test(text) && !existsSync(text);
 }
 
+/** Returns the error for arguments that name more than one incident, or null. */
+function severalIncidents(command: Command, args: readonly string[]): string | null {
+  const ids = args.filter(
+    (text) => mayBeIncident(text) && (beginsLikeIncidentId(text) || text.includes('/')),
+  );
+  if (!takesIncident(command) || ids.length < 2) return null;
+  return `error: a report takes one incident, but got ${ids.length}\nhint: for several incidents, report their time: tocsin report --from TIME --to TIME --out report.html`;
+}
+
 const WORD = /^[\w.-]+$/;
 
 /** Returns whether `text` exists, or is written like a path. */
@@ -127,6 +137,8 @@ export function withAlertHint(command: Command, { stderr }: CommandIo): void {
     : `the only argument of ${command.name()} is a data directory`;
   const hintFor = (text: string): string => `hint: ${expected}; ${alertHint(command, text)}`;
   beforeArguments(command, () => {
+    const several = severalIncidents(command, command.args);
+    if (several !== null) command.error(several);
     const excess = command.args[command.registeredArguments.length];
     if (excess !== undefined)
       command.error(`error: too many arguments\n${escapedLine(hintFor(excess))}`);
@@ -162,6 +174,8 @@ export function excessForNode(tool: Command, args: readonly string[]): string | 
     else if (!option || refusedFlag(tool, [{ name, value: undefined }])) return null;
     else if (name === args[i] && (option.required || option.optional)) i++;
   }
+  const several = severalIncidents(command, given);
+  if (several !== null) return several;
   const [directory, ...expected] = command.registeredArguments;
   const [first = ''] = given;
   if (

@@ -74,3 +74,12 @@ it.each([
     stderr: expect.stringContaining(message),
   });
 });
+
+it('says that a report takes one incident, and how to report several', async () => {
+  for (const source of [[], [data], ['--data-dir', data]]) {
+    expect(await inProcess('report', ...source, ID, idOf(down('h2')))).toMatchObject({
+      code: 2,
+      stderr: expect.stringMatching(/takes one incident, but got 2\n.*--from TIME --to TIME/),
+    });
+  }
+});
