@@ -3,6 +3,7 @@
 import { secondsCell } from '#base/lib/text/csv.ts';
 import { preciseSpanText, spanText, timeTextIn } from '#base/lib/time/time-text.ts';
 import type { CountedUnit, ListedIncident } from '#service/api/incidents.ts';
+import { shownMsBetween } from '#service/api/shown-span.ts';
 
 interface IncidentColumn {
   readonly title: string;
@@ -15,6 +16,7 @@ export function incidentColumns(
   isCsv: boolean,
 ): readonly IncidentColumn[] {
   const spanBetween = (from: string, to: string | null): string => {
+    if (by === 'incident' && !isCsv && to !== null) return spanText(shownMsBetween(from, to));
     const ms = msBetween(from, to);
     return ms === null ? '' : (isCsv ? preciseSpanText : spanText)(ms);
   };
@@ -39,6 +41,7 @@ export function incidentColumns(
 const OWN_COLUMNS: Readonly<Record<CountedUnit, readonly IncidentColumn[]>> = {
   firing: [{ title: 'FINGERPRINT', text: ({ fingerprint }) => fingerprint }],
   incident: [
+    { title: 'POLICY', text: ({ policies }) => policies.join(', ') },
     { title: 'FIRINGS', text: ({ firingCount }) => String(firingCount) },
     // `tocsin report` takes the address also where the id is not known.
     { title: 'ID', text: ({ address = '' }) => address },

@@ -9,6 +9,7 @@ import { countedWithCommas as counted } from '#base/lib/text/counted.ts';
 import { codeBlock, escapeMarkdown, quoteLines, tableLines } from '#base/lib/text/markdown.ts';
 import { DAY_MS, durationText, HOUR_MS } from '#base/lib/time/durations.ts';
 import type { IncidentDocument } from './incident.ts';
+import { shownMsBetween } from './shown-span.ts';
 
 /** The most alerts that the text names. It counts the others. */
 const NAMED_ALERTS_MAX = 5;
@@ -287,8 +288,7 @@ function alertBlocks({ alertCount, alerts, labels }: IncidentDocument): readonly
 
 /** Returns the time between two instants, so that it agrees with the whole seconds that the text shows. From a day on, it has only whole hours. */
 function spanText(from: string, to: string): string {
-  const second = (at: string): number => Math.floor(Date.parse(at) / 1_000) * 1_000;
-  const ms = Math.max(0, second(to) - second(from));
+  const ms = shownMsBetween(from, to);
   return durationText(ms < DAY_MS ? ms : Math.round(ms / HOUR_MS) * HOUR_MS);
 }
 

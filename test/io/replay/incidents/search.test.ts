@@ -133,7 +133,7 @@ it('tocsin incidents prints a table and CSV, also on a running node', async () =
 
   expect(code).toBe(0);
   expect(lines[1]).toBe(
-    `01:00 | 10m | resolved | Down on h1 | ana | acknowledged | 1m | ana | 1 | 20260105-0001-${fingerprintOf(down('h1'))} | =Replaced the Cable`,
+    `01:00 | 10m | resolved | Down on h1 | ana | acknowledged | 1m | ana | ops | 1 | 20260105-0001-${fingerprintOf(down('h1'))} | =Replaced the Cable`,
   );
   expect(csv).toContain('last_owner,fingerprint,note,lasted_seconds,to_ack_seconds');
   expect(csv).toContain("'=Replaced the Cable,600,60");

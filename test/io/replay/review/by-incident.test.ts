@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { incidentsCommand } from '../../../../src/io/cli/history/incidents.ts';
+import { reportCommand } from '../../../../src/io/cli/history/report.ts';
 import { reviewCommand } from '../../../../src/io/cli/history/review.ts';
 import { SECOND_VERSIONS } from '../../../../src/io/cli/shared/documents.ts';
 import { availabilityOf } from '../../../../src/io/replay/review/availability.ts';
@@ -47,7 +48,7 @@ it('counts a storm once, so that the median is what people lived through', async
   const id = `20260105-0037-${hosts.map(fingerprintOf).sort()[0]}`;
   expect(list.lines).toHaveLength(5);
   expect(list.lines[1]).toBe(
-    `37:00 | - | still fires | Down on 60 hosts | ana | acknowledged | 26s | ana | 60 | ${id} | Rack 7`,
+    `37:00 | - | still fires | Down on 60 hosts | ana | acknowledged | 26s | ana | ops | 60 | ${id} | Rack 7`,
   );
   expect(SECOND_VERSIONS['incidents']?.parse(json)).toEqual(json);
   expect(json.incidents[0]).toMatchObject({ id, address: id, notes: [{ text: 'Rack 7' }] });
@@ -231,3 +232,28 @@ it.for([
     expect([alerts[0]?.current?.healed, summary.current?.expired]).toEqual([healed, 1 - healed]);
   },
 );
+
+it.for([
+  [['-o', 'csv'], true],
+  [['-o', 'json'], true],
+  [['-o', 'json', '--by', 'firing'], false],
+  [[], false],
+] as const)('with %j, notes that the default counts firings: %s', async ([flags, isNoted]) => {
+  const directory = await recorded(company().push(down('h1')).wait('1m'));
+
+  const { talk, text } = await ask(reviewCommand, directory, ...flags);
+
+  expect(talk.includes('add --by incident')).toBe(isNoted);
+  expect(text).not.toContain('add --by incident');
+});
+
+it('gives an incident the same duration in the list as in its report', async () => {
+  const scenario = company().wait('100ms').push(down('h1')).wait('49s').wait('800ms');
+  const directory = await recorded(end(scenario, down('h1')).wait('1h'));
+
+  const list = await ask(incidentsCommand, directory);
+  const report = await ask(reportCommand, directory, `20260105-0000-${fingerprintOf(down('h1'))}`);
+
+  expect(list.lines[1]).toContain('| 49s | resolved |');
+  expect(report.text).toContain('after 49s');
+});

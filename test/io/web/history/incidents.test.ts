@@ -90,7 +90,7 @@ describe.skipIf(CHROMIUM === '')('past incidents, in a browser', () => {
 
     await open('incidents?text=BackupLate');
     await textOf(page.locator('.incidents')).toMatch(
-      /still fires.*Fired 2 times\. Paged nobody\.$/,
+      /still fires.*Fired 2 times\. No page reached anybody\.$/,
     );
     await page.locator('.incidents h2 a').click();
 

@@ -1,5 +1,6 @@
 /** Words how an incident or one of its alerts has ended, for the list of incidents and for the page of an incident. */
 
+import { shownMsBetween } from '#service/api/shown-span.ts';
 import { spanText } from '../../core/time.ts';
 
 const ENDINGS: Readonly<Record<string, string>> = {
@@ -17,5 +18,5 @@ export function endingText(ending: string | null, startedAt: string, endedAt: st
 
 /** Returns a text such as `after 12m`. */
 export function afterText(from: string, to: string): string {
-  return `after ${spanText(Date.parse(to) - Date.parse(from))}`;
+  return `after ${spanText(shownMsBetween(from, to))}`;
 }

@@ -215,7 +215,7 @@ function Found({ count, incidents, medianMs, outages, unknown }: FoundIncidents)
 }
 
 function Incident(incident: ListedIncident) {
-  const { ending, notes, startedAt, summary, title } = incident;
+  const { ending, notes, policies, startedAt, summary, title } = incident;
   return (
     <li>
       <span class="instant">
@@ -235,6 +235,11 @@ function Incident(incident: ListedIncident) {
         {ending === 'expired' && (
           <Mark tone="warn" icon="warning">
             expired
+          </Mark>
+        )}
+        {policies.length > 0 && (
+          <Mark tone="calm" icon="person" title="The escalation policy">
+            {policies.join(', ')}
           </Mark>
         )}
         {!title.includes(summary) && (
@@ -262,7 +267,9 @@ function sentencesOf(incident: ListedIncident): readonly string[] {
     isCarried && 'Began earlier, so its first pages and notes may be missing.',
     firingCount > alertCount &&
       `${alertCount === 1 ? 'Fired' : `${counted(alertCount, 'alert')} fired`} ${counted(firingCount, 'time')}.`,
-    paged.length > 0 ? `Paged ${[...new Set(paged)].join(', ')}.` : !isCarried && 'Paged nobody.',
+    paged.length > 0
+      ? `Paged ${[...new Set(paged)].join(', ')}.`
+      : !isCarried && 'No page reached anybody.',
     answer === 'held' &&
       `Held under the acknowledgement of ${acknowledged ? 'an alike alert' : lastOwner}.`,
     acknowledged !== null &&
