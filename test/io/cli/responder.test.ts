@@ -60,6 +60,14 @@ it('pages for an unknown id only with a summary, and tells the user in both case
   expect(await pagesOf(harness)).toMatchObject([{ summary: 'Help' }]);
 });
 
+it("puts the incident's title before the user's request", async () => {
+  const harness = await nodeWith(() => answered(200, { id: ID, title: 'HostDown on 62 hosts' }));
+  await page(harness, 'Check the switch', '--incident', ID);
+  expect(await pagesOf(harness)).toMatchObject([
+    { summary: 'HostDown on 62 hosts: Check the switch' },
+  ]);
+});
+
 it('pages if the history has a hole at the time of the id', async () => {
   const harness = await nodeWith(missing('incident-not-recorded'));
   expect((await page(harness, '--incident', ID)).code).toBe(0);

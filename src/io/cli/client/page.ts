@@ -14,8 +14,7 @@ import {
   INCIDENT_ID_HINT,
   parseIncidentAddress,
 } from '#base/lib/text/incident-id.ts';
-import { oneLine } from '#base/lib/text/message-words.ts';
-import { PAGE_SUMMARY_MAX } from '#commands/on-call/pages.ts';
+import { responderSummary } from '#base/lib/text/responder-summary.ts';
 import { labels } from '#service/api/common-schemas.ts';
 import { INCIDENT_OPERATION } from '#service/api/incident.ts';
 import { NOTIFICATION_OPERATIONS } from '#service/api/notifications.ts';
@@ -49,7 +48,7 @@ export function pageCommand(io: CommandIo): Command {
     .option('-a, --author <name>', 'name of the person who pages', userName())
     .option(
       '--incident <id>',
-      "add a responder to this incident; the summary is then optional, and defaults to the incident's title",
+      "add a responder to this incident; the page begins with the incident's title, and the summary is optional",
       incidentIdOf,
     )
     .option('--close <fingerprint>', 'close this page, instead of paging somebody')
@@ -88,7 +87,7 @@ function incidentIdOf(text: string): string {
   throw new InvalidArgumentError(`${INCIDENT_ID_HINT}.`);
 }
 
-/** With a summary, the page goes out before the incident is looked up. Without a summary, the page needs the title first. */
+/** Looks up the incident's title, and pages. If the incident is unknown, only a page with a summary goes out. */
 async function addResponder(
   body: PageRequest & { readonly incident: string },
   flags: NodeFlags,
@@ -96,26 +95,22 @@ async function addResponder(
 ): Promise<ExitCode> {
   const quick = { ...flags, timeout: Math.min(flags.timeout, LOOKUP_MS) };
   const operation = withAnswer(INCIDENT_OPERATION, z.object({ id: z.string(), title: z.string() }));
-  const lookUp = () => ask(operation, { id: body.incident }, quick);
-  if (body.summary !== '') {
-    const exit = await openPage(body, flags, io);
-    const reason = exit === EXIT.ok ? whyUnknown(await lookUp()) : undefined;
-    if (reason !== undefined)
-      await new Output(io.stderr).lines([
-        `warning: the page was sent, but no incident shows it: ${reason}`,
-      ]);
-    return exit;
-  }
-  const found = await lookUp();
+  const found = await ask(operation, { id: body.incident }, quick);
   const reason = whyUnknown(found);
-  if (reason !== undefined) {
+  if (reason !== undefined && body.summary === '') {
     const message = `nobody was paged: ${reason}\nhint: to page anyway, give a summary after the name`;
     return printFailure({ exit: EXIT.refused, message }, io);
   }
   const { id, title } = found.ok
     ? found.value
-    : { id: body.incident, title: await titleWithoutHistory(body.incident, quick) };
-  return openPage({ ...body, incident: id, summary: oneLine(title, PAGE_SUMMARY_MAX) }, flags, io);
+    : { id: body.incident, title: reason ? '' : await titleWithoutHistory(body.incident, quick) };
+  const summary = responderSummary(title, body.summary);
+  const exit = await openPage({ ...body, incident: id, summary }, flags, io);
+  if (exit === EXIT.ok && reason !== undefined)
+    await new Output(io.stderr).lines([
+      `warning: the page was sent, but no incident shows it: ${reason}`,
+    ]);
+  return exit;
 }
 
 /** Returns the node's message if its history shows that there is no such incident. A busy or incomplete history cannot. */

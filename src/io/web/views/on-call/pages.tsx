@@ -1,6 +1,7 @@
 /** The button and the dialog that page somebody by hand. */
 
 import { useState } from 'preact/hooks';
+import { responderSummary } from '#base/lib/text/responder-summary.ts';
 import type { PageList } from '#service/api/pages.ts';
 import { withAuthor } from '../../components/account/author.tsx';
 import { Button } from '../../components/button.tsx';
@@ -42,7 +43,7 @@ export function PageButton({ targets, title = 'Page', to }: PageButtonProps) {
 }
 
 interface PageDialogProps extends PageButtonProps {
-  /** The incident to which the page adds a responder. Its title is the suggested message. */
+  /** The incident to which the page adds a responder. The page begins with its title. */
   readonly incident?: { readonly address: string; readonly title: string };
   readonly onPaged?: () => void;
   readonly onClose: () => void;
@@ -56,7 +57,7 @@ export function PageDialog({
   onPaged,
 }: PageDialogProps) {
   const [to, setTo] = useState(first);
-  const [summary, setSummary] = useState(incident?.title ?? '');
+  const [summary, setSummary] = useState('');
   const { isBusy, problem, run } = useAction();
   // The end of a shift causes no event, so the courses are polled too.
   const {
@@ -68,7 +69,12 @@ export function PageDialog({
   const current = value?.targets ?? targets;
   const course = current.find(({ name }) => name === to)?.course;
   const page = async (author: string): Promise<void> => {
-    const body = { to, summary, author, incident: incident?.address };
+    const body = {
+      to,
+      summary: responderSummary(incident?.title ?? '', summary),
+      author,
+      incident: incident?.address,
+    };
     const answer = await call('POST /pages', { body });
     const [warning] = answer.warnings ?? [];
     const { notifies = [to] } = answer.course ?? {};
@@ -111,15 +117,20 @@ export function PageDialog({
           {course?.text}
         </p>
         <label class="field">
-          <span>Message</span>
+          <span>{incident ? 'Request (optional)' : 'Message'}</span>
           <input
             class="input"
-            required
+            required={!incident}
             autofocus={first !== ''}
             value={summary}
             onInput={(event) => setSummary(event.currentTarget.value)}
           />
         </label>
+        {incident && (
+          <p class="soft">
+            The page begins with “<bdi>{incident.title}</bdi>”.
+          </p>
+        )}
         <Problem message={problem ?? notLoaded} />
         <div class="actions">
           <Help page="on-call-reference" section="paging-by-hand" />
