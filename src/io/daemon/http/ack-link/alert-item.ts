@@ -49,6 +49,8 @@ interface ItemData {
   readonly silence: ActiveSilence | undefined;
   /** The number of alerts on the page. */
   readonly count: number;
+  /** Only the first alert links to the incident, because the alerts of a page belong to one group. */
+  readonly isFirst: boolean;
 }
 
 export interface ActiveSilence {
@@ -79,7 +81,7 @@ export function alertItem(moment: Moment, item: ItemData): Markup {
     <p class="links">
       ${count > 1 ? helpLinks(moment, alert) : ''}
       ${tool === null ? '' : link(tool.href, `Open at ${tool.host}`)}
-      ${webLink(moment, fingerprint)}
+      ${item.isFirst ? webLink(moment, fingerprint) : ''}
     </p>
   </li>`;
 }

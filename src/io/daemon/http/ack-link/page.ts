@@ -152,6 +152,7 @@ export function* ackPage(data: PageData): Interruptible<string> {
       ack: ackInForce(state, now, fingerprint),
       silence: silencedBy.get(fingerprint),
       count: shown.length,
+      isFirst: i === 0,
     }),
   );
   const canAcknowledge = open.length + held.length + silenced.length > 0;

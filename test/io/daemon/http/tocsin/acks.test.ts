@@ -296,6 +296,15 @@ describe('a link', () => {
     expect(text).toContain('<span>Runbook: javascript:alert(1)</span>');
   });
 
+  it('leads into the web interface once for all alerts of the group', async () => {
+    const harness = await escalating();
+    await push(harness, 'A');
+    await push(harness, 'B');
+    const { text } = await harness.get(linkOf(harness));
+    expect(text).toContain('2 alerts to acknowledge');
+    expect(text.match(/Open in Tocsin/g)).toHaveLength(1);
+  });
+
   it('shows the description and the dashboard, and leads into the web interface', async () => {
     const harness = await escalating();
     const annotations = { summary: 'full', description: '<i>97 %', dashboard_url: 'http://g/d' };
