@@ -5,6 +5,7 @@ import { headlineOf } from '#base/lib/text/alert-title.ts';
 import { HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
 import { timeOrNull, timeText } from '#base/lib/time/time-text.ts';
 import { alertTexts } from '#base/template/alert-texts.ts';
+import type { Config } from '#commands/config/config.ts';
 import { labelPairs, labelValue } from '#commands/labels.ts';
 import type { IncidentDocument } from '#service/api/incident.ts';
 import { SEVERITY_RANKS, severityOf } from '#service/api/severity.ts';
@@ -24,7 +25,7 @@ import type { Recording } from '../recording/recording.ts';
 import { AlertNames } from '../report/alert-names.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import { unknownText } from '../timeline/unknown-events.ts';
-import { peopleOf, respondersOf } from './people.ts';
+import { firstDeliveryOf, peopleOf, respondersOf } from './people.ts';
 import { IncidentTimeline, TIMELINE_SECTIONS } from './timeline.ts';
 
 /** The most alerts that a document lists with their labels. */
@@ -45,7 +46,7 @@ export async function incidentDocument(
   const { end, firings, first, isCarried } = incident;
   const members = new Members(incident);
   const timeline = new IncidentTimeline(incident, members);
-  const { breachedAt, fired, reader, state } = await readEvents(
+  const { breachedAt, fired, lastConfig, reader, state } = await readEvents(
     recording,
     incident,
     timeline,
@@ -78,7 +79,7 @@ export async function incidentDocument(
     links: linksOf(first, fired),
     breachedAt: timeOrNull(breachedAt ?? 0),
     startedAt: timeText(first.startedAt),
-    firstPagedAt: timeOrNull(pages[0]?.at ?? 0),
+    firstPagedAt: firstDeliveryOf(pages),
     acknowledged: answerJson(answer),
     ...endJson(end),
     endings: endingsOf(latest),
@@ -93,7 +94,7 @@ export async function incidentDocument(
       .slice(-NOTES_MAX)
       .map(noteJson),
     timeline: timeline.lines.worded(),
-    graph: await graphOf(recording, incident),
+    graph: await graphOf(recording, incident, lastConfig),
     unknown: [
       ...unknown.map(unknownText),
       ...([...reader.filesRead].some(({ detail }) => detail === 'pages') ? [ONLY_PAGES] : []),
@@ -114,6 +115,8 @@ interface Read {
   breachedAt?: number;
   /** The first known state of the incident's time. It has the configuration and the definitions. */
   state?: AlertingState | null;
+  /** The configuration at the end of the incident, or the newest configuration while an alert fires. */
+  lastConfig?: Config | undefined;
 }
 
 /** Passes the events of the incident's time to the timeline. */
@@ -142,6 +145,7 @@ async function readEvents(
     if (event.at < first.seenAt) return;
     state = reader.state ?? state;
     read.state ??= state;
+    if (event.at <= (end?.at ?? Infinity)) read.lastConfig = state?.config?.command.config;
     const annex = reader.annexOf(event);
     timeline.take(event, annex, state);
     if (event.what !== 'firing' || event.at !== first.seenAt) return;

@@ -49,10 +49,10 @@ export class MessageLines {
     [this.#lines, this.#members, this.#endedAt] = [lines, members, endedAt];
   }
 
-  /** Returns the names of the channels that have taken a page to a person, such as `SMS`. */
+  /** Returns the names of the channels that have delivered a page to a person, such as `SMS`. */
   channelsOf(person: string): string[] {
     const all = [...(this.#pagesByPerson.get(person) ?? [])].flatMap((each) => [...each]);
-    const used = all.filter(([name, sent]) => name !== '' && countOf(sent) > 0);
+    const used = all.filter(([name, sent]) => name !== '' && sent.delivered.size > 0);
     return [...new Set(used.map(([name]) => name))];
   }
 

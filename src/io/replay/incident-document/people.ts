@@ -26,21 +26,29 @@ export function peopleOf(
     .sort((a, b) => firstAt(a) - firstAt(b))
     .slice(0, LISTED.people)
     .map((person) => {
-      const own = (byPerson.get(person) ?? []).map(({ at, result, zone }) => {
-        const isDelivered = result === 'delivered';
+      const sent = byPerson.get(person) ?? [];
+      const own = sent.map(({ at: sentAt, deliveredAt, zone }) => {
+        const [at, isDelivered] = [deliveredAt ?? sentAt, deliveredAt !== undefined];
         return { person, nameThen: person, at, zone, isDelivered, alertnames: [], teams: [] };
       });
-      const best = own.some(({ isDelivered }) => isDelivered) ? 'delivered' : 'unconfirmed';
+      const unconfirmed = own.filter(({ isDelivered }) => !isDelivered);
       return {
         person,
-        pagedAt: timeOrNull(own[0]?.at ?? 0),
-        pages: own.length,
+        pagedAt: firstDeliveryOf(sent),
+        pages: own.length - unconfirmed.length,
         channels: messages.channelsOf(person),
-        result: own.length === 0 ? null : best,
+        unconfirmedAt: timeOrNull(unconfirmed[0]?.at ?? 0),
+        unconfirmedPages: unconfirmed.length,
         wasWoken: interruptionsOf(own).some(({ kind }) => kind === 'sleep'),
         acknowledgedAt: timeOrNull(acknowledgedAt.get(person) ?? 0),
       };
     });
+}
+
+/** Returns the time of the first confirmed delivery among `pages`, or null if no delivery is confirmed. */
+export function firstDeliveryOf(pages: readonly SentPage[]): string | null {
+  const [first = 0] = pages.flatMap(({ deliveredAt }) => deliveredAt ?? []).sort((a, b) => a - b);
+  return timeOrNull(first);
 }
 
 /** Lists the pages by hand that have added a responder, and adds their lines to the timeline. */
@@ -66,7 +74,11 @@ export function respondersOf(
       askedBy,
       askedAt: timeText(startedAt),
       summary: texts.summary,
-      paged: [...new Set(page.pages.map(({ person }) => person))],
+      paged: [
+        ...new Set(
+          page.pages.flatMap(({ person, result }) => (result === 'delivered' ? person : [])),
+        ),
+      ],
       acknowledged: answerJson(acknowledged),
       endedAt: timeOrNull(end?.at ?? 0),
     };

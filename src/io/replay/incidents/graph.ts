@@ -4,6 +4,7 @@ import { stepMsOf, type Graph } from '#base/lib/graph/graph.ts';
 import { describeBreach } from '#base/lib/text/breach-text.ts';
 import { MINUTE_MS } from '#base/lib/time/durations.ts';
 import { timeText } from '#base/lib/time/time-text.ts';
+import type { Config } from '#commands/config/config.ts';
 import { labelValue } from '#commands/labels.ts';
 import type { IncidentGraph } from '#service/api/incident-graph.ts';
 import { graphContentOf } from '#service/queries/checks/graph-content.ts';
@@ -17,10 +18,14 @@ import { endJson } from './rows.ts';
 /** The graph goes on for at least this long after the incident, to show the recovery. */
 const AFTER_END_MS_MIN = 5 * MINUTE_MS;
 
-/** Returns null if no alert of the incident comes from a series. The incident must come from `findIncident`. */
+/**
+ * Returns null if no alert of the incident comes from a series. The incident must come from `findIncident`. If an edit has
+ * changed the thresholds by the time of `lastConfig`, the graph shows the new thresholds too, and marks the former ones.
+ */
 export async function graphOf(
   recording: Recording,
   { firings }: Incident,
+  lastConfig?: Config,
 ): Promise<IncidentGraph | null> {
   const content = graphContentOf(firings.flatMap(({ origin }) => origin ?? []));
   if (content === null) return null;
@@ -37,8 +42,11 @@ export async function graphOf(
   const alert = { ...first.origin, annotations: first.source.annotations, resolved: true };
   const logTime = await firstTimeIn(recording, { from: recording.segments[0] ?? 1 });
   const keptFrom = logTime === null ? firedAt : recording.clock.wallTimeOf(logTime);
+  const { lines } = graphContentOf([{ ...first.origin, config: lastConfig }]) ?? content;
+  const former = content.lines.filter(({ title }) => lines.every((line) => line.title !== title));
   return {
     ...shown,
+    lines: [...lines, ...former.map((line) => ({ ...line, title: `formerly ${line.title}` }))],
     breach: (config && describeBreach(config, alert)?.text) ?? '',
     from: timeText(firedAt - Math.max(leadMs, marginMs)),
     to: end && timeText(end.at + Math.max(AFTER_END_MS_MIN, marginMs)),

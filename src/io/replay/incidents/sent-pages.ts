@@ -9,8 +9,13 @@ import type { EventOf } from '../timeline/timeline-event.ts';
 
 /** A page to one person. For a bundle, `alerts`, `policy` and `schedule` describe its first notification. */
 export interface SentPage extends AnnexPage {
-  /** When the first channel accepted the page, in epoch milliseconds. */
+  /** When the first channel accepted the page, or may have delivered it, in epoch milliseconds. */
   readonly at: number;
+  /**
+   * The time of the first confirmed delivery; absent without such a delivery. If a service accepts the page and confirms
+   * it later, this is the time of the acceptance.
+   */
+  deliveredAt?: number;
   /** The best result of the person's channels. */
   result: ReturnType<typeof resultOfPage>;
   /** The names of the policies whose escalations have sent the page. Only a bundle can have several. */
@@ -19,8 +24,8 @@ export interface SentPage extends AnnexPage {
 
 interface OpenPage {
   readonly page: SentPage;
-  /** The ids of the notifications that may have arrived. */
-  readonly unconfirmed: Set<string>;
+  /** The notifications that may have arrived, by id, each with the time at which a service accepted it, if any did. */
+  readonly unconfirmed: Map<string, number | undefined>;
 }
 
 export class SentPages {
@@ -36,14 +41,17 @@ export class SentPages {
     let open = this.#byKey.get(key) ?? this.#byKey.get(bundle ?? key);
     if (open === undefined) {
       if (result === 'rejected') return undefined;
-      open = { page: { ...about, at, result, policies: [] }, unconfirmed: new Set() };
+      open = { page: { ...about, at, result, policies: [] }, unconfirmed: new Map() };
       this.#open.add(open);
     }
     this.#byKey.set(key, open).set(bundle ?? key, open);
     const { page, unconfirmed } = open;
     if (about.policy !== undefined && !page.policies.includes(about.policy))
       page.policies.push(about.policy);
-    if (result === 'unconfirmed') unconfirmed.add(notification);
+    const acceptedAt = event.what === 'accepted' ? at : unconfirmed.get(notification);
+    if (result === 'delivered')
+      page.deliveredAt = Math.min(page.deliveredAt ?? at, acceptedAt ?? at);
+    if (result === 'unconfirmed') unconfirmed.set(notification, acceptedAt);
     else unconfirmed.delete(notification);
     if (page.result !== 'delivered')
       page.result = result === 'rejected' && unconfirmed.size > 0 ? 'unconfirmed' : result;

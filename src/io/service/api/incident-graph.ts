@@ -35,7 +35,7 @@ export const incidentGraphSchema = z.object({
     )
     .readonly()
     .describe(
-      'The thresholds when the alerts fired. Empty if the check compares a value in another unit, such as a rate.',
+      'The last thresholds of the incident, and any former thresholds at which its alerts fired. Empty if the check compares a value in another unit, such as a rate.',
     ),
 });
 

@@ -179,14 +179,14 @@ function summaryBlocks(
 /** Returns a sentence with a space after it. It is empty if no acknowledgement was due, or if the history may lack it. */
 function answerSentence({
   acknowledged,
-  firstPagedAt,
   isCarried,
+  people,
   startedAt,
   unknown,
 }: IncidentDocument): string {
   if (acknowledged !== null)
     return `The first acknowledgement came after ${spanText(startedAt, acknowledged.at)}, from ${acknowledged.by}. `;
-  return firstPagedAt === null || isCarried || unknown.length > 0 ? '' : 'Nobody acknowledged. ';
+  return people.length === 0 || isCarried || unknown.length > 0 ? '' : 'Nobody acknowledged. ';
 }
 
 function endSentence(incident: IncidentDocument, times: Times): string {
@@ -224,26 +224,33 @@ function peopleBlocks(
   const answered = (askedAt: string | null, at: string | null): string => {
     if (at === null) return 'no';
     return (
-      times.of(at) + (askedAt !== null && askedAt <= at ? `, after ${spanText(askedAt, at)}` : '')
+      times.of(at) +
+      (askedAt !== null && askedAt <= at ? `, ${spanText(askedAt, at)} after the page` : '')
     );
   };
   const rows = [
-    ...people.map(({ acknowledgedAt, channels, pagedAt, pages, person, result, wasWoken }) => {
+    ...people.map(({ acknowledgedAt, channels, pagedAt, pages, person, wasWoken, ...rest }) => {
+      const { unconfirmedAt, unconfirmedPages } = rest;
       const paged = [
         pagedAt && times.of(pagedAt) + (channels.length > 0 ? ` by ${channels.join(', ')}` : ''),
         pages > 1 && `${counted(pages, 'page')} in all`,
-        result === 'unconfirmed' && 'delivery unconfirmed',
+        unconfirmedAt &&
+          `${counted(unconfirmedPages, 'unconfirmed page')} ${unconfirmedPages > 1 ? 'from' : 'at'} ${times.of(unconfirmedAt)}`,
         wasWoken && 'woken during their night',
       ];
       return [person, paged.filter(Boolean).join('; ') || 'no', answered(pagedAt, acknowledgedAt)];
     }),
     ...responders.map(({ acknowledged, askedAt, askedBy, paged, to }) => [
       paged.length === 0 || paged.join() === to ? to : `${paged.join(', ')} (${to})`,
-      `${times.of(askedAt)}, asked for help by ${askedBy}${paged.length === 0 ? '; no page has arrived' : ''}`,
+      `${times.of(askedAt)}, asked for help by ${askedBy}${paged.length === 0 ? '; no delivery is confirmed' : ''}`,
       answered(askedAt, acknowledged?.at ?? null),
     ]),
   ];
-  if (rows.length > 0) return table(['Person', 'Paged', 'Acknowledged'], rows);
+  // The rows of one person stand together, and only the first of them has the name.
+  const byPerson = [...new Set(rows.map(([name]) => name))].flatMap((name) =>
+    rows.filter(([each]) => each === name).map((row, i) => (i === 0 ? row : row.with(0, ''))),
+  );
+  if (rows.length > 0) return table(['Person', 'Paged', 'Acknowledged'], byPerson);
   if (isCarried || unknown.length > 0) return paragraphs(['No page is known.']);
   // A receiver may be a service that pages people itself.
   return paragraphs([
@@ -257,10 +264,12 @@ function peopleBlocks(
 function stageRows(incident: IncidentDocument, times: Times): readonly (readonly string[])[] {
   const { acknowledged, breachedAt, endedAt, ending, firstPagedAt, knownUntil, startedAt } =
     incident;
+  const [unconfirmedAt] = incident.people.flatMap((each) => each.unconfirmedAt ?? []).sort();
   const stages = [
     [breachedAt, 'The breach began'],
     [startedAt, 'The first alert fired'],
     [firstPagedAt, 'The first page was sent'],
+    [firstPagedAt === null && unconfirmedAt, 'A page was attempted; its delivery is unconfirmed'],
     [acknowledged?.at, `${acknowledged?.by} acknowledged`],
     [endedAt, ending === 'resolved' ? 'The incident resolved' : 'The incident ended'],
     [ending === null && knownUntil, 'The incident still went on'],

@@ -29,13 +29,11 @@ const memberSchema = z.object({
 
 const personSchema = z.object({
   person: z.string().describe('The name that the person had then.'),
-  pagedAt: optionalTime.describe('The first page. Null if the person answered without a page.'),
-  pages: z.number(),
-  channels: stringList.describe('The channels that took a page, such as `ntfy` or `SMS`.'),
-  result: z
-    .enum(['delivered', 'unconfirmed'])
-    .nullable()
-    .describe('The best result of the pages. `unconfirmed` means that a page may have arrived.'),
+  pagedAt: optionalTime.describe('The first delivered page. Null if no delivery is confirmed.'),
+  pages: z.number().describe('The number of delivered pages.'),
+  channels: stringList.describe('The channels that delivered a page, such as `ntfy` or `SMS`.'),
+  unconfirmedAt: optionalTime.describe('The first of the `unconfirmedPages`.'),
+  unconfirmedPages: z.number().describe('The number of pages that may or may not have arrived.'),
   wasWoken: z
     .boolean()
     .describe('Whether a page arrived from 22:00 to 08:00 in the zone of the person.'),
@@ -50,7 +48,7 @@ const responderSchema = z.object({
   askedBy: z.string(),
   askedAt: time,
   summary: z.string(),
-  paged: stringList.describe('The people who got the page.'),
+  paged: stringList.describe('The people to whom the page was delivered.'),
   acknowledged,
   endedAt: optionalTime,
 });
@@ -90,7 +88,7 @@ export const incidentDocumentSchema = z.lazy(() =>
       'When the breach of the first alert began, if it waited for `for`.',
     ),
     startedAt: time,
-    firstPagedAt: optionalTime,
+    firstPagedAt: optionalTime.describe('The first delivered page.'),
     acknowledged: acknowledged.describe('The first acknowledgement by a person.'),
     endedAt: optionalTime.describe('Null while an alert fires, and if the end is unknown.'),
     ending: ending.describe(

@@ -17,6 +17,7 @@ import { isCall } from '#fold/alerting/on-call/urgency.ts';
 import { integrationsOf, routingOf } from '#state/match/routing.ts';
 import type { AlertingState } from '#state/state.ts';
 import type { AckEndCause } from '#state/transitions.ts';
+import { BACKUP_KEY_FILE } from '../../api/backup-key.ts';
 import { receiverOf } from './names.ts';
 
 /** The texts of one line of a timeline. */
@@ -39,8 +40,14 @@ export function worded(sentence: string, { details = '', note = '' } = {}): Word
 export function actorName(actor: Actor | null): string {
   if (actor === null) return 'somebody';
   if (actor.kind === 'user') return actor.name;
+  if (isLocalCommand(actor)) return 'a command on the server';
   if (actor.kind === 'address') return `somebody at ${actor.name}`;
   return channelSuffix(actor) === '' ? `the ${actorText(actor)}` : actorText(actor);
+}
+
+/** Whether a command has signed in with the key in a member's data directory. */
+function isLocalCommand(actor: Actor | null | undefined): boolean {
+  return actor?.kind === 'token' && actor.name === BACKUP_KEY_FILE;
 }
 
 /** Returns words such as `, by ana` for an event that has no author. They are empty if the actor is unknown. */
@@ -59,6 +66,7 @@ export function authorName({ actor, author }: Authored): string {
   const name = author || actorName(actor ?? null);
   if (author === '' || actor?.name === author) return name;
   if (actor?.kind === 'user') return authorText(name, actor.name);
+  if (isLocalCommand(actor)) return `${name} (with a command on the server)`;
   return actor?.kind === 'token' ? `${name} (with the token ${actor.name})` : name;
 }
 
