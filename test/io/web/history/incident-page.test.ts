@@ -134,11 +134,17 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
     await section('People').waitFor();
 
     await button('Add a responder').click();
-    expect(await page.getByLabel('Message').inputValue()).toContain('QueueFull');
+    await page.getByLabel('Request').fill('Check the broker');
     await page.getByLabel('Whom').selectOption('gita');
     await button('Page now').click();
     await textOf(section('People')).toMatch(/gita no answer Asked by ana/);
     await standing().toContain('No answer yet from gita');
+    expect(await get('pages')).toMatchObject({
+      pages: [{ summary: 'QueueFull on web-1: Check the broker' }],
+    });
+    await expect
+      .poll(() => section('People').getByRole('button').allInnerTexts())
+      .toEqual(['Cancel request']);
     await button('Acknowledge').click();
     await standing().toMatch(/^No answer yet from gita.* You have it\.$/);
 
@@ -150,8 +156,73 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
     await gitas.close();
     expect(await ackedBy(labels)).toBe('ana');
 
-    await button('Close the page to gita').click();
+    await resolve([labels]);
+    await standing().toContain('The request for help to gita is still open');
+    await button('Close the request to gita').click();
     await textOf(section('People')).toContain('The page ended at');
+  });
+
+  it('names a person once who was both paged and asked to help', async () => {
+    const labels = alertOf('Twice', 1);
+    await push([labels]);
+    const incident = addressOf(labels);
+    await post('tocsin/v1/pages', { to: 'ana', summary: 'Twice', author: 'ben', incident });
+
+    await open(`incidents/${incident}`);
+
+    await textOf(section('People')).toMatch(/Paged at.*Asked by ben/);
+    expect(await section('People').locator('strong').allInnerTexts()).toEqual(['ana']);
+  });
+
+  it('names the alerts that still fire, and shows the present summary of a firing alert', async () => {
+    const hosts = [1, 2, 3].map((host) => alertOf('Rack', host));
+    const [first = {}, ...others] = hosts;
+    await push([first], { annotations: { summary: 'recovered by now' } });
+    await push(others, { annotations: { summary: 'is at 94' } });
+    await open(`incidents/${addressOf(first)}`);
+    await textOf(section('Alerts')).toMatch(/web-3/);
+
+    await resolve([first]);
+    await push(others, { annotations: { summary: 'is at 87' } });
+
+    await standing().toContain('2 of 3 alerts still fire: web-2, web-3.');
+    await textOf(page.locator('.gist')).toMatch(/is at 87$/);
+  });
+
+  it('acknowledges the whole group of the link while the history loads, and says so', async () => {
+    const group = Array.from({ length: 250 }, (_, host) => alertOf('Surge', host));
+    const [first = {}, other] = [group[0], alertOf('Unrelated', 1)];
+    let release = (): void => undefined;
+    const released = new Promise<void>((done) => (release = done));
+    await push([...group, other]);
+    await expect.poll(async () => JSON.stringify(await get('escalations'))).toContain('Surge');
+    await page.route(DOCUMENT, (route) => released.then(() => route.continue()));
+
+    try {
+      await open(`incidents/${addressOf(first)}`);
+      await textOf(page.locator('h1')).toBe('Surge on web-0 and 249 other alerts');
+      await textOf(section('Incident')).toContain('The rest of the incident is still loading');
+      await button('Acknowledge 250 alerts').click();
+      await standing().toBe('You have 250 alerts.');
+    } finally {
+      release();
+    }
+
+    await standing().toBe('You have all 250 alerts.');
+    expect(await ackedBy(other)).toBeUndefined();
+    await resolve(group);
+  });
+
+  it('says how to get help if there is no policy to reassign to', async () => {
+    const labels = alertOf('Stuck', 1);
+    await push([labels]);
+    await open(`incidents/${addressOf(labels)}`);
+
+    await button('More').click();
+    await button('Reassign').click();
+
+    await textOf(page.getByRole('dialog')).toMatch(/no other policy.*Escalate.*Add a responder/);
+    await page.keyboard.press('Escape');
   });
 
   it('names a responder who gets only a quiet message', async () => {
@@ -246,7 +317,7 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
       await textOf(page.locator('h1')).toContain(`${name} on web-1`);
       await textOf(page.locator('.caveat')).toContain(caveat);
       await standing().toMatch(/^Paging you, then ben/);
-      await button('Acknowledge').click();
+      await button('Acknowledge 1 alert').click();
       await expect.poll(() => ackedBy(labels)).toBe('ana');
       await button('Note').click();
       await page.getByRole('dialog').getByLabel('Note').fill('Looking');
@@ -285,7 +356,7 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
     await standing().toBe('You have all 600 alerts.');
     expect(await ackedBy(other)).toBeUndefined();
     await resolve(storm.slice(0, 10));
-    await standing().toBe('You have all 590 alerts.');
+    await standing().toMatch(/^You have 590 alerts\. 590 of 600 alerts still fire: .* 587 more\.$/);
     await resolve(storm);
   });
 

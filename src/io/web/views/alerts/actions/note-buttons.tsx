@@ -38,9 +38,14 @@ export function ReassignForm({ present, ...props }: ReassignFormProps) {
   if (policies.length > 0) return <NoteForm {...props} policies={policies} />;
   return (
     <Dialog title="Reassign" onClose={props.onClose}>
-      <Problem
-        message={pages.problem ?? 'There is no other policy of the same or a higher urgency.'}
-      />
+      <Problem message={pages.problem} />
+      {pages.problem === null && (
+        <p>
+          There is no other policy of the same or a higher urgency. To page the next person of this
+          policy, choose <strong>Escalate</strong>. To page anybody else, choose{' '}
+          <strong>Add a responder</strong> on the incident's page.
+        </p>
+      )}
     </Dialog>
   );
 }

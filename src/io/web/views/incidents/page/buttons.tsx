@@ -1,17 +1,16 @@
 /** The buttons of an incident's page that change something. They act on the alerts that fire now. */
 
 import { useState } from 'preact/hooks';
-import { knownAuthor } from '../../../components/account/author.tsx';
 import { Button } from '../../../components/button.tsx';
 import { missingScopeMessage } from '../../../core/access.ts';
+import { counted } from '../../../core/counted.ts';
 import { useKeys } from '../../../core/keys.ts';
 import { ActionMenu } from '../../alerts/actions/action-menu.tsx';
 import { NoteForm } from '../../alerts/actions/note-buttons.tsx';
 import { ROW_ACTIONS } from '../../alerts/actions/row-actions.ts';
-import { isSameName } from '../../alerts/list/needs.ts';
 import { isMuted, isUnacked, type Row } from '../../alerts/list/rows.ts';
 import { PageDialog } from '../../on-call/pages.tsx';
-import type { LiveState } from './live-state.ts';
+import { isUserAsked, type LiveState } from './live-state.ts';
 
 /** Returns whether the user may answer alerts. Any other user sees no button that would only refuse. */
 export function mayAct(): boolean {
@@ -24,7 +23,7 @@ interface ButtonsProps {
   readonly title: string;
   /** The alert in the link that has opened the page. */
   readonly linked: string;
-  /** Whether the history has answered. If not, a note names the firing alerts, which needs no history. */
+  /** Whether the history has answered. If not, Acknowledge counts its alerts, and a note names the firing alerts. */
   readonly hasHistory: boolean;
   readonly live: LiveState;
   readonly onChange: () => void;
@@ -35,12 +34,8 @@ export function Buttons({ address, hasHistory, linked, live, onChange, title }: 
   const [dialog, setDialog] = useState<'note' | 'responder' | null>(null);
   // The menu keeps the alerts that the user saw when it opened.
   const [menu, setMenu] = useState<{ anchor: DOMRect; rows: readonly Row[] } | null>(null);
-  const pagedFor = ({ alert }: Row) => details.get(alert.fingerprint)?.escalation?.paging ?? [];
-  // The page to a responder is for that responder to answer. Otherwise whoever asked for help would end the request.
   const ownPages = responders.filter(
-    (row) =>
-      row.alert.fingerprint === linked ||
-      pagedFor(row).some((name) => isSameName(name, knownAuthor())),
+    (row) => row.alert.fingerprint === linked || isUserAsked(row, details),
   );
   const unanswered = [...rows, ...ownPages].filter(isUnacked);
   const isUrgent = unanswered.some((row) => row.ack === null && !isMuted(row));
@@ -55,7 +50,9 @@ export function Buttons({ address, hasHistory, linked, live, onChange, title }: 
       {unanswered.length > 0 && (
         <span class="answer">
           <Button kind={isUrgent ? 'primary' : 'plain'} icon="check" onClick={acknowledge}>
-            Acknowledge
+            {hasHistory && !live.isLoading
+              ? 'Acknowledge'
+              : `Acknowledge ${counted(unanswered.length, 'alert')}`}
           </Button>
         </span>
       )}

@@ -28,14 +28,15 @@ type Subject = Pick<
   | 'firingCount'
 >;
 
-/** Describes the alert in the address. It stands for the incident while the history has not answered. */
-export function subjectOfAlert({ alert, severity }: Row): Subject {
+/** Describes a firing alert, as one of `count` alerts. It stands for the incident while the history has not answered. */
+export function subjectOfAlert({ alert, severity }: Row, count: number): Subject {
+  const others = count > 1 ? ` and ${counted(count - 1, 'other alert')}` : '';
   const {
     links,
     texts: [summary = '', description = ''],
   } = splitAnnotations(alert);
   return {
-    title: titleOf(alert.labels, alert.annotations),
+    title: titleOf(alert.labels, alert.annotations) + others,
     severity,
     teams: alert.teams ?? [],
     startedAt: alert.startsAt,
@@ -46,8 +47,8 @@ export function subjectOfAlert({ alert, severity }: Row): Subject {
       kind: title === 'Runbook' ? 'runbook' : title === 'Dashboard' ? 'dashboard' : 'source',
       url,
     })),
-    alertCount: 1,
-    firingCount: 1,
+    alertCount: count,
+    firingCount: count,
   };
 }
 
@@ -89,7 +90,14 @@ function endText(start: number, end: number): string {
 
 const LINK_TITLES = { runbook: 'Runbook', dashboard: 'Dashboard', source: 'Source' } as const;
 
-export function About({ alertCount, description, links, summary, title }: Subject) {
+/** While an alert fires, `row` is such an alert. Its present texts replace the texts with which the incident began. */
+export function About({ row, ...subject }: Subject & { readonly row: Row | undefined }) {
+  const { alertCount, links, title } = subject;
+  const {
+    description = '',
+    message = '',
+    summary = message,
+  } = row?.alert.annotations ?? { ...subject, message: '' };
   const urls = links.flatMap(({ kind, url }) => {
     const href = safeUrl(url);
     return href === null ? [] : { href, kind };
@@ -98,7 +106,7 @@ export function About({ alertCount, description, links, summary, title }: Subjec
     <>
       {!title.includes(summary) && (
         <p class="gist" dir="auto" title={summary}>
-          {alertCount > 1 && <span class="soft">First alert: </span>}
+          {alertCount > 1 && <span class="soft">{row ? 'One firing alert' : 'First alert'}: </span>}
           {summary}
         </p>
       )}

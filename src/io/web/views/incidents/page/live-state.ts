@@ -1,16 +1,19 @@
 /** Loads the present state of an incident's alerts. It comes from the node's state, so it never waits for the history. */
 
-import { useMemo } from 'preact/hooks';
+import { useMemo, useRef } from 'preact/hooks';
 import type { IncidentAddress } from '#base/lib/text/incident-id.ts';
+import type { EscalationAnswer } from '#service/api/acks.ts';
 import type { IncidentDocument } from '#service/api/incident.ts';
+import { knownAuthor } from '../../../components/account/author.tsx';
 import { equalTo } from '../../../components/matchers/equal-to.ts';
 import { ownerKey } from '../../../components/notifications/alert-owners.ts';
 import { resource } from '../../../core/api.ts';
-import { useData } from '../../../core/data.ts';
+import { useData, usePolling } from '../../../core/data.ts';
 import { filterText } from '../../../core/filters.ts';
 import { now } from '../../../core/time.ts';
 import { patchFor } from '../../alerts/list/data.ts';
 import { ASKED_MAX, useDetails, type DetailsByAlert } from '../../alerts/list/details.ts';
+import { isSameName } from '../../alerts/list/needs.ts';
 import { rowOf, type Row } from '../../alerts/list/rows.ts';
 
 /** An alert that fires again within this time rejoins its incident. */
@@ -31,16 +34,18 @@ export interface LiveState {
   readonly problem: string | null;
 }
 
-/** Without the document, the alert in the address of the link stands for the incident. */
+/** Without the document, the alerts that are paged together with the alert of the link stand for the incident. */
 export function useLiveState(incident: IncidentDocument | null, link: IncidentAddress): LiveState {
-  const members = useMemo(
-    () => (incident === null ? [link.fingerprint] : candidatesOf(incident, link)),
-    [incident],
-  );
+  const { group, isKnown } = useGroup(incident === null ? link.fingerprint : null);
+  const members = useMemo(() => {
+    if (incident !== null) return candidatesOf(incident, link);
+    // Until the group is known, Acknowledge would take only one alert of a storm.
+    return isKnown ? (group?.alerts ?? [link.fingerprint]) : [];
+  }, [incident, group, isKnown]);
   // A storm has too many fingerprints for a URL. The labels that its alerts share select them, and maybe others too.
   const isStorm = members.length > ASKED_MAX;
   const filter = isStorm
-    ? equalTo(incident?.labels ?? {})
+    ? equalTo(incident?.labels ?? group?.groupLabels ?? {})
         .map(filterText)
         .filter(({ length }) => length <= MATCHER_MAX)
     : [];
@@ -49,6 +54,8 @@ export function useLiveState(incident: IncidentDocument | null, link: IncidentAd
     TOPICS,
     (_, changed) => (isStorm ? patchFor(changed, filter) : null),
   );
+  // A new value changes the summary of an alert, but causes no event.
+  usePolling(alerts.refresh, !isStorm);
   const asked =
     incident?.responders.flatMap((each) => (each.endedAt === null ? each.fingerprint : [])) ?? [];
   const pages = useData(pathOf(asked.slice(-ASKED_MAX)), TOPICS);
@@ -76,9 +83,35 @@ export function useLiveState(incident: IncidentDocument | null, link: IncidentAd
     rows,
     responders,
     details,
-    isLoading: members.length > 0 && (alerts.isOld || acks.isOld),
+    isLoading: !isKnown || (members.length > 0 && (alerts.isOld || acks.isOld)),
     problem: isNeeded ? (alerts.problem ?? acks.problem ?? pages.problem) : null,
   };
+}
+
+/** Finds the escalation that has an alert. `isKnown` is false until the node has answered, or the request has failed. */
+function useGroup(fingerprint: string | null): {
+  group?: EscalationAnswer | undefined;
+  isKnown: boolean;
+} {
+  const path = fingerprint && resource('/escalations', { query: { alerts: true } });
+  const { error, value } = useData(path || null, ['escalations', 'alerts']);
+  // An acknowledgement ends the escalation, but its alerts must stay on the page.
+  const last = useRef<EscalationAnswer | undefined>(undefined);
+  const own = value?.filter(({ alerts }) => alerts?.includes(fingerprint ?? '')) ?? [];
+  last.current = own.find(({ urgency }) => urgency !== 'low') ?? own[0] ?? last.current;
+  return { group: last.current, isKnown: !path || value !== null || error !== undefined };
+}
+
+/** Returns the names of the people whom a responder's page asks for help. */
+export function askedIn({ alert }: Row, details: DetailsByAlert): readonly string[] {
+  const { notifying = [], paging = [] } = details.get(alert.fingerprint)?.escalation ?? {};
+  const names = [...paging, ...notifying];
+  return names.length > 0 ? names : [alert.labels['to'] ?? ''];
+}
+
+/** Only a person who was asked may answer a responder's page. Otherwise the request would look answered, and stop paging. */
+export function isUserAsked(row: Row, details: DetailsByAlert): boolean {
+  return askedIn(row, details).some((name) => isSameName(name, knownAuthor()));
 }
 
 const TOPICS = ['alerts', 'silences', 'config'] as const;

@@ -35,6 +35,9 @@ import { Members, Notes, Timeline } from './sections.tsx';
 import { Status } from './status.tsx';
 
 const MINUTE_MS = 60_000;
+/** Ends each sentence that says why the page lacks the document of the incident. */
+const PARTIAL =
+  'this page shows only the alert of the link, and the alerts that are paged with it. There may be more. ';
 
 export function IncidentPage({ address }: { readonly address: string }) {
   // The page replaces the address of the link with the id of the incident, which must not load the page again. The id
@@ -92,7 +95,7 @@ function Incident({ address, at, fingerprint, onFound }: IncidentProps) {
   const data = useData(resource('/history/incidents/{id}', { id: address }));
   const { error, problem, refresh, value: incident } = data;
   const live = useLiveState(incident, { at, fingerprint });
-  const [row] = live.rows;
+  const row = live.rows.find(({ alert }) => alert.fingerprint === fingerprint) ?? live.rows[0];
   useRefreshing(data, row !== undefined || (incident !== null && canChange(incident)));
   useEffect(() => {
     if (incident !== null) onFound(incident.id);
@@ -101,7 +104,7 @@ function Incident({ address, at, fingerprint, onFound }: IncidentProps) {
   const isOfAddress = row !== undefined && row.since < at + 2 * MINUTE_MS;
   const failure = failureOf(error);
   const standsIn = row !== undefined && (isOfAddress || (problem !== null && !failure.isMissing));
-  const subject = incident ?? (standsIn ? subjectOfAlert(row) : null);
+  const subject = incident ?? (standsIn ? subjectOfAlert(row, live.rows.length) : null);
   useEffect(() => {
     document.title = `${subject?.title ?? 'Incident'} · Tocsin`;
   }, [subject?.title]);
@@ -133,7 +136,10 @@ function Incident({ address, at, fingerprint, onFound }: IncidentProps) {
             <CopyMarkdown incident={incident} kind="plain" />
           )}
         </div>
-        <About {...subject} />
+        {incident === null && problem === null && (
+          <p class="caveat tone-calm">The rest of the incident is still loading, so {PARTIAL}</p>
+        )}
+        <About {...subject} row={row} />
         <div class="bar sharing">
           <Button kind="quiet" icon="copy" onClick={() => void copyText('the link', link)}>
             Copy link
@@ -146,9 +152,7 @@ function Incident({ address, at, fingerprint, onFound }: IncidentProps) {
       {problem !== null && (
         <p class="caveat tone-warn">
           {failure.isMissing ? 'The history has not recorded this incident' : failure.title}, so{' '}
-          {incident === null
-            ? 'this page shows only the alert of the link. The incident may have more alerts. '
-            : 'newer alerts and events may be missing. '}
+          {incident === null ? PARTIAL : 'newer alerts and events may be missing. '}
           {failure.canRetry && <span class="small">({inPageZone(problem)}) </span>}
           <Button onClick={refresh}>Try again</Button>
         </p>
@@ -160,7 +164,7 @@ function Incident({ address, at, fingerprint, onFound }: IncidentProps) {
           <Caveats {...incident} />
           <IncidentGraph graph={incident.graph} />
           <div class="columns">
-            <People incident={incident} open={live.responders} />
+            <People incident={incident} live={live} />
             <Notes incident={incident} onChange={refresh} />
             <Timeline incident={incident} />
             <Members incident={incident} />

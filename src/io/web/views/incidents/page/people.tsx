@@ -7,37 +7,44 @@ import { acknowledge } from '../../../components/notifications/acknowledge.ts';
 import { closePage } from '../../../components/notifications/escalate.ts';
 import { counted } from '../../../core/counted.ts';
 import { spanText } from '../../../core/time.ts';
-import { isUnacked, type Row } from '../../alerts/list/rows.ts';
+import { isUnacked } from '../../alerts/list/rows.ts';
 import { mayAct } from './buttons.tsx';
 import { Clock } from './clock.tsx';
+import { isUserAsked, type LiveState } from './live-state.ts';
 
 interface PeopleProps {
   readonly incident: IncidentDocument;
-  /** The responders' pages that are open now. */
-  readonly open: readonly Row[];
+  readonly live: LiveState;
 }
 
-export function People({ incident, open }: PeopleProps) {
+export function People({ incident, live }: PeopleProps) {
   const { isCarried, people, responders, startedAt, unknown } = incident;
+  const names = new Set([...people.map(({ person }) => person), ...responders.map(({ to }) => to)]);
   return (
     <section class="card" aria-label="People">
       <h2>People</h2>
-      {people.length + responders.length === 0 && (
+      {names.size === 0 && (
         <p class="soft">
           {isCarried || unknown.length > 0 ? 'No page is recorded.' : 'Nobody was paged.'}
         </p>
       )}
       <ul class="involved">
-        {people.map((person) => (
-          <Person key={person.person} {...person} startedAt={startedAt} />
-        ))}
-        {responders.map((responder) => (
-          <Responder
-            key={responder.fingerprint}
-            {...responder}
-            startedAt={startedAt}
-            row={open.find(({ alert }) => alert.fingerprint === responder.fingerprint)}
-          />
+        {[...names].map((name) => (
+          <li key={name} class="person">
+            <strong>
+              <bdi>{name}</bdi>
+            </strong>
+            {people.map(
+              (each) =>
+                each.person === name && <Person key={name} {...each} startedAt={startedAt} />,
+            )}
+            {responders.map(
+              (each) =>
+                each.to === name && (
+                  <Responder key={each.fingerprint} {...each} {...{ live, startedAt }} />
+                ),
+            )}
+          </li>
         ))}
       </ul>
     </section>
@@ -53,13 +60,11 @@ function answerText(pagedAt: string | null, acknowledgedAt: string): string {
 type Start = Pick<IncidentDocument, 'startedAt'>;
 
 function Person(props: IncidentDocument['people'][number] & Start) {
-  const { acknowledgedAt, channels, pagedAt, pages, person, result, startedAt, wasWoken } = props;
+  const { acknowledgedAt, channels, pagedAt, pages, startedAt, wasWoken } = props;
+  const { unconfirmedAt, unconfirmedPages } = props;
   return (
-    <li>
+    <div>
       <p>
-        <strong>
-          <bdi>{person}</bdi>
-        </strong>
         {acknowledgedAt === null ? (
           <Mark tone="calm" icon="question">
             no answer
@@ -74,7 +79,7 @@ function Person(props: IncidentDocument['people'][number] & Start) {
             woken
           </Mark>
         )}
-        {result === 'unconfirmed' && (
+        {pagedAt === null && unconfirmedAt !== null && (
           <Mark tone="warn" icon="question" title="The page may not have arrived">
             unconfirmed
           </Mark>
@@ -82,7 +87,7 @@ function Person(props: IncidentDocument['people'][number] & Start) {
       </p>
       <p class="soft">
         {pagedAt === null ? (
-          'Answered without a page'
+          unconfirmedAt === null && 'Answered without a page'
         ) : (
           <>
             {pages > 1 ? `Paged ${counted(pages, 'time')} from` : 'Paged at'}{' '}
@@ -90,25 +95,29 @@ function Person(props: IncidentDocument['people'][number] & Start) {
             {channels.length > 0 && `, by ${channels.join(', ')}`}
           </>
         )}
+        {unconfirmedAt !== null && (
+          <>
+            {pagedAt !== null && '. '}
+            {counted(unconfirmedPages, 'unconfirmed page')} {unconfirmedPages > 1 ? 'from' : 'at'}{' '}
+            <Clock at={unconfirmedAt} day={startedAt} /> may not have arrived
+          </>
+        )}
       </p>
-    </li>
+    </div>
   );
 }
 
-type ResponderProps = IncidentDocument['responders'][number] &
-  Start & { readonly row: Row | undefined };
+type ResponderProps = IncidentDocument['responders'][number] & Start & { readonly live: LiveState };
 
 function Responder(props: ResponderProps) {
-  const { askedAt, askedBy, endedAt, fingerprint, paged, row, startedAt, to } = props;
+  const { askedAt, askedBy, endedAt, fingerprint, live, paged, startedAt, to } = props;
+  const row = live.responders.find(({ alert }) => alert.fingerprint === fingerprint);
   // The state knows an answer sooner than the history.
   const acknowledged = props.acknowledged ?? (row?.ack && { at: row.ack.at, by: row.ack.author });
   const others = paged.filter((name) => name !== to);
   return (
-    <li>
+    <div>
       <p>
-        <strong>
-          <bdi>{to}</bdi>
-        </strong>
         {acknowledged ? (
           <Mark tone="good" icon="check">
             {`${acknowledged.by === to ? '' : `${acknowledged.by} `}${answerText(askedAt, acknowledged.at)}`}
@@ -130,7 +139,7 @@ function Responder(props: ResponderProps) {
       </p>
       {row !== undefined && mayAct() && (
         <span class="end">
-          {isUnacked(row) && (
+          {isUnacked(row) && isUserAsked(row, live.details) && (
             <Button
               name={`Ack: acknowledge the page to ${to}`}
               onClick={() => acknowledge([fingerprint])}
@@ -138,11 +147,14 @@ function Responder(props: ResponderProps) {
               Ack
             </Button>
           )}
-          <Button name={`Close the page to ${to}`} onClick={() => closePage(fingerprint, to)}>
-            Close
+          <Button
+            name={acknowledged ? `Close the request to ${to}` : `Cancel request to ${to}`}
+            onClick={() => closePage(fingerprint, to)}
+          >
+            {acknowledged ? 'Close' : 'Cancel request'}
           </Button>
         </span>
       )}
-    </li>
+    </div>
   );
 }

@@ -55,7 +55,7 @@ export function useRefreshing(data: Data<IncidentDocument>, canChange: boolean):
 
 /** Returns the shortest time since the last request for which a change is worth another request. Infinity means never. */
 function gapAfter(changed: Changed | null, incident: IncidentDocument | null): number {
-  if (changed === null || changed.acks || changed.escalations) return GAP_MS;
+  if (changed === null || changed.acks || changed.escalations || changed.config) return GAP_MS;
   const { alerts, notifications, silences } = changed;
   if (alerts === null || notifications?.length !== 0 || silences?.length !== 0) return GAP_MS;
   if (alerts.length === 0) return Infinity;

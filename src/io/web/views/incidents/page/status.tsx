@@ -1,6 +1,7 @@
 /** The second line of an incident's page. It says who is paged and who has the alerts, the worst part first. */
 
 import type { ComponentChildren } from 'preact';
+import { listText, oneLine } from '#base/lib/text/message-words.ts';
 import type { IncidentDocument } from '#service/api/incident.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
 import { Icon, type IconName } from '../../../components/icon.tsx';
@@ -12,7 +13,7 @@ import { AckTerms } from '../../alerts/actions/acks.tsx';
 import { isSameName } from '../../alerts/list/needs.ts';
 import { troublesOf } from '../../alerts/list/progress.tsx';
 import { isMuted, stateCounts, type Row } from '../../alerts/list/rows.ts';
-import type { LiveState } from './live-state.ts';
+import { askedIn, type LiveState } from './live-state.ts';
 
 /** A sentence names at most this many people, and counts the others. */
 const NAMES_MAX = 3;
@@ -35,11 +36,8 @@ export function Status({
   });
   const share = (some: readonly unknown[]): string =>
     rows.length === 1 ? 'it' : counted(some.length, 'alert');
-  const askedIn = ({ alert }: Row): readonly string[] => {
-    const { notifying = [], paging = [] } = details.get(alert.fingerprint)?.escalation ?? {};
-    const names = [...paging, ...notifying];
-    return names.length > 0 ? names : [alert.labels['to'] ?? ''];
-  };
+  const asked = (some: readonly Row[]): string =>
+    namesText(some.flatMap((row) => askedIn(row, details)));
   const hasEnded = rows.length === 0 && incident !== null && incident.ending !== null;
   return (
     <div class="standing">
@@ -49,22 +47,32 @@ export function Status({
       ))}
       {waiting.length > 0 && (
         <Line tone="warn" icon="up">
-          No answer yet from <bdi>{namesText(waiting.flatMap(askedIn))}</bdi>, asked to help{' '}
+          No answer yet from <bdi>{asked(waiting)}</bdi>, asked to help{' '}
           <Time at={waiting[0]?.since ?? null} />.
         </Line>
       )}
       {held.length > 0 && (
         <Line tone="warn" icon="pause">
-          Nobody has looked at {share(held)}, held by an earlier acknowledgement of{' '}
-          <bdi>{namesText(held.flatMap(({ ack }) => ack?.author ?? []))}</bdi>.
+          Nobody has looked at {share(held)}. Paging is on hold, because{' '}
+          <bdi>{namesText(held.flatMap(({ ack }) => ack?.author ?? []))}</bdi> acknowledged a
+          similar alert.
         </Line>
       )}
-      {owned.length > 0 && <Owners rows={owned} total={rows.length} />}
+      {owned.length > 0 && (
+        <Owners rows={owned} total={incident && Math.max(incident.alertCount, rows.length)} />
+      )}
       {stateCounts(rows.filter(isMuted)).map(([state, count]) => (
         <Line key={state} tone="calm" icon="silences">
           {rows.length === 1 ? 'It is' : counted(count, 'alert is', 'alerts are')} {state}.
         </Line>
       ))}
+      {incident !== null && !isLoading && <StillFiring incident={incident} rows={rows} />}
+      {hasEnded && responders.length > 0 && (
+        <Line tone="warn" icon="person">
+          The request for help to <bdi>{asked(responders)}</bdi> is still open, although the
+          incident has ended. End the request under People.
+        </Line>
+      )}
       {hasEnded && <Ended {...incident} />}
       {rows.length === 0 && !hasEnded && live.problem === null && (
         <p class="soft">{isLoading ? 'Loading…' : 'No alert of this incident fires now.'}</p>
@@ -132,7 +140,30 @@ function Unanswered({ live, rows }: { readonly live: LiveState; readonly rows: r
   );
 }
 
-function Owners({ rows, total }: { readonly rows: readonly Row[]; readonly total: number }) {
+/** If only some alerts of the incident still fire, names these alerts by the labels that tell them apart. */
+function StillFiring({
+  incident,
+  rows,
+}: {
+  readonly incident: IncidentDocument;
+  readonly rows: readonly Row[];
+}) {
+  const { alertCount, labels: shared } = incident;
+  if (rows.length === 0 || rows.length >= alertCount) return null;
+  const names = rows.slice(0, NAMES_MAX).map(({ alert, name }) => {
+    const own = Object.entries(alert.labels).filter(([label]) => !(label in shared));
+    return oneLine(own.map(([, value]) => value).join(' ') || name);
+  });
+  return (
+    <Line tone="warn" icon="firing">
+      {rows.length.toLocaleString('en')} of {counted(alertCount, 'alert')} still{' '}
+      {rows.length === 1 ? 'fires' : 'fire'}: <bdi>{listText(names.sort(), rows.length)}</bdi>.
+    </Line>
+  );
+}
+
+/** `total` is the number of the incident's alerts, including the ended alerts. It is null while it is unknown. */
+function Owners({ rows, total }: { readonly rows: readonly Row[]; readonly total: number | null }) {
   const acks = rows.flatMap(({ ack }) => ack ?? []);
   const names = namesText(acks.map(({ author }) => author)).replace(/^you\b/, 'You');
   const isOne = acks.every(({ author }) => author === acks[0]?.author) && names !== 'You';
@@ -152,7 +183,7 @@ function Owners({ rows, total }: { readonly rows: readonly Row[]; readonly total
 }
 
 function Ended(incident: IncidentDocument) {
-  const { acknowledged, alertCount, endedAt, ending, endings, firstPagedAt, startedAt } = incident;
+  const { acknowledged, alertCount, endedAt, ending, endings, people, startedAt } = incident;
   // A replaced alert goes on in its successor, which has its own ending.
   const unrecovered = alertCount - (endings['resolved'] ?? 0) - (endings['replaced'] ?? 0);
   const isRecovery = ending === 'resolved';
@@ -166,7 +197,7 @@ function Ended(incident: IncidentDocument) {
         `${counted(unrecovered, 'alert')} ended without a recovery. `}
       {ending === 'expired' && 'A source stopped reporting, so the problem may have remained. '}
       {acknowledged === null ? (
-        firstPagedAt !== null && 'Nobody acknowledged.'
+        people.length > 0 && 'Nobody acknowledged.'
       ) : (
         <>
           <bdi>{acknowledged.by}</bdi> acknowledged {afterText(startedAt, acknowledged.at)}.
