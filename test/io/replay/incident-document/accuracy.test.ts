@@ -30,7 +30,7 @@ it('dates the first page by its delivery, and not by an attempt whose result was
 it('dates a page that a service confirms later by its acceptance', async () => {
   const scenario = bensCompany().answers('ben/webhook[0]', 'accepted');
   scenario.at('1:00').push(down('h1')).at('2:00');
-  const [{ at = 0, id: notification = '' } = {}] = scenario.notifications;
+  const { at, id: notification } = scenario.notifications[0]!;
   const outcome = { try: 1, result: 'delivered', status: 200, detail: '', tookMs: 0 } as const;
   scenario.append({ kind: 'outcome', notification, ...outcome }).at('3:00');
 

@@ -40,14 +40,9 @@ export function worded(sentence: string, { details = '', note = '' } = {}): Word
 export function actorName(actor: Actor | null): string {
   if (actor === null) return 'somebody';
   if (actor.kind === 'user') return actor.name;
-  if (isLocalCommand(actor)) return 'a command on the server';
+  if (actor.kind === 'token' && actor.name === BACKUP_KEY_FILE) return 'a command on the server';
   if (actor.kind === 'address') return `somebody at ${actor.name}`;
   return channelSuffix(actor) === '' ? `the ${actorText(actor)}` : actorText(actor);
-}
-
-/** Whether a command has signed in with the key in a member's data directory. */
-function isLocalCommand(actor: Actor | null | undefined): boolean {
-  return actor?.kind === 'token' && actor.name === BACKUP_KEY_FILE;
 }
 
 /** Returns words such as `, by ana` for an event that has no author. They are empty if the actor is unknown. */
@@ -66,8 +61,7 @@ export function authorName({ actor, author }: Authored): string {
   const name = author || actorName(actor ?? null);
   if (author === '' || actor?.name === author) return name;
   if (actor?.kind === 'user') return authorText(name, actor.name);
-  if (isLocalCommand(actor)) return `${name} (with a command on the server)`;
-  return actor?.kind === 'token' ? `${name} (with the token ${actor.name})` : name;
+  return actor?.kind === 'token' ? `${name} (with ${actorName(actor)})` : name;
 }
 
 /** Says what an author did, and in which channel: `ana escalated in Slack`. */
@@ -90,9 +84,7 @@ interface Note extends Authored {
 }
 
 export function noteWords(note: Note): Worded {
-  const about = note.isLate
-    ? ` about the firing of ${timeText(note.incidentStartedAt ?? 0)}`
-    : '';
+  const about = note.isLate ? ` about the firing of ${timeText(note.incidentStartedAt ?? 0)}` : '';
   return worded(`${authorName(note)} wrote${about}`, { note: note.text });
 }
 

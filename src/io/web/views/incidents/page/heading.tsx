@@ -93,11 +93,9 @@ const LINK_TITLES = { runbook: 'Runbook', dashboard: 'Dashboard', source: 'Sourc
 /** While an alert fires, `row` is such an alert. Its present texts replace the texts with which the incident began. */
 export function About({ row, ...subject }: Subject & { readonly row: Row | undefined }) {
   const { alertCount, links, title } = subject;
-  const {
-    description = '',
-    message = '',
-    summary = message,
-  } = row?.alert.annotations ?? { ...subject, message: '' };
+  const live = row?.alert.annotations;
+  const summary = live ? (live['summary'] ?? live['message'] ?? '') : subject.summary;
+  const description = live ? (live['description'] ?? '') : subject.description;
   const urls = links.flatMap(({ kind, url }) => {
     const href = safeUrl(url);
     return href === null ? [] : { href, kind };

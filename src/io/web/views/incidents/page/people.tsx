@@ -79,11 +79,6 @@ function Person(props: IncidentDocument['people'][number] & Start) {
             woken
           </Mark>
         )}
-        {pagedAt === null && unconfirmedAt !== null && (
-          <Mark tone="warn" icon="question" title="The page may not have arrived">
-            unconfirmed
-          </Mark>
-        )}
       </p>
       <p class="soft">
         {pagedAt === null ? (
