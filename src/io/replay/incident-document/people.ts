@@ -17,12 +17,15 @@ const LISTED = { people: 100, responders: 20 } as const;
 /** `pages` is oldest first. */
 export function peopleOf(
   pages: readonly SentPage[],
-  { acknowledgedAt, messages }: IncidentTimeline,
+  { answers, messages }: IncidentTimeline,
 ): IncidentDocument['people'] {
   const byPerson = groupBy(pages, ({ person }) => person);
   const firstAt = (person: string): number =>
-    Math.min(byPerson.get(person)?.[0]?.at ?? Infinity, acknowledgedAt.get(person) ?? Infinity);
-  return [...new Set([...byPerson.keys(), ...acknowledgedAt.keys()])]
+    Math.min(
+      byPerson.get(person)?.[0]?.at ?? Infinity,
+      answers.byPerson.get(person)?.[0]?.at ?? Infinity,
+    );
+  return [...new Set([...byPerson.keys(), ...answers.byPerson.keys()])]
     .sort((a, b) => firstAt(a) - firstAt(b))
     .slice(0, LISTED.people)
     .map((person) => {
@@ -40,7 +43,10 @@ export function peopleOf(
         unconfirmedAt: timeOrNull(unconfirmed[0]?.at ?? 0),
         unconfirmedPages: unconfirmed.length,
         wasWoken: interruptionsOf(own).some(({ kind }) => kind === 'sleep'),
-        acknowledgedAt: timeOrNull(acknowledgedAt.get(person) ?? 0),
+        answers: answers.of(
+          person,
+          sent.flatMap(({ deliveredAt }) => deliveredAt ?? []).sort((a, b) => a - b),
+        ),
       };
     });
 }

@@ -24,6 +24,7 @@ import { changesText } from '../timeline/events/config.ts';
 import { escalateText, pageText, reassignmentText } from '../timeline/events/on-call.ts';
 import { passedOverText } from '../timeline/passed-over-steps.ts';
 import { textsOfEvent, type EventOf, type TimelineEvent } from '../timeline/timeline-event.ts';
+import { Answers } from './answers.ts';
 import { Lines, type Line, type Told } from './lines.ts';
 import { MessageLines } from './message-lines.ts';
 
@@ -47,8 +48,7 @@ const SENTENCE_MAX = 300;
 export class IncidentTimeline {
   readonly lines = new Lines();
   readonly messages: MessageLines;
-  /** The time of each person's first acknowledgement. */
-  readonly acknowledgedAt = new Map<string, number>();
+  readonly answers = new Answers();
   readonly #members: Members;
   readonly #endedAt: number;
   /** The names of the checks, policies, schedules and people of the incident. Only their changes get a line. */
@@ -115,20 +115,25 @@ export class IncidentTimeline {
     };
     switch (event.what) {
       case 'firing':
+        this.answers.reopen(member, event.at);
         return this.#takeFiring(event, member);
       case 'resolved':
         return this.#takeEnd(event, member);
       case 'ack':
         return this.#takeAck(event, member);
       case 'unack':
+        this.answers.reopen(member, event.at);
         // Each other cause has a line of its own.
         if (['by hand', 'expired', 'hold ended'].includes(event.cause))
           tell(ackEndSentence(event), 'turn');
         return;
       case 'escalate':
+        this.answers.add('escalated', event, member);
         return tell(escalateText(event), 'turn');
       case 'reassigned':
       case 'rerouted':
+        if (event.what === 'reassigned') this.answers.add('reassigned', event, member);
+        this.answers.reopen(member, event.at);
         return tell(reassignmentText(event), 'turn');
       case 'page':
       case 'close':
@@ -200,7 +205,7 @@ export class IncidentTimeline {
   #takeAck(event: EventOf<'ack'>, member: Member): void {
     const { at, author, isHeld, isRestored, takenFrom } = event;
     if (isRestored) return;
-    if (!isHeld && !this.acknowledgedAt.has(author)) this.acknowledgedAt.set(author, at);
+    if (!isHeld) this.answers.add('acknowledged', event, member);
     const sentence = (name: string, count: number): string => {
       if (isHeld)
         return `${name} ${count > 1 ? 'were' : 'was'} held, because ${author} had acknowledged a similar alert`;

@@ -16,6 +16,8 @@ const NAMED_ALERTS_MAX = 5;
 /** Matches a time within a sentence of the document. */
 const UTC_TIME = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z/g;
 
+type Person = IncidentDocument['people'][number];
+
 export interface PostmortemOptions {
   /** The time zone of all times, such as `Europe/Berlin`. Null means UTC. */
   readonly zone: string | null;
@@ -221,15 +223,10 @@ function peopleBlocks(
   { isCarried, people, responders, timeline, unknown }: IncidentDocument,
   times: Times,
 ): readonly Block[] {
-  const answered = (askedAt: string | null, at: string | null): string => {
-    if (at === null) return 'no';
-    return (
-      times.of(at) +
-      (askedAt !== null && askedAt <= at ? `, ${spanText(askedAt, at)} after the page` : '')
-    );
-  };
+  const answered = ({ at, kind, pagedAt }: Person['answers'][number]): string =>
+    `${kind} at ${times.of(at)}${pagedAt === null ? '' : `, ${spanText(pagedAt, at)} after the page`}`;
   const rows = [
-    ...people.map(({ acknowledgedAt, channels, pagedAt, pages, person, wasWoken, ...rest }) => {
+    ...people.map(({ answers, channels, pagedAt, pages, person, wasWoken, ...rest }) => {
       const { unconfirmedAt, unconfirmedPages } = rest;
       const paged = [
         pagedAt && times.of(pagedAt) + (channels.length > 0 ? ` by ${channels.join(', ')}` : ''),
@@ -238,19 +235,25 @@ function peopleBlocks(
           `${counted(unconfirmedPages, 'unconfirmed page')} ${unconfirmedPages > 1 ? 'from' : 'at'} ${times.of(unconfirmedAt)}`,
         wasWoken && 'woken during their night',
       ];
-      return [person, paged.filter(Boolean).join('; ') || 'no', answered(pagedAt, acknowledgedAt)];
+      return [
+        person,
+        paged.filter(Boolean).join('; ') || 'no',
+        answers.map(answered).join('; ') || 'none',
+      ];
     }),
     ...responders.map(({ acknowledged, askedAt, askedBy, paged, to }) => [
       paged.length === 0 || paged.join() === to ? to : `${paged.join(', ')} (${to})`,
       `${times.of(askedAt)}, asked for help by ${askedBy}${paged.length === 0 ? '; no delivery is confirmed' : ''}`,
-      answered(askedAt, acknowledged?.at ?? null),
+      acknowledged
+        ? answered({ kind: 'acknowledged', at: acknowledged.at, pagedAt: askedAt })
+        : 'none',
     ]),
   ];
   // The rows of one person stand together, and only the first of them has the name.
   const byPerson = [...new Set(rows.map(([name]) => name))].flatMap((name) =>
     rows.filter(([each]) => each === name).map((row, i) => (i === 0 ? row : row.with(0, ''))),
   );
-  if (rows.length > 0) return table(['Person', 'Paged', 'Acknowledged'], byPerson);
+  if (rows.length > 0) return table(['Person', 'Paged', 'Answer'], byPerson);
   if (isCarried || unknown.length > 0) return paragraphs(['No page is known.']);
   // A receiver may be a service that pages people itself.
   return paragraphs([

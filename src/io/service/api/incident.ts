@@ -37,7 +37,15 @@ const personSchema = z.object({
   wasWoken: z
     .boolean()
     .describe('Whether a page arrived from 22:00 to 08:00 in the zone of the person.'),
-  acknowledgedAt: optionalTime.describe("The person's first acknowledgement."),
+  answers: z
+    .array(
+      z.object({
+        kind: z.enum(['acknowledged', 'escalated', 'reassigned']),
+        at: time,
+        pagedAt: optionalTime.describe('The delivered page that the person answered, if any.'),
+      }),
+    )
+    .describe("The person's first answer of each kind, oldest first."),
 });
 
 const responderSchema = z.object({
@@ -110,7 +118,7 @@ export const incidentDocumentSchema = z.lazy(() =>
     firing: stringList.describe('The fingerprints of all alerts that still fire.'),
     people: z
       .array(personSchema)
-      .describe('Who was paged or has acknowledged, in the order of their first page or answer.'),
+      .describe('Who was paged or has answered, in the order of their first page or answer.'),
     responders: z
       .array(responderSchema)
       .describe('The pages by hand that have added a responder, oldest first.'),

@@ -355,3 +355,25 @@ it('shows a range for alerts that fire or resolve within one minute', async () =
   expect(markdown).toContain('| 00:01:00 to 00:01:50 | 2 alerts fired |');
   expect(markdown).toContain('| 00:05:00 to 00:05:45 | 2 alerts resolved |');
 });
+
+it.for([
+  ['escalated', { kind: 'escalate' }],
+  ['reassigned', { kind: 'reassign', to: 'help-desk' }],
+] as const)(
+  'counts it as an answer that ana %s, and times each answer from its own page',
+  async ([kind, command]) => {
+    const scenario = company().at('1:00').push(down('h1')).at('9:00');
+    scenario.append({
+      ...command,
+      alerts: [fingerprintOf(down('h1'))],
+      author: 'ana',
+      before: ANY,
+    });
+    end(acknowledge(scenario.at('10:00'), down('h1'), 'ben').at('20:00'), down('h1'));
+    acknowledge(scenario.at('45:00').push(down('h1')).at('48:00'), down('h1'), 'ana');
+
+    expect(incidentMarkdown(await documentOf(scenario), UTC)).toContain(
+      `| ${kind} at 00:09:00, 8m after the page; acknowledged at 00:48:00, 3m after the page |`,
+    );
+  },
+);

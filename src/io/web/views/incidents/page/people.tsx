@@ -1,6 +1,7 @@
 /** The section People of an incident's page: who was paged, who answered, and who was asked to help. */
 
 import type { IncidentDocument } from '#service/api/incident.ts';
+import { shownMsBetween } from '#service/api/shown-span.ts';
 import { Button } from '../../../components/button.tsx';
 import { Mark } from '../../../components/mark.tsx';
 import { acknowledge } from '../../../components/notifications/acknowledge.ts';
@@ -52,28 +53,30 @@ export function People({ incident, live }: PeopleProps) {
 }
 
 /** Counts from the person's own page, whereas the head of the page counts from the start of the incident. */
-function answerText(pagedAt: string | null, acknowledgedAt: string): string {
-  const ms = Date.parse(acknowledgedAt) - Date.parse(pagedAt ?? '');
-  return ms >= 0 ? `acknowledged ${spanText(ms)} after the page` : 'acknowledged';
+function answerText(pagedAt: string | null, at: string, kind = 'acknowledged'): string {
+  return pagedAt === null
+    ? kind
+    : `${kind} ${spanText(shownMsBetween(pagedAt, at))} after the page`;
 }
 
 type Start = Pick<IncidentDocument, 'startedAt'>;
 
 function Person(props: IncidentDocument['people'][number] & Start) {
-  const { acknowledgedAt, channels, pagedAt, pages, startedAt, wasWoken } = props;
+  const { answers, channels, pagedAt, pages, startedAt, wasWoken } = props;
   const { unconfirmedAt, unconfirmedPages } = props;
   return (
     <div>
       <p>
-        {acknowledgedAt === null ? (
+        {answers.length === 0 && (
           <Mark tone="calm" icon="question">
             no answer
           </Mark>
-        ) : (
-          <Mark tone="good" icon="check">
-            {answerText(pagedAt, acknowledgedAt)}
-          </Mark>
         )}
+        {answers.map((answer) => (
+          <Mark key={answer.kind} tone="good" icon="check">
+            {answerText(answer.pagedAt, answer.at, answer.kind)}
+          </Mark>
+        ))}
         {wasWoken && (
           <Mark tone="calm" icon="moon" title="A page arrived from 22:00 to 08:00, local time">
             woken
