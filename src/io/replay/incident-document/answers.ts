@@ -28,13 +28,12 @@ export class Answers {
 
   /**
    * Returns a person's answers. An answer is for the first page since its alerts needed an answer, and since the person's
-   * previous answer. Without such a page, it is for the person's latest page. `pageTimes` is oldest first.
+   * previous answer. Without such a page, the person has answered unasked. `pageTimes` is oldest first.
    */
   of(person: string, pageTimes: readonly number[]): Answer[] {
     return (this.byPerson.get(person) ?? []).map(({ at, dueFrom, kind }, i, own) => {
       const from = Math.max(dueFrom, own[i - 1]?.at ?? 0);
-      const earlier = pageTimes.filter((time) => time <= at);
-      const pagedAt = earlier.find((time) => time >= from) ?? earlier.at(-1) ?? 0;
+      const pagedAt = pageTimes.find((time) => from <= time && time <= at) ?? 0;
       return { kind, at: timeText(at), pagedAt: timeOrNull(pagedAt) };
     });
   }

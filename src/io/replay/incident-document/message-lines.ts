@@ -28,6 +28,10 @@ interface Sent {
 }
 
 export class MessageLines {
+  /** For each person whom a step has tried: the time of the first attempt that failed before any message had reached them. */
+  readonly failedAt = new Map<string, number>();
+  /** The people and receivers to whom a message about the firing alerts was delivered. */
+  readonly reached = new Set<string>();
   /** For each person, the channels that have taken a page. */
   readonly #pagesByPerson = new Map<string, Set<ReadonlyMap<string, Sent>>>();
   readonly #lines: Lines;
@@ -75,6 +79,7 @@ export class MessageLines {
     let sent = this.#accepted.get(notification);
     this.#accepted.delete(notification);
     sent?.unconfirmed.delete(id);
+    if (isFiring && event.what === 'outcome') this.#takeAttempt(event, recipient);
     if (event.what === 'outcome' && event.result !== 'delivered')
       return this.#takeFailure(event, event.result, recipient);
     if (event.what === 'outcome') this.#lines.end('failed', integration);
@@ -86,6 +91,13 @@ export class MessageLines {
       sent.unconfirmed.add(id);
       makeSpace(this.#accepted.set(notification, sent));
     }
+  }
+
+  /** An attempt that will be retried has no annex of a page, so the steps tell whom Tocsin was trying to reach. */
+  #takeAttempt({ at, group, result }: EventOf<'outcome'>, { isPerson, name }: Recipient): void {
+    if (result === 'delivered') this.reached.add(name);
+    if (result === 'unknown' || this.reached.has(name) || this.failedAt.has(name)) return;
+    if (isPerson && this.#steps.has(`${group} ${name}`)) this.failedAt.set(name, at);
   }
 
   /** Adds a message to its line. Each step of the first round has a line of its own, and the later rounds share a line. */

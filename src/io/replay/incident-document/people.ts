@@ -13,6 +13,8 @@ import type { IncidentTimeline } from './timeline.ts';
 
 /** The most people and responders in a document. It keeps the first of each. */
 const LISTED = { people: 100, responders: 20 } as const;
+/** A failed attempt is left to the timeline if a retry or another channel has delivered the page within this time. */
+const DELAY_MS_MIN = 10_000;
 
 /** `pages` is oldest first. */
 export function peopleOf(
@@ -20,12 +22,14 @@ export function peopleOf(
   { answers, messages }: IncidentTimeline,
 ): IncidentDocument['people'] {
   const byPerson = groupBy(pages, ({ person }) => person);
+  const unreached = [...messages.failedAt.keys()].filter((name) => !messages.reached.has(name));
   const firstAt = (person: string): number =>
     Math.min(
+      messages.failedAt.get(person) ?? Infinity,
       byPerson.get(person)?.[0]?.at ?? Infinity,
       answers.byPerson.get(person)?.[0]?.at ?? Infinity,
     );
-  return [...new Set([...byPerson.keys(), ...answers.byPerson.keys()])]
+  return [...new Set([...byPerson.keys(), ...answers.byPerson.keys(), ...unreached])]
     .sort((a, b) => firstAt(a) - firstAt(b))
     .slice(0, LISTED.people)
     .map((person) => {
@@ -35,18 +39,21 @@ export function peopleOf(
         return { person, nameThen: person, at, zone, isDelivered, alertnames: [], teams: [] };
       });
       const unconfirmed = own.filter(({ isDelivered }) => !isDelivered);
+      const deliveries = sent.flatMap(({ deliveredAt }) => deliveredAt ?? []).sort((a, b) => a - b);
+      const failedAt = messages.failedAt.get(person) ?? 0;
+      const hasMattered =
+        unreached.includes(person) || (deliveries[0] ?? 0) - failedAt >= DELAY_MS_MIN;
+      const mayHaveArrived = unconfirmed.some(({ at }) => at < (deliveries[0] ?? Infinity));
       return {
         person,
+        failedAt: hasMattered && !mayHaveArrived ? timeOrNull(failedAt) : null,
         pagedAt: firstDeliveryOf(sent),
         pages: own.length - unconfirmed.length,
         channels: messages.channelsOf(person),
         unconfirmedAt: timeOrNull(unconfirmed[0]?.at ?? 0),
         unconfirmedPages: unconfirmed.length,
         wasWoken: interruptionsOf(own).some(({ kind }) => kind === 'sleep'),
-        answers: answers.of(
-          person,
-          sent.flatMap(({ deliveredAt }) => deliveredAt ?? []).sort((a, b) => a - b),
-        ),
+        answers: answers.of(person, deliveries),
       };
     });
 }

@@ -168,6 +168,10 @@ function summaryBlocks(
   return [
     ...paragraphs([
       `${began}${when}. ${answerSentence(incident)}${endSentence(incident, times)}`,
+      ...incident.people.map(
+        (each) =>
+          each.failedAt !== null && `Paging failed: ${each.person} ${failureText(each, times)}.`,
+      ),
       said && `${alertCount === 1 ? 'The alert' : 'The first alert'} said: ${said}`,
       incident.isCarried &&
         'The history lacks the start of this incident, so earlier alerts, pages and notes may be missing.',
@@ -189,6 +193,14 @@ function answerSentence({
   if (acknowledged !== null)
     return `The first acknowledgement came after ${spanText(startedAt, acknowledged.at)}, from ${acknowledged.by}. `;
   return people.length === 0 || isCarried || unknown.length > 0 ? '' : 'Nobody acknowledged. ';
+}
+
+/** Words the failed attempts to reach a person. The text is empty if there were none. */
+function failureText({ failedAt, pagedAt }: Person, times: Times): string {
+  if (failedAt === null) return '';
+  return pagedAt === null
+    ? `could not be reached (the first attempt failed at ${times.of(failedAt)})`
+    : `could not be reached from ${times.of(failedAt)} to ${times.of(pagedAt)}`;
 }
 
 function endSentence(incident: IncidentDocument, times: Times): string {
@@ -226,9 +238,11 @@ function peopleBlocks(
   const answered = ({ at, kind, pagedAt }: Person['answers'][number]): string =>
     `${kind} at ${times.of(at)}${pagedAt === null ? '' : `, ${spanText(pagedAt, at)} after the page`}`;
   const rows = [
-    ...people.map(({ answers, channels, pagedAt, pages, person, wasWoken, ...rest }) => {
-      const { unconfirmedAt, unconfirmedPages } = rest;
+    ...people.map((each) => {
+      const { answers, channels, pagedAt, pages, person, wasWoken } = each;
+      const { unconfirmedAt, unconfirmedPages } = each;
       const paged = [
+        failureText(each, times),
         pagedAt && times.of(pagedAt) + (channels.length > 0 ? ` by ${channels.join(', ')}` : ''),
         pages > 1 && `${counted(pages, 'page')} in all`,
         unconfirmedAt &&
@@ -268,10 +282,12 @@ function stageRows(incident: IncidentDocument, times: Times): readonly (readonly
   const { acknowledged, breachedAt, endedAt, ending, firstPagedAt, knownUntil, startedAt } =
     incident;
   const [unconfirmedAt] = incident.people.flatMap((each) => each.unconfirmedAt ?? []).sort();
+  const failed = incident.people.find(({ failedAt }) => failedAt !== null);
   const stages = [
     [breachedAt, 'The breach began'],
     [startedAt, 'The first alert fired'],
-    [firstPagedAt, 'The first page was sent'],
+    [failed?.failedAt, `Attempts to reach ${failed?.person} began to fail`],
+    [firstPagedAt, failed ? 'The first page got through' : 'The first page was sent'],
     [firstPagedAt === null && unconfirmedAt, 'A page was attempted; its delivery is unconfirmed'],
     [acknowledged?.at, `${acknowledged?.by} acknowledged`],
     [endedAt, ending === 'resolved' ? 'The incident resolved' : 'The incident ended'],

@@ -29,6 +29,9 @@ const memberSchema = z.object({
 
 const personSchema = z.object({
   person: z.string().describe('The name that the person had then.'),
+  failedAt: optionalTime.describe(
+    'If failures delayed or prevented the first page: the first failed attempt. The person was not reached until `pagedAt`.',
+  ),
   pagedAt: optionalTime.describe('The first delivered page. Null if no delivery is confirmed.'),
   pages: z.number().describe('The number of delivered pages.'),
   channels: stringList.describe('The channels that delivered a page, such as `ntfy` or `SMS`.'),
@@ -118,7 +121,7 @@ export const incidentDocumentSchema = z.lazy(() =>
     firing: stringList.describe('The fingerprints of all alerts that still fire.'),
     people: z
       .array(personSchema)
-      .describe('Who was paged or has answered, in the order of their first page or answer.'),
+      .describe('Who was paged, could not be reached, or has answered, in the order of time.'),
     responders: z
       .array(responderSchema)
       .describe('The pages by hand that have added a responder, oldest first.'),

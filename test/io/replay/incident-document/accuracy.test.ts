@@ -49,7 +49,7 @@ it('counts no page as delivered while its delivery is unconfirmed', async () => 
     people: [{ pagedAt: null, pages: 0, unconfirmedPages: 1 }],
   });
   const markdown = incidentMarkdown(incident, UTC);
-  expect(markdown).toMatch(/\| ben \| 1 unconfirmed page at 00:01:\d\d \| no \|/);
+  expect(markdown).toMatch(/\| ben \| 1 unconfirmed page at 00:01:\d\d \| none \|/);
   expect(markdown).not.toContain('The first page was sent');
 });
 

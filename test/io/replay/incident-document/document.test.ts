@@ -357,11 +357,12 @@ it('shows a range for alerts that fire or resolve within one minute', async () =
 });
 
 it.for([
-  ['escalated', { kind: 'escalate' }],
-  ['reassigned', { kind: 'reassign', to: 'help-desk' }],
+  ['escalated', { kind: 'escalate' }, ', 3m after the page'],
+  // The reassignment still holds when the alert returns, so ana gets no second page.
+  ['reassigned', { kind: 'reassign', to: 'help-desk' }, ''],
 ] as const)(
   'counts it as an answer that ana %s, and times each answer from its own page',
-  async ([kind, command]) => {
+  async ([kind, command, delay]) => {
     const scenario = company().at('1:00').push(down('h1')).at('9:00');
     scenario.append({
       ...command,
@@ -373,7 +374,38 @@ it.for([
     acknowledge(scenario.at('45:00').push(down('h1')).at('48:00'), down('h1'), 'ana');
 
     expect(incidentMarkdown(await documentOf(scenario), UTC)).toContain(
-      `| ${kind} at 00:09:00, 8m after the page; acknowledged at 00:48:00, 3m after the page |`,
+      `| ${kind} at 00:09:00, 8m after the page; acknowledged at 00:48:00${delay} |`,
     );
   },
 );
+
+/** Both channels of ana answer their first `failures` requests with an error. */
+function failing(failures: number): Scenario {
+  const errors = Array.from({ length: failures }, () => 503);
+  const scenario = company();
+  for (const channel of [0, 1]) scenario.answers(`ana/webhook[${channel}]`, ...errors, 'ok');
+  return scenario.at('1:00').push(down('h1'));
+}
+
+it('says that a person could not be reached, and not that nobody was paged', async () => {
+  const incident = await documentOf(end(failing(500).at('2:00'), down('h1')).wait('5m'));
+
+  const markdown = incidentMarkdown(incident, UTC);
+
+  expect(markdown).toContain(
+    'Paging failed: ana could not be reached (the first attempt failed at 00:01:00).',
+  );
+  expect(markdown).toContain(
+    '| ana | could not be reached (the first attempt failed at 00:01:00) | none |',
+  );
+  expect(markdown).toContain('| 00:01:00 | Attempts to reach ana began to fail | 0s |');
+});
+
+it('shows the time of the failed attempts as a stage if a retry succeeds', async () => {
+  const markdown = incidentMarkdown(await documentOf(failing(8).at('9:00')), UTC);
+
+  expect(markdown).toMatch(
+    /Paging failed: ana could not be reached from 00:01:00 to 00:0\d:\d\d\./,
+  );
+  expect(markdown).toMatch(/ana began to fail \| 0s \|\n.* The first page got through \| [1-9]/);
+});

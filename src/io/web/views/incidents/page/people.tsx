@@ -63,11 +63,16 @@ type Start = Pick<IncidentDocument, 'startedAt'>;
 
 function Person(props: IncidentDocument['people'][number] & Start) {
   const { answers, channels, pagedAt, pages, startedAt, wasWoken } = props;
-  const { unconfirmedAt, unconfirmedPages } = props;
+  const { failedAt, unconfirmedAt, unconfirmedPages } = props;
   return (
     <div>
       <p>
-        {answers.length === 0 && (
+        {failedAt !== null && pagedAt === null && (
+          <Mark tone="bad" icon="warning">
+            could not be reached
+          </Mark>
+        )}
+        {answers.length === 0 && (failedAt === null || pagedAt !== null) && (
           <Mark tone="calm" icon="question">
             no answer
           </Mark>
@@ -84,8 +89,13 @@ function Person(props: IncidentDocument['people'][number] & Start) {
         )}
       </p>
       <p class="soft">
+        {failedAt !== null && (
+          <>
+            Attempts failed from <Clock at={failedAt} day={startedAt} />.{' '}
+          </>
+        )}
         {pagedAt === null ? (
-          unconfirmedAt === null && 'Answered without a page'
+          (unconfirmedAt ?? failedAt) === null && 'Answered without a page'
         ) : (
           <>
             {pages > 1 ? `Paged ${counted(pages, 'time')} from` : 'Paged at'}{' '}

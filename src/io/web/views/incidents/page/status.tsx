@@ -73,6 +73,7 @@ export function Status({
           incident has ended. End the request under People.
         </Line>
       )}
+      {incident !== null && <Unreached {...incident} />}
       {hasEnded && <Ended {...incident} />}
       {rows.length === 0 && !hasEnded && live.problem === null && (
         <p class="soft">{isLoading ? 'Loading…' : 'No alert of this incident fires now.'}</p>
@@ -182,13 +183,39 @@ function Owners({ rows, total }: { readonly rows: readonly Row[]; readonly total
   );
 }
 
+/** Names the people whom no page has reached. If there are none, it tells of the first page that failures have delayed. */
+function Unreached({ people }: IncidentDocument) {
+  const failed = people.filter(({ failedAt }) => failedAt !== null);
+  const never = failed.filter(({ pagedAt }) => pagedAt === null);
+  const [{ failedAt = null, pagedAt = null, person = '' } = {}] = failed;
+  if (failedAt === null) return null;
+  return (
+    <Line tone={never.length > 0 ? 'bad' : 'warn'} icon="warning">
+      <bdi>
+        {never.length > 0
+          ? namesText(never.map((each) => each.person)).replace(/^you\b/, 'You')
+          : person}
+      </bdi>{' '}
+      could not be reached
+      {never.length === 0 &&
+        pagedAt !== null &&
+        ` at first. A page got through ${afterText(failedAt, pagedAt)}`}
+      .
+    </Line>
+  );
+}
+
 function Ended(incident: IncidentDocument) {
   const { acknowledged, alertCount, endedAt, ending, endings, people, startedAt } = incident;
   // A replaced alert goes on in its successor, which has its own ending.
   const unrecovered = alertCount - (endings['resolved'] ?? 0) - (endings['replaced'] ?? 0);
+  const wasMissed = acknowledged === null && people.some((each) => each.failedAt && !each.pagedAt);
   const isRecovery = ending === 'resolved';
   return (
-    <Line tone={isRecovery ? 'good' : 'calm'} icon={isRecovery ? 'check' : 'question'}>
+    <Line
+      tone={isRecovery && !wasMissed ? 'good' : 'calm'}
+      icon={isRecovery ? 'check' : 'question'}
+    >
       {endedAt === null
         ? 'The end of this incident is not known.'
         : endingText(ending, startedAt, endedAt)}{' '}
