@@ -131,7 +131,7 @@ const STRICTEST = {
     'io/web/',
     'io/service/api/',
     'io/base/lib/graph/(?!markup.ts)',
-    'io/base/lib/text/(alert-title|alike-runs|author-text|capitalized|curl-line|failure-text|failure-tolerance|form-messages|incident-id|json-values|morning|password-length|quote-meta|request-path|shared-causes|status-tag|test-page|unknown-consequences|yaml-losses).ts',
+    'io/base/lib/text/(alert-title|alike-runs|author-text|capitalized|curl-line|failure-text|failure-tolerance|form-messages|incident-id|json-values|message-words|morning|password-length|quote-meta|request-path|responder-summary|shared-causes|status-tag|test-page|unknown-consequences|yaml-losses).ts',
     'commands/(labels|limits|config/(channel-traits|kinds)).ts',
   ],
 };
@@ -219,7 +219,7 @@ module.exports = {
       'web-takes-types-only',
       { path: '^src/io/web/' },
       {
-        path: '^src/io/service/api/(?!(incident-markdown|severity).ts)',
+        path: '^src/io/service/api/(?!(incident-markdown|severity|shown-span).ts)',
         dependencyTypesNot: ['type-only'],
       },
       'A value of the API would bring zod into the browser.',
