@@ -225,6 +225,32 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
     await page.keyboard.press('Escape');
   });
 
+  it('says at the top and under People that a person could not be reached, and is not green', async () => {
+    const labels = alertOf('Unheard', 1);
+    const address = addressOf(labels);
+    await push([labels]);
+    await expect
+      .poll(
+        async () => (await get<IncidentDocument>(`history/incidents/${address}`)).people?.length,
+        { timeout: 20_000 },
+      )
+      .toBe(1);
+    await resolve([labels]);
+    await page.route(DOCUMENT, async (route) => {
+      const incident = (await (await route.fetch()).json()) as IncidentDocument;
+      const failure = { failedAt: incident.startedAt, pagedAt: null, pages: 0 };
+      const people = incident.people.map((person) => ({ ...person, ...failure }));
+      await route.fulfill({ json: { ...incident, people } });
+    });
+    onTestFinished(() => page.unrouteAll({ behavior: 'ignoreErrors' }));
+
+    await open(`incidents/${address}`);
+
+    await standing().toMatch(/(ana|You) could not be reached\. Resolved after/);
+    await textOf(section('People')).toMatch(/ana could not be reached.* Attempts failed from/);
+    expect(await page.locator('.standing .tone-good').count()).toBe(0);
+  });
+
   it('names a responder who gets only a quiet message', async () => {
     const labels = alertOf('Leak', 1);
     await push([labels]);

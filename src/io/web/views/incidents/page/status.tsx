@@ -187,8 +187,9 @@ function Owners({ rows, total }: { readonly rows: readonly Row[]; readonly total
 function Unreached({ people }: IncidentDocument) {
   const failed = people.filter(({ failedAt }) => failedAt !== null);
   const never = failed.filter(({ pagedAt }) => pagedAt === null);
-  const [{ failedAt = null, pagedAt = null, person = '' } = {}] = failed;
-  if (failedAt === null) return null;
+  const [first] = failed;
+  if (!first?.failedAt) return null;
+  const { failedAt, pagedAt, person } = first;
   return (
     <Line tone={never.length > 0 ? 'bad' : 'warn'} icon="warning">
       <bdi>
