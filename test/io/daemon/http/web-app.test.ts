@@ -52,11 +52,14 @@ describe('the web interface', () => {
   it(`costs at most ${CHART_MAX} bytes more with a chart`, async () => {
     const harness = await openHarness();
     const names = readdirSync(new URL('../../../../dist/ui/assets', import.meta.url));
-    const chart = names.flatMap((name) => /^plot-.*\.(?:js|css)(?=\.gz$|$)/.exec(name) ?? []);
-    expect(chart).toHaveLength(2);
-    let bytes = 0;
-    for (const name of chart)
-      bytes += gzipSync((await harness.get(`/ui/assets/${name}`)).text).length;
+    const sizes: number[] = [];
+    // The chunk `helpers` has the function that draws a graph.
+    for (const name of names.flatMap(
+      (each) => /^(?:plot|helpers)-.*\.js(?=\.gz$)/.exec(each) ?? [],
+    ))
+      sizes.push(gzipSync((await harness.get(`/ui/assets/${name}`)).text).length);
+    expect(sizes).toHaveLength(2);
+    const bytes = sizes.reduce((sum, size) => sum + size);
     expect(bytes).toBeLessThanOrEqual(CHART_MAX);
   });
 

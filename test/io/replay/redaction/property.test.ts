@@ -20,13 +20,13 @@ import { companyHistory } from './histories.ts';
 const VERSIONS = [10, REDUCERS_MAX];
 
 /** Exports the log from a random entry on. In half of the cases, a snapshot precedes that entry. */
-function checkRandomExport(scenario: Scenario, seed: number): Promise<void> {
+async function checkRandomExport(scenario: Scenario, seed: number): Promise<void> {
   const log = beforeRegrouping(scenario.log);
   const random = new SeededRandom(seed);
   const upTo = (most: number): number => Math.ceil(random.next() * most);
   const from = upTo(10) === 1 ? 1 : upTo(log.length);
   const snapshotsAt = [[], [], [from - 1], [upTo(from - 1)]][upTo(4) - 1] ?? [];
-  return checkExport({ log }, { from, snapshotsAt, keepsLabels: upTo(5) === 1 });
+  await checkExport({ log }, { from, snapshotsAt, keepsLabels: upTo(5) === 1 });
 }
 
 /**

@@ -333,8 +333,11 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
     async ([name, status, json, caveat]) => {
       const labels = alertOf(name, 1);
       const contentType = `application/${typeof json === 'string' ? '' : 'problem+'}json`;
+      let isFailing = true;
       await page.route(DOCUMENT, (route) =>
-        route.fulfill({ status, contentType, body: JSON.stringify(json) }),
+        isFailing
+          ? route.fulfill({ status, contentType, body: JSON.stringify(json) })
+          : route.continue(),
       );
       await push([labels]);
 
@@ -351,7 +354,7 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
       await page.getByRole('dialog').waitFor({ state: 'detached' });
 
       // The page asks again by itself.
-      await page.unrouteAll({ behavior: 'wait' });
+      isFailing = false;
       await textOf(section('Notes')).toContain('Looking');
     },
   );
