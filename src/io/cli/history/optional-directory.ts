@@ -114,10 +114,8 @@ function mayBeIncident(text: string): boolean {
 
 /** Returns the error for arguments that name more than one incident, or null. */
 function severalIncidents(command: Command, args: readonly string[]): string | null {
-  const ids = args.filter(
-    (text) => mayBeIncident(text) && (beginsLikeIncidentId(text) || text.includes('/')),
-  );
-  if (!takesIncident(command) || ids.length < 2) return null;
+  const ids = args.filter((text) => beginsLikeIncidentId(text.replace(/^.*#\/incidents\//, '')));
+  if (!takesIncident(command) || ids.filter(mayBeIncident).length < 2) return null;
   return `error: a report takes one incident, but got ${ids.length}\nhint: for several incidents, report their time: tocsin report --from TIME --to TIME --out report.html`;
 }
 

@@ -24,11 +24,8 @@ export function peopleOf(
   const byPerson = groupBy(pages, ({ person }) => person);
   const unreached = [...messages.failedAt.keys()].filter((name) => !messages.reached.has(name));
   const firstAt = (person: string): number =>
-    Math.min(
-      messages.failedAt.get(person) ?? Infinity,
-      byPerson.get(person)?.[0]?.at ?? Infinity,
-      answers.byPerson.get(person)?.[0]?.at ?? Infinity,
-    );
+    messages.failedAt.get(person) ??
+    Math.min(...[byPerson, answers.byPerson].map((all) => all.get(person)?.[0]?.at ?? Infinity));
   return [...new Set([...byPerson.keys(), ...answers.byPerson.keys(), ...unreached])]
     .sort((a, b) => firstAt(a) - firstAt(b))
     .slice(0, LISTED.people)

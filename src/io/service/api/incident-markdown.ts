@@ -158,6 +158,7 @@ function summaryBlocks(
   const often = firingCount > alertCount ? ` ${counted(firingCount, 'time')}` : '';
   const began = `${capitalized(alertCount === 1 ? 'the alert' : counted(alertCount, 'alert'))} fired${often}`;
   const when = `${often || alertCount > 1 ? ', first' : ''} on ${times.withDate(startedAt)}`;
+  const failed = incident.people.filter(({ failedAt }) => failedAt !== null);
   const said = [...new Set([summary, description])].filter(Boolean).join(' — ');
   const links = [
     ...(url
@@ -168,10 +169,7 @@ function summaryBlocks(
   return [
     ...paragraphs([
       `${began}${when}. ${answerSentence(incident)}${endSentence(incident, times)}`,
-      ...incident.people.map(
-        (each) =>
-          each.failedAt !== null && `Paging failed: ${each.person} ${failureText(each, times)}.`,
-      ),
+      ...failed.map((each) => `Paging failed: ${each.person} ${failureText(each, times)}.`),
       said && `${alertCount === 1 ? 'The alert' : 'The first alert'} said: ${said}`,
       incident.isCarried &&
         'The history lacks the start of this incident, so earlier alerts, pages and notes may be missing.',
@@ -249,18 +247,13 @@ function peopleBlocks(
           `${counted(unconfirmedPages, 'unconfirmed page')} ${unconfirmedPages > 1 ? 'from' : 'at'} ${times.of(unconfirmedAt)}`,
         wasWoken && 'woken during their night',
       ];
-      return [
-        person,
-        paged.filter(Boolean).join('; ') || 'no',
-        answers.map(answered).join('; ') || 'none',
-      ];
+      const answer = answers.map(answered).join('; ') || 'none';
+      return [person, paged.filter(Boolean).join('; ') || 'no', answer];
     }),
     ...responders.map(({ acknowledged, askedAt, askedBy, paged, to }) => [
       paged.length === 0 || paged.join() === to ? to : `${paged.join(', ')} (${to})`,
       `${times.of(askedAt)}, asked for help by ${askedBy}${paged.length === 0 ? '; no delivery is confirmed' : ''}`,
-      acknowledged
-        ? answered({ kind: 'acknowledged', at: acknowledged.at, pagedAt: askedAt })
-        : 'none',
+      acknowledged ? answered({ ...acknowledged, kind: 'acknowledged', pagedAt: askedAt }) : 'none',
     ]),
   ];
   // The rows of one person stand together, and only the first of them has the name.

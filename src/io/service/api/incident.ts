@@ -27,6 +27,12 @@ const memberSchema = z.object({
   firings: z.number().describe('How often the alert fired, including its returns from dips.'),
 });
 
+const answerSchema = z.object({
+  kind: z.enum(['acknowledged', 'escalated', 'reassigned']),
+  at: time,
+  pagedAt: optionalTime.describe('The delivered page that the person answered, if any.'),
+});
+
 const personSchema = z.object({
   person: z.string().describe('The name that the person had then.'),
   failedAt: optionalTime.describe(
@@ -40,15 +46,7 @@ const personSchema = z.object({
   wasWoken: z
     .boolean()
     .describe('Whether a page arrived from 22:00 to 08:00 in the zone of the person.'),
-  answers: z
-    .array(
-      z.object({
-        kind: z.enum(['acknowledged', 'escalated', 'reassigned']),
-        at: time,
-        pagedAt: optionalTime.describe('The delivered page that the person answered, if any.'),
-      }),
-    )
-    .describe("The person's first answer of each kind, oldest first."),
+  answers: z.array(answerSchema).describe("The person's first answer of each kind, oldest first."),
 });
 
 const responderSchema = z.object({

@@ -246,8 +246,8 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
 
     await open(`incidents/${address}`);
 
-    await standing().toMatch(/(ana|You) could not be reached\. Resolved after/);
-    await textOf(section('People')).toMatch(/ana could not be reached.* Attempts failed from/);
+    await standing().toMatch(/ana could not be reached\. Resolved after/);
+    await textOf(section('People')).toMatch(/ana could not be reached/);
     expect(await page.locator('.standing .tone-good').count()).toBe(0);
   });
 

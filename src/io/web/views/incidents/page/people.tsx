@@ -54,9 +54,8 @@ export function People({ incident, live }: PeopleProps) {
 
 /** Counts from the person's own page, whereas the head of the page counts from the start of the incident. */
 function answerText(pagedAt: string | null, at: string, kind = 'acknowledged'): string {
-  return pagedAt === null
-    ? kind
-    : `${kind} ${spanText(shownMsBetween(pagedAt, at))} after the page`;
+  if (pagedAt === null) return kind;
+  return `${kind} ${spanText(shownMsBetween(pagedAt, at))} after the page`;
 }
 
 type Start = Pick<IncidentDocument, 'startedAt'>;
@@ -67,9 +66,9 @@ function Person(props: IncidentDocument['people'][number] & Start) {
   return (
     <div>
       <p>
-        {failedAt !== null && pagedAt === null && (
-          <Mark tone="bad" icon="warning">
-            could not be reached
+        {failedAt !== null && (
+          <Mark tone={pagedAt === null ? 'bad' : 'warn'} icon="warning">
+            {pagedAt === null ? 'could not be reached' : 'could not be reached at first'}
           </Mark>
         )}
         {answers.length === 0 && (failedAt === null || pagedAt !== null) && (
@@ -89,11 +88,6 @@ function Person(props: IncidentDocument['people'][number] & Start) {
         )}
       </p>
       <p class="soft">
-        {failedAt !== null && (
-          <>
-            Attempts failed from <Clock at={failedAt} day={startedAt} />.{' '}
-          </>
-        )}
         {pagedAt === null ? (
           (unconfirmedAt ?? failedAt) === null && 'Answered without a page'
         ) : (

@@ -38,6 +38,7 @@ export function Status({
     rows.length === 1 ? 'it' : counted(some.length, 'alert');
   const asked = (some: readonly Row[]): string =>
     namesText(some.flatMap((row) => askedIn(row, details)));
+  const failed = incident?.people.filter(({ failedAt }) => failedAt !== null) ?? [];
   const hasEnded = rows.length === 0 && incident !== null && incident.ending !== null;
   return (
     <div class="standing">
@@ -73,7 +74,9 @@ export function Status({
           incident has ended. End the request under People.
         </Line>
       )}
-      {incident !== null && <Unreached {...incident} />}
+      {failed.slice(0, NAMES_MAX).map((each) => (
+        <Unreached key={each.person} {...each} />
+      ))}
       {hasEnded && <Ended {...incident} />}
       {rows.length === 0 && !hasEnded && live.problem === null && (
         <p class="soft">{isLoading ? 'Loading…' : 'No alert of this incident fires now.'}</p>
@@ -183,25 +186,13 @@ function Owners({ rows, total }: { readonly rows: readonly Row[]; readonly total
   );
 }
 
-/** Names the people whom no page has reached. If there are none, it tells of the first page that failures have delayed. */
-function Unreached({ people }: IncidentDocument) {
-  const failed = people.filter(({ failedAt }) => failedAt !== null);
-  const never = failed.filter(({ pagedAt }) => pagedAt === null);
-  const [first] = failed;
-  if (!first?.failedAt) return null;
-  const { failedAt, pagedAt, person } = first;
+/** Says that failed attempts have prevented or delayed a person's first page. */
+function Unreached({ failedAt, pagedAt, person }: IncidentDocument['people'][number]) {
+  if (failedAt === null) return null;
+  const later = pagedAt && ` at first. A page got through ${afterText(failedAt, pagedAt)}`;
   return (
-    <Line tone={never.length > 0 ? 'bad' : 'warn'} icon="warning">
-      <bdi>
-        {never.length > 0
-          ? namesText(never.map((each) => each.person)).replace(/^you\b/, 'You')
-          : person}
-      </bdi>{' '}
-      could not be reached
-      {never.length === 0 &&
-        pagedAt !== null &&
-        ` at first. A page got through ${afterText(failedAt, pagedAt)}`}
-      .
+    <Line tone={pagedAt === null ? 'bad' : 'warn'} icon="warning">
+      <bdi>{person}</bdi> could not be reached{later}.
     </Line>
   );
 }
@@ -211,12 +202,9 @@ function Ended(incident: IncidentDocument) {
   // A replaced alert goes on in its successor, which has its own ending.
   const unrecovered = alertCount - (endings['resolved'] ?? 0) - (endings['replaced'] ?? 0);
   const wasMissed = acknowledged === null && people.some((each) => each.failedAt && !each.pagedAt);
-  const isRecovery = ending === 'resolved';
+  const isGood = ending === 'resolved' && !wasMissed;
   return (
-    <Line
-      tone={isRecovery && !wasMissed ? 'good' : 'calm'}
-      icon={isRecovery ? 'check' : 'question'}
-    >
+    <Line tone={isGood ? 'good' : 'calm'} icon={isGood ? 'check' : 'question'}>
       {endedAt === null
         ? 'The end of this incident is not known.'
         : endingText(ending, startedAt, endedAt)}{' '}
