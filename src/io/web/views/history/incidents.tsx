@@ -238,7 +238,7 @@ function Incident(incident: ListedIncident) {
           </Mark>
         )}
         {policies.length > 0 && (
-          <Mark tone="calm" icon="person" title="The escalation policy">
+          <Mark tone="calm" icon="person" title="Policy">
             {policies.join(', ')}
           </Mark>
         )}
