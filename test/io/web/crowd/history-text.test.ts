@@ -5,7 +5,10 @@ import {
   textsOfEvent,
   type TimelineEvent,
 } from '../../../../src/io/replay/timeline/timeline-event.ts';
-import { groupRepeats, ownTimeText } from '../../../../src/io/web/views/history/repeats.ts';
+import {
+  groupRepeats,
+  ownTimeText,
+} from '../../../../src/io/web/views/incidents/events/repeats.ts';
 import { UNANSWERED_DETAILS } from '../../../../src/projections/fold/alerting/notifications/deliveries.ts';
 
 const EVENT = { index: 1, at: null, subject: 'ben/ntfy[0]', text: '' };

@@ -5,9 +5,9 @@ import { lazy } from '../../components/lazy.tsx';
 import { go, route, type Route } from '../../core/router.ts';
 import { presentLinkOf } from './old-links.ts';
 
-const History = lazy(async () => (await import('../history/history.tsx')).History);
+const History = lazy(async () => (await import('./events/history.tsx')).History);
 const IncidentPage = lazy(async () => (await import('./page/page.tsx')).IncidentPage);
-const Review = lazy(async () => (await import('../review/review.tsx')).Review);
+const Review = lazy(async () => (await import('./review/review.tsx')).Review);
 
 export function Incidents({ path, query }: Route) {
   const redirect = presentLinkOf(route.value);

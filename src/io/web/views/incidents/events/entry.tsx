@@ -1,17 +1,17 @@
 /** One entry of the tab Events. It is a single event, or a repeated event that expands to list its occurrences. */
 
 import { useState } from 'preact/hooks';
-import { Button } from '../../components/button.tsx';
-import type { IconName } from '../../components/icon.tsx';
-import { Labels } from '../../components/labels.tsx';
-import { Mark, type Tone } from '../../components/mark.tsx';
-import { incidentLinkAt } from '../../components/notifications/incident-link.ts';
-import { Time } from '../../components/time/time.tsx';
-import { watchedLink } from '../../core/attention.ts';
-import { counted } from '../../core/counted.ts';
-import { nounOf } from '../../core/nouns.ts';
-import { linkTo } from '../../core/router.ts';
-import { toneOfSeverity } from '../../core/tones.ts';
+import { Button } from '../../../components/button.tsx';
+import type { IconName } from '../../../components/icon.tsx';
+import { Labels } from '../../../components/labels.tsx';
+import { Mark, type Tone } from '../../../components/mark.tsx';
+import { incidentLinkAt } from '../../../components/notifications/incident-link.ts';
+import { Time } from '../../../components/time/time.tsx';
+import { watchedLink } from '../../../core/attention.ts';
+import { counted } from '../../../core/counted.ts';
+import { nounOf } from '../../../core/nouns.ts';
+import { linkTo } from '../../../core/router.ts';
+import { toneOfSeverity } from '../../../core/tones.ts';
 import {
   alertsOf,
   isOfPage,

@@ -6,9 +6,9 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import type { ReviewPeriod } from '#service/api/review.ts';
-import { counted } from '../../core/counted.ts';
-import { dayText } from '../../core/days.ts';
-import { go } from '../../core/router.ts';
+import { counted } from '../../../core/counted.ts';
+import { dayText } from '../../../core/days.ts';
+import { go } from '../../../core/router.ts';
 import { incidentsLink } from './links.ts';
 import { Section, type ReviewProps } from './parts.tsx';
 

@@ -2,16 +2,16 @@
 
 import { useRef } from 'preact/hooks';
 import type { Review as Answer, ReviewPeriod } from '#service/api/review.ts';
-import { Button } from '../../components/button.tsx';
-import { Help } from '../../components/help.tsx';
-import { Empty, Loading, Outages, Problem } from '../../components/notices.tsx';
-import { submitWith } from '../../components/submit.ts';
-import { resource } from '../../core/api.ts';
-import { useData } from '../../core/data.ts';
-import { dayOf, daysAfter, dayText, hourText, mondayOf } from '../../core/days.ts';
-import { setQuery, type Route } from '../../core/router.ts';
-import { now, zoneName } from '../../core/time.ts';
-import { SectionHead } from '../definitions/section.tsx';
+import { Button } from '../../../components/button.tsx';
+import { Help } from '../../../components/help.tsx';
+import { Empty, Loading, Outages, Problem } from '../../../components/notices.tsx';
+import { submitWith } from '../../../components/submit.ts';
+import { resource } from '../../../core/api.ts';
+import { useData } from '../../../core/data.ts';
+import { dayOf, daysAfter, dayText, hourText, mondayOf } from '../../../core/days.ts';
+import { setQuery, type Route } from '../../../core/router.ts';
+import { now, zoneName } from '../../../core/time.ts';
+import { SectionHead } from '../../definitions/section.tsx';
 import { Days, Hours } from './charts.tsx';
 import { incidentsLink } from './links.ts';
 import type { ReviewProps } from './parts.tsx';

@@ -2,8 +2,8 @@
 
 import { withQuery } from '#base/lib/text/request-path.ts';
 import type { Review, ReviewPeriod, ReviewTable } from '#service/api/review.ts';
-import { resource, type Resource } from '../../core/api.ts';
-import { linkTo } from '../../core/router.ts';
+import { resource, type Resource } from '../../../core/api.ts';
+import { linkTo } from '../../../core/router.ts';
 
 /** Parameters of the tab List, such as `person`. */
 export type Selection = Readonly<Record<string, string | readonly string[]>>;

@@ -8,10 +8,10 @@ import type {
   Review,
   Totals,
 } from '#service/api/review.ts';
-import { isPageByHand } from '../../components/notifications/alert-names.ts';
-import { Table, type Column } from '../../components/table.tsx';
-import { counted } from '../../core/counted.ts';
-import { linkTo, route } from '../../core/router.ts';
+import { isPageByHand } from '../../../components/notifications/alert-names.ts';
+import { Table, type Column } from '../../../components/table.tsx';
+import { counted } from '../../../core/counted.ts';
+import { linkTo, route } from '../../../core/router.ts';
 import { Legend } from './charts.tsx';
 import { UNRESOLVED, type Selection } from './links.ts';
 import { Figure, Section, type ReviewProps } from './parts.tsx';

@@ -2,24 +2,24 @@
 
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
 import type { FoundIncidents, ListedIncident } from '#service/api/incidents.ts';
-import { Button } from '../../components/button.tsx';
-import { DownloadLink } from '../../components/download.tsx';
-import { Icon } from '../../components/icon.tsx';
-import { Mark } from '../../components/mark.tsx';
-import { Empty, Loading, Outages, Problem } from '../../components/notices.tsx';
-import { afterText, endingText } from '../../components/notifications/ending-text.ts';
-import { incidentLink } from '../../components/notifications/incident-link.ts';
-import { PastNotes } from '../../components/notifications/past-notes.tsx';
-import { submitWith } from '../../components/submit.ts';
-import { Time } from '../../components/time/time.tsx';
-import { resource } from '../../core/api.ts';
-import { counted } from '../../core/counted.ts';
-import { useData } from '../../core/data.ts';
-import { parseFilters } from '../../core/filters.ts';
-import { setQuery, type Route } from '../../core/router.ts';
-import { inPageZone, spanText } from '../../core/time.ts';
+import { Button } from '../../../components/button.tsx';
+import { DownloadLink } from '../../../components/download.tsx';
+import { Icon } from '../../../components/icon.tsx';
+import { Mark } from '../../../components/mark.tsx';
+import { Empty, Loading, Outages, Problem } from '../../../components/notices.tsx';
+import { afterText, endingText } from '../../../components/notifications/ending-text.ts';
+import { incidentLink } from '../../../components/notifications/incident-link.ts';
+import { PastNotes } from '../../../components/notifications/past-notes.tsx';
+import { submitWith } from '../../../components/submit.ts';
+import { Time } from '../../../components/time/time.tsx';
+import { resource } from '../../../core/api.ts';
+import { counted } from '../../../core/counted.ts';
+import { useData } from '../../../core/data.ts';
+import { parseFilters } from '../../../core/filters.ts';
+import { setQuery, type Route } from '../../../core/router.ts';
+import { inPageZone, spanText } from '../../../core/time.ts';
 import { UNRESOLVED } from '../review/links.ts';
-import './incidents.css';
+import './list.css';
 
 /** The number of incidents in the first request, and in each further request. */
 const LIMITS = [50, 250, 1_000];

@@ -2,8 +2,8 @@
 
 import { AlikeRuns } from '#base/lib/text/alike-runs.ts';
 import type { IntakeStatus } from '#service/api/definitions.ts';
-import { alertName, isPageByHand } from '../../components/notifications/alert-names.ts';
-import { counted } from '../../core/counted.ts';
+import { alertName, isPageByHand } from '../../../components/notifications/alert-names.ts';
+import { counted } from '../../../core/counted.ts';
 
 type LastEvent = NonNullable<IntakeStatus['lastEvent']>;
 

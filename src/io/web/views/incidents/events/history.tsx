@@ -4,27 +4,27 @@
  */
 
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { Button } from '../../components/button.tsx';
-import { Icon } from '../../components/icon.tsx';
-import { lazy } from '../../components/lazy.tsx';
-import { Empty, Loading, Outages, Problem } from '../../components/notices.tsx';
-import { submitWith } from '../../components/submit.ts';
-import { TimeField } from '../../components/time/time-field.tsx';
-import { Time } from '../../components/time/time.tsx';
-import { counted } from '../../core/counted.ts';
-import { messageOf } from '../../core/data.ts';
-import { useKeys } from '../../core/keys.ts';
-import { pastPoint } from '../../core/past.ts';
-import { setQuery, type Route } from '../../core/router.ts';
-import { dateTimeText, inPageZone, now } from '../../core/time.ts';
-import { readTimeline, type TimelineAnswer } from '../../core/timeline.ts';
-import { SectionHead } from '../definitions/section.tsx';
+import { Button } from '../../../components/button.tsx';
+import { Icon } from '../../../components/icon.tsx';
+import { lazy } from '../../../components/lazy.tsx';
+import { Empty, Loading, Outages, Problem } from '../../../components/notices.tsx';
+import { submitWith } from '../../../components/submit.ts';
+import { TimeField } from '../../../components/time/time-field.tsx';
+import { Time } from '../../../components/time/time.tsx';
+import { counted } from '../../../core/counted.ts';
+import { messageOf } from '../../../core/data.ts';
+import { useKeys } from '../../../core/keys.ts';
+import { pastPoint } from '../../../core/past.ts';
+import { setQuery, type Route } from '../../../core/router.ts';
+import { dateTimeText, inPageZone, now } from '../../../core/time.ts';
+import { readTimeline, type TimelineAnswer } from '../../../core/timeline.ts';
+import { SectionHead } from '../../definitions/section.tsx';
 import { Entry } from './entry.tsx';
 import './history.css';
 import { groupRepeats, mergeAlike, type HistoryEvent } from './repeats.ts';
 import { endedFailures } from './sentences.ts';
 
-const Incidents = lazy(async () => (await import('./incidents.tsx')).Incidents);
+const Incidents = lazy(async () => (await import('../list/list.tsx')).Incidents);
 
 const EVENTS_MAX = 5_000;
 const ENTRIES_STEP = 100;

@@ -2,8 +2,8 @@
 
 import type { ComponentChildren } from 'preact';
 import type { Compared, Review, ReviewTable } from '#service/api/review.ts';
-import { DownloadLink } from '../../components/download.tsx';
-import { spanText } from '../../core/time.ts';
+import { DownloadLink } from '../../../components/download.tsx';
+import { spanText } from '../../../core/time.ts';
 import { csvPath, incidentsLink, type Selection } from './links.ts';
 
 export interface ReviewProps {

@@ -2,9 +2,9 @@
 
 import { numberText } from '#base/lib/graph/numbers.ts';
 import { failureReason } from '#base/lib/text/failure-text.ts';
-import { channelName } from '../../core/integrations.ts';
-import { inPageZone, spanText } from '../../core/time.ts';
-import { effectText } from '../definitions/intakes/words.ts';
+import { channelName } from '../../../core/integrations.ts';
+import { inPageZone, spanText } from '../../../core/time.ts';
+import { effectText } from '../../definitions/intakes/words.ts';
 import { alertNameOf, isOfPage, ownTimeText, type HistoryEvent, type Repeats } from './repeats.ts';
 
 /** Returns the name that an entry begins with: an alert, a receiver or a definition. */
