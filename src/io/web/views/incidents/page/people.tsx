@@ -26,7 +26,7 @@ export function People({ incident, live }: PeopleProps) {
       <h2>People</h2>
       {names.size === 0 && (
         <p class="soft">
-          {isCarried || unknown.length > 0 ? 'No page is recorded.' : 'Nobody was paged.'}
+          {isCarried || unknown.length > 0 ? 'No page is recorded.' : 'No policy paged anybody.'}
         </p>
       )}
       <ul class="involved">
