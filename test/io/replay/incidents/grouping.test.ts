@@ -245,7 +245,7 @@ it('gives the same incidents for each range, filter and address, also from a thi
   const scenario = company();
   const firing = new Set<string>();
   while (scenario.now < START + 6 * 24 * HOUR) {
-    const labels = { alertname: pick(['Down', 'Slow', 'Disk']), host: pick([...'abc']) };
+    const labels = { alertname: pick(['Down', 'Slow', 'Disk']), host: pick(['a', 'b', 'c']) };
     const key = JSON.stringify(labels);
     if (firing.delete(key)) end(scenario, labels);
     else if (firing.add(key)) scenario.push(labels);
