@@ -1,4 +1,8 @@
-/** Builds a release from the history of this repository, once: the result is kept below node_modules/.cache. */
+/**
+ * Builds a release from the history of this repository, once: the result is kept below node_modules/.cache.
+ *
+ * A release is built with today's packages. So package.json keeps `uplot`, with which the releases up to 0.6.0 draw plots.
+ */
 
 import { execFile, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
