@@ -96,7 +96,7 @@ describe.skipIf(CHROMIUM === '')('a phone during a storm', () => {
     await visit(page, `${node.url}/#/alerts?q=DiskFull`);
     await button('DiskFull').click();
     await textOf(page.locator('.detail')).toContain(
-      'Details <b>The disk</b> is full Runbook Acknowledge More actions owner storage',
+      'Details <b>The disk</b> is full Open the incident Runbook Acknowledge More actions owner storage',
     );
     await button('More actions').press('Enter');
     await button('Copy link').waitFor();
