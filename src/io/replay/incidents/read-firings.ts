@@ -105,9 +105,7 @@ export async function readFirings(
   const follow = async (outer: HistoryReader): Promise<void> => {
     for await (const events of outer.runs()) {
       for (const event of events) {
-        // The end of the history is no unknown part of a firing.
-        if (event.what !== 'gap' || event.cause !== 'after the log')
-          follower.take(event, outer.annexOf(event));
+        if (!isEndOfHistory(event)) follower.take(event, outer.annexOf(event));
       }
       // An alert filter may hide every event for months. Without this, such a reading would go on to the end of the history.
       const file = alertFilter === null ? undefined : [...outer.filesRead].at(-1);
@@ -146,7 +144,9 @@ export async function readFirings(
   });
   earliest ??= reader;
   await reader.read((event) => {
-    follower.take(event, reader.annexOf(event));
+    // With `selects`, the range only locates an incident. A minute after the last entry must not make its end unknown.
+    if (question.selects === undefined || !isEndOfHistory(event))
+      follower.take(event, reader.annexOf(event));
     onEvent?.(event, reader);
   });
   // A range without any entry has no start, but alerts may fire throughout it.
@@ -160,6 +160,11 @@ export async function readFirings(
   }
   follower.finish();
   return reader;
+}
+
+/** The end of the history is reported as a gap, but it is no unknown part of a firing. */
+function isEndOfHistory(event: TimelineEvent): boolean {
+  return event.what === 'gap' && event.cause === 'after the log';
 }
 
 /** Returns the part before a range that decides its incidents, or null if the range begins with the history. */

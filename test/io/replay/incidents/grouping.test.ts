@@ -221,6 +221,15 @@ it('opens an incident of many days from its last day, and nothing from a day aft
   ]);
 });
 
+it('opens a firing incident unchanged from a minute after the last entry', async () => {
+  const scenario = company().push(down('a')).wait('1m');
+  const { recording } = await journalOf(scenario);
+
+  const { incident } = await open(recording, scenario.now + 30 * MINUTE, down('a'));
+
+  expect(lineOf(incident!)).toBe('0- a');
+});
+
 it('has a page that adds a responder beside the incident, and not as an incident', async () => {
   const scenario = company().push(down('a')).wait('2m').push(down('b')).wait('3m');
   const incident = incidentAddress(scenario.now, fingerprintOf(down('b')));
@@ -251,7 +260,8 @@ it('gives the same incidents for each range, filter and address, also from a thi
     else if (firing.add(key)) scenario.push(labels);
     scenario.wait(pick(['20s', '20s', '3m', '3m', '20m', '50m', '3h']));
   }
-  const { folder, recording } = await journalOf(scenario);
+  // The history must reach the present, because an address in the future opens nothing.
+  const { folder, recording } = await journalOf(scenario.push({ alertname: 'Last', team: 'x' }));
   const all = await incidentsIn(recording);
   const described = (incidents: readonly Incident[]) =>
     incidents.map((each) => `${idOf(each)} ${lineOf(each)}`);
