@@ -142,13 +142,22 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
   ].filter((each) => !each.endsWith('/events'));
   const query = '?alert=alertname=Load&filter=a=b&check=Load&series=load&limit=1000&texts=true';
   const since = new Date(Date.now() - 3_600_000).toISOString();
+  const listed = await ask('read', '/tocsin/v1/history/incidents?by=incident');
+  const { incidents } = (await listed.json()) as { incidents: { id: string }[] };
+  const incidentIds = incidents.map(({ id }) => id);
   const answered = new Set<string>();
   for (const pattern of paths) {
     const own = planted
       .filter(({ section }) => pattern.includes(`/${section}/`))
       .map(({ item }) => String(item['name']));
     const kinds = pattern.endsWith('{kind}') ? FORM_KINDS : [];
-    const names = ['Load', ...kinds, ...own, ...own.map((name) => name.replace('item', 'api'))];
+    const names = [
+      'Load',
+      ...incidentIds,
+      ...kinds,
+      ...own,
+      ...own.map((name) => name.replace('item', 'api')),
+    ];
     const targets = /[{:]/.test(pattern)
       ? (pattern.endsWith('/message') ? ids : names).map((id) => pattern.replace(/\{\w+\}|:id/, id))
       : ['', query, `${query}&at=now`, '?first=100', '?check=Load', `?from=${since}`].map(
@@ -178,6 +187,9 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
     ['incidents'],
     ['review'],
     ['report'],
+    ['report', incidentIds[0] ?? ''],
+    ['what-if', '--set', 'checks.Load.above=0.5'],
+    ['tune', '--check', 'Load', '--above', '0.25,0.5'],
     ['config log'],
     ['config show'],
     ['config diff', 'config:1', 'latest'],
@@ -195,7 +207,7 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
       [
         ...tool.split(' '),
         ...rest,
-        ...(tool === 'log' ? asAdmin : remote),
+        ...(['log', 'what-if', 'tune'].includes(tool) ? asAdmin : remote),
         ...(/^config [sd]/.test(tool) ? [] : ['-o', 'json']),
       ],
     ]),

@@ -264,8 +264,8 @@ describe.skipIf(CHROMIUM === '')('intakes, in a browser', { timeout: 300_000 }, 
       await open('checks?show=intakes');
       await textOf(main).toMatch(/full tool notifies the policy urgent.*refuses new problems/);
       await look('full');
-      await open('on-call');
-      await page.getByRole('link', { name: 'Queue stuck' }).waitFor();
+      await open('alerts');
+      await textOf(main).toContain('Queue stuck');
       await open('on-call?show=escalations');
       await textOf(main).toContain('the intake tool');
       await open('alerts');
