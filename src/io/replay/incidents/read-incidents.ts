@@ -5,9 +5,9 @@
  */
 
 import { DAY_MS } from '#base/lib/time/durations.ts';
-import { labelPairs, labelValue, type Labels } from '#commands/labels.ts';
+import { labelValue } from '#commands/labels.ts';
 import type { Matcher } from '#commands/matchers.ts';
-import { matchesAll } from '#state/match/matching.ts';
+import { equalMatchers, matchesAll } from '#state/match/matching.ts';
 import { groupBy } from '#state/store/collections.ts';
 import { journalOf } from '../reader/plan.ts';
 import type { Question } from '../reader/question.ts';
@@ -55,7 +55,7 @@ export async function readIncidents(
       if (isEdited || !selectsAllOf(incident, alerts)) {
         partial.push({ from: first.seenAt, to: end?.at ?? Infinity });
         const labels = isEdited || end?.cause === 'replaced' ? [] : incident.home.labels;
-        shared = (shared ?? equalTo(labels)).filter(
+        shared = (shared ?? equalMatchers(labels)).filter(
           ({ name, value }) => labelValue(labels, name) === value,
         );
       } else if (wantsCarried || !isCarried) onIncident(incident);
@@ -79,10 +79,6 @@ export async function readIncidents(
     });
   }
   return reader;
-}
-
-function equalTo(labels: Labels): readonly Matcher[] {
-  return Array.from(labelPairs(labels), ([name, value]) => ({ name, op: '=', value }));
 }
 
 /** Whether the query selects each alert of the incident's home, so that it hides no member. */

@@ -4,9 +4,8 @@
  */
 
 import { MINUTE_MS, SECOND_MS } from '#base/lib/time/durations.ts';
-import { labelPairs, type Labels } from '#commands/labels.ts';
-import type { Matcher } from '#commands/matchers.ts';
 import { ABSENCES, peopleOfOverride } from '#commands/on-call/overrides.ts';
+import { equalMatchers } from '#state/match/matching.ts';
 import { groupBy } from '#state/store/collections.ts';
 import { compareStrings } from '#state/store/compare-strings.ts';
 import type { Incident, Reading, RecordedAttempt } from './incident.ts';
@@ -163,7 +162,7 @@ function acksOf({ acks }: Incident, startAt: number): readonly UserAction[] {
   return acks.map(({ ack, at, labels, reassigned }) => {
     // Round the time up, so that the acknowledgement still follows the notification that it answers.
     const atMs = Math.ceil((at - startAt) / SECOND_MS) * SECOND_MS;
-    const matchers = matchersOf(labels);
+    const matchers = equalMatchers(labels);
     if (reassigned !== undefined)
       return {
         kind: 'reassign',
@@ -185,10 +184,6 @@ function acksOf({ acks }: Incident, startAt: number): readonly UserAction[] {
       ...(ack.takenFrom !== undefined && { take: true }),
     };
   });
-}
-
-function matchersOf(labels: Labels): readonly Matcher[] {
-  return Array.from(labelPairs(labels), ([name, value]) => ({ name, op: '=', value }));
 }
 
 /** Leaves out the events of an intake that a later reload has added, because the test's configuration lacks it. */
@@ -217,7 +212,7 @@ function closesOf({ intakes }: Incident, startAt: number): readonly UserAction[]
     // Round the time up, so that the close still follows an acknowledgement of the same second.
     atMs: Math.ceil((at - startAt) / SECOND_MS) * SECOND_MS,
     forMs: null,
-    matchers: matchersOf(labels),
+    matchers: equalMatchers(labels),
     by: by || 'somebody',
   }));
 }

@@ -8,12 +8,17 @@
  */
 
 import type { RE2JS } from 're2js';
-import { labelValue, type Labels } from '#commands/labels.ts';
+import { labelPairs, labelValue, type Labels } from '#commands/labels.ts';
 import type { Matcher } from '#commands/matchers.ts';
 import { compileRegexp } from './regexps.ts';
 
 export function matchesAll(matchers: readonly Matcher[], labels: Labels): boolean {
   return matchers.every((matcher) => matches(matcher, labelValue(labels, matcher.name)));
+}
+
+/** Returns a matcher for each label, which demands the label's value. */
+export function equalMatchers(labels: Labels): readonly Matcher[] {
+  return Array.from(labelPairs(labels), ([name, value]) => ({ name, op: '=', value }));
 }
 
 export function matches(matcher: Matcher, value: string): boolean {
