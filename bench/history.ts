@@ -89,7 +89,7 @@ async function measureQuestions(): Promise<void> {
 
 async function measureAgainstRelease(): Promise<void> {
   const compared = await comparedWithRelease(await installationWith({}), rounds);
-  const row = table(`processor seconds, to those of ${RELEASE}`);
+  const row = table(`processor seconds, relative to release ${RELEASE}`);
   for (const { ours, theirs, what } of compared)
     row(`${what}: ${ours.toFixed(2)} to ${theirs.toFixed(2)}`, ours / theirs, RELEASE_RATIO_MAX);
 }

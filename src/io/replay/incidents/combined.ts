@@ -27,7 +27,7 @@ export function answerToIncident({ firings }: Incident): Pick<Firing, 'acknowled
 /** Returns the first firing of an incident, with the end, the answer, the pages and the notes of the whole incident. */
 export function combinedFiring(incident: Incident): Firing {
   const { end, firings, first, isCarried } = incident;
-  const endOf = (firing: Firing): number => firing.end?.at ?? Number.MAX_SAFE_INTEGER;
+  const endTimeOf = (firing: Firing): number => firing.end?.at ?? Number.MAX_SAFE_INTEGER;
   const owned = firings.filter(({ lastOwner }) => lastOwner !== null);
   return {
     ...first,
@@ -37,7 +37,7 @@ export function combinedFiring(incident: Incident): Firing {
     dips: firings.reduce((sum, { dips }) => sum + dips, 0),
     policies: [...new Set(firings.flatMap(({ policies }) => policies))],
     isUrgent: firings.some(({ isUrgent }) => isUrgent),
-    lastOwner: owned.sort((a, b) => endOf(a) - endOf(b)).at(-1)?.lastOwner ?? null,
+    lastOwner: owned.sort((a, b) => endTimeOf(a) - endTimeOf(b)).at(-1)?.lastOwner ?? null,
     pages: [...new Set(firings.flatMap(({ pages }) => pages))].sort((a, b) => a.at - b.at),
     notes: distinctNotes(firings),
   };
