@@ -3,7 +3,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { SeededRandom } from '#base/lib/seeded-random.ts';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '#base/lib/time/durations.ts';
 import { RECORDED_OFFSET_MS_MIN } from '#commands/cluster/clock-records.ts';
 import { READINGS_BETWEEN_MAX } from '#daemon/node/storage/thinning.ts';
 import { REDUCERS_MAX } from '#state/reducers.ts';
@@ -128,7 +128,8 @@ export function filesOf(folder: string): Pick<Installation, 'configFile' | 'data
 
 function storyOptionsOf(options: AgedOptions): StoryOptions {
   const { busyHours, days, denseHours, port } = options;
-  const endsAt = options.endsAt ?? Date.now();
+  // The clock's fraction of a second would decide whether a page of the story is shown after 30 seconds or after 31.
+  const endsAt = options.endsAt ?? Math.floor(Date.now() / SECOND_MS) * SECOND_MS;
   const beginsAt = endsAt - Math.round(days * DAY_MS);
   const hoursAgo = (hours: number): number =>
     Math.max(beginsAt, endsAt - Math.round(hours * HOUR_MS));
