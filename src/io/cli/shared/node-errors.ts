@@ -22,8 +22,8 @@ export const ACCEPT_CODES = { accept: `*/*, ${PROBLEM_JSON}` } as const;
 
 /**
  * Releases up to 0.6.0 send no codes. Commands recognize only these two of their errors by the sentence, and nowhere else.
- * Without the first, a command would say that a refused change may have been applied. Without the second, `tocsin page`
- * would take a missing route for an unknown incident, and page nobody.
+ * Without the first, a command would say that a refused change may have been applied. Without the second, a command
+ * would not say that the member needs an upgrade.
  */
 const EARLIER_SENTENCES: readonly (readonly [ProblemCode, RegExp])[] = [
   ['not-applied', /^not (accepted|applied)/],
