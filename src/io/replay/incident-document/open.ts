@@ -7,7 +7,7 @@ import type { IncidentDocument } from '#service/api/incident.ts';
 import type { ProblemCode } from '#service/api/problems.ts';
 import { findIncident } from '../incidents/lookup.ts';
 import type { Reading } from '../incidents/read-incidents.ts';
-import { journalOf } from '../reader/plan.ts';
+import { withJournal } from '../reader/plan.ts';
 import type { Recording } from '../recording/recording.ts';
 import type { Unknown } from '../recording/unknown.ts';
 import { unknownText } from '../timeline/unknown-events.ts';
@@ -28,7 +28,7 @@ export async function openIncident(
     const detail = `"${oneLine(id)}" is not the id of an incident: ${INCIDENT_ID_HINT}`;
     return { code: 'incident-id-malformed', detail };
   }
-  const reading = { ...asked, journal: asked.journal ?? (await journalOf(recording)) };
+  const reading = await withJournal(recording, asked);
   const found = await findIncident(recording, address, reading);
   if (found.incident !== null) return incidentDocument(recording, found, reading);
   const lacking = found.unknown.find(({ cause }) => cause !== 'after the log');

@@ -36,7 +36,7 @@ export function peopleOf(
         return { person, nameThen: person, at, zone, isDelivered, alertnames: [], teams: [] };
       });
       const unconfirmed = own.filter(({ isDelivered }) => !isDelivered);
-      const deliveries = sent.flatMap(({ deliveredAt }) => deliveredAt ?? []).sort((a, b) => a - b);
+      const deliveries = deliveryTimesOf(sent);
       const failedAt = messages.failedAt.get(person) ?? 0;
       const hasMattered =
         unreached.includes(person) || (deliveries[0] ?? 0) - failedAt >= DELAY_MS_MIN;
@@ -44,7 +44,7 @@ export function peopleOf(
       return {
         person,
         failedAt: hasMattered && !mayHaveArrived ? timeOrNull(failedAt) : null,
-        pagedAt: firstDeliveryOf(sent),
+        pagedAt: timeOrNull(deliveries[0] ?? 0),
         pages: own.length - unconfirmed.length,
         channels: messages.channelsOf(person),
         unconfirmedAt: timeOrNull(unconfirmed[0]?.at ?? 0),
@@ -57,8 +57,12 @@ export function peopleOf(
 
 /** Returns the time of the first confirmed delivery among `pages`, or null if no delivery is confirmed. */
 export function firstDeliveryOf(pages: readonly SentPage[]): string | null {
-  const [first = 0] = pages.flatMap(({ deliveredAt }) => deliveredAt ?? []).sort((a, b) => a - b);
-  return timeOrNull(first);
+  return timeOrNull(deliveryTimesOf(pages)[0] ?? 0);
+}
+
+/** Returns the times of the confirmed deliveries, oldest first. */
+function deliveryTimesOf(pages: readonly SentPage[]): readonly number[] {
+  return pages.flatMap(({ deliveredAt }) => deliveredAt ?? []).sort((a, b) => a - b);
 }
 
 /** Lists the pages by hand that have added a responder, and adds their lines to the timeline. */

@@ -3,7 +3,7 @@
 import { parseIncidentAddress, type IncidentAddress } from '#base/lib/text/incident-id.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
 import { groupBy } from '#state/store/collections.ts';
-import { journalOf } from '../reader/plan.ts';
+import { withJournal } from '../reader/plan.ts';
 import type { Recording } from '../recording/recording.ts';
 import type { Unknown } from '../recording/unknown.ts';
 import { respondsTo, type Firing } from './firing.ts';
@@ -31,7 +31,7 @@ export async function findIncident(
   address: IncidentAddress,
   asked: Reading,
 ): Promise<Lookup> {
-  const reading = { ...asked, journal: asked.journal ?? (await journalOf(recording)) };
+  const reading = await withJournal(recording, asked);
   const found = await findWhole(recording, address, reading);
   return found.named ? findWhole(recording, found.named, reading) : found;
 }

@@ -9,7 +9,7 @@ import { labelValue } from '#commands/labels.ts';
 import type { Matcher } from '#commands/matchers.ts';
 import { equalMatchers, matchesAll } from '#state/match/matching.ts';
 import { groupBy } from '#state/store/collections.ts';
-import { journalOf } from '../reader/plan.ts';
+import { withJournal } from '../reader/plan.ts';
 import type { Question } from '../reader/question.ts';
 import type { HistoryReader } from '../reader/reader.ts';
 import type { Recording } from '../recording/recording.ts';
@@ -39,7 +39,7 @@ export async function readIncidents(
 ): Promise<HistoryReader> {
   const { alerts, onIncident, range, wantsCarried } = asked;
   if (alerts === null) return readFirings(recording, { ...asked, alertFilter: null });
-  const question = { ...asked, journal: asked.journal ?? (await journalOf(recording)) };
+  const question = await withJournal(recording, asked);
   const partial: Period[] = [];
   /** The labels that the homes of all partly read incidents have. Each hidden member has these labels too. */
   let shared: readonly Matcher[] | undefined;
@@ -99,7 +99,7 @@ export async function incidentIdsOf(
   firings: readonly Firing[],
   asked: Reading,
 ): Promise<ReadonlyMap<Firing, string | null>> {
-  const reading = { ...asked, journal: asked.journal ?? (await journalOf(recording)) };
+  const reading = await withJournal(recording, asked);
   const ids = new Map(firings.map((firing) => [firing, respondsTo(firing.labels)]));
   const byAlert = groupBy(firings, ({ fingerprints }) => fingerprints[0]);
   for (const { from, to } of joined(firings.map(({ seenAt }) => ({ from: seenAt, to: seenAt })))) {

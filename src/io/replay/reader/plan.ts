@@ -22,6 +22,14 @@ export interface ListedJournal extends Journal {
   readonly lastIndex: number;
 }
 
+/** Adds the journal to a question that lacks it, so that several readings for that question list the journal only once. */
+export async function withJournal<Asked extends { readonly journal?: ListedJournal | undefined }>(
+  recording: Recording,
+  asked: Asked,
+): Promise<Asked & { readonly journal: ListedJournal }> {
+  return { ...asked, journal: asked.journal ?? (await journalOf(recording)) };
+}
+
 /** Lists the journal of a recording, for a question that ends at `to`. */
 export async function journalOf(
   recording: Recording,

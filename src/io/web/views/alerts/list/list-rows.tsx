@@ -1,6 +1,7 @@
 /** A row of the table of alerts. The row of a group has the same parts as the row of one alert. */
 
 import { useMemo, useRef } from 'preact/hooks';
+import { INCIDENT_LABEL } from '#base/lib/text/incident-id.ts';
 import { withoutStatusTag } from '#base/lib/text/status-tag.ts';
 import type { AlertDetails } from '#service/api/alert-details.ts';
 import { InstanceMark } from '../../../components/checks/instance-state.tsx';
@@ -116,7 +117,7 @@ function RowContent(props: ListRowProps) {
   // The id is often a hash. It is shown only where nothing else tells the alerts of a group apart.
   if (isGroup || !item.isMember || summary || !isNamedAfterIntake(labels)) hidden.push('intake_id');
   if (isNamedBySummary) hidden.push('alertname');
-  if (isPageByHand(labels)) hidden.push('id', 'incident');
+  if (isPageByHand(labels)) hidden.push('id', INCIDENT_LABEL);
   if (labels['team'] === owner) hidden.push('team');
   return (
     <tr
