@@ -28,6 +28,7 @@ export const NOTIFY_REASONS = [
   'taken over',
   'acknowledgement ended',
   'bundle',
+  'reassigned',
 ] as const;
 
 /** The reasons for not notifying an integration. These strings are stored in the log, so they never change. */
@@ -53,8 +54,11 @@ export function isNotifyReason(reason: Reason): boolean {
 
 /** Whether a notification with this reason only informs. A notice is no page: see `notifications/notices.ts`. */
 export function isNotice(reason: string): boolean {
-  return reason === 'shift' || reason === ACK_ENDED || isAckNotice(reason);
+  return reason === 'shift' || reason === ACK_ENDED || reason === REASSIGNED || isAckNotice(reason);
 }
+
+/** The reason of the notice that says who has reassigned its alerts, and to which policy. */
+export const REASSIGNED = 'reassigned' satisfies Reason;
 
 /** The reason of the notice that tells an author that their acknowledgement has run out, or its alert has resolved. */
 export const ACK_ENDED = 'acknowledgement ended';

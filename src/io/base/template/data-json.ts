@@ -71,6 +71,7 @@ function onCallOf(data: Fields): OnCallData {
     heldUntil: text('heldUntil'),
     urgency: text('urgency'),
     reassignedBy: text('reassignedBy'),
+    reassignedTo: text('reassignedTo'),
     note: data.optional('note', (key) => {
       const note = data.object(key);
       return { text: note.text('text'), author: note.text('author') };

@@ -6,7 +6,7 @@
 /** The condition that a message is a notice that says who has acknowledged its alerts. It has a single author. */
 export const IS_ACK = '(eq .NotificationReason "acknowledged" "taken over")';
 /** The condition that a message only informs, and is no page. */
-export const IS_NOTICE = `(or .Tocsin.Shift.Kind ${IS_ACK} (eq .NotificationReason "acknowledgement ended"))`;
+export const IS_NOTICE = `(or .Tocsin.Shift.Kind ${IS_ACK} (eq .NotificationReason "acknowledgement ended" "reassigned"))`;
 /**
  * The condition that `__why` adds something to the summary of a message. A step matters only while the message asks for
  * an answer, but a digest and a fallback always say what they are.

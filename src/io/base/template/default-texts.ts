@@ -28,7 +28,7 @@ const PARTS = String.raw`
 
 {{- define "__values" }}{{ range $i, $pair := . }}{{ if $i }} {{ end }}{{ $pair.Value }}{{ end }}{{ end }}
 
-{{- define "__subject" }}{{ if .Tocsin.Shift.Kind }}[SHIFT] {{ with .Tocsin.Person }}{{ . }} in {{ end }}{{ .Tocsin.Schedule }}{{ else }}[{{ if ${IS_ACK} }}ACKNOWLEDGED{{ else }}{{ toUpper .Status }}{{ end }}
+{{- define "__subject" }}{{ if .Tocsin.Shift.Kind }}[SHIFT] {{ with .Tocsin.Person }}{{ . }} in {{ end }}{{ .Tocsin.Schedule }}{{ else }}[{{ if ${IS_ACK} }}ACKNOWLEDGED{{ else if .Tocsin.ReassignedTo }}REASSIGNED{{ else }}{{ toUpper .Status }}{{ end }}
   {{- if eq .Status "firing" }}:{{ len .Alerts.Firing }}{{ end }}] {{ template "__values" .GroupLabels.SortedPairs }} {{ if gt (len .CommonLabels) (len .GroupLabels) -}}
     ({{ template "__values" (.CommonLabels.Remove .GroupLabels.Names).SortedPairs }})
   {{- end }}{{ end }}
@@ -196,7 +196,7 @@ const ON_CALL = String.raw`
   {{- if not ${IS_ACK} }}{{ template "__on_call" . }}{{ end }}
 {{- end }}
 {{- define "ntfy.default.priority" }}{{ if ${IS_NOTICE} }}2{{ else if and .Tocsin.Person (or (ne .Status "firing") (eq .NotificationReason "some alerts resolved")) }}2{{ else if ne .Status "firing" }}3{{ else if or .Tocsin.Step (eq .NotificationReason "bundle") }}5{{ else }}4{{ end }}{{ end }}
-{{- define "ntfy.default.tags" }}{{ if .Tocsin.Shift.Kind }}calendar{{ else if or .Tocsin.HeldUntil ${IS_ACK} }}eyes{{ else if and .Tocsin.Urgency (eq .Status "firing") }}warning{{ else if eq .Status "firing" }}rotating_light{{ else }}white_check_mark{{ end }}{{ end }}
+{{- define "ntfy.default.tags" }}{{ if .Tocsin.Shift.Kind }}calendar{{ else if or .Tocsin.HeldUntil .Tocsin.ReassignedTo ${IS_ACK} }}eyes{{ else if and .Tocsin.Urgency (eq .Status "firing") }}warning{{ else if eq .Status "firing" }}rotating_light{{ else }}white_check_mark{{ end }}{{ end }}
 {{- define "ntfy.default.click" }}{{ with .Tocsin.AckURL }}{{ . }}{{ else }}{{ template "__alertmanagerURL" . }}{{ end }}{{ end }}
 `;
 

@@ -23,8 +23,10 @@ export interface OnCallData {
   readonly heldUntil?: string | undefined;
   /** `low` for a message of a policy of low urgency. */
   readonly urgency?: string | undefined;
-  /** Who has reassigned the alerts to the policy that sends the message. */
+  /** Who has reassigned the alerts: to `reassignedTo`, or else to the policy that sends the message. */
   readonly reassignedBy?: string | undefined;
+  /** In the notice of a reassignment, the name of the alerts' new policy. */
+  readonly reassignedTo?: string | undefined;
   /** The newest note on the firing alerts of the message. */
   readonly note?: { readonly text: string; readonly author: string } | undefined;
 }
@@ -57,6 +59,7 @@ const JSON_NAMES = {
   HeldUntil: 'heldUntil',
   Urgency: 'urgency',
   ReassignedBy: 'reassignedBy',
+  ReassignedTo: 'reassignedTo',
   Note: 'note',
 } as const satisfies Record<string, keyof OnCallData>;
 
@@ -120,6 +123,7 @@ export function onCallValue(data: OnCallData, shown: ShownAlerts = {}): GoStruct
     HeldUntil: data.heldUntil ?? '',
     Urgency: data.urgency ?? '',
     ReassignedBy: data.reassignedBy ?? '',
+    ReassignedTo: data.reassignedTo ?? '',
     Note: new GoStruct(NOTE, { Text: data.note?.text ?? '', Author: data.note?.author ?? '' }),
   };
   return new GoStruct(type, {

@@ -89,7 +89,7 @@ type Described = Pick<
 > & {
   /** Present if the default texts are made of a summary. */
   readonly summary?: Summary;
-  readonly remarks?: Pick<OnCallData, 'note' | 'reassignedBy'> | undefined;
+  readonly remarks?: Pick<OnCallData, 'note' | 'reassignedBy' | 'reassignedTo'> | undefined;
 };
 
 /**
@@ -215,7 +215,7 @@ export function notificationTexts(
 }
 
 function withEscapedTexts(data: OnCallData, escape: (text: string) => string): OnCallData {
-  const { acknowledged, note, reassignedBy, shift } = data;
+  const { acknowledged, note, reassignedBy, reassignedTo, shift } = data;
   const authors = Object.entries(acknowledged ?? {}).map(
     ([key, name]) => [key, escape(name)] as const,
   );
@@ -224,6 +224,7 @@ function withEscapedTexts(data: OnCallData, escape: (text: string) => string): O
     acknowledged: acknowledged && Object.fromEntries(authors),
     shift: shift && { ...shift, text: escape(shift.text) },
     reassignedBy: reassignedBy && escape(reassignedBy),
+    reassignedTo: reassignedTo && escape(reassignedTo),
     note: note && { text: escape(note.text), author: escape(note.author) },
   };
 }

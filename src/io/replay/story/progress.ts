@@ -2,7 +2,7 @@
 
 import { counted } from '#base/lib/text/counted.ts';
 import { firstObstacleWords } from '#base/lib/text/obstacle-text.ts';
-import { ACK_ENDED } from '#commands/notifications/decisions.ts';
+import { ACK_ENDED, REASSIGNED } from '#commands/notifications/decisions.ts';
 import { isReceiverStatus } from '#commands/notifications/delivery.ts';
 import { isUnconfirmedAlert } from '#fold/alerting/notifications/followed.ts';
 import { isQuiet, isSilent } from '#fold/alerting/on-call/urgency.ts';
@@ -410,7 +410,8 @@ export function noticeLine(
   state: AlertingState | null,
 ): LineContent | undefined {
   const ended = resolved.length > 0 ? 'the resolution' : 'the end of the acknowledgement';
-  const news = reason === ACK_ENDED ? ended : 'the acknowledgement';
+  const taken = reason === REASSIGNED ? 'the reassignment' : 'the acknowledgement';
+  const news = reason === ACK_ENDED ? ended : taken;
   const { byChannel, name } = recipientWords(integration, state);
   if (result === 'delivered')
     return { what: 'notified', text: `${name} was told${byChannel} of ${news}`, isDetail: true };

@@ -20,6 +20,7 @@ import { hasAlertWithPolicy } from './paged-alerts.ts';
 import { firstFitting, NAMED_MAX, type Extent } from './phrases.ts';
 import type { Summarized } from './sections.ts';
 import { headline, openingLines, otherLines, ownerLines, storyOf, type Story } from './story.ts';
+import { saysWhoTook, takenSummaryOf } from './taken.ts';
 
 const TITLE: Extent = { alerts: 3, characters: 0 };
 const SUBJECT: Extent = { alerts: 3, characters: 120 };
@@ -72,7 +73,8 @@ export function usesSummary(
   if (alerts.some(({ labels }) => labelValue(labels, 'alertname') === FAILURES_ALERT_NAME))
     return true;
   const isOnCall = (onCall.escalation ?? onCall.person ?? onCall.fallbackFor) !== undefined;
-  if (isOnCall || test?.isForPerson || channelTraits(type)?.isTocsinOnly) return true;
+  if (isOnCall || onCall.reassigned || test?.isForPerson || channelTraits(type)?.isTocsinOnly)
+    return true;
   return state !== undefined && hasAlertWithPolicy(state, notification);
 }
 
@@ -82,6 +84,7 @@ export function* summaryOf(delivery: Summarized): Interruptible<Summary> {
   const bundle = delivery.notification.onCall?.bundle;
   if (bundle !== undefined) return yield* bundleSummaryOf(delivery, bundle);
   const story = yield* storyOf(delivery);
+  if (saysWhoTook(delivery.notification)) return takenSummaryOf(delivery, story);
   const { firing, leading, notification, phrases, topic } = story;
   const word = (story.owners && OWNED_TAGS[notification.reason]) || topic.toUpperCase();
   const tag = topic === 'firing' ? `[${word}:${firing.length}]` : `[${word}]`;

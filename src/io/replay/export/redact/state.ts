@@ -4,7 +4,7 @@
  */
 
 import type { Config } from '#commands/config/config.ts';
-import { ACK_ENDED, isAckNotice } from '#commands/notifications/decisions.ts';
+import { isNotice } from '#commands/notifications/decisions.ts';
 import { renamedTurn } from '#commands/on-call/schedules.ts';
 import { MANY_GROUPS_TEXT } from '#fold/alerting/notifications/ack-notices.ts';
 import { importedKey } from '#fold/alerting/notifications/imported.ts';
@@ -194,7 +194,7 @@ const NOTIFICATION: Redactors<Notification, RowContext> = {
   group: groupKey,
   groupText(text, { groups }, { group, reason }) {
     // This notice belongs to no group, but its text has the labels of a group.
-    if (isAckNotice(reason) || reason === ACK_ENDED) return MANY_GROUPS_TEXT;
+    if (isNotice(reason) && reason !== 'shift') return MANY_GROUPS_TEXT;
     return reason === 'digest' || reason === 'shift' || reason === 'bundle'
       ? text
       : groups(group).text;
@@ -216,6 +216,7 @@ const NOTIFICATION: Redactors<Notification, RowContext> = {
     person: field.person,
     fallbackFor: integration,
     held: fingerprints,
+    reassigned: { author: field.person, to: field.escalation },
     shift: {
       period: field.PERIOD,
       people: each(field.person),

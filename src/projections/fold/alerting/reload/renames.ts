@@ -280,7 +280,7 @@ function renameNotification(
 }
 
 function renamedContext(pairing: Pairing, context: OnCallContext): OnCallContext {
-  const { escalation, fallbackFor, person, schedule, shift } = context;
+  const { escalation, fallbackFor, person, reassigned, schedule, shift } = context;
   const override =
     shift?.override &&
     withRenamedOverridePeople(shift.override, (name) => newName(pairing.receivers, name));
@@ -290,6 +290,9 @@ function renamedContext(pairing: Pairing, context: OnCallContext): OnCallContext
     ...(shift && override && { shift: { ...shift, override } }),
     ...(shift && people && { shift: { ...shift, people } }),
     ...(escalation !== undefined && { escalation: newName(pairing.policies, escalation) }),
+    ...(reassigned && {
+      reassigned: { ...reassigned, to: newName(pairing.policies, reassigned.to) },
+    }),
     ...(schedule !== undefined && { schedule: newName(pairing.schedules, schedule) }),
     ...(person !== undefined && { person: newName(pairing.receivers, person) }),
     ...(fallbackFor !== undefined && { fallbackFor: newKey(pairing, fallbackFor) ?? fallbackFor }),

@@ -96,6 +96,8 @@ export interface OnCallContext {
    * `acknowledged`.
    */
   readonly held?: readonly string[];
+  /** For the reason `reassigned`: who has reassigned the alerts, and the name of their new policy. */
+  readonly reassigned?: { readonly author: string; readonly to: string };
   /** The log time at which the first of the `held` alerts escalates, if it still fires. */
   readonly heldUntil?: number;
   /** Present if a policy of low urgency sends the notification. It is then a quiet message. */
