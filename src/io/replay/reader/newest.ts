@@ -25,7 +25,12 @@ export interface Newest<Row> {
   readonly lastIndex: number;
 }
 
-/** Returns up to `limit` rows. `rowOf` makes the row of an event, or returns undefined to leave the event out. */
+/**
+ * Returns up to `limit` rows. `rowOf` makes the row of an event, or returns undefined to leave the event out.
+ *
+ * Each stretch has its own reader. So if the journal left out a breach that began before midnight UTC and fired after
+ * midnight, the rows may lack the start of that breach.
+ */
 export async function newestIn<Row>(
   recording: Recording,
   question: Question,
