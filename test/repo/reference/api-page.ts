@@ -83,21 +83,15 @@ const SHORT_KINDS: readonly string[] = DEFINITION_KINDS.filter((kind) =>
   pathsOfKind(kind).includes(`/${kind}`),
 );
 
-/** The description of a parameter in the path that says no more than the path, such as "The id of a silence." */
-const OBVIOUS = /^The (name|id|fingerprint) of (the|an?) \w+(, percent-encoded)?\.$/;
-
-/** The end of the description of each parameter that takes a point. The page explains points once. */
-const POINT_FORMS = ' An index, a time such as 2026-01-05T03:00:00Z, or -2h.';
-
-/** If a parameter has a longer description than this, each further route refers to the first route that has it. */
-const REPEATED_LENGTH_MAX = 60;
+/** The part of a parameter's description that gives its default or its limit. */
+const BOUND = /(?:default|at most|up to):? [^.;:()]+?(?=[.;)]|, (?:which|and)|\s\(|$)/gi;
 
 const LISTED = OPERATIONS.flatMap(withKindsMerged).toSorted(
   (a, b) => Number(a.path > b.path) - Number(a.path < b.path),
 );
 
 export function apiParametersPage(): string {
-  const parameters = table(['route', 'parameter', 'meaning'], parameterRows(LISTED));
+  const parameters = LISTED.flatMap(parameterLine).join('\n');
   return filledPage('reference/api-parameters.md', { parameters });
 }
 
@@ -148,44 +142,19 @@ function operationRow(operation: Operation): readonly string[] {
   return [routeCell(`${method} ${path}`, hasPast), SCOPE_NAMES[scope] ?? code(scope), meaning];
 }
 
-/** Routes that have the same parameters share their rows, as the routes of the kinds of definitions do. */
-function parameterRows(operations: readonly Operation[]): readonly string[][] {
-  const shared = new Map<string, { routes: string[]; rows: readonly string[][] }>();
-  for (const operation of operations) {
-    const rows = parameterCells(operation);
-    const key = JSON.stringify(rows);
-    const routes = [...(shared.get(key)?.routes ?? []), `${operation.method} ${operation.path}`];
-    shared.set(key, { routes, rows });
-  }
-  const firstRoutes = new Map<string, string>();
-  return [...shared.values()].flatMap(({ routes, rows }) =>
-    rows.map(([name = '', meaning = ''], i) => {
-      const key = name + meaning;
-      const first = meaning.length > REPEATED_LENGTH_MAX ? firstRoutes.get(key) : undefined;
-      if (first === undefined) firstRoutes.set(key, routes[0] ?? '');
-      return [
-        i === 0 ? codes(routes) : '',
-        name,
-        first === undefined ? meaning : `As for ${code(first)}.`,
-      ];
-    }),
-  );
-}
-
-function parameterCells({ parameters = [] }: Operation): readonly string[][] {
-  const listed = parameters.filter((each) => each.in !== 'path' || !OBVIOUS.test(each.description));
-  return listed.map(({ description, in: where, name, required }) => {
-    const notes = [
-      where !== 'query' && where,
-      where !== 'path' && required === true && 'required',
-      description.endsWith(POINT_FORMS) && 'point',
-    ];
-    const note = notes.filter((each) => each !== false).join(', ');
-    return [
-      code(name) + (note === '' ? '' : ` (${note})`),
-      prose(description.replace(POINT_FORMS, '')),
-    ];
-  });
+/** Names the parameters of a route with their defaults and limits. The OpenAPI document has their meanings. */
+function parameterLine({ method, parameters = [], path }: Operation): readonly string[] {
+  const names = parameters
+    .filter((each) => each.in !== 'path')
+    .map(({ description, in: where, name, required }) => {
+      const bounds = (description.match(BOUND) ?? []).map((each) =>
+        prose(each.replace(/^[A-Z]/, (first) => first.toLowerCase())),
+      );
+      const notes = [where === 'header' && where, required === true && 'required', ...bounds];
+      const note = notes.filter((each) => each !== false).join('; ');
+      return code(name) + (note === '' ? '' : ` (${note})`);
+    });
+  return names.length === 0 ? [] : [`- **${code(`${method} ${path}`)}**: ${names.join(', ')}`];
 }
 
 function routeCell(route: string, hasPast: boolean): string {

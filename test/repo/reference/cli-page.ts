@@ -33,8 +33,11 @@ const MACHINE_DEFAULTS: Readonly<Record<string, string>> = {
 /** The help of each command words `--author` for its own action. The pages describe the flag once. */
 const AUTHOR = 'name of the person who takes the action';
 
-/** Within a section, a longer description than this is printed only once. */
+/** On one page, a longer description than this is printed only once. */
 const REPEATED_LENGTH_MAX = 30;
+
+/** The description of an argument that says no more than the command's own line, such as "name of the person". */
+const OBVIOUS = /^((name|id) of the \w+|silence ids|a configuration file|show only this \w+)$/;
 
 /** A flag or argument that this many commands define alike is described once. */
 const SHARED_MIN = 3;
@@ -66,6 +69,8 @@ const LIST_OUTPUT = {
 };
 
 interface Entry {
+  /** The command that has the flag or argument, without `tocsin`. */
+  readonly command: string;
   readonly name: string;
   readonly syntax: string;
   readonly meaning: string;
@@ -103,10 +108,11 @@ function isOfOnCall(command: Command): boolean {
 }
 
 function sectionsOf(groups: readonly Command[], shared: ReadonlyMap<string, Entry>): string {
+  const commands = groups.flatMap(runnable);
   const lines = groups.flatMap((group) => [
     `### tocsin ${group.name()}`,
-    ...runnable(group).flatMap((command, i, commands) =>
-      linesOf(command, shared, commands.slice(0, i).flatMap(entriesOf)),
+    ...runnable(group).flatMap((command) =>
+      linesOf(command, shared, commands.slice(0, commands.indexOf(command)).flatMap(entriesOf)),
     ),
   ]);
   return lines.join('\n');
@@ -133,7 +139,7 @@ export async function cliPage(): Promise<string> {
     String(exit),
     EXITS[name as keyof typeof EXIT],
   ]);
-  const remote = `${codes([...NODE_TOOLS.keys()])} ask the running node at \`--url\` if no data directory is given. The node then answers from its own log. If the node needs credentials or TLS settings, add \`--web-client-config\`. \`what-if\`, \`export\`, \`tune\`, \`bisect\`, and \`replay\` with a what-if or with \`--against\`, always need a data directory.`;
+  const remote = `Without a data directory, ${codes([...NODE_TOOLS.keys()])} ask the running node at \`--url\`. \`export\`, \`bisect\` and \`replay --against\` always need a data directory.`;
   const sets = [
     ...Object.entries(FLAG_SETS).map(([name, flags]) => `- *${name}*: ${codes(flags)}`),
     `- ${LIST_OUTPUT.name}: ${LIST_OUTPUT.text}`,
@@ -164,7 +170,7 @@ function sharedEntries(entries: readonly Entry[]): ReadonlyMap<string, Entry> {
   return new Map(frequent.filter(isTop).map((entry) => [entry.name, entry]));
 }
 
-/** `above` has the entries of the earlier commands of the same section. The lines only name an entry that is among them. */
+/** `above` has the entries of the earlier commands of the same page. The lines only name an entry that is among them. */
 function linesOf(
   command: Command,
   shared: ReadonlyMap<string, Entry>,
@@ -193,13 +199,18 @@ function linesOf(
   if (isAlertmanager(command)) {
     return [`- ${sentences[0]}. [Its flags](cli-alertmanager.md) have their own page.`];
   }
-  const isAbove = (entry: Entry) =>
-    entry.meaning.length > REPEATED_LENGTH_MAX &&
-    above.some((each) => textOf(each) === textOf(entry));
-  const unshared = entries.filter((entry) => !isShared(entry));
+  const firstOf = (entry: Entry) =>
+    entry.meaning.length > REPEATED_LENGTH_MAX
+      ? above.find((each) => textOf(each) === textOf(entry))
+      : undefined;
+  const unshared = entries.filter((entry) => !isShared(entry) && !OBVIOUS.test(entry.meaning));
   const own = merged([
-    ...unshared.filter((entry) => !isAbove(entry)),
-    ...unshared.filter(isAbove).map((entry) => ({ ...entry, meaning: 'as above' })),
+    ...unshared.filter((entry) => firstOf(entry) === undefined),
+    ...unshared.flatMap((entry) => {
+      const first = firstOf(entry);
+      if (first === undefined) return [];
+      return [{ ...entry, syntax: code(entry.name), meaning: `as in ${code(first.command)}` }];
+    }),
   ]);
   return [`- ${sentences.join('. ')}.`, ...own.map((entry) => `  - ${textOf(entry)}`)];
 }
@@ -225,12 +236,14 @@ function nameOf({ defaultValue, flags, long = flags }: Option): string {
   return long === '--timeout' && defaultValue === '5m' ? HISTORY_TIMEOUT : long;
 }
 
-function entriesOf({ options, registeredArguments }: Command): readonly Entry[] {
+function entriesOf(owner: Command): readonly Entry[] {
+  const { options, registeredArguments } = owner;
+  const command = pathOf(owner).replace('tocsin ', '');
   const entry = (name: string, syntax: string, of: Argument | Option): Entry => {
     const facts = factsOf(of).join('; ');
     const description = name === '--author' ? AUTHOR : of.description;
     const meaning = prose(description) + (facts === '' ? '' : ` (${facts})`);
-    return { name, syntax: code(syntax), meaning };
+    return { command, name, syntax: code(syntax), meaning };
   };
   return [
     ...registeredArguments.map((each) => entry(each.name(), each.name(), each)),

@@ -58,13 +58,14 @@ export async function metricsPage(): Promise<string> {
   );
   const tableOf = (isOurs: boolean): string =>
     table(
-      ['metric', 'type', 'labels', 'meaning'],
+      ['metric and labels', 'type', 'meaning'],
       families
         .filter(({ name }) => name.startsWith('tocsin_') === isOurs)
         .map(({ help, labelNames, name, type }) => [
-          code(name),
+          [code(name), labelNames.map((label) => labelText(name, label)).join(', ')]
+            .filter((part) => part !== '')
+            .join(': '),
           type,
-          labelNames.map((label) => labelText(name, label)).join(', '),
           prose(help),
         ]),
     );
