@@ -114,7 +114,7 @@ async function announce(what, command) {
  * to any other file is shown as text, so that no other file of a checkout is ever served.
  */
 export function manualSources() {
-  const pages = ['AGENTS', 'CHANGELOG', 'CONTRIBUTING', 'README', 'SECURITY'];
+  const pages = ['AGENTS', 'CHANGELOG', 'CONTRIBUTING', 'README', 'RELEASING', 'SECURITY'];
   return [
     ...[...pages, 'snapshots/README'].map((name) => `${name}.md`),
     'packaging/chart/values.yaml',

@@ -1,4 +1,4 @@
-# Runs the commands of CONTRIBUTING.md: `.ci/run` on each push, the long tests each night, and the packaging on a tag.
+# Runs the commands of CONTRIBUTING.md and RELEASING.md: `.ci/run` on each push, the long tests each night, and the packaging on a tag.
 name: ci
 
 on:

@@ -112,6 +112,7 @@ it('the package has what runs and the manual, in under 12 MB', () => {
     'CONTRIBUTING.md',
     'LICENSE',
     'README.md',
+    'RELEASING.md',
     'SECURITY.md',
     'dist/revision',
     'package.json',
