@@ -3,8 +3,10 @@
  * page shows them. For a tool that cannot run here, the test posts the body that the tool's source builds.
  */
 
+import { writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { hasTool } from '../../../../support/tools.ts';
 import { command } from '../../../../system/blackbox/program.ts';
 import { Alertmanager, hasAlertmanager } from './alertmanager.ts';
 import { blocksOf } from './manual-blocks.ts';
@@ -264,3 +266,26 @@ it.runIf(hasShellTools)('the shell script opens and closes an alert', async () =
   expect(await command('sh', '-c', close ?? '')).toMatchObject({ code: 0, stderr: '' });
   expect(await recipe.alerts()).toEqual([]);
 });
+
+it.runIf(hasTool('python3'))(
+  'the script for e-mail opens one alert for each mail, and lets Postfix retry',
+  async () => {
+    const recipe = await follow('E-mail', SCRIPTS);
+    const script = `${recipe.folder}/tocsin-mail`;
+    const [code = ''] = blocksOf(SCRIPTS, 'python', 'E-mail');
+    await writeFile(script, recipe.aimed(code), { mode: 0o755 });
+    const deliver = async (id: string) => {
+      const mail = `Message-ID: <${id}@ups>\nSubject: =?utf-8?q?USV_l=C3=A4uft?=\n\n12 minutes left\n`;
+      return (await command('sh', '-c', 'printf %s "$1" | "$0"', script, mail)).code;
+    };
+
+    expect([await deliver('a'), await deliver('a')]).toEqual([0, 0]);
+    await recipe.expectPage('USV läuft');
+
+    expect(await deliver('b')).toBe(0);
+    expect(await recipe.summaries()).toEqual(['USV läuft', 'USV läuft']);
+
+    await recipe.node.stop();
+    expect(await deliver('c')).toBe(75);
+  },
+);
