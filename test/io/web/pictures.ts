@@ -1,7 +1,11 @@
 /** Takes the pictures of the manual in a browser, most of them from two scenes of the tests. `npm run pictures` calls it. */
 
-import { readFile } from 'node:fs/promises';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { createInterface } from 'node:readline';
 import type { Page } from 'playwright-core';
 import { stagedReport } from '../../support/staged-report.ts';
 import { openBrowser, openPage, show, type Screen } from './browser.ts';
@@ -91,8 +95,50 @@ const READING_SECONDS = 40;
 /** Writes the files into `docs/img` below `root`, where the program is built. */
 export async function takePictures(root: string): Promise<void> {
   await takeOfDocuments(root);
+  const sample = await startSample(root);
+  await takeOf(sample, [await incidentOf(sample)], root);
   await takeOf(await startCrowd(root, ['--name', 'n1']), OF_CROWD, root);
   await takeOf(await startNight(root, ['--name', 'n1'], READING_SECONDS), OF_NIGHT, root);
+}
+
+/** Runs `tocsin demo --sample` in a temporary folder. */
+async function startSample(root: string): Promise<Night> {
+  const cwd = await mkdtemp(path.join(tmpdir(), 'tocsin-pictures-'));
+  const ports = ['http', 'peer', 'carbon'].map((name) => `--${name}=127.0.0.1:0`);
+  const main = path.join(root, 'dist/io/bundle/main.js');
+  const demo = spawn(process.execPath, [main, 'demo', '--sample', ...ports], { cwd });
+  const ended = once(demo, 'close');
+  const url = await new Promise<string>((resolve, reject) => {
+    for (const input of [demo.stdout, demo.stderr]) {
+      createInterface({ input }).on('line', (line) => {
+        const [, found] = /look +(http:\/\/[^/]+)/.exec(line) ?? [];
+        if (found !== undefined) resolve(found);
+      });
+    }
+    void ended.then(([code]) => reject(new Error(`the sample ended with ${code}`)));
+  });
+  const close = async (): Promise<void> => {
+    demo.kill('SIGINT');
+    await ended;
+    await rm(cwd, { recursive: true });
+  };
+  return { url, close };
+}
+
+/** The README shows an incident of a check, because it has a graph, and one that reached the backup. */
+async function incidentOf({ url }: Night): Promise<Picture> {
+  const query = 'by=incident&filter=storage-backlog&person=raj&limit=1';
+  const response = await fetch(`${url}/tocsin/v1/history/incidents?${query}`);
+  const { incidents } = (await response.json()) as { incidents: readonly { id: string }[] };
+  return {
+    file: 'incident.png',
+    address: `#/incidents/${incidents[0]?.id}`,
+    screen: { width: 1280, colorScheme: 'light' },
+    prepare: async (page) => {
+      await page.setViewportSize({ width: 1280, height: 900 });
+      await page.locator('svg.graph').waitFor();
+    },
+  };
 }
 
 async function takeOf(night: Night, pictures: readonly Picture[], root: string): Promise<void> {

@@ -3,7 +3,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, symlink } from 'node:fs/promises';
+import { mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import path from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -116,37 +116,50 @@ async function followAfterAnIncident(folder: string, port: string): Promise<void
   );
 }
 
-/** Leaves out what differs between two runs: numbers, and the width of columns. */
-const shapeOf = (line: string) => line.replaceAll(/\d+(\.\d+)?/g, '0').replaceAll(/ +/g, ' ');
+/** Leaves out what differs between two runs: numbers, which a table prints as `-` if they are 0, and the width of columns. */
+const shapeOf = (line: string) =>
+  line.replaceAll(/\d+(\.\d+)?|(?<= )-(?= |$)/g, '0').replaceAll(/ +/g, ' ');
 
-it('the commands of the README print what it shows', { timeout: 300_000 }, async () => {
+/** The commands of the README, each with the lines that the README shows of its output. */
+const USES = [...README.matchAll(/^\$ (.*?)\n(.*?)\n(?=```|\$ )/gms)].map(
+  ([, line = '', shown = '']) => ({
+    line,
+    shown: shown.split('\n').filter((each) => each !== '  …'),
+  }),
+);
+
+async function expectAsShown(
+  folder: string,
+  { line, shown }: (typeof USES)[number],
+  flags: string,
+) {
+  const { code, text } = await run(folder, line + flags);
+  // Like `diff`, a what-if exits with 1 if it finds a difference.
+  expect({ code, lines: text.split('\n').map(shapeOf) }).toEqual({
+    code: line.includes('what-if') ? 1 : 0,
+    lines: expect.arrayContaining(shown.map(shapeOf)),
+  });
+}
+
+it('the demo, the file and the chaos run of the README work', { timeout: 300_000 }, async () => {
   const folder = await scratch();
-  const uses = [...README.matchAll(/^\$ (.*?)\n(.*?)\n(?=```|\$ )/gms)];
-  expect(uses.map(([, line]) => line?.split(' ')[2])).toEqual([
-    'chaos',
-    'log',
-    'replay',
-    'snapshot',
-  ]);
+  const names = USES.map(({ line }) => line.split(' ')[2]);
+  expect(names).toEqual(['explain', 'chaos', 'what-if', 'snapshot']);
+
   const demo = await startDemo(folder, []);
   expect(demo.printed.text).toContain('tocsin demo --sample');
 
-  for (const [, line = '', shown = ''] of uses) {
-    const output = async () => {
-      const { code, text } = await run(folder, line.includes('chaos') ? line + CHAOS_LOAD : line);
-      return { code, lines: text.split('\n').map(shapeOf) };
-    };
-    const expected = { code: 0, lines: expect.arrayContaining(shown.split('\n').map(shapeOf)) };
-    // A request for the status costs much less than a command that finds no snapshot yet.
-    if (line.includes('snapshot')) {
-      await expect
-        .poll(() => demo.get('tocsin/v1/status'), { interval: 1_000, timeout: 120_000 })
-        .not.toHaveProperty('snapshotIndex', 0);
-    }
-    if (line.includes('chaos')) expect(await output()).toEqual(expected);
-    // The README asks its reader to wait for a minute, in which the wave fires and a snapshot is taken.
-    else await expect.poll(output, { interval: 5_000, timeout: 120_000 }).toEqual(expected);
-  }
+  await writeFile(path.join(folder, 'readme.yml'), /```yaml\n(.*?)```/s.exec(README)?.[1] ?? '');
+  expect(await run(folder, 'tocsin check config readme.yml')).toEqual({
+    code: 0,
+    text: expect.stringMatching(/^readme.yml is good: 1 check, .*2 people.*\n$/),
+  });
+
+  await expectAsShown(folder, USES[1], CHAOS_LOAD);
+
+  await expect
+    .poll(() => demo.printed.text, { interval: 1_000, timeout: 120_000 })
+    .toMatch(/the demo wave is at \d/);
 });
 
 it(
@@ -183,6 +196,8 @@ it(
     const { outages = [] } = await first.get('tocsin/v1/history/incidents?from=1h');
     expect(outages.filter(({ from }) => Date.parse(from) <= endsAt)).toEqual([]);
     expect(teams.map(({ current }) => current.incidents > 5)).toEqual([true, true, true, true]);
+    for (const use of USES.filter(({ line }) => !line.includes('chaos')))
+      await expectAsShown(folder, use, ` --url ${first.url}`);
     await followAfterAnIncident(folder, new URL(first.url ?? '').port);
     await followInspectTheState(folder, new URL(first.url ?? '').port);
     expect(first.printed.text).not.toContain('work only on this machine');
