@@ -38,6 +38,10 @@ const UNNOTICEABLE: Readonly<Record<string, string>> = {
     'it matters only at the switch to version 13, which no log of a release has',
   'sameProblem in switchVersion (2)':
     'it converts holds, which an earlier switch converts anyway, or does not find',
+  'teamChats in switchVersion':
+    'it matters only at the switch to version 13, which no log of a release has',
+  'teamChats in switchVersion (2)':
+    'it only calls withChatMark, which has its own guard of this rule',
   'strandedOverrideNotices in reloadWatches':
     'the same condition also needs movedShiftNotices, which has the same reducer version',
   'lateNotes in writeNotes': 'it only adds two times to an event, and changes no state',

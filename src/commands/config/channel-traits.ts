@@ -1,8 +1,8 @@
 /**
  * Describes each type of channel, for all code outside `src/io/connectors/notify`. The browser loads this file too.
  *
- * The fold reads `isBundled`, `keepsIncidents`, `destinationKeys` and `loginKeys`. For a released type, any change of these traits
- * needs a fold rule, even a change of the order of the keys.
+ * The fold reads `isBundled`, `keepsIncidents`, `destinationKeys`, `loginKeys` and `isChatChannel`. For a released type, any
+ * change of these traits needs a fold rule, even a change of the order of the keys.
  */
 
 export interface ChannelTraits {

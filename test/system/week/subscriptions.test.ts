@@ -62,3 +62,30 @@ test("the catch-all reads why it is woken for another team's alert, and one repl
   expect(woken).toEqual(['03:00 ana']);
   expect(ledger).toMatch(/ana SMS .*You get this because its own team could not be reached/);
 });
+
+test('a warning goes only to the chat, and the same problem pages when it becomes critical', async () => {
+  const { ledger, woken } = await play(
+    {
+      '02:50': (week) =>
+        week.editsFile(
+          'route: {receiver: team, group_by: [alertname], escalation: ops, routes: []}\nreceivers:',
+          'route: {receiver: nobody, group_by: [alertname]}\nreceivers:\n  - {name: nobody}',
+        ),
+      '03:00': (week) => week.fires(disk('warning')),
+      '04:00': (week) => week.fires(disk('critical')),
+      '04:01': null,
+    },
+    {
+      policy: `
+  - {name: rest, urgency: low, steps: [{notify: [secondary]}]}
+  - {name: chat-only, urgency: low, steps: [{notify: [team], wait: 4h}]}`,
+      sections: `subscriptions:
+  - {name: rest, matchers: [severity=warning], escalation: rest, otherwise: true}
+  - {name: warnings, matchers: [alertname=DiskFull, severity=warning], escalation: chat-only}
+  - {name: pages, matchers: [alertname=DiskFull, severity=critical], escalation: ops}`,
+    },
+  );
+  const ofWarning = ledger.split('\n').filter((line) => /^03:\S+ [^>]/.test(line));
+  expect(ofWarning).toEqual([expect.stringMatching(/^03:00:30 #ops post 1 .*DiskFull on db-1/)]);
+  expect(woken).toEqual(['04:00 ana']);
+});

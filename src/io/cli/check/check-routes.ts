@@ -15,6 +15,7 @@ import { labelsFrom, type Labels } from '#commands/labels.ts';
 import { matcherText } from '#commands/matchers.ts';
 import { readConfigFile } from '#config/files/file.ts';
 import { problemText } from '#config/problems.ts';
+import { withChatMark } from '#state/config/chats.ts';
 import {
   groupOf,
   routesOf,
@@ -22,6 +23,7 @@ import {
   type RouteNode,
   type Routing,
 } from '#state/match/routing.ts';
+import { REDUCERS_MAX } from '#state/reducers.ts';
 import { firstNotifications } from '#tools/pipeline-test/alerts-at-once.ts';
 import { classicNamesOption } from '../shared/classic-names.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
@@ -87,7 +89,7 @@ async function checkRoutes(
     await stderr.lines(read.problems.map((problem) => `error: ${problemText(problem)}`));
     return EXIT.refused;
   }
-  const routing = routingOf(read.command.config);
+  const routing = routingOf(withChatMark(REDUCERS_MAX, read.command.config));
   if (alerts !== undefined) {
     const list = await readAlerts(alerts);
     if (typeof list === 'string') return stderr.fail(EXIT.refused, list);
@@ -193,7 +195,7 @@ function countsOf(
   command: Omit<ApplyConfig, 'kind'>,
   alerts: readonly Labels[],
 ): readonly ReceiverCount[] {
-  const routing = routingOf(command.config);
+  const routing = routingOf(withChatMark(REDUCERS_MAX, command.config));
   const found = new Map(
     routing.nodes.map(({ route }) => [
       route.receiver,

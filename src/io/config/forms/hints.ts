@@ -294,7 +294,7 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
       setup: null,
       otherwise: {
         title: 'Only if no other subscription pages for the alert',
-        help: 'This makes the subscription a catch-all. It leaves an alert to a subscription that has no time intervals, and whose policy is at least as urgent and names a person or a schedule.',
+        help: 'This makes the subscription a catch-all. It leaves an alert to a subscription that has no time intervals, and whose policy is at least as urgent and names a person or a schedule. A quiet catch-all also leaves alerts to a quiet policy that names only chats.',
       },
       name: { title: 'Name', placeholder: 'e.g. production' },
       team: TEAM,

@@ -16,6 +16,8 @@ import { announcedTo, selectionFor, type Selection } from '#fold/alerting/on-cal
 import { integrationOfTimer } from '#fold/alerting/on-call/digest-windows.ts';
 import { recipientOf } from '#fold/alerting/on-call/directory.ts';
 import { recipientsOf } from '#fold/alerting/on-call/fallbacks.ts';
+import { isChat } from '#state/config/chats.ts';
+import { hasRule } from '#state/fold-rules.ts';
 import { configOf } from '#state/match/routing.ts';
 import type { Group, State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
@@ -90,9 +92,14 @@ function* heldAlerts(
   const recipient = recipientOf(config, key);
   if (recipient === undefined) return NOTHING;
   const { alerts, departedResolved } = yield* alertsNow(state, group, suppressions);
-  const isActive = recipientsOf(config, group).has(key);
-  const { firing, resolved } = selectionFor(group, key, recipient.receiver, isActive, alerts);
   const [announced, held] = [announcedTo(group, key), new Set(group.held?.[key]?.alerts)];
+  // A chat hears of each alert that has paged its team, also if an acknowledgement has ended the escalation meanwhile.
+  const isOwedToChat =
+    hasRule(state, 'teamChats') &&
+    isChat(recipient.receiver) &&
+    alerts.triggering.some((each) => held.has(each) && !announced.has(each));
+  const isActive = isOwedToChat || recipientsOf(config, group).has(key);
+  const { firing, resolved } = selectionFor(group, key, recipient.receiver, isActive, alerts);
   const ofHeld = [...alerts.resolved, ...departedResolved].filter(
     (each) => held.has(each) || announced.has(each),
   );

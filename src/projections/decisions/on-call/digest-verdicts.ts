@@ -3,7 +3,13 @@
 import type { Matcher } from '#commands/matchers.ts';
 import { COVERED, type Reason, type Verdict } from '#commands/notifications/decisions.ts';
 import { HELD, NO_WINDOW } from '#fold/alerting/on-call/digest-windows.ts';
-import { recipientOf } from '#fold/alerting/on-call/directory.ts';
+import {
+  isPersonIn,
+  policyOfGroup,
+  receiverOfKey,
+  recipientOf,
+} from '#fold/alerting/on-call/directory.ts';
+import { isChat } from '#state/config/chats.ts';
 import { hasRule } from '#state/fold-rules.ts';
 import { matchesAll } from '#state/match/matching.ts';
 import { configOf } from '#state/match/routing.ts';
@@ -58,7 +64,9 @@ export class DigestCounts {
       }
       const { except, limit } = digest;
       if (!exempt.has(except)) exempt.set(except, yield* this.#hasMatch(except, firing));
-      applied.push(exempt.get(except) === true ? verdict : this.#applyLimit(verdict, group, limit));
+      applied.push(
+        exempt.get(except) === true ? verdict : this.#applyLimit(verdict, group, limit, verdicts),
+      );
     }
     if (group.held === undefined || !hasRule(this.#state, 'digestsOnce')) return applied;
     return applied.map((each) =>
@@ -68,7 +76,7 @@ export class DigestCounts {
     );
   }
 
-  #applyLimit(verdict: Verdict, group: Group, limit: number): Verdict {
+  #applyLimit(verdict: Verdict, group: Group, limit: number, all: readonly Verdict[]): Verdict {
     const { integration, reason } = verdict;
     const { count, endsAt, openedAt } = get(this.#state.digests, integration) ?? NO_WINDOW;
     const replaced = get(this.#state.notifications, group.owed[integration] ?? '');
@@ -76,11 +84,26 @@ export class DigestCounts {
     if (endsAt !== 0 && replaced !== undefined && replaced.decidedAt >= openedAt) return verdict;
     const added = this.#added.get(integration) ?? 0;
     // A digest may be urgent, so it cannot stand in for the announcement of a held alert.
-    const isExempt = reason === 'escalation step' || reason === 'hand-over' || reason === COVERED;
+    const isStep = reason === 'escalation step' || reason === 'hand-over';
+    const isExempt = reason === COVERED || (isStep && !this.#isListeningChat(verdict, group, all));
     if (!isExempt && (count + added >= limit || group.held?.[integration] !== undefined))
       return { ...verdict, notify: false, reason: HELD };
     this.#added.set(integration, added + 1);
     return { ...verdict, isCounted: true };
+  }
+
+  /**
+   * Whether a step goes to a chat that only listens, so that the step may wait for a digest: the policy is quiet, or the same
+   * decision pages a person. Otherwise the message in the chat is the page. `all` has the verdicts of the decision.
+   */
+  #isListeningChat({ integration }: Verdict, group: Group, all: readonly Verdict[]): boolean {
+    const { config } = configOf(this.#state).command;
+    const receiver = recipientOf(config, integration)?.receiver;
+    if (!hasRule(this.#state, 'teamChats') || !receiver || !isChat(receiver)) return false;
+    return (
+      policyOfGroup(this.#state, group)?.urgency === 'low' ||
+      all.some((each) => each.notify && isPersonIn(config, receiverOfKey(each.integration)))
+    );
   }
 
   *#hasMatch(matchers: readonly Matcher[], firing: readonly string[]): Interruptible<boolean> {

@@ -34,6 +34,8 @@ export const FOLD_RULES = {
   holdsEndWithAcks: { since: 13 },
   /** After one round without an answer, the catch-all joins a team, and a reassigned alert goes back to its routes. */
   oneRound: { since: 13 },
+  /** A quiet catch-all yields to a quiet policy that names only chats. A chat's digest also collects the steps of escalations. */
+  teamChats: { since: 13 },
 
   // Intakes
   /** A trigger for a sender's group of alerts is a new problem if it lists an alert that the last trigger lacked. */

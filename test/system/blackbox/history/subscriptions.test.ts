@@ -140,3 +140,35 @@ subscriptions:
     (await inProcess('replay', exported, '--full')).stdout.match(/notify .*person-\d/g),
   ).toHaveLength(1);
 }, 60_000);
+
+it('`check routes` and `explain` agree that a chat takes a warning from the catch-all', async () => {
+  const [folder, phone, chat] = [await scratch(), await Receiver.listen(), await Receiver.listen()];
+  const config = await configFile(
+    folder,
+    `route: {receiver: nobody, group_by: [alertname], group_wait: 0s}
+receivers: [{name: nobody}, {name: room, webhook_configs: [{url: '${chat.url}', send_acknowledged: true}]}]
+people: [{name: ana, webhook_configs: [{url: '${phone.url}'}]}]
+escalations:
+  - {name: ops, urgency: low, steps: [{notify: [ana]}]}
+  - {name: pay, urgency: low, steps: [{notify: [room]}]}
+subscriptions:
+  - {name: rest, matchers: ['severity="warning"'], escalation: ops, otherwise: true}
+  - {name: payments, matchers: ['team="payments"'], escalation: pay}
+`,
+  );
+  const routes = await inProcess('check', 'routes', config, 'severity=warning', 'team=payments');
+  expect(routes.stdout).toContain('payments');
+  expect(routes.stdout).not.toContain('ops');
+
+  const dataDir = path.join(folder, 'data');
+  const daemon = await start({ config, dataDir });
+  const labels = { alertname: 'Refunds', severity: 'warning', team: 'payments' };
+  await daemon.post('/api/v2/alerts', [{ labels }]);
+  await until(() => chat.notifications.length === 1);
+  await daemon.kill('SIGTERM');
+
+  expect(phone.notifications).toEqual([]);
+  expect((await inProcess('explain', dataDir, 'Refunds', '--why-not', 'ana')).stdout).toContain(
+    'leaves this alert to the subscription payments',
+  );
+}, 60_000);

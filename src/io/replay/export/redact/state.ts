@@ -12,6 +12,7 @@ import { digestTimer, integrationOfTimer } from '#fold/alerting/on-call/digest-w
 import { likenessOf } from '#fold/alerting/on-call/held-alerts.ts';
 import { sizeOf } from '#fold/alerting/on-call/work/notes.ts';
 import { expressionCheckKey } from '#fold/sources/conditions/compiled-checks.ts';
+import { withChatMark } from '#state/config/chats.ts';
 import { openAlertKey } from '#state/config/intakes.ts';
 import { fileConfigOf } from '#state/config/lists.ts';
 import { INITIAL_STATE } from '#state/initial.ts';
@@ -87,7 +88,8 @@ function redactConfigTables(
   const { at, command, index } = state.config;
   const file = redactConfig({ ...command, config: fileConfigOf(command.config) });
   const { config, definitions } = redactDefinitions(state, file.config, context);
-  return { config: { index, at, command: { ...file, config } }, definitions };
+  const marked = withChatMark(state.reducers.version, config);
+  return { config: { index, at, command: { ...file, config: marked } }, definitions };
 }
 
 const groupKey: StringRedactor = (key, { groups }) => groups(key).key;

@@ -8,6 +8,7 @@ import { directoryOf, hasPerson } from '#fold/alerting/on-call/directory.ts';
 import { OnCallNow } from '#fold/alerting/on-call/schedules/on-call-now.ts';
 import { targetsOf } from '#fold/alerting/on-call/step-targets.ts';
 import { newName, pairingOf } from '#fold/alerting/reload/pairing.ts';
+import { isChatPolicy } from '#state/config/chats.ts';
 import { configOf } from '#state/match/routing.ts';
 import type { State } from '#state/state.ts';
 import { isSameList } from '#state/store/collections.ts';
@@ -43,6 +44,8 @@ export function* movedStepWarnings(
       newName(renames.schedules, newName(renames.receivers, name)),
     );
     if (policy === undefined || isSameList(names, firstNames(policy))) continue;
+    // Quiet messages that move to a chat put nobody on call, so nobody needs to be told.
+    if (isChatPolicy(edited, policy)) continue;
     const from = pagedBefore(old)
       .filter((name) => hasPerson(before, name))
       .map((name) => newName(renames.receivers, name));

@@ -8,6 +8,7 @@
 
 import type { ApplyConfig, Check, Config } from '#commands/config/config.ts';
 import { audit } from '#state/audit.ts';
+import { withChatMark } from '#state/config/chats.ts';
 import { intakesOf } from '#state/config/intakes.ts';
 import { fileConfigOf } from '#state/config/lists.ts';
 import { hasRule } from '#state/fold-rules.ts';
@@ -60,7 +61,7 @@ export function* applyConfig(tx: Transaction, command: ApplyConfig): Interruptib
   tx.note({ kind: 'config', origin, config: file, actor: actor ?? null });
   const isResharded = shardText(shardOf(tx)) !== shardText(file.shard);
   if (isResharded) yield* releaseMoved(tx, file.shard);
-  const config = yield* withDefinitions(tx, file, command);
+  const config = withChatMark(tx.reducers.version, yield* withDefinitions(tx, file, command));
   tx.facts = yield* withCheckIds(tx.facts, keysOfChecks(config), hasRule(tx, 'stateLimits'));
   const last = tx.config;
   const applied = {

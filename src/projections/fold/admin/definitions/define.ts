@@ -16,6 +16,7 @@ import {
   type DefinitionKind,
 } from '#commands/config/definitions.ts';
 import { audit } from '#state/audit.ts';
+import { withChatMark } from '#state/config/chats.ts';
 import { intakesOf } from '#state/config/intakes.ts';
 import {
   changedLists,
@@ -174,7 +175,7 @@ function* changedConfig(
   changes: readonly DefinitionChange[],
 ): Interruptible<{ readonly config: MergedConfig; readonly rerouted: Rerouted }> {
   const before: Pick<Defined, 'nextRoute' | 'ofFile' | 'routes'> = config.defined ?? {
-    ofFile: countsOf(config),
+    ofFile: countsOf(fileConfigOf(config)),
     routes: [],
     nextRoute: FIRST_DEFINED_ROUTE,
   };
@@ -214,5 +215,5 @@ function* changedConfig(
     index: tx.index,
     at: tx.at,
   };
-  return { config: { ...merged, defined }, rerouted };
+  return { config: withChatMark(tx.reducers.version, { ...merged, defined }), rerouted };
 }

@@ -24,6 +24,7 @@ import {
 import { addToList } from '#state/store/collections.ts';
 import { compareStrings } from '#state/store/compare-strings.ts';
 import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
+import type { MergedConfig } from '#state/tables/config.ts';
 import type { Transaction } from '#state/transaction.ts';
 import { joinGroup } from '../../alerting/alerts/groups.ts';
 import { countAwaited } from '../../alerting/on-call/departed.ts';
@@ -46,24 +47,28 @@ export interface Rerouted {
  * Returns the routes of the subscriptions that now yield to other subscriptions than before, or to which other
  * subscriptions now yield. The cause can be the key `otherwise`, a time interval, or the urgency or the steps of a policy.
  *
- * `names` has the changed definitions. Other kinds cannot matter: a person or a schedule that a policy names can be
- * deleted only together with a change of that policy.
+ * `names` has the changed definitions. A person or a schedule cannot matter: it can be deleted only together with a change
+ * of the policies that name it. But a receiver can become a chat, or stop being a chat, without a change of its policies.
  */
 export function* routesWithChangedYields(
-  before: Config,
-  after: Config,
+  before: MergedConfig,
+  after: MergedConfig,
   names: Readonly<Record<'subscriptions' | 'policies', ReadonlySet<string | undefined>>>,
 ): Interruptible<readonly Route[]> {
   const isUsedIn = ({ subscriptions = [] }: Config): boolean =>
     subscriptions.some(({ isOtherwise }) => isOtherwise === true);
-  if (names.subscriptions.size + names.policies.size === 0) return [];
+  const mayChatsDiffer =
+    before.yieldsToChats !== after.yieldsToChats ||
+    (after.yieldsToChats === true && before.receivers !== after.receivers);
+  if (names.subscriptions.size + names.policies.size === 0 && !mayChatsDiffer) return [];
   if (!isUsedIn(before) && !isUsedIn(after)) return [];
   const [old, now] = [yield* routingInterruptibly(before), yield* routingInterruptibly(after)];
   const changed: Route[] = [];
   for (const [i, node] of now.subscriptions.nodes.entries()) {
     if (i % PREPARED_PER_YIELD === 0) yield;
     const { escalation, subscription } = node.route;
-    if (!names.subscriptions.has(subscription) && !names.policies.has(escalation)) continue;
+    const isNamed = names.subscriptions.has(subscription) || names.policies.has(escalation);
+    if (!isNamed && !mayChatsDiffer) continue;
     // A subscription without a former route is new, and the caller routes its alerts again anyway.
     const former = routeAt(old, node.index) ?? node;
     const isSame =

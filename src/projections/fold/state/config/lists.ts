@@ -93,8 +93,8 @@ export function withLists(config: Config, lists: Partial<Lists>): Config {
 
 /** Returns the configuration of the file alone, without the definitions of the API. */
 export function fileConfigOf(config: MergedConfig): Config {
-  const { defined, ...rest } = config;
-  if (defined === undefined) return config;
+  const { defined, yieldsToChats, ...rest } = config;
+  if (defined === undefined) return yieldsToChats ? rest : config;
   const known = filesByCounts.get(defined.ofFile);
   if (known?.route === config.route && known.inhibitRules === config.inhibitRules) return known;
   const pairs = LIST_NAMES.map((list) => [

@@ -5,22 +5,29 @@
  * `otherwise` and without time intervals, whose policy names a person or a schedule. So a team that copies alerts to its
  * chat, or that takes them only by day, takes nothing away from the catch-all.
  *
+ * A catch-all with a quiet policy wakes nobody itself. So it also yields to a quiet policy that names only chats.
+ *
  * This file reads only the configuration. If the policy can wake nobody or gets no answer, the leader gives the alert to the
  * catch-all too: see `on-call/work/catch-alls.ts`.
  */
 
-import type { Config, Receiver } from '#commands/config/config.ts';
+import type { Receiver } from '#commands/config/config.ts';
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '#commands/input/intakes.ts';
 import type { EscalationPolicy } from '#commands/on-call/escalations.ts';
+import { isChatPolicy } from '../config/chats.ts';
 import { itemNamed } from '../config/lists.ts';
+import type { MergedConfig } from '../tables/config.ts';
 import { sourceOfRoute } from './own-routes.ts';
 import type { RouteNode } from './route-nodes.ts';
 
-/** The urgencies of subscriptions as numbers, so that they can be compared. */
-const URGENCY = { withoutPolicy: 0, low: 1, high: 2 } as const;
+/**
+ * The urgencies of catch-alls as numbers, so that they can be compared. A catch-all without a policy ranks above a quiet
+ * catch-all, because its receiver may be a pager.
+ */
+const URGENCY = { low: 0, withoutPolicy: 1, high: 2 } as const;
 
 export class Yielding {
-  readonly #config: Config;
+  readonly #config: MergedConfig;
   readonly #receivers: ReadonlyMap<string, Receiver>;
   /** The names of the subscriptions that have `otherwise`. */
   readonly #otherwise = new Set<string | undefined>();
@@ -30,7 +37,7 @@ export class Yielding {
   /** Whether any subscription has `otherwise`. */
   readonly isInUse: boolean;
 
-  constructor(config: Config, receivers: ReadonlyMap<string, Receiver>) {
+  constructor(config: MergedConfig, receivers: ReadonlyMap<string, Receiver>) {
     this.#config = config;
     this.#receivers = receivers;
     for (const { isOtherwise, name } of config.subscriptions ?? [])
@@ -51,6 +58,11 @@ export class Yielding {
     return node.route.subscription !== undefined || sourceOfRoute(node) !== undefined;
   }
 
+  /** Whether catch-alls can yield to the route, although its policy names only chats. */
+  isChatTaker(node: RouteNode): boolean {
+    return this.isTaker(node) && this.takesUpTo(node) === URGENCY.low;
+  }
+
   /** Returns the route of a catch-all, changed so that each alert of an intake has a group of its own. */
   byIntakeId(node: RouteNode): RouteNode {
     const groupBy = [...node.route.groupBy, INTAKE_LABEL, INTAKE_ID_LABEL];
@@ -64,9 +76,11 @@ export class Yielding {
     return this.yieldsFrom(from) <= this.takesUpTo(to);
   }
 
-  /** Returns the lowest urgency to which a subscription yields, or Infinity if it has no `otherwise`. */
+  /** Returns the urgency of a catch-all, or Infinity if the subscription has no `otherwise`. */
   yieldsFrom(node: RouteNode): number {
-    return this.isOtherwise(node) ? urgencyOf(this.#policyOf(node)) : Infinity;
+    if (!this.isOtherwise(node)) return Infinity;
+    const policy = this.#policyOf(node);
+    return policy === undefined ? URGENCY.withoutPolicy : URGENCY[policy.urgency ?? 'high'];
   }
 
   /** Returns the highest urgency of the subscriptions that yield to this subscription, or -1 if none yields to it. */
@@ -78,10 +92,16 @@ export class Yielding {
     const takes =
       !this.isOtherwise(node) &&
       activeIntervals.length + muteIntervals.length === 0 &&
-      policy?.steps.some(({ notify }) => notify.some((name) => this.#isPersonOrSchedule(name)));
-    const urgency = takes === true ? urgencyOf(policy) : -1;
+      policy !== undefined;
+    const urgency = takes ? this.#policyTakesUpTo(policy) : -1;
     this.#takenUpTo.set(node, urgency);
     return urgency;
+  }
+
+  #policyTakesUpTo(policy: EscalationPolicy): number {
+    if (policy.steps.some(({ notify }) => notify.some((name) => this.#isPersonOrSchedule(name))))
+      return policy.urgency === 'low' ? URGENCY.withoutPolicy : URGENCY.high;
+    return this.#config.yieldsToChats && isChatPolicy(this.#config, policy) ? URGENCY.low : -1;
   }
 
   #policyOf({ route: { escalation } }: RouteNode): EscalationPolicy | undefined {
@@ -94,8 +114,4 @@ export class Yielding {
     if (receiver !== undefined) return receiver.isPerson === true;
     return itemNamed(this.#config, 'schedules', name) !== undefined;
   }
-}
-
-function urgencyOf(policy: EscalationPolicy | undefined): number {
-  return policy === undefined ? URGENCY.withoutPolicy : URGENCY[policy.urgency ?? 'high'];
 }

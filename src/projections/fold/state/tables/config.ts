@@ -20,7 +20,14 @@ export interface AppliedConfig {
  * A configuration whose lists have the file's items first, followed by the API's items. `defined` is absent until the
  * API has changed something.
  */
-export type MergedConfig = Config & { readonly defined?: Defined };
+export type MergedConfig = Config & {
+  readonly defined?: Defined;
+  /**
+   * Present if the cluster has the fold rule `teamChats`, and a quiet policy names only chats. A routing is built and cached
+   * for a configuration alone, so it learns of the fold rule through this mark.
+   */
+  readonly yieldsToChats?: true;
+};
 
 export interface Defined {
   /**

@@ -1,6 +1,6 @@
 /**
  * Gives an alert to its catch-alls (the subscriptions with `otherwise`) if the team that has taken it can wake nobody, or has not
- * answered in one round of its urgent policy.
+ * answered in one round of its urgent policy. A team that has only its chat in a quiet policy keeps the alerts that the chat has got.
  *
  * Only the leader knows who is on call, so it tests the unanswered alerts at each decision about a team's group. The fold
  * then marks the alerts with `isWithCatchAll`, which adds the catch-alls to their routes. The alerts stay in the team's
@@ -9,7 +9,7 @@
  * The mark ends with a recovery that is no dip, or when an acknowledgement has run out and the team can wake somebody again.
  */
 
-import type { Labels } from '#commands/labels.ts';
+import { fingerprint as fingerprintOf, type Labels } from '#commands/labels.ts';
 import type { Flush } from '#commands/notifications/decisions.ts';
 import { hasRule } from '#state/fold-rules.ts';
 import {
@@ -28,7 +28,7 @@ import { get } from '#state/store/table.ts';
 import type { Escalation } from '#state/tables/groups.ts';
 import type { Transaction } from '#state/transaction.ts';
 import { tickNow } from '../../alerts/groups.ts';
-import { escalatesIn, policyOf } from '../directory.ts';
+import { escalatesIn, policyOf, receiverOfKey } from '../directory.ts';
 import { isBeyondFirstRound } from '../escalations.ts';
 import { likenessKey, likenessOf, reviewHeld } from '../held-alerts.ts';
 import { canWake, type Staff } from '../step-targets.ts';
@@ -43,6 +43,8 @@ export class CatchAlls {
   readonly #staff: Staff;
   readonly #routing: Routing;
   readonly #canWakeByPolicy = new Map<string | undefined, boolean>();
+  /** The firing alerts that the chats of each group have got, by the key of the group. */
+  readonly #postedByGroup = new Map<string, ReadonlySet<string>>();
 
   /** `routing` may differ from the routing of the state by the draft of a subscription. */
   constructor(staff: Staff, routing = routingOf(configOf(staff.state).command.config)) {
@@ -61,7 +63,9 @@ export class CatchAlls {
   ): boolean {
     const { yielding } = this.#routing;
     const takers = routes.filter((node) => yielding.isTaker(node));
-    const keepers = takers.filter((node) => !this.#isUnreachableTaker(node) && !isUnanswered(node));
+    const keepers = takers.filter((node) =>
+      this.#isUnreachableTaker(node) ? this.#hasChatGot(node, labels) : !isUnanswered(node),
+    );
     if (keepers.length === takers.length) return false;
     return catchAllsOf(this.#routing, labels, routes).some(
       (from) => !keepers.some((to) => yielding.yieldsTo(from, to)),
@@ -142,6 +146,27 @@ export class CatchAlls {
   #isUnreachableTaker(node: RouteNode): boolean {
     const isTaker = this.#routing.yielding.isTaker(node);
     return isTaker && hasRule(this.#staff.state, 'wakingTeams') && !this.#canWake(node);
+  }
+
+  /**
+   * Whether the route's policy names only chats, and one of these chats has got the alert with these labels. Otherwise one
+   * rejected message would send all standing warnings of a team to the catch-all.
+   */
+  #hasChatGot(node: RouteNode, labels: Labels): boolean {
+    if (!this.#routing.yielding.isChatTaker(node)) return false;
+    const { state } = this.#staff;
+    const { key } = groupOf(node, labels);
+    let posted = this.#postedByGroup.get(key);
+    if (posted === undefined) {
+      const policy = policyOf(configOf(state).command.config, node.route.escalation);
+      const chats = policy?.steps.flatMap(({ notify }) => notify) ?? [];
+      const told = Object.entries(get(state.groups, key)?.told ?? {});
+      posted = new Set(
+        told.flatMap(([to, { firing }]) => (chats.includes(receiverOfKey(to)) ? firing : [])),
+      );
+      this.#postedByGroup.set(key, posted);
+    }
+    return posted.has(fingerprintOf(labels));
   }
 
   /** Whether the route's group for these labels has escalated for a whole round, or finishes its first round now. */
