@@ -100,12 +100,13 @@ it.skipIf(CHROMIUM === '')(
     expect(await stored('subscriptions/pay')).not.toHaveProperty('definition.receiver');
     await put('subscriptions/bot', { ...stuck, receiver: 'old' });
     await page.getByRole('link', { name: 'the subscription bot' }).waitFor();
-    await put('escalations/quiet', { team, steps: [{ notify: ['old'] }], urgency: 'low' });
+    await put('escalations/only', { team, steps: [{ notify: ['old'] }] });
+    await page.getByText('The policy only').waitFor();
     await press('Test or change');
     await press('Remove the chat');
-    await page.getByText(/^Nothing is changed, because step 1 of the policy quiet/).waitFor();
+    await page.getByText(/^Nothing is changed, because step 1 of the policy only/).waitFor();
     await expectStep('pay', 'old');
-    await put('escalations/quiet', { team, steps, urgency: 'low' });
+    await send('DELETE', '/tocsin/v1/definitions/escalations/only', {});
     await put('subscriptions/bot', { ...stuck, receiver: 'restart-bot' });
     await expectUsableOnScreens(page);
     await press('Remove the chat');
@@ -119,6 +120,9 @@ it.skipIf(CHROMIUM === '')(
     await press('Save');
     await expectMessage(page, 'The chat pay-chat is saved.');
     await expectStep('quiet');
+    // The story below has more messages in a minute than the digest of a new chat lets through.
+    const { definition } = (await stored('receivers/pay-chat')) as { definition: object };
+    await put('receivers/pay-chat', { ...definition, digest: undefined });
 
     await visit(page, daemon.url('/#/setup/team?team=pay'));
     await press('Add fay');

@@ -19,7 +19,7 @@ import { selectorFor } from './selector.ts';
 export interface Choice {
   readonly title: string;
   readonly text: string;
-  /** What happens once the choice is saved. */
+  /** Which alerts page once the choice is saved. */
   readonly outcome: string;
   /** The matchers of the alerts that page. */
   readonly matchers: readonly string[];
@@ -38,7 +38,7 @@ export const CHOICES: readonly [Choice, ...Choice[]] = [
   {
     title: 'Everything above a warning, and quiet warnings',
     text: 'An unknown or missing severity pages too.',
-    outcome: 'Alerts above a warning page whoever is on call. Warnings arrive without a sound.',
+    outcome: 'Alerts above a warning page whoever is on call.',
     matchers: URGENT,
     warnings: WARNINGS,
   },
@@ -58,7 +58,7 @@ const EARLIER_CHOICES: readonly Choice[] = [
   {
     title: 'Only critical alerts, and quiet warnings',
     text: ONLY_CRITICAL,
-    outcome: 'Critical alerts page whoever is on call. Warnings arrive without a sound.',
+    outcome: 'Critical alerts page whoever is on call.',
     matchers: EARLIER.critical,
     warnings: EARLIER.warnings,
   },
@@ -100,16 +100,18 @@ export function storedExclusions(cluster: Cluster): Lists {
   return [paging, exclusionsOfWarnings(cluster.quietSubscription) ?? paging];
 }
 
-/** Says which alerts page in a cluster that has a subscription. */
-export function pagingText(cluster: Cluster): string {
+/** Says which alerts page in a cluster that has a subscription. `isChatOnly` tells whether warnings go only to a chat. */
+export function pagingText(cluster: Cluster, isChatOnly: boolean): string {
   const { policy, subscription } = cluster;
   const choice = storedChoice(cluster);
   if (choice === undefined)
     return `Alerts with ${matchersOf(subscription).join(', ')} go to the policy ${policy?.name}.`;
   const [exclusions = []] = storedExclusions(cluster);
   const conditions = [...selectorOf(subscription), ...exclusions];
-  if (conditions.length === 0) return choice.outcome;
-  return `${choice.outcome} This applies to alerts with ${conditions.join(', ')}.`;
+  const ofWarnings = isChatOnly ? 'go only to the chat' : 'arrive without a sound';
+  const outcome = choice.warnings ? `${choice.outcome} Warnings ${ofWarnings}.` : choice.outcome;
+  if (conditions.length === 0) return outcome;
+  return `${outcome} This applies to alerts with ${conditions.join(', ')}.`;
 }
 
 /** Saves the subscriptions of a choice, and returns the server's warnings. */

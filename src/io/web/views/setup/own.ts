@@ -192,7 +192,12 @@ export function ownDefinitions<T extends Item>(all: Definitions<T>, target: Targ
     const isMadeWithPolicy =
       isMarked(each) &&
       ['setup', 'team'].every((key) => each.definition[key] === policy?.definition[key]);
-    if (!isQuietPolicy(each) || !(isMadeWithPolicy || startsAlike(each, policy))) return -1;
+    // A policy for warnings may have nothing left but the team's chat.
+    const hasOnlySameChats =
+      each.definition['team'] === policy?.definition['team'] &&
+      stepsOf(each)[0]?.notify?.every((name) => stepsOf(policy)[0]?.notify?.includes(name));
+    const isRelated = isMadeWithPolicy || hasOnlySameChats || startsAlike(each, policy);
+    if (!isQuietPolicy(each) || !isRelated) return -1;
     return 2 * Number(quietOf(each) !== undefined) + Number(isMadeWithPolicy);
   });
   const askedRun = target.team === undefined ? 'first' : 'team';

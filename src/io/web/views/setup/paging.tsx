@@ -8,6 +8,8 @@ import { Problem } from '../../components/notices.tsx';
 import { Note, Sign } from '../../components/signs.tsx';
 import { useAction } from '../../components/use-action.ts';
 import { ServerWarnings } from '../definitions/warnings/warnings.tsx';
+import { isChatPolicy } from '../on-call/team/chat-definitions.ts';
+import { saveWarningsChoice, WarningsChoice } from '../on-call/team/warnings-choice.tsx';
 import {
   CHOICES,
   matcherLists,
@@ -65,14 +67,20 @@ export function Paging({
   ]);
   const lists = bases.map((base, i) => [...new Set([...base, ...(exclusions[i] ?? [])])]);
   const isSame = exclusions.every((list, i) => new Set(list).size === new Set(kept[i]).size);
-  const save = async (): Promise<void> => {
-    setWarnings(await saveChoice(lists, policy, cluster).finally(cluster.refresh));
-  };
-  const isSaved =
+  const wasChatOnly = isChatPolicy(cluster.quietPolicy, cluster.receivers);
+  const [wantsChatOnly, setWantsChatOnly] = useState<boolean | null>(null);
+  const isChatOnly = (choice.warnings && wantsChatOnly) ?? wasChatOnly;
+  const areMatchersSaved =
     subscription !== undefined &&
     (!isEditable || (choice === stored && isSame && selector.isSaved));
+  const isSaved = areMatchersSaved && isChatOnly === wasChatOnly;
+  const save = async (): Promise<void> => {
+    await saveWarningsChoice(isChatOnly, cluster);
+    if (!areMatchersSaved) setWarnings(await saveChoice(lists, policy, cluster));
+  };
   const isReady = !isSaved && drops !== null && selector.isComplete;
-  const takeOver = useTakeOver(cluster, isReady ? lists : null, selector.otherTeams);
+  const isMoving = isReady && !areMatchersSaved;
+  const takeOver = useTakeOver(cluster, isMoving ? lists : null, selector.otherTeams);
   const draft = subscriptionDraft(subscription, lists[0], policy.name);
   return (
     <fieldset class="flow">
@@ -107,6 +115,9 @@ export function Paging({
             </label>
           ))}
         </div>
+      )}
+      {isEditable && choice.warnings && (
+        <WarningsChoice {...{ cluster, isChatOnly }} onChange={setWantsChatOnly} />
       )}
       {isEditable && dropped.length > 0 && (
         <div class="options">
@@ -149,12 +160,12 @@ export function Paging({
         routing !== null &&
         cluster.run === 'first' &&
         !cluster.progress.isDemo && <AlreadyNotified routing={routing} />}
-      {isReady && <FiringNow key={JSON.stringify(draft)} subscription={draft} />}
+      {isMoving && <FiringNow key={JSON.stringify(draft)} subscription={draft} />}
       <Problem message={problem ?? dropsProblem} />
       {takeOver.notice ?? <ServerWarnings warnings={warnings} />}
       {isSaved ? (
         <Sign state="done">
-          {pagingText(cluster)}{' '}
+          {pagingText(cluster, wasChatOnly)}{' '}
           {subscription.owner === 'api' && (
             <a href={formLink('subscriptions', 'alerts', { name: subscription.name })}>
               Choose by other labels
@@ -166,7 +177,7 @@ export function Paging({
           <Button
             kind="primary"
             disabled={isBusy || !isReady || !takeOver.maySave}
-            onClick={() => run(save)}
+            onClick={() => run(() => save().finally(cluster.refresh))}
           >
             {subscription === undefined ? 'Turn on paging' : 'Save this choice'}
           </Button>

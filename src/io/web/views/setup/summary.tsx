@@ -10,6 +10,7 @@ import { linkTo } from '../../core/router.ts';
 import { isPortOpen } from '../definitions/accounts/logins.ts';
 import { teamLink } from '../definitions/kinds.ts';
 import { namesText } from '../definitions/sentences.ts';
+import { isChatPolicy } from '../on-call/team/chat-definitions.ts';
 import { pagingText } from './choices.ts';
 import {
   hasChannels,
@@ -67,7 +68,7 @@ export function Summary({ cluster }: { readonly cluster: Cluster }) {
             {' '}
             {subscription === undefined
               ? 'The setup has turned on paging only for your intakes.'
-              : pagingText(cluster)}
+              : pagingText(cluster, isChatPolicy(cluster.quietPolicy, cluster.receivers))}
             {onCall !== undefined && (
               <>
                 {' '}

@@ -7,9 +7,9 @@ import type { Filter } from '../../../core/filters.ts';
 import { readItem, writeItem } from '../../definitions/editor/requests.ts';
 import { CHAT_RECEIVER_DEFAULTS, chatDefaults } from '../../definitions/forms/safe-defaults.ts';
 import { maySave } from '../../definitions/ownership.ts';
-import { channelsOf } from '../../setup/cluster.ts';
+import { channelsOf, type Cluster } from '../../setup/cluster.ts';
 import { named } from '../../setup/names.ts';
-import { isQuietPolicy, stepsOf } from '../../setup/own.ts';
+import { isQuietPolicy, pagingStepsOf, stepsOf } from '../../setup/own.ts';
 import type { TeamProps } from './parts.tsx';
 
 type Items = readonly DefinitionItem[];
@@ -20,6 +20,25 @@ export function isChat(receiver: DefinitionItem): boolean {
     channels.length > 0 &&
     channels.every(({ settings, type }) => isChatChannel(type, !!settings['send_acknowledged']))
   );
+}
+
+/** Returns the chats among `receivers` that step 1 of a policy names. */
+export function chatsIn(policy: DefinitionItem | undefined, receivers: Items): readonly string[] {
+  const names = stepsOf(policy)[0]?.notify ?? [];
+  return names.filter((name) => receivers.some((each) => each.name === name && isChat(each)));
+}
+
+/** Whether a policy has low urgency, and its only step names nothing but chats. */
+export function isChatPolicy(policy: DefinitionItem | undefined, receivers: Items): boolean {
+  const [first, ...later] = stepsOf(policy);
+  if (policy === undefined || !isQuietPolicy(policy) || later.length > 0) return false;
+  return chatsIn(policy, receivers).length === first?.notify?.length;
+}
+
+/** Returns the schedules and people that the team's paging policy names in step 1. */
+export function onCallNames({ policy, receivers }: Cluster): readonly string[] {
+  const names = pagingStepsOf(policy, receivers)[0]?.notify ?? [];
+  return names.filter((name) => !named(receivers, name));
 }
 
 /** The keys that a chat needs, each with what the chat misses without that key. */
@@ -80,7 +99,8 @@ interface NewChat {
 /**
  * Puts the chat `to` in place of the chat `from`, in the team's policies of the API. Without `to`, it only removes `from`.
  * The subscriptions that lead to these policies lose both receivers, so that one place says who the chat is.
- * If a step would then notify nobody, it rejects before the first write.
+ * Warnings that went only to the removed chat go to whoever is on call again. If another step would then notify nobody, the
+ * function rejects before the first write.
  */
 export async function replaceChat(props: TeamProps, from?: string, to?: NewChat): Promise<void> {
   const isReplaced = (name: unknown): boolean => name === from || name === to?.name;
@@ -92,6 +112,7 @@ export async function replaceChat(props: TeamProps, from?: string, to?: NewChat)
     const before = first?.notify ?? [];
     const added = to && (to.hearsWarnings || !isQuietPolicy(policy)) ? [to.name] : [];
     const notify = [...before.filter((name) => !isReplaced(name)), ...added];
+    if (notify.length === 0 && isQuietPolicy(policy)) notify.push(...onCallNames(props.cluster));
     if (notify.length === 0)
       throw new InputError(
         `Nothing is changed, because step 1 of the policy ${policy.name} notifies only this chat. Edit that policy first.`,

@@ -13,13 +13,18 @@ import { submitWith } from '../../../components/submit.ts';
 import { useAction } from '../../../components/use-action.ts';
 import { linkTo } from '../../../core/router.ts';
 import { writeItem } from '../../definitions/editor/requests.ts';
-import { CHAT_RECEIVER_DEFAULTS, chatDefaults } from '../../definitions/forms/safe-defaults.ts';
+import {
+  CHAT_DIGEST,
+  CHAT_RECEIVER_DEFAULTS,
+  chatDefaults,
+} from '../../definitions/forms/safe-defaults.ts';
 import { named, unusedName } from '../../setup/names.ts';
 import { isQuietPolicy } from '../../setup/own.ts';
 import { joined } from '../names.tsx';
 import {
   addMissingKeys,
   isChat,
+  isChatPolicy,
   missingKeys,
   policiesWith,
   replaceChat,
@@ -55,7 +60,11 @@ export function ChatDialog({ from, onClose, ...props }: ChatDialogProps) {
   const { isBusy, problem, run } = useAction();
   const [key, urlKey = ''] = SERVICES[choice] ?? [];
   const draft = key
-    ? { [key]: [{ [urlKey]: url.trim(), ...chatDefaults(key) }], ...CHAT_RECEIVER_DEFAULTS }
+    ? {
+        [key]: [{ [urlKey]: url.trim(), ...chatDefaults(key) }],
+        ...CHAT_RECEIVER_DEFAULTS,
+        digest: CHAT_DIGEST,
+      }
     : null;
   const newName = unusedName(`${team.name}-chat`, [...people, ...receivers, ...schedules]);
   const name = draft ? newName : choice.slice(1);
@@ -108,6 +117,11 @@ export function ChatDialog({ from, onClose, ...props }: ChatDialogProps) {
             />{' '}
             Also post the warnings that wake nobody
           </label>
+        )}
+        {withChat.some((each) => isChatPolicy(each, receivers)) && (
+          <p class="soft">
+            Warnings go only to this chat. Without the chat, they go to whoever is on call again.
+          </p>
         )}
         {missing.length > 0 && !mayEdit && (
           <Note tone="warn">

@@ -19,6 +19,7 @@ import { joined } from '../names.tsx';
 import { routesTo } from '../policies.tsx';
 import { useShowMore } from '../show-more.tsx';
 import { matcherWords, WhichAlerts } from '../subscriptions.tsx';
+import { isChatPolicy } from './chat-definitions.ts';
 import { editorLink, Section, singleStepLink, type TeamProps } from './parts.tsx';
 
 export function PagedFor({ cluster, policies, routing, schedules, team }: TeamProps) {
@@ -46,7 +47,9 @@ export function PagedFor({ cluster, policies, routing, schedules, team }: TeamPr
           <p key={id}>
             <WhichAlerts matchers={matchers.map(filterText)} />{' '}
             {isQuietPolicy(policy)
-              ? 'arrive without a sound'
+              ? isChatPolicy(policy, cluster.receivers)
+                ? 'go only to the chat'
+                : 'arrive without a sound'
               : policy === cluster.policy
                 ? 'page the team'
                 : `page the policy ${policy.name}`}
