@@ -1,6 +1,8 @@
 /** Calendar days, written like `2027-01-05`, in the time zone that the user has chosen. */
 
+import { dateText } from '#base/lib/text/date-text.ts';
 import { inputText, inputTime } from './time-input.ts';
+import { localTime } from './time.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -34,16 +36,10 @@ export function startOf(day: string): number {
 
 /** Formats a day, such as `Tue 5 Jan`. */
 export function dayText(day: string): string {
-  return new Date(day).toUTCString().slice(0, 11).replace(/, 0?/, ' ');
+  return dateText(Date.parse(day), 'day', localTime(Date.now()));
 }
 
 /** Formats a time of day, such as `09:00`. */
 export function hourText(at: number): string {
   return inputText(at).slice(11);
-}
-
-/** Formats a day and a time, such as `Tue 5 Jan 09:00`. */
-export function momentText(time: number | string): string {
-  const at = new Date(time).getTime();
-  return `${dayText(dayOf(at))} ${hourText(at)}`;
 }

@@ -3,6 +3,7 @@
  */
 
 import { effect, signal } from '@preact/signals';
+import { dateText, type Precision } from '#base/lib/text/date-text.ts';
 import { pastPoint, shownAt } from './past.ts';
 import { zone } from './settings.ts';
 
@@ -51,26 +52,19 @@ export function relativeText(at: number, from: number): string {
   return ms > 0 ? `${spanText(ms)} ago` : `in ${spanText(-ms)}`;
 }
 
-const formats = new Map<string, Intl.DateTimeFormat>();
-
-function format(isUtc: boolean, isShort: boolean): Intl.DateTimeFormat {
-  const key = `${isUtc} ${isShort}`;
-  const known = formats.get(key);
-  if (known !== undefined) return known;
-  const made = new Intl.DateTimeFormat('sv-SE', {
-    ...(isShort ? {} : { year: 'numeric', month: '2-digit', day: '2-digit' }),
-    hour: '2-digit',
-    minute: '2-digit',
-    second: '2-digit',
-    ...(isUtc ? { timeZone: 'UTC' } : {}),
-  });
-  formats.set(key, made);
-  return made;
+/** Adds the offset of the zone that {@link zone} selects. The UTC fields of the result are what the user's clock shows. */
+export function localTime(at: number): number {
+  return at + zoneOffsetAt(at);
 }
 
-/** Formats a time as `2026-12-22 23:10:05`, in the zone that {@link zone} selects. */
-export function dateTimeText(at: number): string {
-  return format(zone.value === 'utc', false).format(at);
+/** Formats a time in the zone that {@link zone} selects, such as `Tue 5 Jan 09:00`. Ask for seconds where the order of events matters. */
+export function momentText(time: number | string, precision: Precision = 'minute'): string {
+  return dateText(localTime(new Date(time).getTime()), precision, localTime(Date.now()));
+}
+
+/** Formats a time for a tooltip, always with its year and its zone: `Tue 5 Jan 2027 09:00:23 UTC`. */
+export function exactText(at: number): string {
+  return `${dateText(localTime(at), 'second', NaN)} ${zoneName()}`;
 }
 
 /** Matches a time as the server writes it in a sentence. A time in quotes is a user's value, and does not match. */
@@ -79,16 +73,11 @@ const SERVER_TIME = /(?<![^\s(])\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z/g;
 /** Rewrites the times in a sentence of the server, which are in UTC, in the zone of all other times on the page. */
 export function inPageZone(text: string): string {
   return text.replace(SERVER_TIME, (time) =>
-    Number.isFinite(Date.parse(time)) ? dateTimeText(Date.parse(time)) : time,
+    Number.isFinite(Date.parse(time)) ? momentText(time, 'second') : time,
   );
 }
 
-/** Formats a time of day as `23:10:05`, in the zone that {@link zone} selects. */
-export function clockText(at: number): string {
-  return format(zone.value === 'utc', true).format(at);
-}
-
-/** The browser's time zone. It is looked up only once, because the lookup is the slowest part of formatting a time. */
+/** The browser's time zone. It is looked up only once, because the lookup is slow. */
 export const localZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 /** Returns the name of the zone in which times are shown, such as `UTC` or `Europe/Berlin`. */

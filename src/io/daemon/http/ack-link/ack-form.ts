@@ -7,6 +7,7 @@
  */
 
 import { bad } from '#base/lib/parsed.ts';
+import { dateText } from '#base/lib/text/date-text.ts';
 import { MORNING } from '#base/lib/text/morning.ts';
 import { DAY_MS, durationText, HOUR_MS, MINUTE_MS, SECOND_MS } from '#base/lib/time/durations.ts';
 import { instantsOf, offsetAt } from '#base/lib/time/zone.ts';
@@ -104,13 +105,13 @@ export function readerTimeText(at: number, now: number, clock: ReaderClock): str
   return timeText(Math.round((clock.at + at - now) / MINUTE_MS) * MINUTE_MS, clock);
 }
 
-/** Words an instant by the reader's clock, such as `09:00 tomorrow`. */
+/** Words an instant by the reader's clock, such as `09:00 tomorrow` or `Fri 8 Jan 09:00`. */
 function timeText(instant: number, { at, zone }: ReaderClock): string {
   const local = instant + offsetAt(instant, zone);
-  const daysAhead = Math.floor(local / DAY_MS) - Math.floor((at + offsetAt(at, zone)) / DAY_MS);
-  const iso = new Date(local).toISOString();
-  const day = ['today', 'tomorrow'][daysAhead] ?? `on ${iso.slice(0, 10)}`;
-  return `${iso.slice(11, 16)} ${day}`;
+  const today = at + offsetAt(at, zone);
+  const day = ['today', 'tomorrow'][Math.floor(local / DAY_MS) - Math.floor(today / DAY_MS)];
+  if (day === undefined) return dateText(local, 'minute', today);
+  return `${new Date(local).toISOString().slice(11, 16)} ${day}`;
 }
 
 /** Returns the next 24 full hours of the reader's clock, without an hour that the clock skips. */

@@ -2,7 +2,7 @@
 
 import type { NotificationAnswer } from '#service/api/notifications.ts';
 import { counted } from '../../core/counted.ts';
-import { momentText } from '../../core/days.ts';
+import { momentText } from '../../core/time.ts';
 import { Mark, type MarkProps } from '../mark.tsx';
 
 const MARKS: Readonly<Record<NotificationAnswer['status'], MarkProps>> = {

@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { pastPoint, earliest, pastUrl, shownAt, travel } from '../../core/past.ts';
 import { linkTo } from '../../core/router.ts';
 import { inputText } from '../../core/time-input.ts';
-import { dateTimeText, spanText, zoneName } from '../../core/time.ts';
+import { exactText, spanText, zoneName } from '../../core/time.ts';
 import { Button } from '../button.tsx';
 import { Dialog } from '../dialog.tsx';
 import { Icon } from '../icon.tsx';
@@ -23,11 +23,7 @@ export function PastBanner() {
       <Icon name="history" />
       <p>
         <strong>This is the past:</strong>{' '}
-        {at !== null && (
-          <time dateTime={new Date(at).toISOString()}>
-            {dateTimeText(at)} {zoneName()}
-          </time>
-        )}{' '}
+        {at !== null && <time dateTime={new Date(at).toISOString()}>{exactText(at)}</time>}{' '}
         {at !== null && <span>({spanText(Math.max(0, Date.now() - at))} ago)</span>}
       </p>
       <div class="steps">

@@ -137,10 +137,10 @@ function Details(heartbeat: Heartbeat) {
         <div>
           <dl class="facts">
             <Fact name="last ping">
-              <Time at={status.lastPingAt} as="exact" />
+              <Time at={status.lastPingAt} as="second" />
             </Fact>
             <Fact name="due">
-              <Time at={status.dueAt} as="exact" />
+              <Time at={status.dueAt} as="second" />
             </Fact>
             <Fact name="alert">
               {status.state === 'down' ? (

@@ -176,7 +176,7 @@ function Details(intake: Intake) {
           </Fact>
           {lastEvent !== null && (
             <Fact name="last event">
-              <Time at={lastEvent.at} as="exact" />: {effectText(lastEvent)}
+              <Time at={lastEvent.at} as="second" />: {effectText(lastEvent)}
               <p class="soft small">
                 ID <bdi>{lastEvent.id}</bdi>, read as {FORMAT_NAMES[lastEvent.format]}
               </p>
@@ -185,7 +185,7 @@ function Details(intake: Intake) {
           )}
           {lastRefusal !== null && (
             <Fact name={lastRefusal.isWarning ? 'last warning' : 'last refusal'}>
-              <Time at={lastRefusal.at} as="exact" />: <bdi>{lastRefusal.reason}</bdi>
+              <Time at={lastRefusal.at} as="second" />: <bdi>{lastRefusal.reason}</bdi>
             </Fact>
           )}
         </dl>

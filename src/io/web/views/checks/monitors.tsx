@@ -116,12 +116,12 @@ function Details(monitor: Monitor) {
         </Fact>
         {status.lastPollAt && (
           <Fact name="last poll">
-            <Time at={status.lastPollAt} as="exact" />
+            <Time at={status.lastPollAt} as="second" />
           </Fact>
         )}
         {status.failingSince && (
           <Fact name="fails since">
-            <Time at={status.failingSince} as="exact" />
+            <Time at={status.failingSince} as="second" />
           </Fact>
         )}
         <Fact name="polled by">{status.members.join(', ') || 'no member at present'}</Fact>

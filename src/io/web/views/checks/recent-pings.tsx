@@ -40,7 +40,7 @@ export function RecentPings({ name }: { readonly name: string }) {
 function PingLine({ at, durationMs, exitStatus, kind, output, runId }: PingAnswer) {
   return (
     <li>
-      <Mark {...MARKS[kind]} /> <Time at={at} as="exact" />{' '}
+      <Mark {...MARKS[kind]} /> <Time at={at} as="second" />{' '}
       {durationMs !== null && <span>ran {durationText(durationMs)} </span>}
       {exitStatus !== null && <span>exit status {exitStatus} </span>}
       {runId !== null && (

@@ -108,7 +108,7 @@ function Leaderships({ events, ledTerm, more }: LeadershipsProps) {
       <ol class="audit">
         {leaderships.toReversed().map(({ from, leaderlessMs, node, term, to }) => (
           <li key={term}>
-            <Time at={from} as="exact" />
+            <Time at={from} as="second" />
             <span>
               <strong>{node}</strong>{' '}
               {to === null

@@ -10,7 +10,7 @@ import { showMessage } from '../../components/messages.tsx';
 import { showError } from '../../components/show-error.ts';
 import { Table, type Column } from '../../components/table.tsx';
 import { call } from '../../core/request.ts';
-import { dateTimeText, spanText } from '../../core/time.ts';
+import { momentText, spanText } from '../../core/time.ts';
 
 type Member = NodeStatusAnswer['members'][number];
 
@@ -231,7 +231,7 @@ interface ProblemsProps extends Member {
 
 function Problems({ away, clockOffsetMs, fitness, hasFailedReload, health }: ProblemsProps) {
   if (away !== undefined) {
-    const when = dateTimeText(Date.parse(away.forgetAt));
+    const when = momentText(away.forgetAt);
     return <span class="soft">has no vote; forgotten on {when}, unless it returns</span>;
   }
   if (health === 'down') return <span class="wrong">does not answer</span>;

@@ -26,7 +26,7 @@ export function Upgrade({ upgrade }: Partial<Pick<NodeStatusAnswer, 'upgrade'>>)
         ) : (
           <>
             It is finalized automatically <Time at={finalizeAt} /> (
-            <Time at={finalizeAt} as="exact" />
+            <Time at={finalizeAt} as="minute" />
             ).
           </>
         )}{' '}

@@ -3,8 +3,8 @@
 import type { DefinitionKind, Dependents } from '#service/api/definitions.ts';
 import { resource } from '../../core/api.ts';
 import { useData, type Data } from '../../core/data.ts';
-import { momentText } from '../../core/days.ts';
 import { linkTo } from '../../core/router.ts';
+import { momentText } from '../../core/time.ts';
 import { editLink, KINDS } from './kinds.ts';
 import './dependents.css';
 

@@ -1,6 +1,7 @@
 /** Describes receivers, people, schedules, policies and time intervals in words. No function here returns a secret. */
 
 import { capitalized } from '#base/lib/text/capitalized.ts';
+import { dateText } from '#base/lib/text/date-text.ts';
 import { channelTraits } from '#commands/config/channel-traits.ts';
 import { isMap, textOf, type Definition } from './words.ts';
 
@@ -99,13 +100,15 @@ export function timingText(timed: Definition): string {
     .join(', ');
 }
 
-/** Describes when a rotation applies, such as `1 week each, only during night, until 2027-01-04 09:00`. */
+/** Describes when a rotation applies, such as `1 week each, only during night, until Mon 4 Jan 09:00`. */
 export function turnsText(rotation: Definition): string {
-  const end = textOf(rotation['end']).replace('T', ' ');
+  const end = textOf(rotation['end']);
+  // The end is written in the zone of its schedule, and is shown in that zone.
+  const local = Date.parse(`${end.replace(' ', 'T')}Z`);
   const parts = [
     `${lengthText(rotation['shift'])} each`,
     timingText(rotation),
-    end && `until ${end}`,
+    end && `until ${Number.isNaN(local) ? end : dateText(local, 'minute', Date.now())}`,
   ];
   return parts.filter(Boolean).join(', ');
 }

@@ -15,7 +15,6 @@ import { useData } from '../../core/data.ts';
 import { filtersText } from '../../core/filters.ts';
 import { channelName } from '../../core/integrations.ts';
 import { go, linkTo, route } from '../../core/router.ts';
-import { clockText } from '../../core/time.ts';
 import { durationText } from './integrations.tsx';
 
 interface ItemProps {
@@ -97,9 +96,7 @@ function Details({ isOfPerson, notification }: Omit<ItemProps, 'isOpen'>) {
           {attempts.map(({ node, result, startedAt, tookMs }, position) => (
             <li key={startedAt}>
               <span class="soft">{tries - attempts.length + position + 1}</span>
-              <span title={startedAt ?? ''}>
-                {startedAt === null ? '' : clockText(Date.parse(startedAt))}
-              </span>
+              <Time at={startedAt} as="second" day={startedAt ?? 0} />
               <span>{durationText(tookMs)}</span>
               <span>
                 {answerText(result)} <span class="soft">(sent by {node})</span>

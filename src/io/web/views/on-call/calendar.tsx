@@ -9,19 +9,11 @@ import { DownloadLink } from '../../components/download.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { resource } from '../../core/api.ts';
-import {
-  dayOf,
-  daysAfter,
-  dayText,
-  hourText,
-  momentText,
-  mondayOf,
-  startOf,
-} from '../../core/days.ts';
+import { dayOf, daysAfter, dayText, hourText, mondayOf, startOf } from '../../core/days.ts';
 import { useKeys } from '../../core/keys.ts';
 import { pastPoint } from '../../core/past.ts';
 import { route, setQuery } from '../../core/router.ts';
-import { now, zoneName } from '../../core/time.ts';
+import { momentText, now, zoneName } from '../../core/time.ts';
 import { useShifts } from './calendar-shifts.ts';
 import { Names } from './names.tsx';
 import { OverrideDialog, type Draft } from './override-dialog.tsx';

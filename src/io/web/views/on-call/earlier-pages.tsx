@@ -81,7 +81,7 @@ function Page({
       </span>
       <DeliveryStatus status={result} uncertain={false} />
       <p class="soft small">
-        <Time at={at} as="exact" /> · {channelName(integration)} · {reason}
+        <Time at={at} as="second" /> · {channelName(integration)} · {reason}
         {policy !== undefined && (
           <>
             {' '}

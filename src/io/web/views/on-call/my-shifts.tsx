@@ -3,8 +3,8 @@
 import type { ScheduleDetails } from '#service/api/schedules.ts';
 import { Mark } from '../../components/mark.tsx';
 import { useData } from '../../core/data.ts';
-import { momentText } from '../../core/days.ts';
 import { linkTo } from '../../core/router.ts';
+import { momentText } from '../../core/time.ts';
 import { shiftsOf } from './data.ts';
 import { periodsOnCall } from './periods.ts';
 import { useShowMore } from './show-more.tsx';

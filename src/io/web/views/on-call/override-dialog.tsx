@@ -9,9 +9,9 @@ import { Help } from '../../components/help.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { Note } from '../../components/signs.tsx';
 import { TimeField } from '../../components/time/time-field.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { useAction } from '../../components/use-action.ts';
 import { useData } from '../../core/data.ts';
-import { momentText } from '../../core/days.ts';
 import { plainText } from '../../core/plain-text.ts';
 import { zoneName } from '../../core/time.ts';
 import { namesText } from '../definitions/sentences.ts';
@@ -113,7 +113,7 @@ export function OverrideDialog({ schedule, people, shift, part, onClose, ...firs
       <div class="travel">
         <p>
           <strong>
-            {momentText(start)} to {momentText(end)}
+            <Time at={start} as="minute" /> to <Time at={end} as="minute" />
           </strong>
           {replaced === null && shifts.length > 0 && (
             <bdi class="soft">, instead of {namesText(onCall)}</bdi>
@@ -279,8 +279,8 @@ function Takers({ gap, isDisabled, isOnCallAnyway, offered, onGive }: TakersProp
       )}
       {count === 'Nobody' && gap !== undefined && (
         <Note tone="warn">
-          Nobody will be on call from {momentText(gap.startsAt)} until {momentText(gap.endsAt)}.
-          While nobody is on call, this schedule pages nobody.
+          Nobody will be on call from <Time at={gap.startsAt} as="minute" /> until{' '}
+          <Time at={gap.endsAt} as="minute" />. While nobody is on call, this schedule pages nobody.
         </Note>
       )}
       {count !== 'One person' && (

@@ -7,8 +7,9 @@ import { Button } from '../../components/button.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { showMessage } from '../../components/messages.tsx';
 import { showError } from '../../components/show-error.ts';
-import { momentText } from '../../core/days.ts';
+import { Time } from '../../components/time/time.tsx';
 import { call } from '../../core/request.ts';
+import { momentText } from '../../core/time.ts';
 import { namesText } from '../definitions/sentences.ts';
 import { showLateWarnings } from '../definitions/warnings/warnings.tsx';
 import { warningsIn, withoutCodes } from '../definitions/warnings/words.ts';
@@ -110,7 +111,7 @@ export function OverrideItem({ schedule, override, onCancel }: ItemProps) {
             <PeopleLinks people={people} />
           </strong>
         )}{' '}
-        {momentText(startsAt)} to {momentText(endsAt)}
+        <Time at={startsAt} as="minute" /> to <Time at={endsAt} as="minute" />
         <span class="soft">
           , by <bdi>{authorText(author, override.user)}</bdi>
           {comment !== '' && ': '}

@@ -6,9 +6,9 @@ import { Button } from '../../components/button.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Mark } from '../../components/mark.tsx';
 import { UnreachableOnCall } from '../../components/notifications/unreachable.tsx';
-import { dayOf, daysAfter, momentText, startOf } from '../../core/days.ts';
+import { dayOf, daysAfter, startOf } from '../../core/days.ts';
 import { linkTo, route } from '../../core/router.ts';
-import { now } from '../../core/time.ts';
+import { momentText, now } from '../../core/time.ts';
 import { PeopleLinks } from './names.tsx';
 import { OverrideDialog, type Draft } from './override-dialog.tsx';
 

@@ -13,10 +13,10 @@ import { Confirm } from '../../components/confirm.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { Options } from '../../components/options.tsx';
+import { Time } from '../../components/time/time.tsx';
 import { useAction } from '../../components/use-action.ts';
 import { resource } from '../../core/api.ts';
 import { useData } from '../../core/data.ts';
-import { momentText } from '../../core/days.ts';
 import { call } from '../../core/request.ts';
 import { useShowMore } from './show-more.tsx';
 
@@ -161,7 +161,7 @@ function LinkText({ link }: { readonly link: ListedCalendarLink }) {
         <bdi>{person ?? 'All people'}</bdi>
       </strong>
       <span class="soft">
-        , created {momentText(createdAt)} by <bdi>{author}</bdi>
+        , created <Time at={createdAt} as="minute" /> by <bdi>{author}</bdi>
         {comment !== '' && ': '}
         <bdi>{comment}</bdi>
       </span>

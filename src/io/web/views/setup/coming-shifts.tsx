@@ -4,8 +4,8 @@ import type { ListedShift } from '#service/api/schedules.ts';
 import { Mark } from '../../components/mark.tsx';
 import { Note } from '../../components/signs.tsx';
 import '../../components/table.css';
-import { momentText } from '../../core/days.ts';
 import { linkTo } from '../../core/router.ts';
+import { momentText } from '../../core/time.ts';
 import { namesText } from '../definitions/sentences.ts';
 
 interface Props {

@@ -63,7 +63,7 @@ export function SilenceDetail({ id }: { readonly id: string }) {
       </div>
       <p class="soft">
         By <bdi>{authorText(createdBy, user)}</bdi>, {status.state === 'active' ? 'since' : 'from'}{' '}
-        <Time at={startsAt} as="exact" />
+        <Time at={startsAt} as="minute" />
       </p>
       <div class="halves">
         <Silenced {...value} />
@@ -89,10 +89,10 @@ function Lifetime({ endsAt, startsAt, status }: SilenceDetails) {
       <span class="soft">
         {status.state === 'pending' && (
           <>
-            <Time at={startsAt} as="exact" /> until{' '}
+            <Time at={startsAt} as="minute" /> until{' '}
           </>
         )}
-        <Time at={endsAt} as="exact" />
+        <Time at={endsAt} as="minute" />
       </span>
     </div>
   );

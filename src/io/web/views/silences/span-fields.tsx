@@ -2,7 +2,7 @@
 
 import { useId, useState } from 'preact/hooks';
 import { TimeField } from '../../components/time/time-field.tsx';
-import { dateTimeText, now, spanText, zoneName } from '../../core/time.ts';
+import { momentText, now, spanText, zoneName } from '../../core/time.ts';
 
 /**
  * The period of a silence, given by a duration or by an end. A null start means the moment when the silence is saved.
@@ -87,7 +87,7 @@ export function SpanFields({ span, onChange }: SpanFieldsProps) {
       <p id={hint} class={endsAt <= startsAt ? 'wrong small' : 'soft small'}>
         {endsAt <= startsAt
           ? 'It would end before it begins.'
-          : `Ends ${dateTimeText(endsAt)} ${zoneName()}, after ${spanText(endsAt - startsAt)}.`}
+          : `Ends ${momentText(endsAt)} ${zoneName()}, after ${spanText(endsAt - startsAt)}.`}
       </p>
     </fieldset>
   );

@@ -154,7 +154,7 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
           {stale !== undefined && <Fact name="stale">{inPageZone(stale)}</Fact>}
           {noDataSince && (
             <Fact name="no data">
-              since <Time at={noDataSince} as="exact" /> <span class="soft">(</span>
+              since <Time at={noDataSince} as="second" /> <span class="soft">(</span>
               <Time at={noDataSince} />
               <span class="soft">)</span>
             </Fact>
@@ -185,7 +185,7 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
         <Before alert={alert} />
         <dl class="facts">
           <Fact name="since">
-            <Time at={since} as="exact" />
+            <Time at={since} as="second" />
           </Fact>
           <Fact name="labels">
             <Labels labels={labels} />

@@ -108,7 +108,7 @@ function LastFiring({ lastFiredAt, lines }: Story) {
   return (
     <>
       <Fact name="last fired">
-        <Time at={lastFiredAt} as="exact" />
+        <Time at={lastFiredAt} as="second" />
       </Fact>
       {names.length > 0 && (
         <Fact name="notified">

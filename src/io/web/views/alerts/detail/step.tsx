@@ -5,8 +5,8 @@ import type { ComponentChildren } from 'preact';
 import { Icon, type IconName } from '../../../components/icon.tsx';
 import type { Tone } from '../../../components/mark.tsx';
 import { Time } from '../../../components/time/time.tsx';
-import { dayOf } from '../../../core/days.ts';
-import { clockText, now } from '../../../core/time.ts';
+import { dayOf, startOf } from '../../../core/days.ts';
+import { now } from '../../../core/time.ts';
 
 interface StepProps {
   readonly icon: IconName;
@@ -37,11 +37,9 @@ export function Step({ icon, tone = 'calm', at, kind, note, beginsFiring, childr
   );
 }
 
-const today = computed(() => dayOf(now.value));
+const today = computed(() => startOf(dayOf(now.value)));
 
 /** Shows the time of day, and also the date unless that is today. */
 export function ClockTime({ at }: { readonly at: string }) {
-  const ms = Date.parse(at);
-  if (dayOf(ms) !== today.value) return <Time at={at} as="exact" />;
-  return <time dateTime={at}>{clockText(ms)}</time>;
+  return <Time at={at} as="second" day={today.value} />;
 }

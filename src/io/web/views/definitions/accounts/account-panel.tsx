@@ -11,10 +11,10 @@ import { SelectField } from '../../../components/fields.tsx';
 import { showMessage } from '../../../components/messages.tsx';
 import { Loading, Problem } from '../../../components/notices.tsx';
 import { Note } from '../../../components/signs.tsx';
+import { Time } from '../../../components/time/time.tsx';
 import { useAction } from '../../../components/use-action.ts';
 import { signedInName } from '../../../core/access.ts';
 import { useData } from '../../../core/data.ts';
-import { momentText } from '../../../core/days.ts';
 import { call } from '../../../core/request.ts';
 import { isLocalUrl } from '../node-url.ts';
 import { ServerWarnings, showLateWarnings } from '../warnings/warnings.tsx';
@@ -159,7 +159,7 @@ function InvitationLink({
       </p>
       <Command name="the link" text={link} />
       <p class="soft small">
-        It works once, until {momentText(expiresAt)}.
+        It works once, until <Time at={expiresAt} as="minute" />.
         {link !== url &&
           ' If your colleagues open Tocsin at another address, put that address before the #.'}
       </p>

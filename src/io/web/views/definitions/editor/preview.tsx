@@ -197,7 +197,7 @@ function Alerts({ alerts }: PreviewAnswer) {
       <ol class="would-fire">
         {newest.slice(0, LISTED_MAX).map(({ endsAt, labels, startsAt }, i) => (
           <li key={i}>
-            <Time at={startsAt} as="exact" />
+            <Time at={startsAt} as="second" />
             <span class="soft">
               {endsAt === null
                 ? 'to the end'

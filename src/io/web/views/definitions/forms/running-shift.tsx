@@ -8,8 +8,8 @@ import type { DefinitionItem } from '#service/api/definitions.ts';
 import type { FormKind, MovedShift, OnCallPreview } from '#service/api/forms.ts';
 import type { BackupOffer } from '#service/api/schedules.ts';
 import { Icon } from '../../../components/icon.tsx';
+import { Time } from '../../../components/time/time.tsx';
 import type { BodyAt } from '../../../core/api.ts';
-import { momentText } from '../../../core/days.ts';
 import { call, hasStatus } from '../../../core/request.ts';
 import { linkTo } from '../../../core/router.ts';
 import { BackupButton, saveBackupKey } from '../backup-button.tsx';
@@ -120,7 +120,8 @@ export function DeferralChoice({ shift }: { readonly shift: RunningShift }) {
         onChange={({ currentTarget }) => setDeferring(currentTarget.checked)}
       />
       <span>
-        Apply the new list of people from the next change of shifts, {momentText(deferredFrom)}.
+        Apply the new list of people from the next change of shifts,{' '}
+        <Time at={deferredFrom} as="minute" />.
       </span>
     </label>
   );
@@ -162,7 +163,7 @@ function OwnBackupNotice({ shift }: { readonly shift: RunningShift }) {
       <span>
         <bdi>
           Saving makes {namesText(people)} their own backup: two steps of the policy {policy} would
-          page the same person, first on {momentText(from)}.
+          page the same person, first on <Time at={from} as="minute" />.
         </bdi>{' '}
         {offer && <BackupButton offer={offer} add={addBackupKey} onAdded={onKeyAdded} />}{' '}
         {other !== null && (

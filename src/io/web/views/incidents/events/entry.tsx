@@ -197,13 +197,13 @@ function Instant({
   if (logFrom !== null && Date.parse(event.at) < Date.parse(logFrom)) {
     return (
       <span class="instant">
-        <Time at={event.at} as="exact" />
+        <Time at={event.at} as="second" />
       </span>
     );
   }
   return (
     <a class="instant" href={`?at=${event.at}${linkOf(event) ?? linkTo(['alerts'])}`}>
-      <Time at={event.at} as="exact" />
+      <Time at={event.at} as="second" />
     </a>
   );
 }

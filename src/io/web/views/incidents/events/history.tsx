@@ -16,7 +16,7 @@ import { messageOf } from '../../../core/data.ts';
 import { useKeys } from '../../../core/keys.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { setQuery, type Route } from '../../../core/router.ts';
-import { dateTimeText, inPageZone, now } from '../../../core/time.ts';
+import { inPageZone, now } from '../../../core/time.ts';
 import { readTimeline, type TimelineAnswer } from '../../../core/timeline.ts';
 import { SectionHead } from '../../definitions/section.tsx';
 import { Entry } from './entry.tsx';
@@ -244,13 +244,13 @@ function Reach({ journalFrom, logFrom }: TimelineAnswer) {
     <p class="soft small reach">
       {journalFrom !== null && (
         <>
-          The journal has events since <Time at={journalFrom} as="exact" />.{' '}
+          The journal has events since <Time at={journalFrom} as="second" />.{' '}
         </>
       )}
       {logFrom !== null && (
         <>
           The log has past states, plots and the texts of messages since{' '}
-          <Time at={logFrom} as="exact" />.
+          <Time at={logFrom} as="second" />.
         </>
       )}
     </p>
@@ -300,7 +300,7 @@ function Entries({ answer, query }: Query & { readonly answer: TimelineAnswer })
       {older && (
         <p class="caveat tone-warn">
           Only the newest {counted(events.length, 'event')} are listed and counted, back to{' '}
-          {dateTimeText(oldest)}. {older}
+          <Time at={oldest} as="second" />. {older}
         </p>
       )}
       {groups.length === 0 && <Outages outages={answer.outages} />}

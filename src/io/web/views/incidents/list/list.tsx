@@ -219,7 +219,7 @@ function Incident(incident: ListedIncident) {
   return (
     <li>
       <span class="instant">
-        <Time at={startedAt} as="exact" />
+        <Time at={startedAt} as="minute" />
       </span>
       <div>
         <h2>

@@ -4,10 +4,10 @@ import type { IncidentDocument } from '#service/api/incident.ts';
 import { Icon } from '../../../components/icon.tsx';
 import { Mark, SEVERITY_ICONS } from '../../../components/mark.tsx';
 import { titleOf } from '../../../components/notifications/alert-title.ts';
+import { Time } from '../../../components/time/time.tsx';
 import { safeUrl } from '../../../core/address.ts';
 import { counted } from '../../../core/counted.ts';
-import { dayOf, dayText, hourText, momentText } from '../../../core/days.ts';
-import { now, spanText, zoneName } from '../../../core/time.ts';
+import { now, spanText } from '../../../core/time.ts';
 import { toneOfSeverity } from '../../../core/tones.ts';
 import { splitAnnotations } from '../../alerts/detail/annotations.tsx';
 import type { Row } from '../../alerts/list/rows.ts';
@@ -72,20 +72,20 @@ export function Heading(props: Subject & { readonly isFiring: boolean }) {
           </a>
         ))}
         {isFiring && <strong>firing for {spanText(Math.max(0, now.value - start))}</strong>}
-        <time dateTime={startedAt} title={zoneName()}>
-          {isFiring && dayOf(start) === dayOf(now.value)
-            ? `since ${hourText(start)}`
-            : `${dayText(dayOf(start))} ${dayOf(start).slice(0, 4)}, ${hourText(start)}`}
-          {!isFiring && endedAt !== null && ` to ${endText(start, Date.parse(endedAt))}`}
-        </time>
+        <span>
+          {isFiring && 'since '}
+          <Time at={start} as="minute" {...(isFiring && { day: now.value })} />
+          {!isFiring && endedAt !== null && (
+            <>
+              {' to '}
+              <Time at={endedAt} as="minute" day={start} />
+            </>
+          )}
+        </span>
         {firingCount > alertCount && <span>fired {counted(firingCount, 'time')}</span>}
       </p>
     </div>
   );
-}
-
-function endText(start: number, end: number): string {
-  return dayOf(end) === dayOf(start) ? hourText(end) : momentText(end);
 }
 
 const LINK_TITLES = { runbook: 'Runbook', dashboard: 'Dashboard', source: 'Source' } as const;

@@ -6,11 +6,11 @@ import { Button } from '../../../components/button.tsx';
 import { Mark } from '../../../components/mark.tsx';
 import { acknowledge } from '../../../components/notifications/acknowledge.ts';
 import { closePage } from '../../../components/notifications/escalate.ts';
+import { Time } from '../../../components/time/time.tsx';
 import { counted } from '../../../core/counted.ts';
 import { spanText } from '../../../core/time.ts';
 import { isUnacked } from '../../alerts/list/rows.ts';
 import { mayAct } from './buttons.tsx';
-import { Clock } from './clock.tsx';
 import { isUserAsked, type LiveState } from './live-state.ts';
 
 interface PeopleProps {
@@ -93,7 +93,7 @@ function Person(props: IncidentDocument['people'][number] & Start) {
         ) : (
           <>
             {pages > 1 ? `Paged ${counted(pages, 'time')} from` : 'Paged at'}{' '}
-            <Clock at={pagedAt} day={startedAt} />
+            <Time at={pagedAt} as="second" day={startedAt} />
             {channels.length > 0 && `, by ${channels.join(', ')}`}
           </>
         )}
@@ -101,7 +101,7 @@ function Person(props: IncidentDocument['people'][number] & Start) {
           <>
             {pagedAt !== null && '. '}
             {counted(unconfirmedPages, 'unconfirmed page')} {unconfirmedPages > 1 ? 'from' : 'at'}{' '}
-            <Clock at={unconfirmedAt} day={startedAt} /> may not have arrived
+            <Time at={unconfirmedAt} as="second" day={startedAt} /> may not have arrived
           </>
         )}
       </p>
@@ -131,11 +131,11 @@ function Responder(props: ResponderProps) {
         )}
       </p>
       <p class="soft">
-        Asked by <bdi>{askedBy}</bdi> at <Clock at={askedAt} day={startedAt} />
+        Asked by <bdi>{askedBy}</bdi> at <Time at={askedAt} as="second" day={startedAt} />
         {others.length > 0 && <bdi>, which paged {others.join(', ')}</bdi>}
         {endedAt !== null && (
           <>
-            . The page ended at <Clock at={endedAt} day={startedAt} />
+            . The page ended at <Time at={endedAt} as="second" day={startedAt} />
           </>
         )}
       </p>

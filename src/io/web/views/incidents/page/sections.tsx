@@ -9,12 +9,12 @@ import { Labels } from '../../../components/labels.tsx';
 import { Mark, type Tone } from '../../../components/mark.tsx';
 import { endingText } from '../../../components/notifications/ending-text.ts';
 import { WithdrawNote } from '../../../components/notifications/withdraw-note.tsx';
+import { Time } from '../../../components/time/time.tsx';
 import { counted } from '../../../core/counted.ts';
 import { dayOf, dayText } from '../../../core/days.ts';
 import { linkTo } from '../../../core/router.ts';
 import { inPageZone } from '../../../core/time.ts';
 import { mayAct } from './buttons.tsx';
-import { Clock } from './clock.tsx';
 
 interface SectionProps {
   readonly incident: IncidentDocument;
@@ -33,7 +33,7 @@ export function Notes({ incident, onChange }: SectionProps & { readonly onChange
               {text}
             </p>
             <p class="soft">
-              <bdi>{author}</bdi>, <Clock at={at} day={startedAt} />
+              <bdi>{author}</bdi>, <Time at={at} as="second" day={startedAt} />
             </p>
             {mayAct() && (
               <span class="end">
@@ -94,7 +94,7 @@ export function Timeline({ incident: { startedAt, timeline } }: SectionProps) {
                 <li class="between">{dayText(dayAt(position))}</li>
               )}
               <li>
-                <Clock at={at} day={at} />
+                <Time at={at} as="second" day={at} />
                 <span class={`knot tone-${tone}`}>
                   <Icon name={icon} />
                 </span>
@@ -103,7 +103,7 @@ export function Timeline({ incident: { startedAt, timeline } }: SectionProps) {
                   {until !== undefined && (
                     <span class="soft">
                       {' '}
-                      · until <Clock at={until} day={at} />
+                      · until <Time at={until} as="second" day={at} />
                     </span>
                   )}
                 </p>
@@ -137,7 +137,7 @@ export function Members({ incident }: SectionProps) {
           </p>
           <p class="soft">
             Fired {firings > 1 ? `${counted(firings, 'time')} from` : 'at'}{' '}
-            <Clock at={startedAt} day={incident.startedAt} />.{' '}
+            <Time at={startedAt} as="second" day={incident.startedAt} />.{' '}
             {endedAt !== null && endingText(ending, startedAt, endedAt)}
             {ending === 'unknown' && 'Its end is not known.'}
           </p>

@@ -54,8 +54,8 @@ export function Days({ review }: ReviewProps) {
                 ))}
               </div>
               <p class="axis">
-                <span>{dayText(days[0]?.day ?? '').slice(4)}</span>
-                {days.length > 1 && <span>{dayText(days.at(-1)?.day ?? '').slice(4)}</span>}
+                <span>{dayText(days[0]?.day ?? '')}</span>
+                {days.length > 1 && <span>{dayText(days.at(-1)?.day ?? '')}</span>}
               </p>
             </div>
           );

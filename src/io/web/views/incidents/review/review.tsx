@@ -10,7 +10,7 @@ import { resource } from '../../../core/api.ts';
 import { useData } from '../../../core/data.ts';
 import { dayOf, daysAfter, dayText, hourText, mondayOf } from '../../../core/days.ts';
 import { setQuery, type Route } from '../../../core/router.ts';
-import { now, zoneName } from '../../../core/time.ts';
+import { momentText, now, zoneName } from '../../../core/time.ts';
 import { SectionHead } from '../../definitions/section.tsx';
 import { Days, Hours } from './charts.tsx';
 import { incidentsLink } from './links.ts';
@@ -180,8 +180,7 @@ function UnknownTimes({ unknown }: ReviewPeriod) {
 /** Formats a period. If it consists of whole days, the text names its first and its last day. */
 function periodText(period: Pick<ReviewPeriod, 'from' | 'to'>): string {
   const [from, to] = [Date.parse(period.from), Date.parse(period.to)];
-  const date = (at: number): string => `${dayText(dayOf(at)).slice(4)} ${dayOf(at).slice(0, 4)}`;
   if (hourText(from) === '00:00' && hourText(to) === '00:00')
-    return `${date(from)} to ${date(Math.max(from, to - 1))}`;
-  return `${date(from)} ${hourText(from)} to ${date(to)} ${hourText(to)}`;
+    return `${momentText(from, 'day')} to ${momentText(Math.max(from, to - 1), 'day')}`;
+  return `${momentText(from)} to ${momentText(to)}`;
 }

@@ -11,10 +11,10 @@ import { Loading, Problem } from '../../../components/notices.tsx';
 import { TEST_TIMEOUT_MS, TestResult } from '../../../components/notifications/test-panel.tsx';
 import { Note } from '../../../components/signs.tsx';
 import { submitWith } from '../../../components/submit.ts';
+import { Time } from '../../../components/time/time.tsx';
 import { useAction } from '../../../components/use-action.ts';
 import { access } from '../../../core/access.ts';
 import { useData } from '../../../core/data.ts';
-import { momentText } from '../../../core/days.ts';
 import { call } from '../../../core/request.ts';
 import { linkTo } from '../../../core/router.ts';
 import { now } from '../../../core/time.ts';
@@ -152,7 +152,8 @@ function CodeForm({ onSaved, pending: { endsAt, to, type } }: CodeFormProps) {
       </div>
       <Problem message={problem} />
       <p class="soft small">
-        The code is valid until {momentText(endsAt)}. If none arrives, save the change again.
+        The code is valid until <Time at={endsAt} as="minute" />. If none arrives, save the change
+        again.
       </p>
     </form>
   );

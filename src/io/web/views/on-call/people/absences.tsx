@@ -4,7 +4,7 @@ import type { ListedAbsence, OnCallAnswer } from '#service/api/schedules.ts';
 import { Button } from '../../../components/button.tsx';
 import { showMessage } from '../../../components/messages.tsx';
 import { showError } from '../../../components/show-error.ts';
-import { momentText } from '../../../core/days.ts';
+import { Time } from '../../../components/time/time.tsx';
 import { call } from '../../../core/request.ts';
 import { PeopleLinks } from '../names.tsx';
 import { useShowMore } from '../show-more.tsx';
@@ -39,7 +39,7 @@ export function Absences({ onCall, person, title }: AbsencesProps) {
                   <PeopleLinks people={[absence.person]} />{' '}
                 </strong>
               )}
-              {momentText(absence.startsAt)} to {momentText(absence.endsAt)}
+              <Time at={absence.startsAt} as="minute" /> to <Time at={absence.endsAt} as="minute" />
               {absence.cover !== null && <bdi class="soft">, covered by {absence.cover}</bdi>}
             </p>
             <span class="changes">

@@ -9,11 +9,12 @@ import { showMessage } from '../../../components/messages.tsx';
 import { Problem } from '../../../components/notices.tsx';
 import { Note } from '../../../components/signs.tsx';
 import { TimeField } from '../../../components/time/time-field.tsx';
+import { Time } from '../../../components/time/time.tsx';
 import { useAction } from '../../../components/use-action.ts';
 import { messageOf } from '../../../core/data.ts';
-import { dayOf, daysAfter, momentText, startOf } from '../../../core/days.ts';
+import { dayOf, daysAfter, startOf } from '../../../core/days.ts';
 import { call } from '../../../core/request.ts';
-import { now, zoneName } from '../../../core/time.ts';
+import { momentText, now, zoneName } from '../../../core/time.ts';
 import { useAnswer } from '../../definitions/editor/use-answer.ts';
 import { useOnCall } from '../data.ts';
 import { cancelAbsence } from './absences.tsx';
@@ -93,7 +94,7 @@ export function AwayDialog({ onClose, person, span }: AwayDialogProps) {
                 <bdi>
                   {person} stays on call in {schedule}
                 </bdi>{' '}
-                from {momentText(startsAt)} until {momentText(endsAt)}.
+                from <Time at={startsAt} as="minute" /> until <Time at={endsAt} as="minute" />.
               </Note>
             ))}
             <Warnings {...value} onKeyAdded={() => setAddedKeys(addedKeys + 1)} />
