@@ -57,7 +57,7 @@ test('the shift of a person goes on while their colleagues change', () => {
 test.each([
   ['', 'nobody'],
   ['abc', 'a, b and c'],
-  ['abcdefghijk', 'a, b, c, d, e, f, g, h and 3 others'],
+  ['abcdefghijk', 'a, b, c, d, e, f, g, h and 3 more'],
 ])('the people "%s" are listed as "%s"', (letters, text) => {
   expect(namesText(letters.split(''))).toBe(text);
 });

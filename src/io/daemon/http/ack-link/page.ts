@@ -66,7 +66,6 @@ img{display:block;width:100%;margin:.5rem 0}
 .comment{display:flex;gap:.5rem}.comment button{flex:none;width:auto;margin:0;padding:0 .75rem}
 .note{margin:.75rem 0;padding:.1rem .75rem;border-left:3px solid var(--go)}.text{white-space:pre-wrap}
 .story{list-style:none;margin:.5rem 0 0;padding:0}.story li{padding:.1rem 0;border:0}.story span{white-space:nowrap}
-.story li::first-letter,.note .dim::first-letter{text-transform:uppercase}
 .links{display:flex;flex-wrap:wrap;gap:0 1.25rem}.links>*{padding:.6rem 0}
 .bundle li button{margin:.5rem 0 0}summary{padding:.75rem 0;color:var(--dim)}details ul{margin:0 0 0 1rem}
 .dim{color:var(--dim)}.good{color:var(--good)}.bad{color:var(--bad)}

@@ -1,6 +1,7 @@
 /** Adds and removes acknowledgements through the API, and shows the user the result. */
 
 import type { AckAnswer, AckRequest } from '#service/api/acks.ts';
+import { namesText } from '../../core/names.ts';
 import { call, RequestError } from '../../core/request.ts';
 import { withAuthor } from '../account/author.tsx';
 import { showMessage } from '../messages.tsx';
@@ -51,7 +52,7 @@ export async function postAcks(
   }
   if (others.length > 0) {
     const names = [...new Set(others.map(({ author }) => author))];
-    const who = names.length > 3 ? `${names.length} others` : names.join(' and ');
+    const who = namesText(names, 3);
     const has = names.length === 1 ? 'has' : 'have';
     showMessage(`Somebody else was first: ${who} ${has} ${await titleOfAcks(others)}.`, {
       isProblem: true,

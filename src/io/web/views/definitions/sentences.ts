@@ -3,6 +3,7 @@
 import { capitalized } from '#base/lib/text/capitalized.ts';
 import { dateText } from '#base/lib/text/date-text.ts';
 import { channelTraits } from '#commands/config/channel-traits.ts';
+import { namesText } from '../../core/names.ts';
 import { isMap, textOf, type Definition } from './words.ts';
 
 export function mapsOf(value: unknown): readonly Definition[] {
@@ -14,17 +15,7 @@ export function textsOf(value: unknown): readonly string[] {
   return [value ?? []].flat().map(textOf);
 }
 
-/** The most names that a sentence lists. It counts the other names. */
-const NAMES_MAX = 8;
-
-/** Lists people in a sentence, such as `mia, raj and noa`. Returns `nobody` for an empty list. */
-export function namesText(names: readonly string[]): string {
-  const listed =
-    names.length > NAMES_MAX + 1
-      ? [...names.slice(0, NAMES_MAX), `${names.length - NAMES_MAX} others`]
-      : names;
-  return new Intl.ListFormat('en-GB').format(listed) || 'nobody';
-}
+export { namesText };
 
 const UNITS = { s: 'second', m: 'minute', h: 'hour', d: 'day', w: 'week', y: 'year' } as const;
 

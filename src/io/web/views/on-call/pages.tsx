@@ -13,6 +13,7 @@ import { submitWith } from '../../components/submit.ts';
 import { useAction } from '../../components/use-action.ts';
 import { resource } from '../../core/api.ts';
 import { useData, usePolling } from '../../core/data.ts';
+import { namesText } from '../../core/names.ts';
 import { pastPoint } from '../../core/past.ts';
 import { call } from '../../core/request.ts';
 import { go, linkTo, route, setQuery } from '../../core/router.ts';
@@ -78,7 +79,7 @@ export function PageDialog({
     const answer = await call('POST /pages', { body });
     const [warning] = answer.warnings ?? [];
     const { notifies = [to] } = answer.course ?? {};
-    if (warning === undefined && notifies.length > 0) showMessage(`Paging ${notifies.join(', ')}.`);
+    if (warning === undefined && notifies.length > 0) showMessage(`Paging ${namesText(notifies)}.`);
     else
       showMessage(`The page is open, but ${warning ?? 'it reaches nobody now'}.`, {
         isProblem: true,

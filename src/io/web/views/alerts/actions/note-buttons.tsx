@@ -12,6 +12,7 @@ import { TeamOptions } from '../../../components/teams/by-team.tsx';
 import { signedInName } from '../../../core/access.ts';
 import { counted } from '../../../core/counted.ts';
 import { messageOf, useData } from '../../../core/data.ts';
+import { namesText } from '../../../core/names.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { call } from '../../../core/request.ts';
 import { author } from '../../../core/settings.ts';
@@ -94,7 +95,7 @@ export function NoteForm(props: NoteFormProps) {
       } else {
         const body = { ...given, to, comment: text };
         const answer = await call('POST /alerts/reassign', { body });
-        showMessage(`Reassigned to ${to}. It now notifies ${answer.notifies.join(', ')}.`);
+        showMessage(`Reassigned to ${to}. It now notifies ${namesText(answer.notifies)}.`);
       }
       if (given.author !== knownAuthor()) author.value = given.author;
       props.onSaved?.();

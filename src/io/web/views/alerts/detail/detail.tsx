@@ -12,14 +12,15 @@ import { incidentLinkOfAlert } from '../../../components/notifications/incident-
 import { Time } from '../../../components/time/time.tsx';
 import { resource } from '../../../core/api.ts';
 import { useData, usePolling } from '../../../core/data.ts';
+import { namesText } from '../../../core/names.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { linkTo } from '../../../core/router.ts';
 import { inPageZone } from '../../../core/time.ts';
 import { untilMorning } from '../actions/ack-form.tsx';
 import { AckTerms } from '../actions/acks.tsx';
 import { ActionButtons } from '../actions/action-buttons.tsx';
-import { SendTo } from '../actions/send-to.tsx';
 import './detail.css';
+import { SendTo } from '../actions/send-to.tsx';
 import { isUnacked, type Row } from '../list/rows.ts';
 import { Annotations, splitAnnotations } from './annotations.tsx';
 import { OriginFacts, OriginValues, Waiting } from './origin.tsx';
@@ -147,7 +148,7 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
           )}
           {details?.escalation?.notifying !== undefined && (
             <Fact name="low urgency">
-              Quiet messages go to <bdi>{details.escalation.notifying.join(', ') || 'nobody'}</bdi>.
+              Quiet messages go to <bdi>{namesText(details.escalation.notifying)}</bdi>.
               {details.escalation.paging?.length === 0 && ' Nobody is paged.'}
             </Fact>
           )}

@@ -12,6 +12,7 @@ import { Labels } from '../../../components/labels.tsx';
 import { resource } from '../../../core/api.ts';
 import { useData } from '../../../core/data.ts';
 import { integrationName } from '../../../core/integrations.ts';
+import { namesText } from '../../../core/names.ts';
 import { linkTo } from '../../../core/router.ts';
 import { Routes } from './routes.tsx';
 import { Step } from './step.tsx';
@@ -125,14 +126,14 @@ function Muting(alert: ExplainedAlert) {
       ))}
       {alert.inhibitors.map((inhibitor) => (
         <Step key={inhibitor.fingerprint} icon="pause" kind="next">
-          It stays inhibited while <AlertLink {...inhibitor} of={alert} /> fires{' '}
+          it stays inhibited while <AlertLink {...inhibitor} of={alert} /> fires{' '}
           <Labels labels={inhibitor.labels} without={['alertname']} />
         </Step>
       ))}
       {/* `outside NAME` is a released value of `mutedBy`, which the log stores too. It has no other form. */}
       {[...new Set(alert.groups.flatMap(({ mutedBy }) => mutedBy))].map((name) => (
         <Step key={name} icon="pending" kind="next">
-          A route is muted {name.startsWith('outside ') ? 'outside of' : 'during'} the time interval{' '}
+          a route is muted {name.startsWith('outside ') ? 'outside of' : 'during'} the time interval{' '}
           <bdi>{name.replace(/^outside /, '')}</bdi>
         </Step>
       ))}
@@ -145,7 +146,7 @@ function SilenceStep({ id }: { readonly id: string }) {
   if (value === null) return null;
   return (
     <Step icon="silences" kind="next" at={value.endsAt}>
-      The silence of <bdi>{authorText(value.createdBy, value.user)}</bdi> ends:{' '}
+      the silence of <bdi>{authorText(value.createdBy, value.user)}</bdi> ends:{' '}
       <a href={linkTo(['silences', id])}>
         <bdi>{value.comment || 'open it'}</bdi>
       </a>
@@ -167,9 +168,9 @@ function Next({ alert: { ack, groups, notifications }, details }: NextProps) {
   }
   if (ack === undefined) {
     const { next = [], nextAt = null, urgency } = details?.escalation ?? {};
-    const unless = 'Unless somebody acknowledges, Tocsin';
+    const unless = 'unless somebody acknowledges, Tocsin';
     const verb = urgency === 'low' ? 'sends a quiet message to' : 'pages';
-    if (next.length > 0) due.set(`${unless} ${verb} ${next.join(' and ')}`, nextAt);
+    if (next.length > 0) due.set(`${unless} ${verb} ${namesText(next)}`, nextAt);
     // A reassigned alert has left the escalations of its routes.
     const own = groups.filter(({ policy = '' }) => details?.policies?.includes(policy));
     for (const each of own.flatMap(({ escalation }) => escalation?.reached ?? [])) {
@@ -179,9 +180,9 @@ function Next({ alert: { ack, groups, notifications }, details }: NextProps) {
     const first = groups.find(({ blocker, last, policy }) =>
       policy === undefined ? blocker?.kind === 'group wait' : last === null,
     );
-    if (first && !details?.reachesNobody) due.set('The next message is due', first.nextFlush);
+    if (first && !details?.reachesNobody) due.set('the next message is due', first.nextFlush);
   } else if (ack.expiresAt !== null) {
-    due.set(`The ${ack.held ? 'hold' : 'acknowledgement'} ends`, ack.expiresAt);
+    due.set(`the ${ack.held ? 'hold' : 'acknowledgement'} ends`, ack.expiresAt);
   }
   return (
     <>

@@ -1,4 +1,4 @@
-/** One line of an alert's timeline. */
+/** One line of an alert's timeline. It begins in lower case, because many lines begin with a name, which keeps its spelling. */
 
 import { computed } from '@preact/signals';
 import type { ComponentChildren } from 'preact';

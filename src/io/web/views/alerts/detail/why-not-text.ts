@@ -4,6 +4,7 @@ import { capitalized } from '#base/lib/text/capitalized.ts';
 import type { ListedPolicy } from '#service/api/routing.ts';
 import type { Story } from '#service/api/stories.ts';
 import { receiverText } from '../../../core/integrations.ts';
+import { namesText } from '../../../core/names.ts';
 
 type Answer = NonNullable<Story['whyNot']>;
 
@@ -39,8 +40,6 @@ export function whyNotSentences(
 }
 
 function policyText({ name, steps }: ListedPolicy): string {
-  const turns = steps.map(
-    ({ recipients }, i) => `${recipients.join(' and ') || 'nobody'} in step ${i + 1}`,
-  );
+  const turns = steps.map(({ recipients }, i) => `${namesText(recipients)} in step ${i + 1}`);
   return `At present, the policy ${name} notifies ${turns.join(', then ')}.`;
 }

@@ -56,3 +56,9 @@ export function ofColleagues(rows: readonly Row[], user: string): readonly strin
 export function isSameName(name: string, user: string): boolean {
   return name.toLowerCase() === user.toLowerCase();
 }
+
+/** Returns each name once. If `user` is among the names, the user comes first, as `you`. */
+export function withUserFirst(names: readonly string[], user: string): readonly string[] {
+  const others = names.filter((name) => !isSameName(name, user));
+  return [...(others.length < names.length ? ['you'] : []), ...new Set(others)];
+}

@@ -13,11 +13,15 @@ import { Time } from '../../../components/time/time.tsx';
 import { counted } from '../../../core/counted.ts';
 import { hourText } from '../../../core/days.ts';
 import { channelName, receiverText } from '../../../core/integrations.ts';
+import { namesText } from '../../../core/names.ts';
 import { momentText, now } from '../../../core/time.ts';
 import { acksOf, AckTerms } from '../actions/acks.tsx';
-import { isSameName } from './needs.ts';
 import './progress.css';
+import { isSameName, withUserFirst } from './needs.ts';
 import { isMuted, stateCounts, type Row } from './rows.ts';
+
+/** A row has room for this many names. */
+const NAMES_MAX = 2;
 
 interface ProgressProps {
   readonly rows: readonly Row[];
@@ -109,14 +113,14 @@ function Owners({ rows }: Pick<ProgressProps, 'rows'>) {
 /** Returns a text such as `ana has` or `ana and ben have`. */
 function ownersText(acks: readonly AckAnswer[]): string {
   const authors = [...new Set(acks.map(({ author }) => author))];
-  return `${namesText(authors)} ${authors.length > 1 ? 'have' : 'has'}`;
+  return `${namesText(authors, NAMES_MAX)} ${authors.length > 1 ? 'have' : 'has'}`;
 }
 
 /** Counts held alerts apart from acknowledged alerts, because nobody has looked at a held alert. */
 function Held({ acks, total }: { readonly acks: readonly AckAnswer[]; readonly total: number }) {
   const [held, byHand] = [acks.filter((ack) => ack.held), acks.filter((ack) => !ack.held)];
   const [end] = held.flatMap(({ expiresAt }) => expiresAt ?? []).toSorted();
-  const authors = namesText([...new Set(held.map(({ author }) => author))]);
+  const authors = namesText([...new Set(held.map(({ author }) => author))], NAMES_MAX);
   const parts = [
     ...(byHand.length > 0 ? [`${ownersText(byHand)} ${byHand.length}`] : []),
     `${total > 1 ? `${held.length} ` : ''}held${end === undefined ? '' : ` until ${endText(Date.parse(end))}`}`,
@@ -161,7 +165,7 @@ function Paging({ escalations }: { readonly escalations: readonly Escalation[] }
   const isQuiet = urgency === 'low';
   const isUser = (each: string): boolean => isSameName(each, user);
   const text = (names: readonly string[]): string =>
-    namesText([...(names.some(isUser) ? ['you'] : []), ...names.filter((each) => !isUser(each))]);
+    namesText(withUserFirst(names, user), NAMES_MAX);
   const named = isQuiet ? quiet : paging;
   const isRepeat = next.length > 0 && next.every((each) => named.includes(each));
   const onlyQuiet = quiet.filter((each) => !paging.includes(each));
@@ -208,7 +212,7 @@ function Destination({ details, rows }: ProgressProps) {
   ];
   const states = stateCounts(rows).filter(([, count]) => count < rows.length);
   const parts = [
-    ...(names.length > 0 ? [`goes to ${namesText(names)}`] : []),
+    ...(names.length > 0 ? [`goes to ${namesText(names, NAMES_MAX)}`] : []),
     ...states.map(([state, count]) => `${count} ${state}`),
   ];
   return <bdi class="soft">{parts.join(' · ')}</bdi>;
@@ -288,8 +292,4 @@ export function troublesOf({ details, rows }: ProgressProps): readonly Trouble[]
     troubles.push({ full, brief: 'stale', title: 'The rule of the alert has no result.' });
   }
   return troubles;
-}
-
-function namesText(names: readonly string[]): string {
-  return names.length > 2 ? `${names[0]} and ${names.length - 1} more` : names.join(' and ');
 }

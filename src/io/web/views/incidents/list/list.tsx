@@ -16,6 +16,7 @@ import { resource } from '../../../core/api.ts';
 import { counted } from '../../../core/counted.ts';
 import { useData } from '../../../core/data.ts';
 import { parseFilters } from '../../../core/filters.ts';
+import { namesText } from '../../../core/names.ts';
 import { setQuery, type Route } from '../../../core/router.ts';
 import { inPageZone, spanText } from '../../../core/time.ts';
 import { UNRESOLVED } from '../review/links.ts';
@@ -268,7 +269,7 @@ function sentencesOf(incident: ListedIncident): readonly string[] {
     firingCount > alertCount &&
       `${alertCount === 1 ? 'Fired' : `${counted(alertCount, 'alert')} fired`} ${counted(firingCount, 'time')}.`,
     paged.length > 0
-      ? `Paged ${[...new Set(paged)].join(', ')}.`
+      ? `Paged ${namesText([...new Set(paged)])}.`
       : !isCarried && 'No page reached anybody.',
     answer === 'held' &&
       `Held under the acknowledgement of ${acknowledged ? 'an alike alert' : lastOwner}.`,

@@ -8,6 +8,7 @@ import { acknowledge } from '../../../components/notifications/acknowledge.ts';
 import { closePage } from '../../../components/notifications/escalate.ts';
 import { Time } from '../../../components/time/time.tsx';
 import { counted } from '../../../core/counted.ts';
+import { namesText } from '../../../core/names.ts';
 import { spanText } from '../../../core/time.ts';
 import { isUnacked } from '../../alerts/list/rows.ts';
 import { mayAct } from './buttons.tsx';
@@ -132,7 +133,7 @@ function Responder(props: ResponderProps) {
       </p>
       <p class="soft">
         Asked by <bdi>{askedBy}</bdi> at <Time at={askedAt} as="second" day={startedAt} />
-        {others.length > 0 && <bdi>, which paged {others.join(', ')}</bdi>}
+        {others.length > 0 && <bdi>, which paged {namesText(others)}</bdi>}
         {endedAt !== null && (
           <>
             . The page ended at <Time at={endedAt} as="second" day={startedAt} />

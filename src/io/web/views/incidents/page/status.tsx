@@ -9,8 +9,9 @@ import type { Tone } from '../../../components/mark.tsx';
 import { afterText, endingText } from '../../../components/notifications/ending-text.ts';
 import { Time } from '../../../components/time/time.tsx';
 import { counted } from '../../../core/counted.ts';
+import { namesText } from '../../../core/names.ts';
 import { AckTerms } from '../../alerts/actions/acks.tsx';
-import { isSameName } from '../../alerts/list/needs.ts';
+import { withUserFirst } from '../../alerts/list/needs.ts';
 import { troublesOf } from '../../alerts/list/progress.tsx';
 import { isMuted, stateCounts, type Row } from '../../alerts/list/rows.ts';
 import { askedIn, type LiveState } from './live-state.ts';
@@ -37,7 +38,7 @@ export function Status({
   const share = (some: readonly unknown[]): string =>
     rows.length === 1 ? 'it' : counted(some.length, 'alert');
   const asked = (some: readonly Row[]): string =>
-    namesText(some.flatMap((row) => askedIn(row, details)));
+    peopleText(some.flatMap((row) => askedIn(row, details)));
   const failed = incident?.people.filter(({ failedAt }) => failedAt !== null) ?? [];
   const hasEnded = rows.length === 0 && incident !== null && incident.ending !== null;
   return (
@@ -55,7 +56,7 @@ export function Status({
       {held.length > 0 && (
         <Line tone="warn" icon="pause">
           Nobody has looked at {share(held)}. Paging is on hold, because{' '}
-          <bdi>{namesText(held.flatMap(({ ack }) => ack?.author ?? []))}</bdi> acknowledged a
+          <bdi>{peopleText(held.flatMap(({ ack }) => ack?.author ?? []))}</bdi> acknowledged a
           similar alert.
         </Line>
       )}
@@ -100,14 +101,8 @@ function Line({ children, icon, tone }: LineProps) {
   );
 }
 
-/** Names each person once. The user comes first, as "you". */
-function namesText(all: readonly string[]): string {
-  const user = knownAuthor();
-  const others = [...new Set(all)].filter((name) => !isSameName(name, user));
-  const names = all.some((name) => isSameName(name, user)) ? ['you', ...others] : others;
-  if (names.length > NAMES_MAX)
-    return `${names.slice(0, NAMES_MAX - 1).join(', ')} and ${names.length - NAMES_MAX + 1} more`;
-  return new Intl.ListFormat('en-GB').format(names);
+function peopleText(names: readonly string[]): string {
+  return namesText(withUserFirst(names, knownAuthor()), NAMES_MAX);
 }
 
 /** Says who is paged for the alerts that nobody has acknowledged, and who is next. */
@@ -122,7 +117,7 @@ function Unanswered({ live, rows }: { readonly live: LiveState; readonly rows: r
     return (
       <Line tone={rows.some(({ tone }) => tone === 'bad') ? 'bad' : 'warn'} icon="firing">
         Nobody has acknowledged {what}.{' '}
-        {quiet.length > 0 && <bdi>Quiet messages go to {namesText(quiet)}.</bdi>}
+        {quiet.length > 0 && <bdi>Quiet messages go to {peopleText(quiet)}.</bdi>}
       </Line>
     );
   }
@@ -132,11 +127,11 @@ function Unanswered({ live, rows }: { readonly live: LiveState; readonly rows: r
   const isRepeat = next.every((name) => paging.includes(name));
   return (
     <Line tone="bad" icon="firing">
-      Paging <bdi>{namesText(paging)}</bdi>
+      Paging <bdi>{peopleText(paging)}</bdi>
       {live.rows.length > 1 && ` for ${what}`}
       {next.length > 0 && (
         <>
-          , <bdi>{isRepeat ? 'again' : `then ${namesText(next)}`}</bdi> <Time at={nextAt} />
+          , <bdi>{isRepeat ? 'again' : `then ${peopleText(next)}`}</bdi> <Time at={nextAt} />
         </>
       )}
       .
@@ -169,7 +164,7 @@ function StillFiring({
 /** `total` is the number of the incident's alerts, including the ended alerts. It is null while it is unknown. */
 function Owners({ rows, total }: { readonly rows: readonly Row[]; readonly total: number | null }) {
   const acks = rows.flatMap(({ ack }) => ack ?? []);
-  const names = namesText(acks.map(({ author }) => author)).replace(/^you\b/, 'You');
+  const names = peopleText(acks.map(({ author }) => author)).replace(/^you\b/, 'You');
   const isOne = acks.every(({ author }) => author === acks[0]?.author) && names !== 'You';
   const count = `${rows.length === total ? 'all ' : ''}${counted(rows.length, 'alert')}`;
   const [expiresAt] = acks.flatMap((ack) => ack.expiresAt ?? []).toSorted();
