@@ -67,7 +67,7 @@ describe.skipIf(CHROMIUM === '')('a busy night in a browser', () => {
     await open('#/silences/new');
     await page.getByLabel('Until').pressSequentially('01012099');
     expect(await page.getByLabel('Until').inputValue()).toMatch(/^2099-01-01/);
-    await page.getByText('Ends 2099-01-01').waitFor();
+    await page.getByText('Ends Thu 1 Jan 2099').waitFor();
   });
 
   it('keeps the view on the way back from the past', async () => {

@@ -44,8 +44,8 @@ describe('the words of a definition', () => {
   });
 
   it('say when a rotation applies', () => {
-    const rotation = { shift: '2w', active_time_intervals: ['night'], end: '2027-01-04T09:00' };
-    expect(turnsText(rotation)).toBe('2 weeks each, only during night, until 2027-01-04 09:00');
+    const rotation = { shift: '2w', active_time_intervals: ['night'], end: '2021-01-04T09:00' };
+    expect(turnsText(rotation)).toBe('2 weeks each, only during night, until Mon 4 Jan 2021 09:00');
   });
 
   it.each([

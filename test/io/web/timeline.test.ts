@@ -99,7 +99,9 @@ receivers: [{name: default}]`,
     comment: 'new disks',
   })) as { silenceID: string };
   await visit(page, `${node.url}/#/silences/${silenceID}`);
-  await textOf(page.locator('.lifetime')).toMatch(/^begins in 2d \dh ?[\d :-]+ until [\d :-]+$/);
+  await textOf(page.locator('.lifetime')).toMatch(
+    /^begins in 2d \dh ?\w{3} \d+ \w{3} [\d :]+ until \w{3} \d+ \w{3} [\d :]+$/,
+  );
   await visit(page, `${node.url}/#/incidents?show=events`);
   await textOf(page.locator('.entries')).toContain('ben took over from ana');
   expect(await page.locator('.entries').innerText()).not.toContain('actor');

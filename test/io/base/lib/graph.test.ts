@@ -134,7 +134,7 @@ it('puts the ticks at round times on both sides of a change of the clocks', () =
 
   expect(ticks.map(([at, label]) => `${(at - midnight) / HOUR} ${label}`)).toEqual([
     '-6 18:00',
-    '0 03-28',
+    '0 28 Mar',
     '5 06:00',
     '11 12:00',
   ]);

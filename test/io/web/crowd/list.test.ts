@@ -133,7 +133,7 @@ describe.skipIf(CHROMIUM === '')('300 alerts in a browser', () => {
     await row('IngressErrorsHigh').locator('button.open').click();
     await page.locator('.story').getByRole('button', { name: 'Details', exact: true }).click();
     const answers = {
-      ana: /^ana was notified at [\d :-]+\.$/,
+      ana: /^ana was notified at \w{3} \d+ \w{3} [\d :]+\.$/,
       ben: /^ben was not paged: step 2 has not come.* notifies ana in step 1, then ben in step 2\.$/,
       chloe: /^chloe was not paged: chloe is not on call for this alert now\./,
       ines: /^ines was not paged: .*no step of platform-urgent names ines/,

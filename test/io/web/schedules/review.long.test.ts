@@ -103,7 +103,7 @@ it.skipIf(CHROMIUM === '')(
     await page.getByLabel('First day').fill('2026-01-01');
     await page.getByLabel('Last day').fill('2026-03-31');
     await page.getByRole('button', { name: 'Show', exact: true }).click();
-    await page.getByText('compared with 1 Oct 2025 to 31 Dec 2025').waitFor();
+    await page.getByText('compared with Wed 1 Oct 2025 to Wed 31 Dec 2025').waitFor();
     for (const screen of SCREENS) {
       await show(page, screen);
       await expectUsable(page, true);

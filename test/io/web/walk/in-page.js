@@ -15,6 +15,9 @@
   const FIELD_ERRORS = '.faults p, .at-fault';
   /** What a page shows when its code has formatted a missing value. */
   const MISSING_VALUE = /.{0,40}(?:\bundefined\b|\bNaN\b|\[object Object\]|Invalid Date).{0,40}/;
+  /** A date as programs write it. Only fields, code and what users have written may show such a date. */
+  const ISO_DATE = /.{0,40}\b\d{4}-\d\d-\d\d(?!\d).{0,40}/;
+  const VERBATIM = 'code, pre, textarea, blockquote';
 
   const real = {
     fetch: fetch.bind(globalThis),
@@ -139,6 +142,18 @@
     };
   };
 
+  /** Returns each date that is not in the style of `dateText`, and each text whose spelling a style changes. */
+  const misspellings = () =>
+    shown('body *').flatMap((element) => {
+      const own = [...element.childNodes].map((node) => node.nodeValue ?? '').join('');
+      if (own.trim() === '' || element.closest(VERBATIM)) return [];
+      // A style that makes capitals would write the person `pia` as `Pia`.
+      const isRecased = [null, '::first-letter'].some(
+        (part) => globalThis.getComputedStyle(element, part).textTransform !== 'none',
+      );
+      return [...(ISO_DATE.exec(own) ?? []), ...(isRecased ? [`changed capitals in: ${own}`] : [])];
+    });
+
   /** Returns what the page is still waiting for. */
   const unfinished = () => [
     ...[...requests].map(({ line }) => line),
@@ -174,7 +189,11 @@
           .filter(({ origin, pathname }) => origin === location.origin && pathname === '/')
           .map(({ hash, search }) => search + hash),
         controls: listed.map(describe),
-        errors: [...shown(ERRORS).map(textOf), ...(missing ?? [])],
+        errors: [
+          ...shown(ERRORS).map(textOf),
+          ...(missing ?? []),
+          ...(isManual ? [] : misspellings()),
+        ],
         fieldErrors: shown(FIELD_ERRORS).map(textOf),
         isTooWide: document.documentElement.scrollWidth > globalThis.innerWidth,
         settings: JSON.stringify(

@@ -1,5 +1,6 @@
 /** Chooses the ticks of a graph's axes, and their labels. Times are epoch milliseconds. */
 
+import { dateText } from '../text/date-text.ts';
 import { roundStep, snapToStep } from './numbers.ts';
 
 /** A range of numbers, as its minimum and its maximum. */
@@ -43,7 +44,7 @@ export function valueTicks([low, high]: Extent): readonly Tick[] {
 const DAY_MS = 86_400_000;
 const TICK_SECONDS = [10, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 7_200, 10_800, 21_600, 43_200];
 
-/** Returns up to `count` round times of the reader's clock. The label of a midnight is its date, such as `01-31`. */
+/** Returns up to `count` round times of the reader's clock. The label of a midnight is its date, such as `31 Jan`. */
 export function timeTicks([from, to]: Extent, offsetAt: OffsetAt, count = 5): readonly Tick[] {
   const leastMs = (to - from) / count;
   const stepMs =
@@ -57,7 +58,7 @@ export function timeTicks([from, to]: Extent, offsetAt: OffsetAt, count = 5): re
     const at = local - offsetAt(local - offset);
     const text = localTimeText(at, offsetAt);
     const time = text.slice(11, stepMs < 60_000 ? 19 : 16);
-    return [at, time === '00:00' ? text.slice(5, 10) : time];
+    return [at, time === '00:00' ? dateText(local, 'day', local).slice('Mon '.length) : time];
   });
 }
 

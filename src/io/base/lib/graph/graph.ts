@@ -6,6 +6,7 @@
  * variables in attributes, because the content security policies allow no inline style.
  */
 
+import { dateText } from '../text/date-text.ts';
 import {
   localTimeText,
   percentIn,
@@ -40,6 +41,8 @@ export interface Graph {
     readonly title: string;
   } | null;
   readonly zone: { readonly name: string; readonly offsetAt: OffsetAt };
+  /** The present time. A screen gives it, and gets dates like `Tue 5 Jan`. A report leaves it out, and gets `2027-01-05`. */
+  readonly now?: number;
   /** The height in pixels, legend included. By default, the graph grows with its legend. */
   readonly height?: number;
   /** The width in pixels for which the texts are laid out. The graph also stretches to a greater width. */
@@ -109,7 +112,11 @@ export function drawGraph(graph: Graph): SvgNode {
     hundredths(bottom - (within(percentIn(value, values)) * (bottom - ROW)) / 100);
   const scales = { x, y, left, bottom };
   const [first, last] = times.map((at) => localTimeText(at, graph.zone.offsetAt));
-  const days = [...new Set([first, last].map((each = '') => each.slice(0, 10)))].join(' to ');
+  const dayText = (at: number): string =>
+    graph.now === undefined
+      ? localTimeText(at, graph.zone.offsetAt).slice(0, 10)
+      : dateText(at + graph.zone.offsetAt(at), 'day', graph.now);
+  const days = [...new Set(times.map(dayText))].join(' to ');
   const description = [
     `Readings from ${first} to ${last}, ${graph.zone.name}`,
     ...series.map((each) => `${each.name && `${each.name}: `}${rangeText(each)}`),

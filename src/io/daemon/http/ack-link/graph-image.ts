@@ -124,6 +124,7 @@ async function drawAlerts(
   return drawGraph({
     from,
     to: clock.at,
+    now: clock.at,
     series,
     lines: content.lines,
     span: { from: beganAt, to: null, title: 'began' },

@@ -5,7 +5,7 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { drawGraph, type Graph, type SvgNode } from '#base/lib/graph/graph.ts';
 import { zoneName, zoneOffsetAt } from '../../core/time.ts';
 
-export function Plot(graph: Omit<Graph, 'height' | 'width' | 'zone'>) {
+export function Plot(graph: Omit<Graph, 'height' | 'now' | 'width' | 'zone'>) {
   const box = useRef<HTMLDivElement>(null);
   const [width, setWidth] = useState(0);
   useLayoutEffect(() => {
@@ -15,7 +15,7 @@ export function Plot(graph: Omit<Graph, 'height' | 'width' | 'zone'>) {
     return () => observer.disconnect();
   }, []);
   const zone = { name: zoneName(), offsetAt: zoneOffsetAt };
-  return <div ref={box}>{elementOf(drawGraph({ ...graph, width, zone }))}</div>;
+  return <div ref={box}>{elementOf(drawGraph({ ...graph, width, zone, now: Date.now() }))}</div>;
 }
 
 function elementOf({ attributes, children, tag }: SvgNode): VNode {
