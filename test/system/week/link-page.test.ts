@@ -1,7 +1,7 @@
 /** A week on call: what a link and a reply say about their alerts. `week.ts` describes the team. */
 
 import { expect, test } from 'vitest';
-import { host, hosts, play } from './week.ts';
+import { disk, host, hosts, play } from './week.ts';
 
 test('the page names the alert and its host, in the first line and in each item', async () => {
   const { ledger } = await play({
@@ -14,6 +14,14 @@ test('the page names the alert and its host, in the first line and in each item'
     expect(page).toMatch(
       new RegExp(`HostDown on node-${n}: No answer to ping [^:]* 2m ago: it fired`),
     );
+});
+
+test('the first line says how bad the alert is', async () => {
+  const { ledger } = await play({
+    '03:00': (week) => week.fires(disk('critical')),
+    '03:02': (week) => week.opensLink('ana'),
+  });
+  expect(ledger).toMatch(/reads: Disk[^(]* \(critical\) 1 alert to acknowledge/);
 });
 
 test('the first line does not count acknowledged alerts among the alerts to acknowledge', async () => {

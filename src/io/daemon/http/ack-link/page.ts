@@ -7,12 +7,13 @@
  */
 
 import { createHash } from 'node:crypto';
+import { isOfIntake } from '#base/lib/text/alert-places.ts';
 import { counted } from '#base/lib/text/counted.ts';
 import { severityBeforeRise } from '#base/lib/text/intake-text.ts';
-import { listText } from '#base/lib/text/message-words.ts';
+import { listText, oneLine } from '#base/lib/text/message-words.ts';
 import { durationText, MINUTE_MS } from '#base/lib/time/durations.ts';
 import { html, Markup } from '#base/template/markup.ts';
-import type { Labels } from '#commands/labels.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
 import { ACK_COMMENT_MAX } from '#commands/on-call/acks.ts';
 import { matchingSilences } from '#decisions/suppressors/silence.ts';
 import { silenceStatus } from '#fold/alerting/muting/silences.ts';
@@ -157,7 +158,7 @@ export function* ackPage(data: PageData): Interruptible<string> {
   const canAcknowledge = open.length + held.length + silenced.length > 0;
   const canTakeOver = others.size > 0 && hasRule(state, 'ackTakeOvers');
   const hasForm = canAcknowledge || own !== undefined;
-  const lead = `${summaries[0] ?? ''}${rest > 0 ? `, and ${rest} more` : ''}`;
+  const lead = `${withSeverity(summaries[0] ?? '', shownAlerts[0]?.labels ?? [])}${rest > 0 ? `, and ${rest} more` : ''}`;
   const { main = '', rare = commentField(data) } = hasForm
     ? ackFields({ ...data, alerts: shown, hasOpen: canAcknowledge, own }, commentField(data))
     : {};
@@ -183,6 +184,13 @@ export function* ackPage(data: PageData): Interruptible<string> {
     </ul>
     ${alerts.length > shown.length ? html`<p>and ${alerts.length - shown.length} more</p>` : ''}`;
   return page(heading, answerForm(data, hasForm, body));
+}
+
+/** Adds an alert's severity to its summary, unless the alert is from an intake whose headline already names the severity. */
+function withSeverity(summary: string, labels: Labels): string {
+  const severity = oneLine(labelValue(labels, 'severity'));
+  const isNamed = isOfIntake(labels) && summary.includes(severity);
+  return severity === '' || isNamed ? summary : `${summary} (${severity})`;
 }
 
 /** Says why the page has other alerts than the message had. `shown` has the fingerprints of the alerts on the page. */
