@@ -1,26 +1,23 @@
 /**
- * The frame of the web interface: the navigation, the banners about the connection and the cluster, and the view that
+ * The frame of the web interface: the navigation, the banner, and the view that
  * the URL selects.
  */
 
 import type { ComponentType } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
+import { Banner } from './banner.tsx';
 import { Identity } from './components/account/identity.tsx';
-import { SignedOutBanner, SignedOutPage } from './components/account/signed-out.tsx';
+import { SignedOutPage } from './components/account/signed-out.tsx';
 import { lazy } from './components/lazy.tsx';
 import { Messages } from './components/messages.tsx';
 import { Loading, Problem } from './components/notices.tsx';
-import { SampleBanner, SetupBanner } from './components/setup-banner.tsx';
-import { TroubleBanners } from './components/trouble-banners.tsx';
 import { credentials } from './core/credentials.ts';
 import { closing, openDialog } from './core/dialogs.ts';
 import { useKeys } from './core/keys.ts';
-import { applied, connection, lastHeard } from './core/live.ts';
 import { pastPoint } from './core/past.ts';
 import { viewOfTab } from './core/places.ts';
 import { prefetch, hasAnswered } from './core/request.ts';
 import { go, linkTo, route, type Route } from './core/router.ts';
-import { now, spanText } from './core/time.ts';
 import { Header, opener } from './header.tsx';
 import { VIEWS, type View } from './views.ts';
 import { Palette } from './views/palette/palette.tsx';
@@ -32,7 +29,6 @@ const CloseDialog = lazy(
 );
 const KeysSheet = lazy(async () => (await import('./components/keys-sheet.tsx')).KeysSheet);
 const PastBanner = lazy(async () => (await import('./components/time/time-travel.tsx')).PastBanner);
-const ShardBanner = lazy(async () => (await import('./components/shard-banner.tsx')).ShardBanner);
 const TravelDialog = lazy(
   async () => (await import('./components/time/time-travel.tsx')).TravelDialog,
 );
@@ -77,10 +73,7 @@ export function App() {
     <>
       {header}
       {pastPoint !== null && <PastBanner />}
-      <StaleBanner />
-      <BannerIfShard />
-      <SampleBanner />
-      <SetupBanner view={view.name} />
+      <Banner view={view.name} />
       <Identity />
       <ViewOf key={view.name} view={view} path={path.slice(1)} query={query} />
       <Messages />
@@ -91,27 +84,6 @@ export function App() {
       {closing.value !== null && <CloseDialog alerts={closing.value} />}
     </>
   );
-}
-
-/**
- * The banner that warns when the data may be outdated. It spans the whole page, because outdated data leads to wrong
- * decisions.
- */
-function StaleBanner() {
-  if (credentials.value !== 'good') return <SignedOutBanner />;
-  if (connection.value !== 'broken') return <TroubleBanners />;
-  const heard = lastHeard.value;
-  const age = heard === 0 ? '' : ` What you see is ${spanText(now.value - heard)} old.`;
-  return (
-    <p class="stale" role="alert">
-      The server does not answer.{age} This page connects again by itself.
-    </p>
-  );
-}
-
-/** This is a component of its own, so that an event from the server does not draw the whole page again. */
-function BannerIfShard() {
-  return applied.value?.shard === undefined ? null : <ShardBanner />;
 }
 
 function ViewOf({ view, ...props }: Route & { readonly view: View }) {

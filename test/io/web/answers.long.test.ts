@@ -5,7 +5,7 @@ import { configFile, isReady, scratch, start, until } from '../../system/blackbo
 import { started } from '../daemon/answers/chat/adapter.ts';
 import { SlackMock } from '../daemon/answers/chat/slack-mock.ts';
 import { CHROMIUM, openBrowser, openPage, visit } from './browser.ts';
-import { expectUsableOnScreens, textOf } from './expectations.ts';
+import { bannerLine, expectUsableOnScreens, textOf } from './expectations.ts';
 import { controlsOf } from './team.ts';
 
 it.skipIf(CHROMIUM === '')('the page warns for as long as Slack refuses the socket', async () => {
@@ -23,10 +23,9 @@ it.skipIf(CHROMIUM === '')('the page warns for as long as Slack refuses the sock
   const { page } = await openPage(browser, node.url('/'));
   const { button, link } = controlsOf(page);
 
-  const warning = page.getByRole('region', { name: 'Answers that cannot arrive' });
-  await warning.getByRole('button', { name: 'Details' }).click();
+  const warning = bannerLine(page, 'take no answers');
   await textOf(warning).toMatch(
-    /acknowledge here\. Details Answers to team\/slack cannot arrive \(.*invalid_auth.*\)\.$/,
+    /acknowledge here\. Answers to team\/slack cannot arrive \(.*invalid_auth.*\)\.$/,
   );
   await expectUsableOnScreens(page);
   await visit(page, node.url('/#/notifications?show=receivers&open=team'));

@@ -29,7 +29,7 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
   const titles = () => expect.poll(() => page.locator('.watched .title').allInnerTexts());
 
   it('names a mistyped pattern, a failing monitor and a failing rule on the first screen', async () => {
-    const banner = page.locator('.unwatched');
+    const banner = page.locator('.banner');
     await textOf(banner).toMatch(
       /1 check matches nothing: DiskFull .*shop.* 1 rule fails: Mistyped/,
     );
@@ -202,7 +202,7 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
     );
     await textOf(page.locator('.unmatched')).toContain('Every instance is unknown');
     await open('#/alerts');
-    await textOf(page.locator('.unwatched')).toContain('1 check has no value: Edited');
+    await textOf(page.locator('.banner')).toContain('1 check has no value: Edited');
     await send('edited.b 1\n');
     await open('#/checks?q=Edited');
     await textOf(row('Edited')).toMatch(/^partly unknown .* 1 unknown 2 series/);

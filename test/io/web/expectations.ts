@@ -10,6 +10,11 @@ export function textOf(part: Locator) {
   return expect.poll(async () => (await part.innerText()).replace(/\s+/g, ' '));
 }
 
+/** Returns the lines of the banner that have this text. */
+export function bannerLine(page: Page, hasText: string | RegExp): Locator {
+  return page.locator('.banner > div', { hasText });
+}
+
 /** Waits until the page has shown this message, which may be gone again. */
 export async function expectMessage(page: Page, text: string): Promise<void> {
   try {

@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { CHROMIUM, hashOf, openBrowser, openPage, PHONE, show, visit, WIDE } from './browser.ts';
-import { expectUsable, expectUsableOnScreens, textOf } from './expectations.ts';
+import { bannerLine, expectUsable, expectUsableOnScreens, textOf } from './expectations.ts';
 import { startNode, type Night } from './night.ts';
 import { startSink } from './scenario.ts';
 
@@ -72,7 +72,7 @@ describe.skipIf(CHROMIUM === '')('the outage of a receiver, in a browser', () =>
       /97\.35 is above the threshold 90.*db-pager's webhook fails \(503\)/,
     );
     await textOf(row('Errors')).toContain('then ben in ');
-    await textOf(page.locator('main')).toMatch(
+    await textOf(page.locator('.banner')).toMatch(
       /db-pager's webhook failed to deliver.*1 check matches nothing/,
     );
     await show(page, PHONE);
@@ -110,7 +110,7 @@ describe.skipIf(CHROMIUM === '')('the outage of a receiver, in a browser', () =>
       .toMatch(/db-pager is not reached by webhook, which has failed for \d.* \(503\)/);
     expect(await entries.locator('> li', { hasText: 'db-pager' }).count()).toBe(1);
     const text = await entries.innerText();
-    expect(text).toMatch(/next step at \d{4}-\d\d-\d\d \d\d:/);
+    expect(text).toMatch(/next step at \w{3} \d+ \w{3} (?:\d{4} )?\d\d:/);
     expect(text).not.toMatch(/given up|of notification|:\d\d(?:\.\d+)?Z|97\.34/);
   });
 
@@ -202,7 +202,7 @@ receivers: [{name: team}, {name: 'null'}]
       { labels: { alertname: 'KubePodCrashLooping', severity: 'critical' } },
     ]);
     const { complaints, page } = await openPage(browser, `${node.url}/#/silences`);
-    const banner = page.getByRole('region', { name: 'Alerts that reach nobody' });
+    const banner = bannerLine(page, 'reach nobody');
     const linkOf = (name: string) => banner.getByRole('link', { name }).getAttribute('href');
     await textOf(banner).toContain('2 alerts reach nobody: there is no channel yet.');
     expect(await linkOf('Set up paging')).toBe('#/setup');
@@ -212,7 +212,6 @@ receivers: [{name: team}, {name: 'null'}]
     await send('PUT', 'tocsin/v1/definitions/receivers/chat', {
       webhook_configs: [{ url: `${sink.url}/chat` }],
     });
-    await banner.getByRole('button', { name: 'Details' }).click();
     await textOf(banner).toContain(
       '<b>Down</b>, KubePodCrashLooping: The receiver team has no channel.',
     );
@@ -224,7 +223,7 @@ receivers: [{name: team}, {name: 'null'}]
       matchers: [query.get('matchers')],
       receiver: 'chat',
     });
-    await expect.poll(() => page.locator('.stale').count()).toBe(0);
+    await expect.poll(() => page.locator('.banner').count()).toBe(0);
 
     // The same alerts now go to a policy in which nobody is on call.
     const at = 'tocsin/v1/definitions';
@@ -237,13 +236,11 @@ receivers: [{name: team}, {name: 'null'}]
       matchers: [query.get('matchers')],
       escalation: 'ops',
     });
-    await banner.getByRole('button', { name: 'Details' }).click();
     await textOf(banner).toContain('Nobody is on call in any step of the policy ops.');
     await banner.getByRole('link', { name: '2 alerts reach nobody' }).click();
     const row = page.locator('tbody tr', { hasText: 'KubePodCrashLooping' });
     await textOf(row).toMatch(/reaches nobody\s+nobody is on call in ops/);
     await textOf(row).not.toContain('goes to');
-    await banner.getByRole('button', { name: 'Details' }).click();
     await banner.getByRole('link', { name: 'Put somebody on call' }).click();
     await page.getByRole('dialog').getByText('ana').first().waitFor();
     expect(complaints).toEqual([]);

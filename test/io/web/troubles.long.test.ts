@@ -75,7 +75,8 @@ alerting:
     const page = await pageOf(daemon, '/-/healthy');
     await page.setExtraHTTPHeaders({ authorization: `Bearer ${TOKEN}` });
     await page.goto(daemon.url('/'));
-    await page.getByText('A sender is refused').getByRole('button', { name: 'Details' }).click();
+    // Only the first line of the banner shows its details at once.
+    await page.getByRole('alert').getByRole('button', { name: 'Details' }).click();
     await page.getByRole('alert').getByText(refusal).waitFor();
     await page.getByText('No alert to show').waitFor();
     expect(await obstacles(page)).toEqual([]);
@@ -146,7 +147,7 @@ it.runIf(CHROMIUM !== '')(
     expect((await fetch(a.url('/-/healthy'))).status).toBe(200);
     await page.goto(a.url('/'));
     await page.getByRole('alert').getByText('This member has no leader').waitFor();
-    expect(await page.locator('.stale[role=alert]').count()).toBe(1);
+    expect(await page.locator('.banner [role=alert]').count()).toBe(1);
     await until(() => /error.*this node has no leader/.test(a.log.join('\n')));
   },
   300_000,

@@ -13,7 +13,7 @@ import { startCompany } from '../daemon/answers/phone/company.ts';
 import { ANA, BEN } from '../daemon/answers/phone/phone-harness.ts';
 import { TwilioMock } from '../daemon/answers/phone/twilio-mock.ts';
 import { CHROMIUM, openBrowser, openPage, visit } from './browser.ts';
-import { expectUsableOnScreens, textOf } from './expectations.ts';
+import { bannerLine, expectUsableOnScreens, textOf } from './expectations.ts';
 
 it.skipIf(CHROMIUM === '')('every view shows a STOP until a test gets through', async () => {
   const [twilio, folder] = [await new TwilioMock().start(), await scratch()];
@@ -53,38 +53,41 @@ schedules: [{name: primary, rotations: [{people: [ana, ben], start: '2020-01-01T
   const { page } = await openPage(browser, node.url('/'));
   for (const view of ['on-call', 'on-call?show=people', 'on-call?show=people&open=ana', 'alerts']) {
     await visit(page, node.url(`/#/${view}`));
-    await textOf(page.getByRole('main')).toMatch(/ana.*cannot be reached/);
+    const part = page.locator(view === 'alerts' ? '.banner' : 'main');
+    await textOf(part).toMatch(/ana.*cannot be reached/);
     await expectUsableOnScreens(page);
   }
 
   await run('check', 'receiver', 'ana');
-  const warning = page.getByRole('region', { name: 'People who cannot be reached' });
-  await textOf(warning).toMatch(/^ben cannot be reached by SMS\. Details$/);
-});
-
-it.skipIf(CHROMIUM === '')('a revoked token that 19 people hold is one banner', async () => {
-  const { node } = await startCompany('each channel');
-  const browser = await openBrowser();
-  onTestFinished(() => browser.close());
-  const { page } = await openPage(browser, node.url('/'));
-  const banners = page.locator('.unreachable, .undelivered');
-  await banners.getByRole('button', { name: 'Details' }).click();
-  await textOf(banners.first()).toBe(
-    '19 people cannot be reached by SMS or Call. Details Twilio refuses the credentials as wrong or revoked. ' +
-      'To fix it, replace the auth_token or API key in global or in each channel, and send a test. ' +
-      'No other channel works for sam. ' +
-      'Other channels still reach ana (on call), ben, cem and 15 more. ' +
-      'Answers cannot arrive either, so acknowledge here.',
-  );
-  expect(await banners.count()).toBe(1);
-  await expectUsableOnScreens(page);
-
-  await node.define('receivers/chat', { webhook_configs: [{ url: 'http://127.0.0.1:1/' }] });
-  await node.define('definitions/subscriptions/chat', {
-    matchers: ['severity="critical"'],
-    receiver: 'chat',
-  });
-  await textOf(page.getByRole('region', { name: 'Failing channels' })).toMatch(
-    /^chat's webhook [^']*$/,
+  const warning = bannerLine(page, 'cannot be reached');
+  await textOf(warning).toMatch(
+    /^ben cannot be reached by SMS\. Pages still go out by .* To fix it, /,
   );
 });
+
+it.skipIf(CHROMIUM === '')(
+  'a revoked token that 19 people hold is one line of the banner',
+  async () => {
+    const { node } = await startCompany('each channel');
+    const browser = await openBrowser();
+    onTestFinished(() => browser.close());
+    const { page } = await openPage(browser, node.url('/'));
+    const lines = page.locator('.banner > div');
+    await textOf(lines.first()).toBe(
+      '19 people cannot be reached by SMS or Call. Twilio refuses the credentials as wrong or revoked. ' +
+        'To fix it, replace the auth_token or API key in global or in each channel, and send a test. ' +
+        'No other channel works for sam. ' +
+        'Other channels still reach ana (on call), ben, cem and 15 more. ' +
+        'Answers cannot arrive either, so acknowledge here.',
+    );
+    expect(await lines.count()).toBe(1);
+    await expectUsableOnScreens(page);
+
+    await node.define('receivers/chat', { webhook_configs: [{ url: 'http://127.0.0.1:1/' }] });
+    await node.define('definitions/subscriptions/chat', {
+      matchers: ['severity="critical"'],
+      receiver: 'chat',
+    });
+    await textOf(bannerLine(page, 'failed to deliver')).toMatch(/^chat's webhook [^']*$/);
+  },
+);

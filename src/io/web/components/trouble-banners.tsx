@@ -1,5 +1,5 @@
 /**
- * The banners about Tocsin itself: one for each trouble of the member that serves this page, and one for members that
+ * The banner's lines about Tocsin itself: one for each trouble of the member that serves this page, and one for members that
  * are down. Without them, all views would look normal even if nothing is being sent.
  */
 
@@ -7,10 +7,10 @@ import type { AppliedEvent } from '#service/api/events.ts';
 import type { TroubleAnswer } from '#service/api/status.ts';
 import { applied } from '../core/live.ts';
 import { linkTo } from '../core/router.ts';
-import { Details } from './details.tsx';
+import type { BannerLine } from './banner-lines.tsx';
 import { manualLink } from './help.tsx';
 
-/** For each kind of trouble, the sentence of its banner, and its section in the runbooks. */
+/** For each kind of trouble, the sentence of its line, and its section in the runbooks. */
 const KINDS: Readonly<Record<string, readonly [sentence: string, section: string]>> = {
   'no-leader': ['This member has no leader, so pages may not go out.', 'a-member-has-no-leader'],
   removed: ['This member was removed, so what you see is old.', 'a-member-was-removed'],
@@ -28,32 +28,14 @@ const KINDS: Readonly<Record<string, readonly [sentence: string, section: string
   ],
 };
 
-export function TroubleBanners() {
-  if (applied.value === null) return null;
-  const { troubles = [] } = applied.value;
-  return (
-    <>
-      {!troubles.some(isAboutCluster) && <ClusterBanner {...applied.value} />}
-      {troubles.map((trouble) => (
-        <TroubleBanner key={trouble.kind} {...trouble} />
-      ))}
-    </>
-  );
-}
-
-/** Whether the trouble says all that {@link ClusterBanner} would say. */
-function isAboutCluster({ kind }: TroubleAnswer): boolean {
-  return kind === 'no-leader' || kind === 'removed';
-}
-
-function TroubleBanner(trouble: TroubleAnswer) {
-  const { consequence, kind, problem, remedy } = trouble;
-  const tone = kind.startsWith('etcd') || kind === 'backup-failed' ? ' tone-warn' : '';
-  const [sentence, section] = KINDS[kind] ?? [problem];
-  return (
-    <div class={`stale lasting${tone}`} role="alert">
-      {sentence}
-      <Details>
+export function ownTroubleLines(): readonly BannerLine[] {
+  const troubles = applied.value?.troubles ?? [];
+  const others = troubles.filter((trouble) => !isAboutCluster(trouble));
+  return [...troubles.filter(isAboutCluster), ...others].map((trouble) => {
+    const { consequence, kind, problem, remedy } = trouble;
+    const [text, section] = KINDS[kind] ?? [problem];
+    const details = (
+      <>
         <p>
           <bdi>{problem}</bdi> {consequence} {remedy}
         </p>
@@ -61,20 +43,28 @@ function TroubleBanner(trouble: TroubleAnswer) {
           {isAboutCluster(trouble) && <a href={linkTo(['cluster'])}>Show the members</a>}
           <a href={manualLink({ page: 'runbooks', ...(section && { section }) })}>Runbook</a>
         </p>
-      </Details>
-    </div>
-  );
+      </>
+    );
+    const tone = kind.startsWith('etcd') || kind === 'backup-failed' ? 'warn' : 'bad';
+    return { key: kind, tone, text, details, isAnnounced: true };
+  });
+}
+
+/** Whether the trouble says all that {@link memberLines} would say. */
+function isAboutCluster({ kind }: TroubleAnswer): boolean {
+  return kind === 'no-leader' || kind === 'removed';
 }
 
 /**
- * The banner for members that are down, and for the first seconds without a leader. A member of an earlier build may
+ * Returns the line for members that are down, and for the first seconds without a leader. A member of an earlier build may
  * answer at the same address, and it does not send `down`.
  */
-function ClusterBanner({ down = [], leader, member }: Partial<AppliedEvent>) {
-  if (leader !== null && down.length === 0) return null;
+export function memberLines(): readonly BannerLine[] {
+  const { down = [], leader, member, troubles = [] }: Partial<AppliedEvent> = applied.value ?? {};
+  if ((leader !== null && down.length === 0) || troubles.some(isAboutCluster)) return [];
   const isOne = down.length === 1;
-  return (
-    <p class={leader === null ? 'stale' : 'stale lasting'} role="alert">
+  const text = (
+    <>
       {leader === null && `${member} is not part of a working cluster, so pages may not go out. `}
       {down.length > 0 && (
         <>
@@ -86,6 +76,9 @@ function ClusterBanner({ down = [], leader, member }: Partial<AppliedEvent>) {
         </>
       )}
       <a href={linkTo(['cluster'])}>Show the members</a>
-    </p>
+    </>
   );
+  const details =
+    'Tocsin pages only while most members are up. Start or replace each member that is down.';
+  return [{ key: 'members', tone: 'bad', text, details, isAnnounced: true }];
 }

@@ -260,7 +260,7 @@ describe.skipIf(CHROMIUM === '')('intakes, in a browser', { timeout: 300_000 }, 
       for (const title of ['Disk full', 'Queue stuck'])
         await post(`in/webhook/${KEY}`, { alert_uid: title.toLowerCase(), title });
       await post('api/v2/alerts', [{ labels: { alertname: 'Pushed' } }]);
-      await textOf(main).toContain('1 intake is full: tool');
+      await textOf(page.locator('.banner')).toContain('1 intake is full: tool');
       await open('checks?show=intakes');
       await textOf(main).toMatch(/full tool notifies the policy urgent.*refuses new problems/);
       await look('full');

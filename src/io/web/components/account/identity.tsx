@@ -10,6 +10,7 @@ import { useData } from '../../core/data.ts';
 import { directory } from '../../core/integrations.ts';
 import { pastPoint } from '../../core/past.ts';
 import { author, persistedSignal } from '../../core/settings.ts';
+import type { BannerLine } from '../banner-lines.tsx';
 import { Button } from '../button.tsx';
 import { Dialog } from '../dialog.tsx';
 import { waitingForAuthor, withAuthor } from './author.tsx';
@@ -40,20 +41,20 @@ export function Identity() {
     else if (lastPerson.peek() === name) author.value = '';
     else lastPerson.value = '';
   }, [value, name]);
-  const former = name === '' && !isSignedIn ? lastPerson.value : '';
-  return (
+  return <AuthorDialog people={value?.people ?? []} />;
+}
+
+/** Returns the banner's line that says that the remembered name is no longer the name of a person. */
+export function formerNameLines(): readonly BannerLine[] {
+  if (author.value !== '' || access.value?.signedIn !== undefined || lastPerson.value === '')
+    return [];
+  const text = (
     <>
-      {former !== '' && (
-        <p class="stale lasting tone-warn" role="status">
-          This browser knew you as <bdi>{former}</bdi>, who has been renamed or deleted.{' '}
-          <Button onClick={() => (waitingForAuthor.value = () => undefined)}>
-            Choose your name
-          </Button>
-        </p>
-      )}
-      <AuthorDialog people={value?.people ?? []} />
+      This browser knew you as <bdi>{lastPerson.value}</bdi>, who has been renamed or deleted.{' '}
+      <Button onClick={() => (waitingForAuthor.value = () => undefined)}>Choose your name</Button>
     </>
   );
+  return [{ key: 'former name', tone: 'warn', text }];
 }
 
 function AuthorDialog({ people }: Pick<DirectoryAnswer, 'people'>) {

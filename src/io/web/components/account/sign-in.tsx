@@ -10,6 +10,7 @@ import { access } from '../../core/access.ts';
 import { serverUrl } from '../../core/address.ts';
 import { credentials, refusal, signIn } from '../../core/credentials.ts';
 import { hash, route } from '../../core/router.ts';
+import { StaleBanner } from '../banner-lines.tsx';
 import { Button, ButtonLink } from '../button.tsx';
 import { Dialog } from '../dialog.tsx';
 import { Icon } from '../icon.tsx';
@@ -48,10 +49,10 @@ export function SignInAgain() {
   const [isOpen, setOpen] = useState(true);
   return (
     <>
-      <p class="stale" role="alert">
+      <StaleBanner>
         This page is signed out, and shows what was last read.{' '}
         <Button onClick={() => setOpen(true)}>Sign in</Button>
-      </p>
+      </StaleBanner>
       {isOpen && (
         <Dialog title="Sign in again" onClose={() => setOpen(false)}>
           <Methods />

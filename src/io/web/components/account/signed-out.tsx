@@ -4,6 +4,7 @@
  */
 
 import { credentials } from '../../core/credentials.ts';
+import { StaleBanner } from '../banner-lines.tsx';
 import { Button } from '../button.tsx';
 import { lazy } from '../lazy.tsx';
 
@@ -25,9 +26,9 @@ export function SignedOutPage() {
 export function SignedOutBanner() {
   if (credentials.value !== 'ended') return <SignInAgain />;
   return (
-    <p class="stale" role="alert">
+    <StaleBanner>
       Your sign-in has ended. This page shows what was last read. <ReloadButton />
-    </p>
+    </StaleBanner>
   );
 }
 

@@ -12,13 +12,14 @@ import type { Unreachable } from '#service/api/unreachable.ts';
 import { missingScopeMessage } from '../../core/access.ts';
 import { downConnections, unreachable, watchedLink } from '../../core/attention.ts';
 import { channelName } from '../../core/integrations.ts';
+import type { BannerLine } from '../banner-lines.tsx';
 import { Details } from '../details.tsx';
 import { Icon } from '../icon.tsx';
 import { Mark } from '../mark.tsx';
 import { NameLink } from '../name-link.tsx';
 import './unreachable.css';
 
-/** The most people in one list of the warning above the alerts. */
+/** The most people in one list of the banner, and the most people with a line of their own. */
 const NAMED_MAX = 3;
 
 const ANSWERS_DOWN = 'Answers cannot arrive either, so acknowledge here.';
@@ -89,50 +90,38 @@ export function hasRefusedLogin(key: string, entries = unreachable.value?.first 
   );
 }
 
-/** The warning above the alerts. A cause that affects several people, such as a revoked token, has one note. */
-export function UnreachableWarning() {
+/** Returns the banner's lines. A cause that affects several people, such as a revoked token, has one line. */
+export function unreachableLines(): readonly BannerLine[] {
   const { count = 0, first = [] } = unreachable.value ?? {};
-  if (count === 0) return null;
   const { shared, single } = causesOf(first);
   const unnamed = Math.max(0, single.length - NAMED_MAX) + count - first.length;
-  return (
-    <section class="unreachable-warning" aria-label="People who cannot be reached">
-      {shared.map((cause) => (
-        <SharedNote key={cause.problem} cause={cause} />
-      ))}
-      {single.slice(0, NAMED_MAX).map((entry) => (
-        <Note key={entry.name} entry={entry} />
-      ))}
-      {unnamed > 0 && <a href={watchedLink('people')}>{unnamed} more cannot be reached</a>}
-    </section>
-  );
+  const text = <a href={watchedLink('people')}>{unnamed} more cannot be reached</a>;
+  return [
+    ...shared.map(sharedLine),
+    ...single.slice(0, NAMED_MAX).map(singleLine),
+    ...(unnamed > 0 ? [{ key: 'more unreachable', tone: 'warn', text } as const] : []),
+  ];
 }
 
-function SharedNote({ cause }: { readonly cause: SharedCause<Unreachable> }) {
+function sharedLine(cause: SharedCause<Unreachable>): BannerLine {
   const { affected, fix, problem } = cause;
   const { withOther, withoutOther } = byOtherChannels(cause);
   const channels = affected.flatMap((each) => each.channels);
   const isAdmin = missingScopeMessage('admin') === null;
-  return (
-    <div class={`unreachable ${withoutOther.length > 0 ? 'bad' : 'warn'}`}>
-      <Icon name="warning" />
-      <div>
-        <strong>
-          {affectedText(cause)} cannot be reached by {channelsText(channels, 'or')}.
-        </strong>
-        <Details>
-          <p>
-            {capitalized(problem)}. {isAdmin ? 'To fix it,' : 'Ask an administrator to'} {fix}.
-          </p>
-          <p>
-            <Names words="No other channel works for" entries={withoutOther} />
-            <Names words="Other channels still reach" entries={withOther} />
-            {areAnswersDown(affected) && ANSWERS_DOWN}
-          </p>
-        </Details>
-      </div>
-    </div>
+  const text = `${affectedText(cause)} cannot be reached by ${channelsText(channels, 'or')}.`;
+  const details = (
+    <>
+      <p>
+        {capitalized(problem)}. {isAdmin ? 'To fix it,' : 'Ask an administrator to'} {fix}.
+      </p>
+      <p>
+        <Names words="No other channel works for" entries={withoutOther} />
+        <Names words="Other channels still reach" entries={withOther} />
+        {areAnswersDown(affected) && ANSWERS_DOWN}
+      </p>
+    </>
   );
+  return { key: problem, tone: withoutOther.length > 0 ? 'bad' : 'warn', text, details };
 }
 
 interface NamesProps {
@@ -184,36 +173,47 @@ interface NoteProps {
 
 function Note({ entry, isOpen = false }: NoteProps) {
   const Body = isOpen ? 'div' : Details;
-  const { channels, schedules } = entry;
-  // Channels that have the same problem and the same fix share one line.
-  const textOf = ({ fix, problem }: (typeof channels)[number]): string =>
-    `${problem}. To fix it, ${fix}.`;
-  const duties = schedules.map((each) => `${each.when} in ${each.name}`).join(', ');
+  const { details, text, tone } = singleLine(entry);
   return (
-    <div class={`unreachable ${toneOf(entry)}`}>
+    <div class={`unreachable ${tone}`}>
       <Icon name="warning" />
       <div>
-        <strong>
-          <RecipientLink entry={entry} /> {extentText(entry)}.
-        </strong>
-        <Body>
-          <p>
-            {othersText(entry)}
-            {duties !== '' && <bdi> On call {duties}.</bdi>}
-          </p>
-          {[...new Set(channels.map(textOf))].map((text) => (
-            <p key={text}>
-              On{' '}
-              {channelsText(
-                channels.filter((each) => textOf(each) === text),
-                'and',
-              )}
-              , {text}
-            </p>
-          ))}
-          {areAnswersDown([entry]) && <p>{ANSWERS_DOWN}</p>}
-        </Body>
+        <strong>{text}</strong>
+        <Body>{details}</Body>
       </div>
     </div>
   );
+}
+
+function singleLine(entry: Unreachable): BannerLine {
+  const { channels, name, schedules } = entry;
+  // Channels that have the same problem and the same fix share one paragraph.
+  const textOf = ({ fix, problem }: (typeof channels)[number]): string =>
+    `${problem}. To fix it, ${fix}.`;
+  const duties = schedules.map((each) => `${each.when} in ${each.name}`).join(', ');
+  const headline = (
+    <>
+      <RecipientLink entry={entry} /> {extentText(entry)}.
+    </>
+  );
+  const details = (
+    <>
+      <p>
+        {othersText(entry)}
+        {duties !== '' && <bdi> On call {duties}.</bdi>}
+      </p>
+      {[...new Set(channels.map(textOf))].map((text) => (
+        <p key={text}>
+          On{' '}
+          {channelsText(
+            channels.filter((each) => textOf(each) === text),
+            'and',
+          )}
+          , {text}
+        </p>
+      ))}
+      {areAnswersDown([entry]) && <p>{ANSWERS_DOWN}</p>}
+    </>
+  );
+  return { key: `unreachable ${name}`, tone: toneOf(entry), text: headline, details };
 }

@@ -5,4 +5,4 @@ export { ROW_ACTIONS } from './actions/row-actions.ts';
 export { Breakdown } from './list/breakdown.tsx';
 export { Progress } from './list/progress.tsx';
 export { MyTeams } from './my-teams.tsx';
-export { Warnings } from './warnings.tsx';
+export { warningLines } from './warnings.tsx';

@@ -33,7 +33,6 @@ import {
   LazyFirstSteps,
   LazyMyTeams,
   LazyNotFiring,
-  LazyWarnings,
 } from './lazy.tsx';
 import './alerts.css';
 import { AlertList } from './list/alert-list.tsx';
@@ -238,7 +237,6 @@ export function Alerts({ path, query }: Route) {
         />
       </div>
       <Problem message={problem} onRetry={refresh} />
-      <LazyWarnings isMinor={rows.some(({ state }) => state === 'active')} />
       {isGone && <LazyNotFiring key={linked} fingerprint={linked} />}
       {chosen.length > 0 && <LazySelection rows={chosen} onClear={() => setSelected(new Set())} />}
       <div class={breakdown.value === 'open' ? 'alerts with-breakdown' : 'alerts'}>

@@ -15,8 +15,6 @@ export const LazyProgress = lazy(async () => (await import('./after-rows.ts')).P
 
 export const LazyMyTeams = lazy(async () => (await import('./after-rows.ts')).MyTeams);
 
-export const LazyWarnings = lazy(async () => (await import('./after-rows.ts')).Warnings);
-
 export const LazyColumns = lazy(async () => (await import('./list/columns.tsx')).Columns);
 
 export const LazyDetail = lazy(async () => (await import('./detail/detail.tsx')).AlertDetail);
