@@ -22,6 +22,7 @@ import {
   receiverOfKey,
   recipientOf,
 } from '../../../src/projections/fold/alerting/on-call/directory.ts';
+import { isChat } from '../../../src/projections/fold/state/config/chats.ts';
 import { offTickAt } from '../../../src/projections/fold/state/off-ticks.ts';
 import type { Notification, State } from '../../../src/projections/fold/state/state.ts';
 import { entries, get } from '../../../src/projections/fold/state/store/table.ts';
@@ -418,8 +419,8 @@ export class EscalationLaws {
       this.#expectNewAlert(last, row, `${id} to ${row.integration}`);
     if (row.status === 'delivered' || row.status === 'unconfirmed') {
       this.#count(`${row.status}: ${row.reason}`);
-      if (row.decidedAt >= (running?.undelivered.get(settings) ?? Infinity))
-        running?.undelivered.delete(settings);
+      for (const { undelivered } of this.#escalationsIn(row))
+        if (row.decidedAt >= (undelivered.get(settings) ?? Infinity)) undelivered.delete(settings);
       // A notification that was owed before the step and its `after` belongs to an earlier step, and does not count.
       const since = Math.min(row.decidedAt, this.#owedSince.get(id) ?? Infinity);
       if (since >= (running?.deliveredFrom ?? Infinity) + afterMs)
@@ -434,6 +435,17 @@ export class EscalationLaws {
       row.reason === 'escalation step' && givenUp?.replacedBy === null && !isExcused;
     if (isDropped && row.decidedAt >= (running?.startedAt ?? Infinity))
       throw new LawBroken(NOT_LOST, `${id} to ${row.integration}: ${givenUp.cause}`);
+  }
+
+  /** Returns the escalations whose steps a notification delivers. A chat may get the steps of several groups in a digest. */
+  #escalationsIn({ firing, group, integration, reason }: Notification): readonly Running[] {
+    const receiver = recipientOf(this.#config, integration)?.receiver;
+    const isDigestOfChat = reason === 'digest' && receiver !== undefined && isChat(receiver);
+    const isListed = (key: string): boolean =>
+      firing.some((each) => this.#state && get(this.#state.groups, key)?.alerts.includes(each));
+    return [...this.#running].flatMap(([key, running]) =>
+      key === group || (isDigestOfChat && isListed(key)) ? running : [],
+    );
   }
 
   /** Checks that a notification after a reload has an alert that the last notification before the reload lacked. */
