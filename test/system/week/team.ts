@@ -38,6 +38,8 @@ export interface Setup {
   readonly isGuided?: boolean;
   /** Whether the file of a guided team lacks the keys of Twilio, so that its people have only ntfy. */
   readonly hasNoTwilio?: boolean;
+  /** Whether each push message is also recorded as the mail that its reader would get. */
+  readonly recordsMail?: boolean;
 }
 
 /** Something that a phone or the team's channel has received. */
@@ -45,6 +47,8 @@ export interface Received {
   readonly to: string;
   readonly channel: string;
   readonly text: string;
+  /** The JSON of a push message or a chat message. */
+  readonly body?: Readonly<Record<string, unknown>>;
 }
 
 class NtfyMock extends MockService {
@@ -128,13 +132,20 @@ ${sections}`;
   /** Returns what the services have received since the last call. */
   takeReceived(): readonly Received[] {
     const received: Received[] = [];
-    const add = (message: object, version: unknown, to: string, channel: string, text: string) => {
-      if (this.#seen.get(message) !== version) received.push({ to, channel, text });
+    const add = (
+      message: object,
+      version: unknown,
+      to: string,
+      channel: string,
+      text: string,
+      body = {},
+    ) => {
+      if (this.#seen.get(message) !== version) received.push({ to, channel, text, body });
       this.#seen.set(message, version);
     };
     for (const { body } of this.#ntfy.calls) {
       const { message, priority, title, topic = '' } = body as Record<string, string>;
-      add(body, 0, topic, `ntfy ${priority}`, `${title}\n${message}`);
+      add(body, 0, topic, `ntfy ${priority}`, `${title}\n${message}`, body);
     }
     for (const pushed of this.#pushover.messages) {
       const { message, priority, title, user = '' } = pushed.fields;
@@ -147,7 +158,7 @@ ${sections}`;
     for (const [i, message] of this.slack.messages.entries()) {
       const isEdit = this.#seen.has(message);
       const channel = `${isEdit ? 'edit' : 'post'} ${i + 1}`;
-      add(message, message.editCount, '#ops', channel, slackText(message, isEdit));
+      add(message, message.editCount, '#ops', channel, slackText(message, isEdit), message.body);
     }
     return received;
   }

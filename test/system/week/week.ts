@@ -412,6 +412,8 @@ export class Week {
       .replace(/\n.*Acknowledge: [^]*/, '')
       .split('\n');
     for (const [type, text] of await onOtherChannels(this.#notifiers, delivery)) {
+      if (type === 'email' && this.#setup.recordsMail === true)
+        this.#record({ to: delivery.notification.receiver, channel: 'mail', text });
       if (process.env['TOCSIN_PRINT_TEXTS'] === '1') process.stdout.write(`--- ${type}\n${text}\n`);
       for (const line of lines) expect(`${type}: ${text}`).toContain(line);
     }
