@@ -14,9 +14,9 @@ test('Ana acknowledges by button: no call, nothing for Ben, and the channel show
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:02:00 > ana presses Acknowledge in Slack, and reads: Acknowledged by ana.
     03:02:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ana
     "
@@ -34,9 +34,9 @@ test('Ana acknowledges by SMS: no call, nothing for Ben, and the channel shows w
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:02:00 > ana replies with the code, and reads: Acknowledged by ana.
     03:02:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ana
     "
@@ -54,9 +54,9 @@ test('Ana acknowledges by link: no call, nothing for Ben, and the channel shows 
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:02:00 > ana uses the link, and gets the status 200
     03:02:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ana
     "
@@ -75,9 +75,9 @@ test('Ana acknowledges through the API: no call, nothing for Ben, and the channe
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:02:00 > POST /tocsin/v1/acks {"filter":"alertname=HostDown","author":"ana"}
     03:02:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ana
     "
@@ -97,9 +97,9 @@ test('Ana acknowledges with a key in the call: nothing for Ben', async () => {
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:05:30 ana call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
     03:06:00 > ana presses 1 in the call, and hears: Acknowledged by ana.
     03:06:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ana
@@ -125,19 +125,19 @@ test('nobody answers: push and SMS, the call, then Ben, round after round', asyn
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:05:30 ana call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
-    03:15:30 ben ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 2. Acknowledge: LINK
-    03:15:30 ben SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:20:30 ben call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. Escalation ops, step 2. Press 1 to acknowledge. Press 2 to escalate.
-    03:45:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1, round 2. Acknowledge: LINK
-    03:45:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:50:30 ana call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. Escalation ops, step 1, round 2. Press 1 to acknowledge. Press 2 to escalate.
-    04:00:30 ben ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 2, round 2. Acknowledge: LINK
-    04:00:30 ben SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    04:05:30 ben call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. Escalation ops, step 2, round 2. Press 1 to acknowledge. Press 2 to escalate.
+    03:15:30 ben ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | ana has not answered for 15 minutes. | Escalation ops, step 2.
+    03:15:30 ben SMS      FIRING HostDown on node-1: No answer to ping. ana has not answered for 15 minutes. | Ack: LINK | Reply CODE to acknowledge
+    03:20:30 ben call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. ana has not answered for 20 minutes. Escalation ops, step 2. Press 1 to acknowledge. Press 2 to escalate.
+    03:45:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | ben has not answered for 30 minutes. | Escalation ops, step 1, round 2.
+    03:45:30 ana SMS      FIRING HostDown on node-1: No answer to ping. ben has not answered for 30 minutes. | Ack: LINK | Reply CODE to acknowledge
+    03:50:30 ana call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. ben has not answered for 35 minutes. Escalation ops, step 1, round 2. Press 1 to acknowledge. Press 2 to escalate.
+    04:00:30 ben ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | ana has not answered for 15 minutes. | Escalation ops, step 2, round 2.
+    04:00:30 ben SMS      FIRING HostDown on node-1: No answer to ping. ana has not answered for 15 minutes. | Ack: LINK | Reply CODE to acknowledge
+    04:05:30 ben call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. ana has not answered for 20 minutes. Escalation ops, step 2, round 2. Press 1 to acknowledge. Press 2 to escalate.
     "
   `);
 });
@@ -152,11 +152,11 @@ test('Ana presses Escalate: Ben is paged at once, and her own call is cancelled'
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:02:00 > ana presses Escalate in Slack, and reads: Escalated to ben.
-    03:02:00 ben ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | ana has escalated this to you. | Escalation ops, step 2. Acknowledge: LINK
+    03:02:00 ben ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | ana has escalated this to you. | Escalation ops, step 2.
     03:02:00 ben SMS      FIRING HostDown on node-1: No answer to ping. ana has escalated this to you. | Ack: LINK | Reply CODE to acknowledge
     03:07:00 ben call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. ana has escalated this to you. Escalation ops, step 2. Press 1 to acknowledge. Press 2 to escalate.
     "
@@ -175,13 +175,13 @@ test('Ben takes over in the morning: he becomes the owner, and Ana is told', asy
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:02:00 > ana replies with the code, and reads: Acknowledged by ana.
     03:02:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ana
     07:00:00 > ben presses Take over in Slack, and reads: Taken over by ben from ana.
-    07:00:00 ana ntfy 2   [TAKEN OVER:1] HostDown on node-1 | HostDown on node-1: No answer to ping | ben has taken over from you. Later pages still go to whoever is on call.
+    07:00:00 ana ntfy 2   [TAKEN OVER:1] HostDown on node-1 | ben has taken over from you. Later pages still go to whoever is on call. | No answer to ping
     07:00:00 ana SMS      TAKEN OVER HostDown on node-1: No answer to ping. ben has taken over from you. Later pages still go to whoever is on call.
     07:00:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ben
     "
@@ -202,9 +202,9 @@ test("Pushover's siren stops when somebody else acknowledges", async () => {
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana Pushover 2 [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana Pushover 2 [FIRING:1] HostDown on node-1 | No answer to ping | Acknowledge: LINK | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:02:00 > ben presses Acknowledge in Slack, and reads: Acknowledged by ben.
     03:02:00 ana siren    stops
     03:02:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ben

@@ -21,14 +21,14 @@ test('Ben forgets an alert until ack_timeout: each channel says that he had it',
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:02:00 > ben presses Acknowledge in Slack, and reads: Acknowledged by ben.
     03:02:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ben
     03:20:00 > HostDown node-1 fires
-    03:32:00 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | ben had it, but the acknowledgement ran out. | Escalation ops, step 1. Acknowledge: LINK
-    03:32:00 ben ntfy 2   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Your acknowledgement ran out. Pages go to whoever is on call.
+    03:32:00 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | ben had it, but the acknowledgement ran out. | Escalation ops, step 1.
+    03:32:00 ben ntfy 2   [FIRING:1] HostDown on node-1 | Your acknowledgement ran out. Pages go to whoever is on call. | No answer to ping
     03:32:00 ana SMS      FIRING HostDown on node-1: No answer to ping. ben had it, but the acknowledgement ran out. | Ack: LINK | Reply CODE to acknowledge
     03:32:00 ben SMS      FIRING HostDown on node-1: No answer to ping. Your acknowledgement ran out. Pages go to whoever is on call.
     03:32:00 #ops edit 1  [FIRING:1] HostDown on node-1
@@ -102,9 +102,9 @@ test('Cem takes over and is not on call: he hears quietly of the expiry and of t
   expect(woken).toEqual(['03:00 ana', '03:23 ana']);
   expect(linesTo('cem', ledger)).toMatchInlineSnapshot(`
     [
-      "03:23:00 cem ntfy 2   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Your acknowledgement ran out. Pages go to whoever is on call.",
+      "03:23:00 cem ntfy 2   [FIRING:1] HostDown on node-1 | Your acknowledgement ran out. Pages go to whoever is on call. | No answer to ping",
       "03:23:00 cem SMS      FIRING HostDown on node-1: No answer to ping. Your acknowledgement ran out. Pages go to whoever is on call.",
-      "03:30:30 cem ntfy 2   [RESOLVED] HostDown on node-1 | HostDown on node-1 is resolved. | The problem was: No answer to ping",
+      "03:30:30 cem ntfy 2   [RESOLVED] HostDown on node-1 | 1 alert is resolved. | The problem was: No answer to ping",
     ]
   `);
 });

@@ -29,11 +29,11 @@ test('Ana acknowledges an alert in staging: the same alert in production still p
     02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
     02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
     03:00:00 > HostDown db-1 critical staging fires
-    03:00:05 ana ntfy 5   [FIRING:1] HostDown on db-1 (critical, staging) | HostDown on db-1 (critical, staging): Something is wrong | Escalation on-call, step 1. Acknowledge: LINK
+    03:00:05 ana ntfy 5   [FIRING:1] HostDown on db-1 (critical, staging) | Something is wrong | Escalation on-call, step 1.
     03:00:05 ana SMS      FIRING HostDown on db-1 (critical, staging): Something is wrong | Ack: LINK | Reply CODE to acknowledge
     03:02:00 > ana replies with the code, and reads: Acknowledged by ana.
     03:10:00 > HostDown db-1 critical production fires
-    03:10:05 ana ntfy 5   [FIRING:2] HostDown on db-1 env=production (critical) | HostDown on db-1 env=production (critical): Something is wrong | You have acknowledged db-1 env=staging. | Escalation on-call, step 1. Acknowledge: LINK
+    03:10:05 ana ntfy 5   [FIRING:2] HostDown on db-1 env=production (critical) | Something is wrong | You have acknowledged db-1 env=staging. | Escalation on-call, step 1.
     03:10:05 ana SMS      FIRING (2) HostDown on db-1 env=production (critical): Something is wrong. You have acknowledged db-1 env=staging. | Ack: LINK | Reply CODE to acknowledge
     03:15:05 ana call     This is Tocsin. 2 alerts are firing. HostDown on db-1 env=production (critical): Something is wrong. You have acknowledged db-1 env=staging. Escalation on-call, step 1. Press 1 to acknowledge. Press 2 to escalate.
     03:16:00 > ana presses 1 in the call, and hears: Acknowledged by ana.
@@ -55,7 +55,7 @@ test('staging and production fail in the same minute: the page names both', asyn
     02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
     02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
     03:00:00 > HostDown db-1 critical staging fires, and 1 more
-    03:00:05 ana ntfy 5   [FIRING:2] HostDown on db-1 env=production, db-1 env=staging (critical) | HostDown on db-1 env=production, db-1 env=staging (critical): Something is wrong | Escalation on-call, step 1. Acknowledge: LINK
+    03:00:05 ana ntfy 5   [FIRING:2] HostDown on db-1 env=production, db-1 env=staging (critical) | Something is wrong | Escalation on-call, step 1.
     03:00:05 ana SMS      FIRING (2) HostDown on db-1 env=production, db-1 env=staging (critical): Something is wrong | Ack: LINK | Reply CODE to acknowledge
     "
   `);
@@ -76,10 +76,10 @@ test('Ana acknowledges and dozes off: she is paged again after four hours, and t
     02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
     02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
     03:00:00 > DiskFull db-1 critical fires
-    03:00:05 ana ntfy 5   [FIRING:1] DiskFull on db-1 (critical) | DiskFull on db-1 (critical): Disk is over 95% full | Escalation on-call, step 1. Acknowledge: LINK
+    03:00:05 ana ntfy 5   [FIRING:1] DiskFull on db-1 (critical) | Disk is over 95% full | Escalation on-call, step 1.
     03:02:00 > ana uses the link, and gets the status 200
-    07:02:00 ana ntfy 5   [FIRING:1] DiskFull on db-1 (critical) | DiskFull on db-1 (critical): Disk is over 95% full | You had it, but the acknowledgement ran out. | Escalation on-call, step 1. Acknowledge: LINK
-    07:17:00 ben ntfy 5   [FIRING:1] DiskFull on db-1 (critical) | DiskFull on db-1 (critical): Disk is over 95% full | ana had it, but the acknowledgement ran out. | Escalation on-call, step 2. Acknowledge: LINK
+    07:02:00 ana ntfy 5   [FIRING:1] DiskFull on db-1 (critical) | Disk is over 95% full | You had it, but the acknowledgement ran out. | Escalation on-call, step 1.
+    07:17:00 ben ntfy 5   [FIRING:1] DiskFull on db-1 (critical) | Disk is over 95% full | ana had it, but the acknowledgement ran out. | Escalation on-call, step 2.
     "
   `);
 });
@@ -101,13 +101,13 @@ test('error, an unknown severity and a missing severity page', async () => {
     02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
     02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
     03:00:00 > Errors db-1 error fires
-    03:00:05 ana ntfy 5   [FIRING:1] Errors on db-1 (error) | Errors on db-1 (error): Something is wrong | Escalation on-call, step 1. Acknowledge: LINK
+    03:00:05 ana ntfy 5   [FIRING:1] Errors on db-1 (error) | Something is wrong | Escalation on-call, step 1.
     03:01:00 > Unknown db-1 wake-me fires
-    03:01:05 ana ntfy 5   [FIRING:1] Unknown on db-1 (wake-me) | Unknown on db-1 (wake-me): Something is wrong | Escalation on-call, step 1. Acknowledge: LINK
+    03:01:05 ana ntfy 5   [FIRING:1] Unknown on db-1 (wake-me) | Something is wrong | Escalation on-call, step 1.
     03:02:00 > Missing db-1 fires
-    03:02:05 ana ntfy 5   [FIRING:1] Missing on db-1 | Missing on db-1: Something is wrong | Escalation on-call, step 1. Acknowledge: LINK
+    03:02:05 ana ntfy 5   [FIRING:1] Missing on db-1 | Something is wrong | Escalation on-call, step 1.
     03:03:00 > Shouted db-1 CRITICAL fires
-    03:03:05 ana ntfy 5   [FIRING:1] Shouted on db-1 (CRITICAL) | Shouted on db-1 (CRITICAL): Something is wrong | Escalation on-call, step 1. Acknowledge: LINK
+    03:03:05 ana ntfy 5   [FIRING:1] Shouted on db-1 (CRITICAL) | Something is wrong | Escalation on-call, step 1.
     "
   `);
 });
@@ -130,12 +130,12 @@ test('warnings let Ana sleep, and Watchdog and info do not reach her', async () 
     02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
     02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
     03:00:00 > DiskFull db-1 warning fires
-    03:00:05 ana ntfy 2   [FIRING:1] DiskFull on db-1 (warning) | DiskFull on db-1 (warning): Disk is over 80% full | Escalation can-wait, step 1. Acknowledge: LINK
+    03:00:05 ana ntfy 2   [FIRING:1] DiskFull on db-1 (warning) | Disk is over 80% full | Escalation can-wait, step 1.
     03:01:00 > Shouted db-1 WARN fires
-    03:01:05 ana ntfy 2   [FIRING:1] Shouted on db-1 (WARN) | Shouted on db-1 (WARN): Something is wrong | Escalation can-wait, step 1. Acknowledge: LINK
+    03:01:05 ana ntfy 2   [FIRING:1] Shouted on db-1 (WARN) | Something is wrong | Escalation can-wait, step 1.
     03:02:00 > Watchdog db-1 fires, and 1 more
     03:03:00 > zabbix sends trigger 4711
-    03:03:00 ana ntfy 2   [FIRING:1] Alert (zabbix, minor) | Alert (zabbix, minor) | Escalation can-wait, step 1. Acknowledge: LINK | labels: intake_id=4711
+    03:03:00 ana ntfy 2   [FIRING:1] Alert (zabbix, minor) | 1 alert is firing. | Labels: intake_id=4711 | Escalation can-wait, step 1.
     "
   `);
 });
@@ -152,7 +152,7 @@ schedules: [{name: office, gaps: {warn_before: 2d}, rotations: [${rotation}]}]`;
     "
     02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
     02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
-    09:00:05 ben ntfy 2   [FIRING:1] TocsinScheduleGap on schedule=office | TocsinScheduleGap on schedule=office: Nobody is on call in the schedule office from Fri 2024-03-08 09:00 on (UTC) | Escalation can-wait, step 1. Acknowledge: LINK | description: To fill the gap, add a rotation, or run \`tocsin oncall override\`.
+    09:00:05 ben ntfy 2   [FIRING:1] TocsinScheduleGap on schedule=office | Nobody is on call in the schedule office from Fri 2024-03-08 09:00 on (UTC) | To fill the gap, add a rotation, or run \`tocsin oncall override\`. | Escalation can-wait, step 1.
     "
   `);
 });
@@ -182,13 +182,13 @@ test('Ben comes on call, and hears of the alert that Ana has acknowledged', asyn
     02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
     02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
     07:00:00 > DiskFull db-1 critical fires
-    07:00:05 ana ntfy 5   [FIRING:1] DiskFull on db-1 (critical) | DiskFull on db-1 (critical): Disk is over 95% full | Escalation on-call, step 1. Acknowledge: LINK
+    07:00:05 ana ntfy 5   [FIRING:1] DiskFull on db-1 (critical) | Disk is over 95% full | Escalation on-call, step 1.
     07:00:05 ana SMS      FIRING DiskFull on db-1 (critical): Disk is over 95% full | Ack: LINK | Reply CODE to acknowledge
     07:02:00 > ana replies with the code, and reads: Acknowledged by ana.
     09:00:00 ben ntfy 2   [SHIFT] ben in primary | Shift started: ben is on call in primary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC). Acknowledged and still firing: DiskFull on db-1 (critical).
     09:00:00 cem ntfy 2   [SHIFT] cem in secondary | Shift started: cem is on call in secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC). Acknowledged and still firing: DiskFull on db-1 (critical).
-    11:02:00 ben ntfy 5   [FIRING:1] DiskFull on db-1 (critical) | DiskFull on db-1 (critical): Disk is over 95% full | ana had it, but the acknowledgement ran out. | Escalation on-call, step 1. Acknowledge: LINK
-    11:02:00 ana ntfy 2   [FIRING:1] DiskFull on db-1 (critical) | DiskFull on db-1 (critical): Disk is over 95% full | Your acknowledgement ran out. Pages go to whoever is on call.
+    11:02:00 ben ntfy 5   [FIRING:1] DiskFull on db-1 (critical) | Disk is over 95% full | ana had it, but the acknowledgement ran out. | Escalation on-call, step 1.
+    11:02:00 ana ntfy 2   [FIRING:1] DiskFull on db-1 (critical) | Your acknowledgement ran out. Pages go to whoever is on call. | Disk is over 95% full
     11:02:00 ben SMS      FIRING DiskFull on db-1 (critical): Disk is over 95% full. ana had it, but the acknowledgement ran out. | Ack: LINK | Reply CODE to acknowledge
     "
   `);
@@ -214,9 +214,9 @@ test('Twilio refuses the token: the push message pages, and Ana is told of the f
     02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
     02:55:00 > Twilio answers every request with 401
     03:00:00 > DiskFull db-1 critical fires
-    03:00:05 ana ntfy 5   [FIRING:1] DiskFull on db-1 (critical) | DiskFull on db-1 (critical): Disk is over 95% full | Escalation on-call, step 1. Acknowledge: LINK
+    03:00:05 ana ntfy 5   [FIRING:1] DiskFull on db-1 (critical) | Disk is over 95% full | Escalation on-call, step 1.
     03:02:00 > ana uses the link, and gets the status 200
-    03:05:10 ana ntfy 2   [FIRING:10] TocsinDeliveryFailing on ana/twilio[0], ana/twilio[1], ben/twilio[0] and 7 more (warning) | TocsinDeliveryFailing on ana/twilio[0], ana/twilio[1], ben/twilio[0] and 7 more (warning): Tocsin could not reach ana/twilio[0]: Twilio refuses the credentials as wrong or revoked. To fix it, replace the auth_t… | Escalation can-wait, step 1. Acknowledge: LINK | Details of ana/twilio[0]: | description: The last attempt failed, or the channel refuses messages, as after STOP. \`tocsin status\` and the web interface say why. A message or a test that gets through ends this alert.
+    03:05:10 ana ntfy 2   [FIRING:10] TocsinDeliveryFailing on ana/twilio[0], ana/twilio[1], ben/twilio[0] and 7 more (warning) | Tocsin could not reach ana/twilio[0]: Twilio refuses the credentials as wrong or revoked. To fix it, replace the auth_t… | The last attempt failed, or the channel refuses messages, as after STOP. \`tocsin status\` and the web interface say why. A message or a test that gets through ends this alert. | Escalation can-wait, step 1.
     "
   `);
 });

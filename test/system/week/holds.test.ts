@@ -25,16 +25,16 @@ test('an acknowledged alert dips for a minute between two flushes: nobody is pag
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:02:00 > ana replies with the code, and reads: Acknowledged by ana.
     03:02:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ana
     03:07:00 > HostDown node-1 heals
     03:07:00 #ops edit 1  [RESOLVED] HostDown on node-1 | Resolved
     03:08:00 > HostDown node-1 fires
     03:08:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Held by ana until 2024-03-06 04:02 UTC
-    03:10:30 ana ntfy 2   [COVERED:1] HostDown on node-1 | HostDown on node-1: No answer to ping | You have it. It is held until 04:02 UTC (in 52 minutes) at most. | It pages then, or as soon as the acknowledged alerts end. To prevent a page, acknowledge it too. | Acknowledge: LINK
+    03:10:30 ana ntfy 2   [COVERED:1] HostDown on node-1 | No answer to ping | You have it. It is held until 04:02 UTC (in 52 minutes) at most. | It pages then, or as soon as the acknowledged alerts end. To prevent a page, acknowledge it too.
     03:10:30 ana SMS      COVERED HostDown on node-1: No answer to ping. You have it. It is held until 04:02 UTC (in 52 minutes) at most. | Ack: LINK | Reply CODE to acknowledge
     "
   `);
@@ -56,15 +56,15 @@ test('Ana answers during a dip of a minute: the reply says that the return is he
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:01:00 > HostDown node-1 heals
     03:01:00 #ops edit 1  [RESOLVED] HostDown on node-1 | Resolved
     03:02:00 > ana replies with the code, and reads: This has just resolved. Your acknowledgement holds a quick return. A later return pages people again.
     03:03:00 > HostDown node-1 fires
     03:03:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Held by ana until 2024-03-06 04:02 UTC
-    03:05:30 ana ntfy 2   [COVERED:1] HostDown on node-1 | HostDown on node-1: No answer to ping | You have it. It is held until 04:02 UTC (in 57 minutes) at most. | It pages then, or as soon as the acknowledged alerts end. To prevent a page, acknowledge it too. | Acknowledge: LINK
+    03:05:30 ana ntfy 2   [COVERED:1] HostDown on node-1 | No answer to ping | You have it. It is held until 04:02 UTC (in 57 minutes) at most. | It pages then, or as soon as the acknowledged alerts end. To prevent a page, acknowledge it too.
     03:05:30 ana SMS      COVERED HostDown on node-1: No answer to ping. You have it. It is held until 04:02 UTC (in 57 minutes) at most. | Ack: LINK | Reply CODE to acknowledge
     "
   `);
@@ -86,17 +86,17 @@ test('the pod of an acknowledged alert is replaced: the new pod pages once', asy
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > CrashLoop shop web-7d9f8b6c5d-x2k4l fires
-    03:00:30 ana ntfy 5   [FIRING:1] CrashLoop on web-7d9f8b6c5d-x2k4l (shop) | CrashLoop on web-7d9f8b6c5d-x2k4l (shop): Pod keeps restarting | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] CrashLoop on web-7d9f8b6c5d-x2k4l (shop) | Pod keeps restarting | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING CrashLoop on web-7d9f8b6c5d-x2k4l (shop): Pod keeps restarting | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] CrashLoop on web-7d9f8b6c5d-x2k4l (shop) | CrashLoop on web-7d9f8b6c5d-x2k4l (shop): Pod keeps restarting | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] CrashLoop on web-7d9f8b6c5d-x2k4l (shop) | Pod keeps restarting | <LINK|More actions>
     03:02:00 > ana replies with the code, and reads: Acknowledged by ana.
     03:02:00 #ops edit 1  [FIRING:1] CrashLoop on web-7d9f8b6c5d-x2k4l (shop) | Acknowledged by ana
     03:07:00 > CrashLoop shop web-7d9f8b6c5d-x2k4l heals
     03:07:00 #ops edit 1  [RESOLVED] CrashLoop on web-7d9f8b6c5d-x2k4l (shop) | Resolved
     03:08:00 > CrashLoop shop web-7d9f8b6c5d-q8wzn fires
-    03:10:30 ana ntfy 2   [RESOLVED] CrashLoop on web-7d9f8b6c5d-x2k4l (shop) | CrashLoop on web-7d9f8b6c5d-x2k4l (shop) is resolved. | The problem was: Pod keeps restarting
-    03:10:30 #ops post 2  [FIRING:1] CrashLoop on web-7d9f8b6c5d-q8wzn (shop) | CrashLoop on web-7d9f8b6c5d-q8wzn (shop): Pod keeps restarting | ana has it. | <LINK|Acknowledge>
-    03:10:30 ana ntfy 5   [FIRING:1] CrashLoop on web-7d9f8b6c5d-q8wzn (shop) | CrashLoop on web-7d9f8b6c5d-q8wzn (shop): Pod keeps restarting | Escalation ops, step 1. Acknowledge: LINK
+    03:10:30 ana ntfy 2   [RESOLVED] CrashLoop on web-7d9f8b6c5d-x2k4l (shop) | 1 alert is resolved. | The problem was: Pod keeps restarting
+    03:10:30 #ops post 2  [FIRING:1] CrashLoop on web-7d9f8b6c5d-q8wzn (shop) | Pod keeps restarting | ana has it. | <LINK|More actions>
+    03:10:30 ana ntfy 5   [FIRING:1] CrashLoop on web-7d9f8b6c5d-q8wzn (shop) | Pod keeps restarting | Escalation ops, step 1.
     03:10:30 ana SMS      FIRING CrashLoop on web-7d9f8b6c5d-q8wzn (shop): Pod keeps restarting | Ack: LINK | Reply CODE to acknowledge
     03:12:00 > ana replies with the code, and reads: Acknowledged by ana.
     03:12:00 #ops edit 2  [FIRING:1] CrashLoop on web-7d9f8b6c5d-q8wzn (shop) | Acknowledged by ana
@@ -121,24 +121,24 @@ test('five hosts fail in turn: one page, then quiet messages that name each new 
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:01:00 > HostDown node-2 fires
     03:02:00 > ana replies with the code, and reads: Acknowledged by ana.
     03:02:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ana
-    03:05:30 ana ntfy 2   [COVERED:2] HostDown on node-2 | HostDown on node-2: No answer to ping | You have it. It is held until 04:02 UTC (in 57 minutes) at most. | It pages then, or as soon as the acknowledged alerts end. To prevent a page, acknowledge it too. | You also have node-1. | Acknowledge: LINK
+    03:05:30 ana ntfy 2   [COVERED:2] HostDown on node-2 | No answer to ping | You have it. It is held until 04:02 UTC (in 57 minutes) at most. | It pages then, or as soon as the acknowledged alerts end. To prevent a page, acknowledge it too. | You also have node-1.
     03:05:30 ana SMS      COVERED (2) HostDown on node-2: No answer to ping. You have it. It is held until 04:02 UTC (in 57 minutes) at most. You also have node-1. | Ack: LINK | Reply CODE to acknowledge
-    03:05:30 #ops post 2  [FIRING:2] HostDown on node-2 | HostDown on node-2: No answer to ping | ana has it. | ana also has node-1. | <LINK|Acknowledge> | 1 of 2 alerts acknowledged by ana; 1 of 2 alerts held by ana until 2024-03-06 04:02 UTC
+    03:05:30 #ops post 2  [FIRING:2] HostDown on node-2 | No answer to ping | ana has it. | ana also has node-1. | <LINK|More actions> | 1 of 2 alerts acknowledged by ana; 1 of 2 alerts held by ana until 2024-03-06 04:02 UTC
     03:07:00 > HostDown node-3 fires
-    03:10:30 ana ntfy 2   [COVERED:3] HostDown on node-3 | HostDown on node-3: No answer to ping | You have it. It is held until 04:02 UTC (in 52 minutes) at most. | It pages then, or as soon as the acknowledged alerts end. To prevent a page, acknowledge it too. | You also have node-1, node-2. | Acknowledge: LINK
+    03:10:30 ana ntfy 2   [COVERED:3] HostDown on node-3 | No answer to ping | You have it. It is held until 04:02 UTC (in 52 minutes) at most. | It pages then, or as soon as the acknowledged alerts end. To prevent a page, acknowledge it too. | You also have node-1, node-2.
     03:10:30 ana SMS      COVERED (3) HostDown on node-3: No answer to ping. You have it. It is held until 04:02 UTC (in 52 minutes) at most. You also have node-1, node-2. | Ack: LINK | Reply CODE to acknowledge
-    03:10:30 #ops post 3  [FIRING:3] HostDown on node-3 | HostDown on node-3: No answer to ping | ana has it. | ana also has node-1, node-2. | <LINK|Acknowledge> | 1 of 3 alerts acknowledged by ana; 2 of 3 alerts held by ana until 2024-03-06 04:02 UTC
+    03:10:30 #ops post 3  [FIRING:3] HostDown on node-3 | No answer to ping | ana has it. | ana also has node-1, node-2. | <LINK|More actions> | 1 of 3 alerts acknowledged by ana; 2 of 3 alerts held by ana until 2024-03-06 04:02 UTC
     03:12:00 > HostDown node-4 fires
     03:13:00 > HostDown node-5 fires
-    03:15:30 ana ntfy 2   [COVERED:5] HostDown on node-4, node-5 | HostDown on node-4, node-5: No answer to ping | You have it. It is held until 04:02 UTC (in 47 minutes) at most. | It pages then, or as soon as the acknowledged alerts end. To prevent a page, acknowledge it too. | You also have node-1, node-2, node-3. | Acknowledge: LINK
+    03:15:30 ana ntfy 2   [COVERED:5] HostDown on node-4, node-5 | No answer to ping | You have it. It is held until 04:02 UTC (in 47 minutes) at most. | It pages then, or as soon as the acknowledged alerts end. To prevent a page, acknowledge it too. | You also have node-1, node-2, node-3.
     03:15:30 ana SMS      COVERED (5) HostDown on node-4, node-5: No answer to ping. You have it. It is held until 04:02 UTC (in 47 minutes) at most. You also have node-1, node-2, node-3. | Ack: LINK | Reply CODE to acknowledge
-    03:15:30 #ops post 4  [FIRING:5] HostDown on node-4, node-5 | HostDown on node-4, node-5: No answer to ping | ana has it. | ana also has node-1, node-2, node-3. | <LINK|Acknowledge> | 1 of 5 alerts acknowledged by ana; 4 of 5 alerts held by ana until 2024-03-06 04:02 UTC
+    03:15:30 #ops post 4  [FIRING:5] HostDown on node-4, node-5 | No answer to ping | ana has it. | ana also has node-1, node-2, node-3. | <LINK|More actions> | 1 of 5 alerts acknowledged by ana; 4 of 5 alerts held by ana until 2024-03-06 04:02 UTC
     "
   `);
 });
@@ -158,18 +158,18 @@ test('an acknowledged alert resolves, and returns after 20 minutes: Ana is paged
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:02:00 > ana replies with the code, and reads: Acknowledged by ana.
     03:02:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ana
     03:08:00 > HostDown node-1 heals
     03:08:00 #ops edit 1  [RESOLVED] HostDown on node-1 | Resolved
-    03:10:30 ana ntfy 2   [RESOLVED] HostDown on node-1 | HostDown on node-1 is resolved. | The problem was: No answer to ping
+    03:10:30 ana ntfy 2   [RESOLVED] HostDown on node-1 | 1 alert is resolved. | The problem was: No answer to ping
     03:28:00 > HostDown node-1 fires
-    03:28:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:28:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:28:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:28:30 #ops post 2  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:28:30 #ops post 2  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     "
   `);
 });
@@ -188,16 +188,16 @@ test('fifty more hosts fail while Ana sleeps: she is paged at the end of the hol
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:02:00 > ana replies with the code, and reads: Acknowledged by ana.
     03:02:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ana
     03:20:00 > HostDown node-2 fires, and 49 more
-    03:20:30 ana ntfy 2   [COVERED:51] HostDown on node-2, node-3, node-4 and 47 more | HostDown on node-2, node-3, node-4, node-5, node-6, node-7, node-8, node-9, node-10, node-11, node-12, node-13, node-14, node-15, node-16, node-17, node-18, node-19, node-20, node-21 and 30 more: No answer to ping | You have it. It is held until 04:02 UTC (in 42 minutes) at most. | It pages then, or as soon as the acknowledged alerts end. To prevent a page, acknowledge it too. | You also have node-1. | Acknowledge: LINK
+    03:20:30 ana ntfy 2   [COVERED:51] HostDown on node-2, node-3, node-4 and 47 more | No answer to ping | You have it. It is held until 04:02 UTC (in 42 minutes) at most. | Affected: node-2, node-3, node-4, node-5, node-6, node-7, node-8, node-9, node-10, node-11, node-12, node-13, node-14, node-15, node-16, node-17, node-18, node-19, node-20, node-21 and 30 more. | It pages then, or as soon as the acknowledged alerts end. To prevent a page, acknowledge it too. | You also have node-1.
     03:20:30 ana SMS      COVERED (51) HostDown on node-2, node-3, node-4, node-5, node-6, node-7, node-8, node-9, node-10, node-11 and 40 more. You have it. It is held until 04:02 UTC (in 42 minutes) at most. | Ack: LINK | Reply CODE to acknowledge
-    03:20:30 #ops post 2  [FIRING:51] HostDown on node-2, node-3, node-4 and 47 more | HostDown on node-2, node-3, node-4, node-5, node-6, node-7, node-8, node-9, node-10, node-11, node-12, node-13, node-14, node-15, node-16, node-17, node-18, node-19, node-20, node-21 and 30 more: No answer to ping | ana has it. | ana also has node-1. | <LINK|Acknowledge> | 1 of 51 alerts acknowledged by ana; 50 of 51 alerts held by ana until 2024-03-06 04:02 UTC
-    04:02:00 ana ntfy 5   [FIRING:51] HostDown on node-2, node-3, node-4 and 47 more | HostDown on node-2, node-3, node-4, node-5, node-6, node-7, node-8, node-9, node-10, node-11, node-12, node-13, node-14, node-15, node-16, node-17, node-18, node-19, node-20, node-21 and 30 more: No answer to ping | You had it, but the hold ran out. | You have acknowledged node-1. | Escalation ops, step 1. Acknowledge: LINK
+    03:20:30 #ops post 2  [FIRING:51] HostDown on node-2, node-3, node-4 and 47 more | No answer to ping | ana has it. | Affected: node-2, node-3, node-4, node-5, node-6, node-7, node-8, node-9, node-10, node-11, node-12, node-13, node-14, node-15, node-16, node-17, node-18, node-19, node-20, node-21 and 30 more. | ana also has node-1. | <LINK|More actions> | 1 of 51 alerts acknowledged by ana; 50 of 51 alerts held by ana until 2024-03-06 04:02 UTC
+    04:02:00 ana ntfy 5   [FIRING:51] HostDown on node-2, node-3, node-4 and 47 more | No answer to ping | Affected: node-2, node-3, node-4, node-5, node-6, node-7, node-8, node-9, node-10, node-11, node-12, node-13, node-14, node-15, node-16, node-17, node-18, node-19, node-20, node-21 and 30 more. | You had it, but the hold ran out. | You have acknowledged node-1. | Escalation ops, step 1.
     04:02:00 ana SMS      FIRING (51) HostDown on node-2, node-3, node-4, node-5, node-6 and 45 more: No answer to ping. You had it, but the hold ran out. You have acknowledged node-1. | Ack: LINK | Reply CODE to acknowledge
     04:02:00 #ops edit 2  [FIRING:51] HostDown on node-2, node-3, node-4 and 47 more | 1 of 51 alerts acknowledged by ana
     "
@@ -219,21 +219,21 @@ test('the acknowledged host heals: the held host pages, and the chat hears of it
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:02:00 > ana replies with the code, and reads: Acknowledged by ana.
     03:02:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ana
     03:03:00 > HostDown node-2 fires
-    03:05:30 ana ntfy 2   [COVERED:2] HostDown on node-2 | HostDown on node-2: No answer to ping | You have it. It is held until 04:02 UTC (in 57 minutes) at most. | It pages then, or as soon as the acknowledged alerts end. To prevent a page, acknowledge it too. | You also have node-1. | Acknowledge: LINK
+    03:05:30 ana ntfy 2   [COVERED:2] HostDown on node-2 | No answer to ping | You have it. It is held until 04:02 UTC (in 57 minutes) at most. | It pages then, or as soon as the acknowledged alerts end. To prevent a page, acknowledge it too. | You also have node-1.
     03:05:30 ana SMS      COVERED (2) HostDown on node-2: No answer to ping. You have it. It is held until 04:02 UTC (in 57 minutes) at most. You also have node-1. | Ack: LINK | Reply CODE to acknowledge
-    03:05:30 #ops post 2  [FIRING:2] HostDown on node-2 | HostDown on node-2: No answer to ping | ana has it. | ana also has node-1. | <LINK|Acknowledge> | 1 of 2 alerts acknowledged by ana; 1 of 2 alerts held by ana until 2024-03-06 04:02 UTC
+    03:05:30 #ops post 2  [FIRING:2] HostDown on node-2 | No answer to ping | ana has it. | ana also has node-1. | <LINK|More actions> | 1 of 2 alerts acknowledged by ana; 1 of 2 alerts held by ana until 2024-03-06 04:02 UTC
     03:07:00 > HostDown node-1 heals
     03:07:00 #ops edit 1  [RESOLVED] HostDown on node-1 | Resolved
     03:07:00 #ops edit 2  [FIRING:1] HostDown on node-2 | 1 of 2 alerts resolved; 1 of 2 alerts held by ana until 2024-03-06 04:02 UTC
-    03:10:30 ana ntfy 2   [UPDATE] HostDown on node-1 is resolved; 1 other alert remains | HostDown on node-1 is resolved; 1 other alert remains | Still open: node-2. | Acknowledge: LINK
+    03:10:30 ana ntfy 2   [UPDATE] HostDown on node-1 is resolved; 1 other alert remains | Still open: node-2.
     03:10:30 #ops edit 2  [FIRING:1] HostDown on node-2 | 1 of 2 alerts resolved
-    03:10:30 ana ntfy 5   [FIRING:1] HostDown on node-2 | HostDown on node-2: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:10:30 ana ntfy 5   [FIRING:1] HostDown on node-2 | No answer to ping | Escalation ops, step 1.
     03:10:30 ana SMS      FIRING HostDown on node-2: No answer to ping | Ack: LINK | Reply CODE to acknowledge
     "
   `);
@@ -275,15 +275,15 @@ test('an acknowledged warning becomes critical: Ana is paged', async () => {
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > DiskFull db-1 warning fires
-    03:00:30 ana ntfy 5   [FIRING:1] DiskFull on db-1 (warning) | DiskFull on db-1 (warning): Disk is over 80% full | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] DiskFull on db-1 (warning) | Disk is over 80% full | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING DiskFull on db-1 (warning): Disk is over 80% full | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] DiskFull on db-1 (warning) | DiskFull on db-1 (warning): Disk is over 80% full | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] DiskFull on db-1 (warning) | Disk is over 80% full | <LINK|More actions>
     03:02:00 > ana replies with the code, and reads: Acknowledged by ana.
     03:02:00 #ops edit 1  [FIRING:1] DiskFull on db-1 (warning) | Acknowledged by ana
     03:20:00 > DiskFull db-1 critical fires
-    03:20:30 ana ntfy 5   [FIRING:2] DiskFull on db-1 (critical) | DiskFull on db-1 (critical): Disk is over 95% full | You have acknowledged DiskFull on db-1 (warning). | Escalation ops, step 1. Acknowledge: LINK
+    03:20:30 ana ntfy 5   [FIRING:2] DiskFull on db-1 (critical) | Disk is over 95% full | You have acknowledged DiskFull on db-1 (warning). | Escalation ops, step 1.
     03:20:30 ana SMS      FIRING (2) DiskFull on db-1 (critical): Disk is over 95% full. You have acknowledged DiskFull on db-1 (warning). | Ack: LINK | Reply CODE to acknowledge
-    03:20:30 #ops post 2  [FIRING:2] DiskFull on db-1 (critical) | DiskFull on db-1 (critical): Disk is over 95% full | ana has acknowledged DiskFull on db-1 (warning). | <LINK|Acknowledge> | 1 of 2 alerts acknowledged by ana
+    03:20:30 #ops post 2  [FIRING:2] DiskFull on db-1 (critical) | Disk is over 95% full | ana has acknowledged DiskFull on db-1 (warning). | <LINK|More actions> | 1 of 2 alerts acknowledged by ana
     "
   `);
 });

@@ -251,7 +251,8 @@ test.for([PUSHOVER, TELEGRAM])(
 
     const { text = '' } = deliveredTo('ana').at(-1) ?? {};
     const page = await harness.get(/\/ack\/[\w-]+/.exec(text)?.[0] ?? '');
-    expect(text).toContain('Page from ben to ana: HostDown on web1');
+    expect(text).toContain('[FIRING:1] Page from ben to ana');
+    expect(text).toMatch(/(?:ana: |\n)HostDown on web1(?:\n|\\n)Acknowledge/);
     expect([await open(text), await open(page.text)]).toEqual(['web1 at 1', 'web1 at 1']);
   },
 );

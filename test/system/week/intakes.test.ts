@@ -38,21 +38,21 @@ test('Zabbix opens a problem, raises its severity, acknowledges it and closes it
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > zabbix sends trigger 4711
-    03:00:00 ana ntfy 5   [FIRING:1] MySQL: Service is down (zabbix, warning, db-1) | MySQL: Service is down (zabbix, warning, db-1) | Escalation ops, step 1. Acknowledge: LINK | description: Problem started at 03:00 Host: db-1 | source: Zabbix | url: https://zabbix.example.com/tr_events.php?eventid=4711 | labels: intake_id=4711, priority=P3, tags=class:database
+    03:00:00 ana ntfy 5   [FIRING:1] MySQL: Service is down (zabbix, warning, db-1) | Problem started at 03:00 | Source: Zabbix | URL: https://zabbix.example.com/tr_events.php?eventid=4711 | Labels: intake_id=4711, priority=P3, tags=class:database | Escalation ops, step 1.
     03:00:00 ana SMS      FIRING MySQL: Service is down (zabbix, warning, db-1). Problem started at 03:00 | Ack: LINK | Reply CODE to acknowledge
-    03:00:00 #ops post 1  [FIRING:1] MySQL: Service is down (zabbix, warning, db-1) | MySQL: Service is down (zabbix, warning, db-1) | <LINK|Acknowledge> | description: Problem started at 03:00 Host: db-1 | source: Zabbix | url: https://zabbix.example.com/tr_events.php?eventid=4711 | labels: intake_id=4711, priority=P3, tags=class:database
+    03:00:00 #ops post 1  [FIRING:1] MySQL: Service is down (zabbix, warning, db-1) | Problem started at 03:00 | <LINK|More actions> | Source: Zabbix | URL: https://zabbix.example.com/tr_events.php?eventid=4711 | Labels: intake_id=4711, priority=P3, tags=class:database
     03:01:00 > zabbix sends trigger 4711
-    03:01:00 ana ntfy 5   [FIRING:1] MySQL: Service is down (zabbix, critical, db-1) | MySQL: Service is down (zabbix, critical, db-1) | The severity rose from warning to critical. | Escalation ops, step 1. Acknowledge: LINK | description: Problem started at 03:00 Host: db-1 | source: Zabbix | url: https://zabbix.example.com/tr_events.php?eventid=4711 | labels: intake_id=4711, priority=P1, tags=class:database
+    03:01:00 ana ntfy 5   [FIRING:1] MySQL: Service is down (zabbix, critical, db-1) | Problem started at 03:00 | The severity rose from warning to critical. | Source: Zabbix | URL: https://zabbix.example.com/tr_events.php?eventid=4711 | Labels: intake_id=4711, priority=P1, tags=class:database | Escalation ops, step 1.
     03:01:00 ana SMS      FIRING MySQL: Service is down (zabbix, critical, db-1). The severity rose from warning to critical. Problem started at 03:00 | Ack: LINK | Reply CODE to acknowledge
     03:01:00 #ops edit 1  [FIRING:1] MySQL: Service is down (zabbix, warning, db-1) | Severity rose to critical
-    03:01:00 #ops post 2  [FIRING:1] MySQL: Service is down (zabbix, critical, db-1) | MySQL: Service is down (zabbix, critical, db-1) | The severity rose from warning to critical. | <LINK|Acknowledge> | description: Problem started at 03:00 Host: db-1 | source: Zabbix | url: https://zabbix.example.com/tr_events.php?eventid=4711 | labels: intake_id=4711, priority=P1, tags=class:database
+    03:01:00 #ops post 2  [FIRING:1] MySQL: Service is down (zabbix, critical, db-1) | Problem started at 03:00 | The severity rose from warning to critical. | <LINK|More actions> | Source: Zabbix | URL: https://zabbix.example.com/tr_events.php?eventid=4711 | Labels: intake_id=4711, priority=P1, tags=class:database
     03:02:00 > ana opens the link, and reads: MySQL: Service is down (zabbix, critical, db-1) 1 alert to acknowledge The severity has risen since this message. Acknowledge as ana More actions Acknowledge until 09:00 today (UTC) Comment (optional) Add note Every button saves your comment as a note. Duration until it resolves 30m 1h 2h 4h 8h 1d until 04:00 today until 05:00 today until 06:00 today until 07:00 today until 08:00 today until 09:00 today until 10:00 today until 11:00 today until 12:00 today until 13:00 today until 14:00 today until 15:00 today until 16:00 today until 17:00 today until 18:00 today until 19:00 today until 20:00 today until 21:00 today until 22:00 today until 23:00 today until 00:00 tomorrow until 01:00 tomorrow until 02:00 tomorrow until 03:00 tomorrow Acknowledge for this duration Escalate to ben Silence 1h Close an alert when its problem is over. A closed alert pages nobody. Close The escalation has reached ana. Problem started at 03:00 Host: db-1 Source: Zabbix alertname=zabbix, intake=zabbix, intake_id=4711, priority=P1, severity=critical, tags=class:database 1m ago: it fired Open at zabbix.example.com Open in Tocsin
     03:06:00 ana call     This is Tocsin. 1 alert is firing. MySQL: Service is down (zabbix, critical, db-1). The severity rose from warning to critical. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
     03:07:00 > zabbix sends acknowledge 4711
     03:07:00 #ops edit 1  [FIRING:1] MySQL: Service is down (zabbix, warning, db-1) | Severity rose to critical; Acknowledged by Mia Chen (mia)
     03:07:00 #ops edit 2  [FIRING:1] MySQL: Service is down (zabbix, critical, db-1) | Acknowledged by Mia Chen (mia)
     03:20:00 > zabbix sends close 4711
-    03:20:00 ana ntfy 2   [RESOLVED] MySQL: Service is down (zabbix, critical, db-1) | MySQL: Service is down (zabbix, critical, db-1) is resolved.
+    03:20:00 ana ntfy 2   [RESOLVED] MySQL: Service is down (zabbix, critical, db-1) | 1 alert is resolved.
     03:20:00 #ops edit 1  [RESOLVED] MySQL: Service is down (zabbix, warning, db-1) | Resolved
     03:20:00 #ops edit 2  [RESOLVED] MySQL: Service is down (zabbix, critical, db-1) | Resolved
     "
@@ -169,17 +169,17 @@ test('two problems of one intake share a group: a person closes one, and the oth
     "
     03:00:00 > zabbix sends trigger 3f2b8c1e
     03:00:00 > zabbix sends trigger 4712
-    03:00:30 ana ntfy 5   [FIRING:2] Backup failed (zabbix, critical, nas-1); Queue is {{ 1 }} hour behind (zabbix, critical) | Backup failed (zabbix, critical, nas-1) | Queue is {{ 1 }} hour behind (zabbix, critical) | Escalation ops, step 1. Acknowledge: LINK | Details of Backup failed (zabbix, critical, nas-1): | source: nas-1
+    03:00:30 ana ntfy 5   [FIRING:2] Backup failed (zabbix, critical, nas-1); Queue is {{ 1 }} hour behind (zabbix, critical) | Backup failed (zabbix, critical, nas-1) | Queue is {{ 1 }} hour behind (zabbix, critical) | Details of Backup failed (zabbix, critical, nas-1): | Source: nas-1 | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING (2) Backup failed (zabbix, critical, nas-1); Queue is {{ 1 }} hour behind (zabbix, critical) | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:2] Backup failed (zabbix, critical, nas-1); Queue is {{ 1 }} hour behind (zabbix, critical) | Backup failed (zabbix, critical, nas-1) | Queue is {{ 1 }} hour behind (zabbix, critical) | <LINK|Acknowledge> | Details of Backup failed (zabbix, critical, nas-1): | source: nas-1
+    03:00:30 #ops post 1  [FIRING:2] Backup failed (zabbix, critical, nas-1); Queue is {{ 1 }} hour behind (zabbix, critical) | Backup failed (zabbix, critical, nas-1) | Queue is {{ 1 }} hour behind (zabbix, critical) | <LINK|More actions> | Details of Backup failed (zabbix, critical, nas-1): | Source: nas-1
     03:02:00 > ana presses Acknowledge in Slack, and reads: Acknowledged by ana.
     03:02:00 #ops edit 1  [FIRING:2] Backup failed (zabbix, critical, nas-1); Queue is {{ 1 }} hour behind (zabbix, critical) | Acknowledged by ana
     03:03:00 > POST /tocsin/v1/alerts/close {"filter":"{intake_id=\\"4712\\"}","author":"ben"}
     03:03:00 #ops edit 1  [FIRING:1] Backup failed (zabbix, critical, nas-1) | 1 of 2 alerts closed by ben; 1 of 2 alerts acknowledged by ana
-    03:05:30 ana ntfy 2   [UPDATE] Queue is {{ 1 }} hour behind (zabbix, critical) was closed by ben. The problem may remain. | Queue is {{ 1 }} hour behind (zabbix, critical) was closed by ben. The problem may remain. | You have acknowledged Backup failed (zabbix, critical, nas-1). | Acknowledge: LINK
+    03:05:30 ana ntfy 2   [UPDATE] Queue is {{ 1 }} hour behind (zabbix, critical) was closed by ben. The problem may remain. | No recovery was reported. | You have acknowledged Backup failed (zabbix, critical, nas-1).
     03:18:00 #ops edit 1  [FIRING:1] Backup failed (zabbix, critical, nas-1) | 1 of 2 alerts no longer firing; 1 of 2 alerts acknowledged by ana
     03:20:00 #ops edit 1  [EXPIRED] Backup failed (zabbix, critical, nas-1) is no longer reported by its sender. The problem may remain. | 1 of 2 alerts no longer firing; 1 of 2 alerts no longer reported by the sender
-    03:20:30 ana ntfy 2   [EXPIRED] Backup failed (zabbix, critical, nas-1) is no longer reported by its sender. The problem may remain. | Backup failed (zabbix, critical, nas-1) is no longer reported by its sender. The problem may remain.
+    03:20:30 ana ntfy 2   [EXPIRED] Backup failed (zabbix, critical, nas-1) is no longer reported by its sender. The problem may remain. | No recovery was reported.
     "
   `);
 });
@@ -213,11 +213,11 @@ test('Ana closes an alert on the page of its link', async () => {
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > zabbix sends trigger 3f2b8c1e
-    03:00:00 ana ntfy 5   [FIRING:1] Import failed (zabbix, critical) | Import failed (zabbix, critical) | Escalation ops, step 1. Acknowledge: LINK
+    03:00:00 ana ntfy 5   [FIRING:1] Import failed (zabbix, critical) | 1 alert is firing. | Escalation ops, step 1.
     03:00:00 ana SMS      FIRING Import failed (zabbix, critical) | Ack: LINK | Reply CODE to acknowledge
-    03:00:00 #ops post 1  [FIRING:1] Import failed (zabbix, critical) | Import failed (zabbix, critical) | <LINK|Acknowledge>
+    03:00:00 #ops post 1  [FIRING:1] Import failed (zabbix, critical) | 1 alert is firing. | <LINK|More actions>
     03:02:00 > ana presses Close, gets the status 200, and reads: Closed ana has closed 1 alert.
-    03:02:00 ana ntfy 2   [CLOSED] Import failed (zabbix, critical) was closed by ana. The problem may remain. | Import failed (zabbix, critical) was closed by ana. The problem may remain.
+    03:02:00 ana ntfy 2   [CLOSED] Import failed (zabbix, critical) was closed by ana. The problem may remain. | No recovery was reported.
     03:02:00 #ops edit 1  [CLOSED] Import failed (zabbix, critical) was closed by ana. The problem may remain. | Closed by ana
     03:03:00 > ana opens the link, and reads: Closed ana has closed an alert of this message. The problem may remain. If the alerts return soon, their escalation resumes, unless you acknowledge now. With a duration, your acknowledgement also covers their return. Acknowledge as ana More actions Acknowledge until 09:00 today (UTC) Comment (optional) Add note Every button saves your comment as a note. Duration until it resolves 30m 1h 2h 4h 8h 1d until 04:00 today until 05:00 today until 06:00 today until 07:00 today until 08:00 today until 09:00 today until 10:00 today until 11:00 today until 12:00 today until 13:00 today until 14:00 today until 15:00 today until 16:00 today until 17:00 today until 18:00 today until 19:00 today until 20:00 today until 21:00 today until 22:00 today until 23:00 today until 00:00 tomorrow until 01:00 tomorrow until 02:00 tomorrow until 03:00 tomorrow Acknowledge for this duration Open in Tocsin
     "

@@ -147,11 +147,16 @@ function buttonsIn(value: unknown): readonly string[] {
   return [`[${words}${url === undefined || action === 'http' ? '' : `: ${url}`}]`];
 }
 
+const LINES_MAX = 24;
+
 function printed({ at, body = {}, channel, text, to }: Received & { at: string }): string {
   if (to === '') return `${at} > ${text}\n`;
   const tap = typeof body['click'] === 'string' ? [`(a tap opens ${body['click']})`] : [];
-  const lines = [...text.split('\n'), [...buttonsIn(body), ...tap].join(' ')];
+  const lines = [...text.split(/\r?\n/), [...buttonsIn(body), ...tap].join(' ')];
   const indented = lines.filter((line) => line !== '').map((line) => `    ${line}\n`);
+  // The mail about 60 hosts lists the labels of each host.
+  const cut = indented.length - LINES_MAX;
+  if (cut > 0) indented.splice(LINES_MAX - 2, cut, `    (${cut} more lines)\n`);
   return `${at} ${to}, ${channel.replace(/(?<=ntfy) /, ', priority ')}\n${indented.join('')}`;
 }
 

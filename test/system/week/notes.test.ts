@@ -30,11 +30,11 @@ test('Ana reassigns one of two alerts: Dia reads the note, and the answer of Ana
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires, and 1 more
-    03:00:30 ana ntfy 5   [FIRING:2] HostDown on node-1, node-2 | HostDown on node-1, node-2: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:2] HostDown on node-1, node-2 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING (2) HostDown on node-1, node-2: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:2] HostDown on node-1, node-2 | HostDown on node-1, node-2: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:2] HostDown on node-1, node-2 | No answer to ping | <LINK|More actions>
     03:02:00 > POST /tocsin/v1/alerts/reassign {"filter":"instance=~\\"node-1.*\\"","author":"ana","to":"payments","comment":"It is your database."}
-    03:02:00 dia ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | ana has reassigned this to you. | Note from ana: It is your database. | Escalation payments, step 1. Acknowledge: LINK
+    03:02:00 dia ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | ana has reassigned this to you. | Note from ana: It is your database. | Escalation payments, step 1.
     03:02:00 dia SMS      FIRING HostDown on node-1: No answer to ping. ana has reassigned this to you. Note from ana: It is your database. | Ack: LINK | Reply CODE to acknowledge
     03:03:00 > ana replies with the code, and reads: Acknowledged by ana.
     03:03:00 #ops edit 1  [FIRING:2] HostDown on node-1 | 1 of 2 alerts acknowledged by ana
@@ -42,8 +42,8 @@ test('Ana reassigns one of two alerts: Dia reads the note, and the answer of Ana
     03:04:00 #ops edit 1  [FIRING:2] HostDown on node-1, node-2 | Acknowledged by dia, ana
     03:30:00 > HostDown node-1 heals, and 1 more
     03:30:00 #ops edit 1  [RESOLVED] HostDown on node-1, node-2 | Resolved
-    03:30:30 ana ntfy 2   [RESOLVED] HostDown on node-1, node-2 | HostDown on node-1, node-2 is resolved. | The problem was: No answer to ping
-    03:32:00 dia ntfy 2   [RESOLVED] HostDown on node-1 | HostDown on node-1 is resolved. | The problem was: No answer to ping
+    03:30:30 ana ntfy 2   [RESOLVED] HostDown on node-1, node-2 | 2 alerts are resolved. | The problem was: No answer to ping
+    03:32:00 dia ntfy 2   [RESOLVED] HostDown on node-1 | 1 alert is resolved. | The problem was: No answer to ping
     "
   `);
 });
@@ -85,7 +85,7 @@ test('Ana escalates with a long comment: it is cut before the alert, the link or
   });
   expect(ledger.split('\n').filter((line) => line.includes(' ben '))).toMatchInlineSnapshot(`
     [
-      "03:02:00 ben ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | ana has escalated this to you. | Note from ana: I have restarted it twice. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck … | Escalation ops, step 2. Acknowledge: LINK",
+      "03:02:00 ben ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | ana has escalated this to you. | Note from ana: I have restarted it twice. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck so far. No luck … | Escalation ops, step 2.",
       "03:02:00 ben SMS      FIRING HostDown on node-1: No answer to ping. ana has escalated this to you. Note from ana: I have restarted it twice. No luck so far. No luck so far. No luck so far. No l... | Ack: LINK | Reply CODE to acknowledge",
     ]
   `);

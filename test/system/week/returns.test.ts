@@ -15,17 +15,17 @@ test('an alert heals after 3 minutes and returns 20 minutes later: Ana is paged 
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:03:00 > HostDown node-1 heals
     03:03:00 #ops edit 1  [RESOLVED] HostDown on node-1 | Resolved
-    03:05:30 ana ntfy 2   [RESOLVED] HostDown on node-1 | HostDown on node-1 is resolved. | The problem was: No answer to ping
+    03:05:30 ana ntfy 2   [RESOLVED] HostDown on node-1 | 1 alert is resolved. | The problem was: No answer to ping
     03:23:00 > HostDown node-1 fires
     03:23:00 #ops edit 1  [FIRING:1] HostDown on node-1
-    03:23:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | Escalation ops, step 1. Acknowledge: LINK
+    03:23:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | The alert has returned. | If it flaps, open "More actions" and acknowledge with a duration. | Escalation ops, step 1.
     03:23:30 ana SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. If it flaps, open the link and acknowledge with a duration. | Ack: LINK | Reply CODE to acknowledge
-    03:23:30 #ops post 2  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | <LINK|Acknowledge>
+    03:23:30 #ops post 2  [FIRING:1] HostDown on node-1 | No answer to ping | The alert has returned. | If it flaps, open "More actions" and acknowledge with a duration. | <LINK|More actions>
     "
   `);
 });
@@ -43,12 +43,12 @@ test('Ana is paged for the return also while Slack is down', async () => {
     "
     02:59:00 > Slack goes down
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
     03:03:00 > HostDown node-1 heals
-    03:05:30 ana ntfy 2   [RESOLVED] HostDown on node-1 | HostDown on node-1 is resolved. | The problem was: No answer to ping
+    03:05:30 ana ntfy 2   [RESOLVED] HostDown on node-1 | 1 alert is resolved. | The problem was: No answer to ping
     03:23:00 > HostDown node-1 fires
-    03:23:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | Escalation ops, step 1. Acknowledge: LINK
+    03:23:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | The alert has returned. | If it flaps, open "More actions" and acknowledge with a duration. | Escalation ops, step 1.
     03:23:30 ana SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. If it flaps, open the link and acknowledge with a duration. | Ack: LINK | Reply CODE to acknowledge
     "
   `);
@@ -72,24 +72,24 @@ test('an alert returns after Ben was paged too: both are paged at once', async (
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:05:30 ana call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
-    03:15:30 ben ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 2. Acknowledge: LINK
-    03:15:30 ben SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
+    03:15:30 ben ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | ana has not answered for 15 minutes. | Escalation ops, step 2.
+    03:15:30 ben SMS      FIRING HostDown on node-1: No answer to ping. ana has not answered for 15 minutes. | Ack: LINK | Reply CODE to acknowledge
     03:17:00 > HostDown node-1 heals
     03:17:00 #ops edit 1  [RESOLVED] HostDown on node-1 | Resolved
-    03:20:30 ana ntfy 2   [RESOLVED] HostDown on node-1 | HostDown on node-1 is resolved. | The problem was: No answer to ping
-    03:20:30 ben ntfy 2   [RESOLVED] HostDown on node-1 | HostDown on node-1 is resolved. | The problem was: No answer to ping
+    03:20:30 ana ntfy 2   [RESOLVED] HostDown on node-1 | 1 alert is resolved. | The problem was: No answer to ping
+    03:20:30 ben ntfy 2   [RESOLVED] HostDown on node-1 | 1 alert is resolved. | The problem was: No answer to ping
     03:37:00 > HostDown node-1 fires
     03:37:00 #ops edit 1  [FIRING:1] HostDown on node-1
-    03:37:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | Escalation ops, step 1. Acknowledge: LINK
-    03:37:30 ben ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | Escalation ops, step 2. Acknowledge: LINK
+    03:37:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | The alert has returned. | If it flaps, open "More actions" and acknowledge with a duration. | Escalation ops, step 1.
+    03:37:30 ben ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | The alert has returned. | If it flaps, open "More actions" and acknowledge with a duration. | Escalation ops, step 2.
     03:37:30 ana SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. If it flaps, open the link and acknowledge with a duration. | Ack: LINK | Reply CODE to acknowledge
     03:37:30 ben SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. If it flaps, open the link and acknowledge with a duration. | Ack: LINK | Reply CODE to acknowledge
     03:37:30 ana call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. The alert has returned. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
-    03:37:30 #ops post 2  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | <LINK|Acknowledge>
+    03:37:30 #ops post 2  [FIRING:1] HostDown on node-1 | No answer to ping | The alert has returned. | If it flaps, open "More actions" and acknowledge with a duration. | <LINK|More actions>
     "
   `);
 });
@@ -118,44 +118,44 @@ test('an alert that keeps flapping climbs to Ben', async () => {
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:04:00 > HostDown node-1 heals
     03:04:00 #ops edit 1  [RESOLVED] HostDown on node-1 | Resolved
-    03:05:30 ana ntfy 2   [RESOLVED] HostDown on node-1 | HostDown on node-1 is resolved. | The problem was: No answer to ping
+    03:05:30 ana ntfy 2   [RESOLVED] HostDown on node-1 | 1 alert is resolved. | The problem was: No answer to ping
     03:20:00 > HostDown node-1 fires
     03:20:00 #ops edit 1  [FIRING:1] HostDown on node-1
-    03:20:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | Escalation ops, step 1. Acknowledge: LINK
+    03:20:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | The alert has returned. | If it flaps, open "More actions" and acknowledge with a duration. | Escalation ops, step 1.
     03:20:30 ana SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. If it flaps, open the link and acknowledge with a duration. | Ack: LINK | Reply CODE to acknowledge
-    03:20:30 #ops post 2  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | <LINK|Acknowledge>
+    03:20:30 #ops post 2  [FIRING:1] HostDown on node-1 | No answer to ping | The alert has returned. | If it flaps, open "More actions" and acknowledge with a duration. | <LINK|More actions>
     03:21:30 ana call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. The alert has returned. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
     03:24:00 > HostDown node-1 heals
     03:24:00 #ops edit 1  [RESOLVED] HostDown on node-1 | Resolved
     03:24:00 #ops edit 2  [RESOLVED] HostDown on node-1 | Resolved
-    03:25:30 ana ntfy 2   [RESOLVED] HostDown on node-1 | HostDown on node-1 is resolved. | The problem was: No answer to ping
+    03:25:30 ana ntfy 2   [RESOLVED] HostDown on node-1 | 1 alert is resolved. | The problem was: No answer to ping
     03:40:00 > HostDown node-1 fires
     03:40:00 #ops edit 1  [FIRING:1] HostDown on node-1
     03:40:00 #ops edit 2  [FIRING:1] HostDown on node-1
-    03:40:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | Escalation ops, step 1. Acknowledge: LINK
+    03:40:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | The alert has returned. | If it flaps, open "More actions" and acknowledge with a duration. | Escalation ops, step 1.
     03:40:30 ana SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. If it flaps, open the link and acknowledge with a duration. | Ack: LINK | Reply CODE to acknowledge
     03:40:30 ana call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. The alert has returned. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
-    03:40:30 #ops post 3  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | <LINK|Acknowledge>
+    03:40:30 #ops post 3  [FIRING:1] HostDown on node-1 | No answer to ping | The alert has returned. | If it flaps, open "More actions" and acknowledge with a duration. | <LINK|More actions>
     03:44:00 > HostDown node-1 heals
     03:44:00 #ops edit 1  [RESOLVED] HostDown on node-1 | Resolved
     03:44:00 #ops edit 2  [RESOLVED] HostDown on node-1 | Resolved
     03:44:00 #ops edit 3  [RESOLVED] HostDown on node-1 | Resolved
-    03:45:30 ana ntfy 2   [RESOLVED] HostDown on node-1 | HostDown on node-1 is resolved. | The problem was: No answer to ping
+    03:45:30 ana ntfy 2   [RESOLVED] HostDown on node-1 | 1 alert is resolved. | The problem was: No answer to ping
     04:00:00 > HostDown node-1 fires
     04:00:00 #ops edit 1  [FIRING:1] HostDown on node-1
     04:00:00 #ops edit 2  [FIRING:1] HostDown on node-1
     04:00:00 #ops edit 3  [FIRING:1] HostDown on node-1
-    04:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | Escalation ops, step 1. Acknowledge: LINK
+    04:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | The alert has returned. | If it flaps, open "More actions" and acknowledge with a duration. | Escalation ops, step 1.
     04:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping. The alert has returned. If it flaps, open the link and acknowledge with a duration. | Ack: LINK | Reply CODE to acknowledge
     04:00:30 ana call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. The alert has returned. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
-    04:00:30 #ops post 4  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | The alert has returned. | If it flaps, open the link and acknowledge with a duration. | <LINK|Acknowledge>
-    04:03:30 ben ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 2. Acknowledge: LINK
-    04:03:30 ben SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
+    04:00:30 #ops post 4  [FIRING:1] HostDown on node-1 | No answer to ping | The alert has returned. | If it flaps, open "More actions" and acknowledge with a duration. | <LINK|More actions>
+    04:03:30 ben ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | ana has not answered for 3 minutes. | Escalation ops, step 2.
+    04:03:30 ben SMS      FIRING HostDown on node-1: No answer to ping. ana has not answered for 3 minutes. | Ack: LINK | Reply CODE to acknowledge
     "
   `);
 });
@@ -178,9 +178,9 @@ test('a maintenance silence ends while the alert still fires: step 1', async () 
     "
     02:50:00 > POST /api/v2/silences {"matchers":[{"name":"instance","value":"node-1","isRegex":false}],"startsAt":"2024-03-06T02:50:00Z","endsAt":"2024-03-06T04:00:00Z","createdBy":"cem","comment":"maintenance"}
     03:00:00 > HostDown node-1 fires
-    04:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    04:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     04:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    04:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    04:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     "
   `);
 });

@@ -12,10 +12,10 @@ test('the shift changes while nobody has answered: Ben is paged, and Ana is left
   expect(ledger).toMatchInlineSnapshot(`
     "
     08:57:00 > HostDown node-1 fires
-    08:57:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    08:57:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     08:57:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    08:57:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
-    09:00:00 ben ntfy 5   [HAND-OVER] [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Hand-over: you are now on call for this. Escalation ops, step 1. Acknowledge: LINK
+    08:57:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
+    09:00:00 ben ntfy 5   [HAND-OVER] [FIRING:1] HostDown on node-1 | No answer to ping | Hand-over: you are now on call for this. Escalation ops, step 1.
     09:00:00 ben SMS      [HAND-OVER] FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
     09:05:00 ben call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
     "
@@ -39,9 +39,9 @@ test('a colleague is appended to the rotation in mid-week: the edit says who los
     02:30:00 > warning: this change moves the running shift of the schedule "primary" from "ben" to "ana" (hint: to leave the shift with "ben", keep the old rotation with end: 2024-03-06T09:00, and put the change into a new rotation with start: 2024-03-06T09:00)
     02:30:00 > warning: this change moves the running shift of the schedule "secondary" from "cem" to "ben" (hint: to leave the shift with "cem", keep the old rotation with end: 2024-03-06T09:00, and put the change into a new rotation with start: 2024-03-06T09:00)
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     "
   `);
 });
@@ -58,13 +58,13 @@ test('a colleague has left the team: her link and her code do nothing', async ()
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:01:00 > the file is reloaded with the team ben, cem, dia, eli
     03:01:00 > warning: this change moves the running shift of the schedule "primary" from "ana" to "cem"
     03:01:00 > warning: this change moves the running shift of the schedule "secondary" from "ben" to "dia" (hint: to leave the shift with "ben", keep the old rotation with end: 2024-03-06T09:00, and put the change into a new rotation with start: 2024-03-06T09:00)
-    03:01:00 cem ntfy 5   [HAND-OVER] [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Hand-over: you are now on call for this. Escalation ops, step 1. Acknowledge: LINK
+    03:01:00 cem ntfy 5   [HAND-OVER] [FIRING:1] HostDown on node-1 | No answer to ping | Hand-over: you are now on call for this. Escalation ops, step 1.
     03:01:00 cem SMS      [HAND-OVER] FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
     03:02:00 > ana uses the link, and gets the status 410
     03:03:00 > ana replies with the code, and reads: Nothing changed: this number is no longer in the configuration for replies by SMS.
@@ -169,16 +169,16 @@ test('an edit gives step 1 to Dia while Ana is being paged: Dia is paged at once
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:02:00 > the file is reloaded with the steps [{notify: [dia], wait: 15m}, {notify: [secondary], wait: 30m}]
     03:02:00 > warning: after this change, step 1 of the policy "ops" pages "dia" instead of "ana" (hint: tell these people, because an edit of steps sends no shift notice)
-    03:02:00 dia ntfy 5   [HAND-OVER] [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Hand-over: you are now on call for this. Escalation ops, step 1. Acknowledge: LINK
+    03:02:00 dia ntfy 5   [HAND-OVER] [FIRING:1] HostDown on node-1 | No answer to ping | Hand-over: you are now on call for this. Escalation ops, step 1.
     03:02:00 dia SMS      [HAND-OVER] FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
     03:07:00 dia call     This is Tocsin. 1 alert is firing. HostDown on node-1: No answer to ping. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
     03:09:00 > the file is reloaded with the steps [{notify: [dia], wait: 15m}, {notify: [secondary], wait: 30m}]
-    03:15:30 ben ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 2. Acknowledge: LINK
+    03:15:30 ben ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 2.
     03:15:30 ben SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
     "
   `);

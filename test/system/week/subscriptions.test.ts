@@ -23,7 +23,7 @@ test('#ops still reads what is wrong and where, but gets no link that could stop
   );
   expect(woken).toEqual(['03:00 ana']);
   expect(ledger).toContain(
-    '#ops post 1  [FIRING:1] DiskFull on db-1 (critical) | DiskFull on db-1 (critical): Disk is over 95% full',
+    '#ops post 1  [FIRING:1] DiskFull on db-1 (critical) | Disk is over 95% full',
   );
   expect(ledger).not.toContain('<LINK|');
   expect(ledger).toContain('[ACKNOWLEDGED:1] DiskFull on db-1 (critical)');

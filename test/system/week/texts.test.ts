@@ -24,15 +24,15 @@ test('Ben has host 1, and host 2 fails: the page names host 2 first, and says wh
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires
-    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | HostDown on node-1: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:02:00 > ben presses Acknowledge in Slack, and reads: Acknowledged by ben.
     03:02:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ben
     03:10:00 > HostDown node-2 fires
-    03:10:30 ana ntfy 5   [FIRING:2] HostDown on node-2 | HostDown on node-2: No answer to ping | ben has acknowledged node-1. | Escalation ops, step 1. Acknowledge: LINK
+    03:10:30 ana ntfy 5   [FIRING:2] HostDown on node-2 | No answer to ping | ben has acknowledged node-1. | Escalation ops, step 1.
     03:10:30 ana SMS      FIRING (2) HostDown on node-2: No answer to ping. ben has acknowledged node-1. | Ack: LINK | Reply CODE to acknowledge
-    03:10:30 #ops post 2  [FIRING:2] HostDown on node-2 | HostDown on node-2: No answer to ping | ben has acknowledged node-1. | <LINK|Acknowledge> | 1 of 2 alerts acknowledged by ben
+    03:10:30 #ops post 2  [FIRING:2] HostDown on node-2 | No answer to ping | ben has acknowledged node-1. | <LINK|More actions> | 1 of 2 alerts acknowledged by ben
     03:15:30 ana call     This is Tocsin. 2 alerts are firing. HostDown on node-2: No answer to ping. ben has acknowledged node-1. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
     "
   `);
@@ -47,9 +47,9 @@ test('twelve hosts fail at once: one page has the alert, the count, the first ho
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires, and 11 more
-    03:00:30 ana ntfy 5   [FIRING:12] HostDown on node-1, node-2, node-3 and 9 more | HostDown on node-1, node-2, node-3, node-4, node-5, node-6, node-7, node-8, node-9, node-10, node-11, node-12: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:12] HostDown on node-1, node-2, node-3 and 9 more | No answer to ping | Affected: node-1, node-2, node-3, node-4, node-5, node-6, node-7, node-8, node-9, node-10, node-11, node-12. | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING (12) HostDown on node-1, node-2, node-3, node-4, node-5 and 7 more: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:12] HostDown on node-1, node-2, node-3 and 9 more | HostDown on node-1, node-2, node-3, node-4, node-5, node-6, node-7, node-8, node-9, node-10, node-11, node-12: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:12] HostDown on node-1, node-2, node-3 and 9 more | No answer to ping | Affected: node-1, node-2, node-3, node-4, node-5, node-6, node-7, node-8, node-9, node-10, node-11, node-12. | <LINK|More actions>
     03:05:30 ana call     This is Tocsin. 12 alerts are firing. HostDown on node-1, node-2, node-3 and 9 more: No answer to ping. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
     "
   `);
@@ -67,18 +67,18 @@ test('a fourth host fails, and later the first heals: each message begins with t
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > HostDown node-1 fires, and 2 more
-    03:00:30 ana ntfy 5   [FIRING:3] HostDown on node-1, node-2, node-3 | HostDown on node-1, node-2, node-3: No answer to ping | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:3] HostDown on node-1, node-2, node-3 | No answer to ping | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING (3) HostDown on node-1, node-2, node-3: No answer to ping | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:3] HostDown on node-1, node-2, node-3 | HostDown on node-1, node-2, node-3: No answer to ping | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:3] HostDown on node-1, node-2, node-3 | No answer to ping | <LINK|More actions>
     03:03:00 > HostDown node-4 fires
-    03:05:30 ana ntfy 5   [FIRING:4] HostDown on node-4 | HostDown on node-4: No answer to ping | Also firing: node-1, node-2, node-3. | Escalation ops, step 1. Acknowledge: LINK
+    03:05:30 ana ntfy 5   [FIRING:4] HostDown on node-4 | No answer to ping | Also firing: node-1, node-2, node-3. | Escalation ops, step 1.
     03:05:30 ana SMS      FIRING (4) HostDown on node-4: No answer to ping. Also firing: node-1, node-2, node-3. | Ack: LINK | Reply CODE to acknowledge
     03:05:30 ana call     This is Tocsin. 4 alerts are firing. HostDown on node-1, node-2, node-3, node-4: No answer to ping. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
-    03:05:30 #ops post 2  [FIRING:4] HostDown on node-4 | HostDown on node-4: No answer to ping | Also firing: node-1, node-2, node-3. | <LINK|Acknowledge>
+    03:05:30 #ops post 2  [FIRING:4] HostDown on node-4 | No answer to ping | Also firing: node-1, node-2, node-3. | <LINK|More actions>
     03:07:00 > HostDown node-1 heals
     03:07:00 #ops edit 1  [FIRING:2] HostDown on node-2, node-3 | 1 of 3 alerts resolved
     03:07:00 #ops edit 2  [FIRING:3] HostDown on node-4 | 1 of 4 alerts resolved
-    03:10:30 ana ntfy 2   [UPDATE] HostDown on node-1 is resolved; 3 other alerts remain | HostDown on node-1 is resolved; 3 other alerts remain | Still open: node-2, node-3, node-4. | Escalation ops, step 1. Acknowledge: LINK
+    03:10:30 ana ntfy 2   [UPDATE] HostDown on node-1 is resolved; 3 other alerts remain | Still open: node-2, node-3, node-4. | Escalation ops, step 1.
     "
   `);
 });
@@ -98,15 +98,15 @@ test('a critical alert of Prometheus falls back to a warning: one sentence says 
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > DiskFull db-1 critical fires, and 1 more
-    03:00:30 ana ntfy 5   [FIRING:1] DiskFull on db-1 (critical) | DiskFull on db-1 (critical): Disk is over 95% full | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] DiskFull on db-1 (critical) | Disk is over 95% full | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING DiskFull on db-1 (critical): Disk is over 95% full | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] DiskFull on db-1 (critical) | DiskFull on db-1 (critical): Disk is over 95% full | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] DiskFull on db-1 (critical) | Disk is over 95% full | <LINK|More actions>
     03:02:00 > ana replies with the code, and reads: Acknowledged by ana.
     03:02:00 #ops edit 1  [FIRING:1] DiskFull on db-1 (critical) | Acknowledged by ana
     03:08:00 > DiskFull db-1 critical heals
     03:08:00 #ops edit 1  [RESOLVED] DiskFull on db-1 (critical) | Resolved
-    03:10:30 ana ntfy 2   [DOWNGRADED] DiskFull on db-1 fell from critical to warning | DiskFull on db-1 fell from critical to warning
-    03:10:30 #ops post 2  [DOWNGRADED] DiskFull on db-1 fell from critical to warning | DiskFull on db-1 fell from critical to warning: Disk is over 80% full | ana has it. | <LINK|Acknowledge> | Acknowledged by ana
+    03:10:30 ana ntfy 2   [DOWNGRADED] DiskFull on db-1 fell from critical to warning | The problem is not over.
+    03:10:30 #ops post 2  [DOWNGRADED] DiskFull on db-1 fell from critical to warning | Disk is over 80% full | ana has it. | <LINK|Acknowledge> | Acknowledged by ana
     "
   `);
 });
@@ -127,15 +127,15 @@ test('a check falls from critical to warning: one sentence says so', async () =>
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > POST /tocsin/v1/observations [{"series":"db-1.disk","value":97}]
-    03:00:30 ana ntfy 5   [FIRING:1] DiskFull on db-1.disk (critical) | DiskFull on db-1.disk (critical): Value 97 is above the threshold 95 | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] DiskFull on db-1.disk (critical) | Value 97 is above the threshold 95 | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING DiskFull on db-1.disk (critical): Value 97 is above the threshold 95 | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] DiskFull on db-1.disk (critical) | DiskFull on db-1.disk (critical): Value 97 is above the threshold 95 | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] DiskFull on db-1.disk (critical) | Value 97 is above the threshold 95 | <LINK|More actions>
     03:04:00 > POST /tocsin/v1/observations [{"series":"db-1.disk","value":85}]
     03:04:00 #ops edit 1  [RESOLVED] DiskFull on db-1.disk (critical) | Resolved
-    03:05:30 ana ntfy 5   [DOWNGRADED] DiskFull on db-1.disk fell from critical to warning | DiskFull on db-1.disk fell from critical to warning: Value 85 is above the threshold 80 | Escalation ops, step 1. Acknowledge: LINK
+    03:05:30 ana ntfy 5   [DOWNGRADED] DiskFull on db-1.disk fell from critical to warning | Value 85 is above the threshold 80 | Escalation ops, step 1.
     03:05:30 ana SMS      DOWNGRADED DiskFull on db-1.disk fell from critical to warning: Value 85 is above the threshold 80 | Ack: LINK | Reply CODE to acknowledge
     03:05:30 ana call     This is Tocsin. 1 alert is firing. DiskFull on db-1.disk (warning): Value 85 is above the threshold 80. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
-    03:05:30 #ops post 2  [DOWNGRADED] DiskFull on db-1.disk fell from critical to warning | DiskFull on db-1.disk fell from critical to warning: Value 85 is above the threshold 80 | <LINK|Acknowledge>
+    03:05:30 #ops post 2  [DOWNGRADED] DiskFull on db-1.disk fell from critical to warning | Value 85 is above the threshold 80 | <LINK|More actions>
     "
   `);
 });
@@ -152,9 +152,9 @@ test('a disk warning under a policy of low urgency: a quiet message, and no call
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > DiskFull db-1 warning fires
-    03:00:30 ana ntfy 2   [FIRING:1] DiskFull on db-1 (warning) | DiskFull on db-1 (warning): Disk is over 80% full | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 2   [FIRING:1] DiskFull on db-1 (warning) | Disk is over 80% full | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING DiskFull on db-1 (warning): Disk is over 80% full | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] DiskFull on db-1 (warning) | DiskFull on db-1 (warning): Disk is over 80% full | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] DiskFull on db-1 (warning) | Disk is over 80% full | <LINK|More actions>
     "
   `);
 });
@@ -171,9 +171,9 @@ test('a policy of low urgency starts no siren', async () => {
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > DiskFull db-1 warning fires
-    03:00:30 ana Pushover -1 [FIRING:1] DiskFull on db-1 (warning) | DiskFull on db-1 (warning): Disk is over 80% full | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana Pushover -1 [FIRING:1] DiskFull on db-1 (warning) | Disk is over 80% full | Acknowledge: LINK | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING DiskFull on db-1 (warning): Disk is over 80% full | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] DiskFull on db-1 (warning) | DiskFull on db-1 (warning): Disk is over 80% full | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] DiskFull on db-1 (warning) | Disk is over 80% full | <LINK|More actions>
     "
   `);
 });
@@ -192,7 +192,7 @@ test('a manager pages the schedule by hand: each channel says who asked, and why
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > POST /tocsin/v1/pages {"to":"primary","author":"maria","summary":"Customers cannot pay"}
-    03:00:00 ana ntfy 5   [FIRING:1] Page from maria to primary | Page from maria to primary: Customers cannot pay | Escalation primary, step 1. Acknowledge: LINK
+    03:00:00 ana ntfy 5   [FIRING:1] Page from maria to primary | Customers cannot pay | Escalation primary, step 1.
     03:00:00 ana SMS      FIRING Page from maria to primary: Customers cannot pay | Ack: LINK | Reply CODE to acknowledge
     03:05:00 ana call     This is Tocsin. 1 alert is firing. Page from maria to primary: Customers cannot pay. Escalation primary, step 1. Press 1 to acknowledge. Press 2 to escalate.
     "
@@ -213,13 +213,13 @@ test('a nightly job reports a failure: the page has its output', async () => {
   expect(ledger).toMatchInlineSnapshot(`
     "
     02:40:00 > POST /ping/backup/fail "disk full"
-    02:40:30 ana ntfy 5   [FIRING:1] backup failed | backup failed: disk full | Escalation ops, step 1. Acknowledge: LINK
+    02:40:30 ana ntfy 5   [FIRING:1] backup failed | disk full | Escalation ops, step 1.
     02:40:30 ana SMS      FIRING backup failed: disk full | Ack: LINK | Reply CODE to acknowledge
-    02:40:30 #ops post 1  [FIRING:1] backup failed | backup failed: disk full | <LINK|Acknowledge>
+    02:40:30 #ops post 1  [FIRING:1] backup failed | disk full | <LINK|More actions>
     02:45:30 ana call     This is Tocsin. 1 alert is firing. backup failed: disk full. Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
     02:47:00 > POST /ping/backup ""
     02:47:00 #ops edit 1  [RESOLVED] backup | Resolved
-    02:50:30 ana ntfy 2   [RESOLVED] backup | backup is resolved.
+    02:50:30 ana ntfy 2   [RESOLVED] backup | 1 alert is resolved.
     "
   `);
 });
@@ -235,9 +235,9 @@ test('a nightly job is late: the page says since when', async () => {
   expect(ledger).toContain('backup is late: it was due at 02:30 UTC');
   expect(ledger).toMatchInlineSnapshot(`
     "
-    03:00:30 ana ntfy 5   [FIRING:1] backup is late | backup is late: it was due at 02:30 UTC (31 minutes ago) | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] backup is late | It was due at 02:30 UTC (31 minutes ago) | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING backup is late: it was due at 02:30 UTC (31 minutes ago) | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] backup is late | backup is late: it was due at 02:30 UTC (31 minutes ago) | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] backup is late | It was due at 02:30 UTC (31 minutes ago) | <LINK|More actions>
     03:05:30 ana call     This is Tocsin. 1 alert is firing. backup is late: it was due at 02:30 UTC (36 minutes ago). Escalation ops, step 1. Press 1 to acknowledge. Press 2 to escalate.
     "
   `);
@@ -333,12 +333,14 @@ test('a job that has run before is late: the details say when it last ran', asyn
     { '02:05': (week) => week.posts('/ping/sync', ''), '02:18': null },
     { sections: 'heartbeats: [{name: sync, interval: 10m, grace: 1m}]' },
   );
-  expect(ledger).toMatch(/ana ntfy 5 .* sync is late: .* last run: 02:05 UTC \(12 minutes ago\)/);
+  expect(ledger).toMatch(/ana ntfy 5 .* sync is late \| .* Last run: 02:05 UTC \(12 minutes ago\)/);
 });
 
+const NO_RECOVERY = 'No recovery was reported. | The problem was: No answer to ping';
+
 test.each([
-  ['heals', 2, `${EXPIRED}. | No longer firing: node-2.`],
-  ['fires', 2, `${EXPIRED}. | Still open: node-2.`],
+  ['heals', 2, `${EXPIRED}. | ${NO_RECOVERY} | No longer firing: node-2.`],
+  ['fires', 2, `${EXPIRED}. | ${NO_RECOVERY} | Still open: node-2.`],
   ['fires', 3, `Also firing: node-2. | ${EXPIRED}.`],
 ] as const)('host 1 expires, and a host %s (%i): both are named', async (verb, number, text) => {
   const { ledger } = await play({
@@ -394,15 +396,15 @@ test('a check falls to a warning that has another policy: no message reads like 
   expect(ledger).toMatchInlineSnapshot(`
     "
     03:00:00 > POST /tocsin/v1/observations [{"series":"db-1.disk","value":97}]
-    03:00:30 ana ntfy 5   [FIRING:1] DiskFull on db-1.disk (critical) | DiskFull on db-1.disk (critical): Value 97 is above the threshold 95 | Escalation ops, step 1. Acknowledge: LINK
+    03:00:30 ana ntfy 5   [FIRING:1] DiskFull on db-1.disk (critical) | Value 97 is above the threshold 95 | Escalation ops, step 1.
     03:00:30 ana SMS      FIRING DiskFull on db-1.disk (critical): Value 97 is above the threshold 95 | Ack: LINK | Reply CODE to acknowledge
-    03:00:30 #ops post 1  [FIRING:1] DiskFull on db-1.disk (critical) | DiskFull on db-1.disk (critical): Value 97 is above the threshold 95 | <LINK|Acknowledge>
+    03:00:30 #ops post 1  [FIRING:1] DiskFull on db-1.disk (critical) | Value 97 is above the threshold 95 | <LINK|More actions>
     03:04:00 > POST /tocsin/v1/observations [{"series":"db-1.disk","value":85}]
     03:04:00 #ops edit 1  [RESOLVED] DiskFull on db-1.disk (critical) | Resolved
-    03:05:30 ana ntfy 2   [DOWNGRADED] DiskFull on db-1.disk fell from critical to warning | DiskFull on db-1.disk fell from critical to warning: Value 85 is above the threshold 80 | Escalation can-wait, step 1. Acknowledge: LINK
-    03:05:30 ana ntfy 2   [DOWNGRADED] DiskFull on db-1.disk fell from critical to warning | DiskFull on db-1.disk fell from critical to warning
+    03:05:30 ana ntfy 2   [DOWNGRADED] DiskFull on db-1.disk fell from critical to warning | Value 85 is above the threshold 80 | Escalation can-wait, step 1.
+    03:05:30 ana ntfy 2   [DOWNGRADED] DiskFull on db-1.disk fell from critical to warning | The problem is not over.
     03:05:30 ana SMS      DOWNGRADED DiskFull on db-1.disk fell from critical to warning: Value 85 is above the threshold 80 | Ack: LINK | Reply CODE to acknowledge
-    03:05:30 #ops post 2  [DOWNGRADED] DiskFull on db-1.disk fell from critical to warning | DiskFull on db-1.disk fell from critical to warning: Value 85 is above the threshold 80 | <LINK|Acknowledge>
+    03:05:30 #ops post 2  [DOWNGRADED] DiskFull on db-1.disk fell from critical to warning | Value 85 is above the threshold 80 | <LINK|More actions>
     "
   `);
 });

@@ -324,8 +324,8 @@ export class Week {
   /** Returns the link of the person's newest SMS, or of their newest push message if they have got no SMS. */
   #linkOf(person: string): string {
     const sms = this.#team.twilio.textsTo(numberOf(person)).at(-1);
-    const text = sms ?? this.#lines.findLast(({ to }) => to === person)?.text ?? '';
-    return /\/ack\/\S+/.exec(text)?.[0] ?? '';
+    const text = sms ?? JSON.stringify(this.#lines.findLast(({ to }) => to === person));
+    return /\/ack\/[\w-]+/.exec(text)?.[0] ?? '';
   }
 
   /** Sends a request to the API, as the web interface, the command line and jobs do. */
@@ -405,17 +405,28 @@ export class Week {
     this.#note(`${Object.values(alerts[0]?.labels ?? {}).join(' ')} ${verb}${more}`);
   }
 
-  /** Checks that each line before the link of a push message would also be shown on every other channel. */
+  /**
+   * Checks that each line before the link of a push message would also be shown on every other channel. A channel without
+   * titles is compared with a push message whose title is the user's own.
+   */
   async #compareChannels(ntfy: Notifier, delivery: Delivery): Promise<void> {
-    const [push] = (await ntfy.render?.(delivery)) ?? [];
-    const lines = String(push?.readable.text)
-      .replace(/\n.*Acknowledge: [^]*/, '')
-      .split('\n');
+    const linesWith = async (own: object): Promise<readonly string[]> => {
+      // With a `click` of the user's own, the text has the link.
+      const settings = JSON.stringify({ ...JSON.parse(delivery.settings), click: 'x:', ...own });
+      const [push] = (await ntfy.render?.({ ...delivery, settings })) ?? [];
+      return String(push?.readable.text)
+        .replace(/\n.*Acknowledge: [^]*/, '')
+        .split('\n');
+    };
+    const [belowTitle, whole] = [await linesWith({}), await linesWith({ title: 'Own' })];
     for (const [type, text] of await onOtherChannels(this.#notifiers, delivery)) {
       if (type === 'email' && this.#setup.recordsMail === true)
         this.#record({ to: delivery.notification.receiver, channel: 'mail', text });
       if (process.env['TOCSIN_PRINT_TEXTS'] === '1') process.stdout.write(`--- ${type}\n${text}\n`);
-      for (const line of lines) expect(`${type}: ${text}`).toContain(line);
+      const lines = ['telegram', 'webex'].includes(type) ? whole : belowTitle;
+      // Markdown has a backslash before each backtick.
+      const shown = `${type}: ${text.replaceAll('\\`', '`')}`;
+      for (const line of lines) expect(shown).toContain(line);
     }
   }
 

@@ -6,6 +6,7 @@
 import { sortedKeys } from './format.ts';
 import { joinList, mapOf } from './functions/functions.ts';
 import { onCallValue, type OnCallData, type ShownAlerts } from './on-call-data.ts';
+import { isPrivateKey } from './private-keys.ts';
 import { ZERO_TIME } from './time.ts';
 import { STRINGS } from './types.ts';
 import {
@@ -156,8 +157,17 @@ const TEXTS: GoListType = {
 
 const PAIR: GoStructType = {
   name: 'template.Pair',
-  // Tocsin adds this method for its mail.
-  methods: new Map([['Lines', { parameters: [], call: (_args, run, self) => linesOf(self, run) }]]),
+  // Tocsin adds these methods for its mail.
+  methods: new Map<string, GoFunction>([
+    ['Lines', { parameters: [], call: (_args, run, self) => linesOf(self, run) }],
+    [
+      'IsPrivate',
+      {
+        parameters: [],
+        call: (_args, _run, self) => isPrivateKey(textArgument((self as GoStruct).fields['Name'])),
+      },
+    ],
+  ]),
   fields: ['Name', 'Value'],
 };
 

@@ -23,19 +23,26 @@ const HEADING =
 /** The condition that a mail without a summary has sentences of Tocsin. */
 const HAS_WHY = `or .Tocsin.Step .Tocsin.FallbackFor .Tocsin.Digest.Groups ${IS_NOTICE}`;
 
+function blueButton(href: string, label: string, margin: string): string {
+  return `<table role="presentation" cellpadding="0" cellspacing="0" border="0"${margin}><tr>
+<td bgcolor="#2f6fd0" style="border-radius: 4px;"><a href="${href}" style="display: inline-block; padding: 10px 18px; font-size: 14px; font-weight: bold; color: #ffffff; text-decoration: none;">${label}</a></td>
+</tr></table>`;
+}
+
 /**
- * Defines the template of a mail. `opening` stands above the buttons, and `alerts` below them. `product` names the
- * program that has sent the mail, and `link` names the template with the link to the web interface.
+ * Defines the template of a mail. `opening` stands above the buttons, and `alerts` below them. `runbook` is the second
+ * button. `product` names the program that has sent the mail, and `link` names the template with the link to the web interface.
  */
 const mail = ({
   title,
   banner,
   opening,
+  runbook,
   alerts,
   product,
   link,
 }: Readonly<
-  Record<'title' | 'banner' | 'opening' | 'alerts' | 'product' | 'link', string>
+  Record<'title' | 'banner' | 'opening' | 'runbook' | 'alerts' | 'product' | 'link', string>
 >): string => String.raw`
 {{- define "email.default.html" -}}
 <!DOCTYPE html>
@@ -73,10 +80,8 @@ ${opening}
 <table role="presentation" cellpadding="0" cellspacing="0" border="0" style="margin: 0 0 12px;"><tr>
 <td bgcolor="#1a7f37" style="border-radius: 4px;"><a href="{{ . }}" style="display: inline-block; padding: 14px 28px; font-size: 16px; font-weight: bold; color: #ffffff; text-decoration: none;">Acknowledge</a></td>
 </tr></table>
-{{- end }}
-<table role="presentation" cellpadding="0" cellspacing="0" border="0"><tr>
-<td bgcolor="#2f6fd0" style="border-radius: 4px;"><a href="{{ template "${link}" . }}" style="display: inline-block; padding: 10px 18px; font-size: 14px; font-weight: bold; color: #ffffff; text-decoration: none;">View in ${product}</a></td>
-</tr></table>
+{{- end }}${runbook}
+${blueButton(`{{ template "${link}" . }}`, `View in ${product}`, '')}
 ${alerts}
 </td></tr>
 </table>
@@ -88,8 +93,8 @@ ${alerts}
 {{- end }}
 `;
 
-/** Defines a template that lists alerts. `value` shows a label or an annotation, and `source` links to the sender. */
-const alertList = (name: string, value: string, source: string): string => String.raw`
+/** Defines a template that lists alerts. `pair` shows a label or an annotation, and `source` links to the sender. */
+const alertList = (name: string, pair: string, source: string): string => String.raw`
 {{- define "${name}" }}
 {{- range . }}
 <p class="text" style="margin: 14px 0 0; font-size: 14px; line-height: 21px; color: #1d2125; word-break: break-word;">
@@ -101,12 +106,12 @@ const alertList = (name: string, value: string, source: string): string => Strin
 {{- end }}
 <strong>Labels</strong><br>
 {{- range .Labels.SortedPairs }}
-{{ .Name }} = ${value}<br>
+${pair}
 {{- end }}
 {{- if .Annotations }}
 <strong>Annotations</strong><br>
 {{- range .Annotations.SortedPairs }}
-{{ .Name }} = ${value}<br>
+${pair}
 {{- end }}
 {{- end }}
 ${source}</p>
@@ -116,12 +121,12 @@ ${source}</p>
 
 const SOURCE = '<a class="link" href="{{ .GeneratorURL }}" style="color: #2f6fd0;">Source</a>';
 
-/** `__email_alerts` renders what Alertmanager's mail has. `__email_details` keeps line breaks, and has no empty link. */
+/** `__email_alerts` renders what Alertmanager's mail has. `__email_details` keeps line breaks, and has no private keys and no empty link. */
 const ALERTS =
-  alertList('__email_alerts', '{{ .Value }}', SOURCE) +
+  alertList('__email_alerts', '{{ .Name }} = {{ .Value }}<br>', SOURCE) +
   alertList(
     '__email_details',
-    '{{ range $i, $line := .Lines }}{{ if $i }}<br>{{ end }}{{ $line }}{{ end }}',
+    '{{ if not .IsPrivate }}{{ .Name }} = {{ range $i, $line := .Lines }}{{ if $i }}<br>{{ end }}{{ $line }}{{ end }}<br>{{ end }}',
     `{{ if .GeneratorURL }}${SOURCE}{{ end }}`,
   );
 
@@ -129,6 +134,7 @@ export const DEFAULT_EMAIL =
   mail({
     title: '{{ template "__subject" . }}',
     link: '__alertmanagerURL',
+    runbook: '',
     banner: `{{ if .Tocsin.Shift.Kind }}On call in {{ .Tocsin.Schedule }}{{ else }}{{ if ${IS_ACK} }}Acknowledged: {{ end }}{{ len .Alerts }} alert{{ if gt (len .Alerts) 1 }}s{{ end }} for{{ range .GroupLabels.SortedPairs }}
 {{ .Name }}={{ .Value }}{{ end }}{{ end }}`,
     product: `{{ if ${HAS_WHY} }}{{ template "__product" . }}{{ else }}{{ template "__alertmanager" . }}{{ end }}`,
@@ -154,10 +160,16 @@ export const SUMMARY_EMAIL = mail({
   banner: '{{ .Summary.Title }}',
   link: '__incidentURL',
   product: '{{ template "__product" . }}',
-  opening: `${PARAGRAPH}{{ range .Summary.Lines }}{{ . }}<br>
-{{ end }}{{ if ${NEEDS_WHY} }}{{ template "__why" . }}{{ end }}</p>`,
+  opening: `${PARAGRAPH}{{ range .Summary.Mail.Lines }}{{ . }}<br>
+{{ end }}{{ range .Summary.Mail.Links }}{{ . }}<br>
+{{ end }}</p>`,
+  runbook: `{{ with .Summary.RunbookURL }}
+${blueButton('{{ . }}', 'Runbook', ' style="margin: 0 0 12px;"')}{{ end }}`,
   alerts: `{{- with .Summary.Alerts }}
 ${HEADING}Details</h2>
 {{- template "__email_details" . }}
+{{- end }}
+{{- if ${NEEDS_WHY} }}
+${PARAGRAPH}<br>{{ template "__why" . }}</p>
 {{- end }}`,
 });

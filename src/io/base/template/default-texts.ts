@@ -125,6 +125,12 @@ const ON_CALL = String.raw`
     {{- if or .AckURL .FallbackFor .Digest.Groups .Step }}{{ "\n" }}{{ end }}
   {{- end }}
 {{- end }}
+{{- /* The list of alerts in Tocsin's texts. Unlike __text_alert_list, it has no private keys and no empty link. */}}
+{{- define "__public_pairs" }}{{ range . }}{{ if not .IsPrivate }} - {{ .Name }} = {{ .Value }}{{ "\n" }}{{ end }}{{ end }}{{ end }}
+{{- define "__text_details" }}{{ range . }}{{ if .Breach }}{{ template "__breach_line" . }}{{ end }}Labels:
+{{ template "__public_pairs" .Labels.SortedPairs }}{{ with .Annotations }}Annotations:
+{{ template "__public_pairs" .SortedPairs }}{{ end }}{{ with .GeneratorURL }}Source: {{ . }}
+{{ end }}{{ end }}{{ end }}
 {{- define "__remarks" }}
   {{- with .Tocsin.ReassignedBy }}{{ . }} has reassigned this to you.{{ "\n" }}{{ end }}
   {{- with .Tocsin.Note }}{{ if .Text }}Note from {{ .Author }}: {{ .Text }}{{ "\n" }}{{ end }}{{ end }}

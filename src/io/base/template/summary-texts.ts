@@ -2,8 +2,8 @@
  * The default templates for a notification that has a summary. They replace the templates of the same names in
  * `default-texts.ts`, and a template file of the configuration can replace them in turn.
  *
- * Each body has the summary first, then the step and the link, and last the details, because a phone shows only the
- * start of a message and an overlong message is cut at its end.
+ * A body says first what is wrong, then gives the links and the details, and ends with the escalation step, because a
+ * phone shows only the start of a message and an overlong message is cut at its end.
  */
 
 import { NEEDS_WHY, SUMMARY_EMAIL } from './default-email.ts';
@@ -12,18 +12,20 @@ import type { Source } from './parse/ast.ts';
 
 const KIND = '{{ template "__kind" . }}';
 const NEWLINE = '{{ "\\n" }}';
-/** The first words of a message to a service that has no titles. */
-const TAG = `${KIND}{{ .Summary.Tag }} `;
+/** The first words of a message that has no title. */
+const TAG = `{{ if not .Summary.HasTitle }}${KIND}{{ .Summary.Tag }} {{ end }}`;
 
 /** How a channel writes the parts of a body. */
 interface Dialect {
   /** The form of the summary that is escaped for the channel. */
   readonly summary: string;
   readonly lineBreak: string;
-  /** The line with the step and the link. */
-  readonly onCall: string;
+  /** The template that says why the message was sent, such as the escalation step. */
+  readonly why: string;
   /** The link that acknowledges, whose URL is the dot. */
   readonly link: string;
+  /** The same link beside a button that acknowledges. Absent if a further button opens the link. */
+  readonly linkBesideButton?: string;
   /** The link to the source of the first alert, whose URL is the dot. Absent if the channel shows no such link. */
   readonly source?: string;
 }
@@ -31,45 +33,59 @@ interface Dialect {
 const PUSH: Dialect = {
   summary: '.Summary',
   lineBreak: NEWLINE,
-  onCall: '{{ template "__on_call" . }}',
+  why: '__why',
   link: 'Acknowledge: {{ . }}',
 };
 const PLAIN: Dialect = { ...PUSH, source: 'Source: {{ . }}' };
 const SLACK: Dialect = {
   summary: '.Summary.Slack',
   lineBreak: NEWLINE,
-  onCall: `{{ template "__why_slack" . }}{{ with .Tocsin.AckURL }}<{{ . }}|Acknowledge>{{ end }}${NEWLINE}`,
+  why: '__why_slack',
   link: '<{{ . }}|Acknowledge>',
+  linkBesideButton: '<{{ . }}|More actions>',
 };
 const MARKDOWN: Dialect = {
   summary: '.Summary.Markdown',
   lineBreak: NEWLINE,
-  onCall: '{{ template "__on_call_markdown" . }}',
+  why: '__why_markdown',
   link: '[Acknowledge]({{ . }})',
-  source: String.raw`{{ if match "^https?://[^\\s()<>]+$" . }}[Source]({{ . }}){{ end }}`,
+  source: '[Source]({{ . }})',
 };
 /** Teams and Webex join lines that only one line break separates. */
-const PARAGRAPHS: Dialect = {
-  ...MARKDOWN,
-  lineBreak: NEWLINE + NEWLINE,
-  onCall: MARKDOWN.onCall + NEWLINE,
-};
+const PARAGRAPHS: Dialect = { ...MARKDOWN, lineBreak: NEWLINE + NEWLINE };
 
-function opening({ lineBreak, link, onCall, summary }: Dialect): string {
-  const lines = `{{ range ${summary}.Lines }}{{ . }}${lineBreak}{{ end }}`;
-  const onlyLink = `{{ with .Tocsin.AckURL }}${link}${lineBreak}{{ end }}`;
-  return `${lines}{{ if ${NEEDS_WHY} }}${onCall}{{ else }}${onlyLink}{{ end }}`;
+function linesOf({ lineBreak, summary }: Dialect, field: 'Lines' | 'Links' | 'Details'): string {
+  return `{{ range ${summary}.${field} }}{{ . }}${lineBreak}{{ end }}`;
+}
+
+/** Returns the template of a body, which has `details` between the links and the escalation step. */
+function bodyWith(dialect: Dialect, details: string): string {
+  const { lineBreak, link, linkBesideButton, why } = dialect;
+  const besideButton = linkBesideButton === undefined ? '' : linkBesideButton + lineBreak;
+  return [
+    linesOf(dialect, 'Lines'),
+    `{{ with .Tocsin.AckURL }}{{ if $.Summary.HasAckButton }}${besideButton}{{ else }}${link}${lineBreak}{{ end }}{{ end }}`,
+    linesOf(dialect, 'Links'),
+    details,
+    `{{ if ${NEEDS_WHY} }}{{ template "${why}" . }}{{ end }}`,
+  ].join('');
 }
 
 function body(dialect: Dialect): string {
-  const { lineBreak, source, summary } = dialect;
-  const details = `{{ range ${summary}.Details }}{{ . }}${lineBreak}{{ end }}`;
-  if (source === undefined) return opening(dialect) + details;
-  const link = `{{ range .Summary.Alerts }}{{ with .GeneratorURL }}${source}{{ end }}{{ break }}{{ end }}`;
-  return opening(dialect) + details + link;
+  const { lineBreak, source } = dialect;
+  const details = linesOf(dialect, 'Details');
+  if (source === undefined) return bodyWith(dialect, details);
+  // In Markdown, any other character could end the link early.
+  const isLink =
+    dialect.summary === MARKDOWN.summary ? String.raw`match "^https?://[^\\s()<>]+$" .` : '.';
+  const link = `{{ with .GeneratorURL }}{{ if ${isLink} }}${source}${lineBreak}{{ end }}{{ end }}`;
+  return bodyWith(dialect, `${details}{{ range .Summary.Alerts }}${link}{{ break }}{{ end }}`);
 }
 
-const WITH_ALERT_LIST = `${opening(PLAIN)}${NEWLINE}{{ template "__text_alert_list" .Summary.Alerts }}`;
+const WITH_ALERT_LIST = bodyWith(
+  PLAIN,
+  `${NEWLINE}{{ template "__text_details" .Summary.Alerts }}`,
+);
 
 /** Each key lists the templates that have the text in its value. */
 const TEXTS: Readonly<Record<string, string>> = {

@@ -23,6 +23,10 @@ export function secretsOfInteraction(interaction: Interaction | undefined): read
   return [interaction.token, ...interaction.buttons.map(({ value }) => value)];
 }
 
+export function hasAckButton(interaction: Interaction | undefined): boolean {
+  return interaction?.buttons.some(({ action }) => action === 'acknowledge') === true;
+}
+
 /** A longer status line is truncated, so that it leaves room for the alerts, even after it has been escaped. */
 const STATUS_LIMIT = inUnits(500);
 

@@ -17,6 +17,7 @@ import { TEMPLATE_LIMITS } from '#base/template/limits.ts';
 import type { OnCallData } from '#base/template/on-call-data.ts';
 import { escapeHtml } from '#base/template/quoting.ts';
 import { routeLabelRenderer } from '#base/template/route-labels.ts';
+import type { Frame } from '#base/template/summary-data.ts';
 import type { Allowance, GoValue, RenderContext, Zones } from '#base/template/values.ts';
 import { isNotice } from '#commands/notifications/decisions.ts';
 import { isSilent } from '#fold/alerting/on-call/urgency.ts';
@@ -57,6 +58,12 @@ export interface NotificationTexts {
    * TemplateError}, and the notification is rejected.
    */
   readonly exact: (template: string) => string;
+  /** Calls `render`. The default bodies that it renders leave out what `frame` shows. */
+  readonly within: <Result>(frame: Frame, render: () => Result) => Result;
+  /** Whether a setting renders one of Tocsin's texts unchanged. Only such a text gets buttons with links. */
+  readonly isTocsinText: (template: string) => boolean;
+  /** Returns the URL for a button that opens the runbook, or undefined if the text of this setting gets no such button. */
+  readonly runbookUrlFor: (template: string) => string | undefined;
   /** See `urgency.ts`. */
   readonly isUrgent: boolean;
   readonly isSilent: boolean;
@@ -135,10 +142,18 @@ export function notificationTexts(
       return render({ ...context, allowance });
     });
   let made: GoValue = null;
+  let frame: Frame | undefined;
   const dot = (): GoValue => {
     // Drop the template data as soon as the attempt awaits anything. So only one attempt at a time holds this memory.
     if (made === null) queueMicrotask(() => (made = null));
-    return (made ??= templateValue(data, notification.alerts, spend, delivery.summary));
+    return (made ??= templateValue(
+      data,
+      notification.alerts,
+      spend,
+      delivery.summary,
+      undefined,
+      frame,
+    ));
   };
   let stepsLeft: number = TEMPLATE_LIMITS.notificationSteps;
   const render = (type: 'text' | 'html', template: string): string => {
@@ -171,11 +186,22 @@ export function notificationTexts(
     if (callsOnlyDefault(template, files)) return escape(lenient('text')(template));
     // The user's template has its own markup, so only the data that Tocsin has worded is escaped.
     const escaped = { ...data, Tocsin: Tocsin && withEscapedTexts(Tocsin, escape) };
-    made = templateValue(escaped, notification.alerts, spend, delivery.summary, escape);
+    made = templateValue(escaped, notification.alerts, spend, delivery.summary, escape, frame);
     const text = lenient('text')(template);
     made = null;
     return text;
   };
+  const within: NotificationTexts['within'] = (around, renderBody) => {
+    if (delivery.summary === undefined) return renderBody();
+    [frame, made] = [around, null];
+    try {
+      return renderBody();
+    } finally {
+      [frame, made] = [undefined, null];
+    }
+  };
+  const isTocsinText = (template: string): boolean =>
+    delivery.summary !== undefined && callsOnlyDefault(template, files);
   let someAlerts: GoValue = null;
   /** Renders a template with only {@link SHOWN_MAX} alerts of a large group, preferring one of each alert name. */
   const shortened = (type: 'text' | 'html', template: string): string => {
@@ -205,6 +231,10 @@ export function notificationTexts(
     html: lenient('html'),
     markdown,
     exact: (template) => render('text', template),
+    within,
+    isTocsinText,
+    runbookUrlFor: (template) =>
+      isTocsinText(template) ? delivery.summary?.runbookUrl?.() : undefined,
     faults,
     adjustments: new Set(),
     isUrgent: isUrgent(notification),

@@ -28,7 +28,7 @@ import {
   type TemplateData,
 } from '#base/template/data.ts';
 import type { OnCallData } from '#base/template/on-call-data.ts';
-import { summaryValue, type SummaryTexts } from '#base/template/summary-data.ts';
+import { summaryValue, type Frame, type SummaryTexts } from '#base/template/summary-data.ts';
 import type { GoStruct, GoValue } from '#base/template/values.ts';
 import type { Config } from '#commands/config/config.ts';
 import { labelValue } from '#commands/labels.ts';
@@ -269,6 +269,7 @@ export function templateValue(
   spend: Spend,
   summary?: Summary,
   escape?: (text: string) => string,
+  frame?: Frame,
 ): GoValue {
   const valuesOf = (
     list: readonly NotifiedAlert[],
@@ -278,7 +279,11 @@ export function templateValue(
   // If the message shows only some alerts of its group, the summary lists no more alerts than that.
   const listed = (): GoValue =>
     alertsValue(valuesOf(summary?.alerts.slice(0, alerts.length) ?? [], summary?.incidentOf));
-  return exactDataValue(data, valuesOf(alerts), summary && summaryValue(summary, listed, escape));
+  return exactDataValue(
+    data,
+    valuesOf(alerts),
+    summary && summaryValue(summary, listed, escape, frame),
+  );
 }
 
 /** The cost of building a map, in units of the template's budget. Each name and each value costs one more. */

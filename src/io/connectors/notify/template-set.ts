@@ -31,6 +31,7 @@ const STAND_INS: Readonly<Record<string, string>> = {
   __alertmanager: '__product',
   __alertmanagerURL: '__incidentURL',
   __email_alerts: '__email_details',
+  __text_alert_list: '__text_details',
 };
 
 /**

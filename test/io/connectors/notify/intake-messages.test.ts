@@ -38,7 +38,9 @@ async function rendered(type: keyof typeof CHANNELS, summary: string): Promise<R
   const labels = { alertname: 'zabbix', intake: 'zabbix', intake_id: HASH, severity: 'error' };
   const only = {
     ...alert(labels),
-    annotations: annotationsFrom(Object.entries({ summary, source: 'db-1' })),
+    annotations: annotationsFrom(
+      Object.entries({ summary, description: `See ${summary}`, source: 'db-1' }),
+    ),
   };
   const [message] =
     (await notifiers.byType.get(type)?.render?.({

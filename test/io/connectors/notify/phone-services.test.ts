@@ -92,7 +92,7 @@ test.for([
     const { body } = await viaNtfy(NTFY, { ackUrl: LINK, notification: bundle }, ntfy(max));
     expect(String(body['message']).includes('E'.repeat(80))).toBe(hasButton);
     expect('actions' in body).toBe(hasButton);
-    expect(body['message']).toContain(LINK);
+    expect(body[hasButton ? 'click' : 'message']).toContain(LINK);
   },
 );
 
@@ -255,11 +255,14 @@ describe('a message of ntfy', () => {
     expect(body).toEqual({
       topic: 'pager-7Qx2mK',
       title: '[FIRING:1] DiskFull on db-0',
-      message: `DiskFull on db-0: 99 %\nEscalation ops, step 1. Acknowledge: ${LINK}`,
+      message: '99 %\nEscalation ops, step 1.',
       priority: 5,
       tags: ['rotating_light'],
       click: LINK,
-      actions: [{ action: 'http', label: 'Acknowledge', url: LINK, method: 'POST', clear: true }],
+      actions: [
+        { action: 'http', label: 'Acknowledge', url: LINK, method: 'POST', clear: true },
+        { action: 'view', label: 'More actions', url: LINK },
+      ],
     });
     expect(result.detail).toBe('published');
   });

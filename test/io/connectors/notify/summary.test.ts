@@ -159,7 +159,7 @@ test('the runbook, the other labels and the source follow the summary', () => {
     generatorUrl: 'http://p/graph',
   };
   expect(texts([one])('discord.default.message')).toBe(
-    'Disk on a: full\nrunbook_url: http://wiki/_disk_\nlabels: job=node\n[Source](http://p/graph)',
+    'Disk on a: full\nRunbook: http://wiki/_disk_\nLabels: job=node\n[Source](http://p/graph)',
   );
 });
 

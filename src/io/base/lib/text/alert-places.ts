@@ -4,6 +4,7 @@ import { INTAKE_ID_LABEL, INTAKE_LABEL } from '#commands/input/intakes.ts';
 import { labelPairs, labelsFromList, labelValue, type Labels } from '#commands/labels.ts';
 import { isOfIntake } from '#fold/alerting/alerts/machines.ts';
 import { integrationOfSeries } from '#state/tables/failures.ts';
+import { isPrivateKey } from '../../template/private-keys.ts';
 import { oneLine } from './message-words.ts';
 
 export { isOfIntake };
@@ -73,7 +74,7 @@ export function placeLabels(namesakes: readonly Labels[]): readonly string[] {
   const isExporter = host[0] === 'instance' && (isAboutObject || isShared);
   const chosen = [...workload, ...(isExporter ? [] : host), ...firstOf(PARTS), ...subjects];
   const others = [...present]
-    .filter((name) => name !== 'alertname' && name !== 'severity')
+    .filter((name) => name !== 'alertname' && name !== 'severity' && !isPrivateKey(name))
     .sort((a, b) => Number(SELF_EVIDENT.has(b)) - Number(SELF_EVIDENT.has(a)))
     .slice(0, CANDIDATES_MAX);
   let count = countPlaces(chosen);

@@ -100,12 +100,17 @@ export function intakeHeadline(labels: Labels, annotations: KeyValues): string |
   return isNamedBySummary(labels) ? intakeProblem(labels, annotations).headline : undefined;
 }
 
+/** Whether a description begins like JSON. Some senders put their whole event there. */
+export function isJson(description: string): boolean {
+  return /^\s*(?:\{\s*"|\[\s*[{"])/.test(description);
+}
+
 /**
  * Returns a description for a message that has one line. It leaves out JSON, and each line whose value `headline` shows
  * already, such as Zabbix's `Host: db-1`.
  */
 export function descriptionInOneLine(description: string, headline: string, max: number): string {
-  if (/^\s*(?:\{\s*"|\[\s*[{"])/.test(description)) return '';
+  if (isJson(description)) return '';
   const lines = description
     .slice(0, 4 * max)
     .split('\n')

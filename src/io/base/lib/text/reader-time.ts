@@ -43,7 +43,8 @@ export function timeText(at: number, now: number, zone: string): string {
   return `${date}${time.slice(11, 16)} ${city ? `${city} time` : zone} (${at > now ? `in ${span}` : `${span} ago`})`;
 }
 
-function spanText(ms: number): string {
+/** Words a duration, such as `5 minutes` or `about 3 hours`. */
+export function spanText(ms: number): string {
   if (ms < MINUTE_MS) return counted(Math.round(ms / 1_000), 'second');
   const minutes = Math.round(ms / MINUTE_MS);
   if (minutes < 120) return counted(minutes, 'minute');

@@ -38,7 +38,7 @@ export const discord = httpIntegration({
   },
   message: ({ notification }, settings, texts) => {
     const title = markedText(notification, texts.text(settings.title));
-    const text = texts.text(settings.message);
+    const text = texts.within({ title }, () => texts.text(settings.message));
     // Discord rejects an embed that has no visible content.
     const description = title.trim() === '' ? unlessBlank(texts, 'message', text) : text;
     const embed = {

@@ -68,10 +68,11 @@ export async function composeMail(
   const asGiven = named.filter(
     ([name, value]) => name === 'Bcc' || addressesIn(nodemailer, value) === null,
   );
-  const { htmlPart, textPart } = partsOf(settings, texts);
+  const subject = taken('subject') ?? '';
+  const { htmlPart, textPart } = partsOf(settings, texts, subject);
   const thread = threadOf(delivery, settings);
   const composer = new nodemailer.MailComposer({
-    subject: taken('subject') ?? '',
+    subject,
     messageId: taken('message-id') ?? messageId(delivery, from),
     date: new Date(notification.decidedAt),
     ...(thread === null ? {} : { references: thread, inReplyTo: thread }),
@@ -99,13 +100,17 @@ export async function composeMail(
  */
 function partsOf(
   settings: EmailSettings,
-  { data, html, text }: NotificationTexts,
+  { data, html, text, within }: NotificationTexts,
+  title: string,
 ): { readonly htmlPart: string; readonly textPart: string } {
   const own = text(settings.text);
   const htmlPart = html(settings.html);
   const hasLink = data.Tocsin?.ackURL !== undefined && htmlPart.includes('>Acknowledge</a>');
   const isDefault = settings.text === '' && settings.html === DEFAULT_HTML;
-  return { htmlPart, textPart: hasLink && isDefault ? text(DEFAULT_TEXT) : own };
+  return {
+    htmlPart,
+    textPart: hasLink && isDefault ? within({ title }, () => text(DEFAULT_TEXT)) : own,
+  };
 }
 
 function headerLine({ encodeWords, foldLines }: Nodemailer, name: string, value: string): string {
@@ -116,9 +121,9 @@ function headerLine({ encodeWords, foldLines }: Nodemailer, name: string, value:
 /** Returns the mail for a preview: its subject, and its text part or else the text of its HTML. */
 export function readableMail(settings: EmailSettings, texts: NotificationTexts): RenderedMessage {
   const subject = Object.entries(settings.headers ?? {}).find(([name]) => /^subject$/i.test(name));
-  const { htmlPart, textPart } = partsOf(settings, texts);
-  const body = textPart === '' ? textOfHtml(htmlPart) : textPart;
   const title = texts.text(subject?.[1] ?? DEFAULT_SUBJECT);
+  const { htmlPart, textPart } = partsOf(settings, texts, title);
+  const body = textPart === '' ? textOfHtml(htmlPart) : textPart;
   return {
     to: texts.exact(settings.to ?? ''),
     text: `Subject: ${title}\n\n${body}`,

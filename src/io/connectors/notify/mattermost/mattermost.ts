@@ -64,7 +64,8 @@ function messageBody(
   const own = settings.attachments ?? [];
   // If the settings have `attachments`, the text appears above them. Otherwise it goes into the single generated
   // attachment.
-  const rendered = text(settings.text);
+  const title = own.length > 0 ? '' : text(settings.title);
+  const rendered = texts.within({ title }, () => text(settings.text));
   const marked = own.length > 0 ? markedText(notification, rendered) : rendered;
   const body = cutAsAlertmanager(texts, 'text', marked, TEXT);
   const attachments =
@@ -74,7 +75,7 @@ function messageBody(
           {
             ...attachmentBody(settings, texts, optional),
             text: unlessEmpty(body),
-            title: unlessEmpty(markedText(notification, text(settings.title))),
+            title: unlessEmpty(markedText(notification, title)),
           },
         ];
   return {

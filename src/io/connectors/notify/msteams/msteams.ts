@@ -20,7 +20,7 @@ export const msteams = httpIntegration({
   message: ({ notification }, settings, texts) => {
     const title = markedText(notification, texts.text(settings.title));
     const summary = texts.text(settings.summary);
-    const text = texts.text(settings.text);
+    const text = texts.within({ title }, () => texts.text(settings.text));
     // A connector refuses a card that has neither a summary nor a text.
     const whole = {
       title,

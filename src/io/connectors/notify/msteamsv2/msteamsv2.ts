@@ -21,13 +21,23 @@ export const msteamsv2 = httpIntegration({
   url: (settings) => readUrl('webhook_url', settings.webhook_url, settings.webhook_url_file),
   message: ({ notification }, settings, texts) => {
     const title = markedText(notification, texts.text(settings.title));
-    const whole = { title, summary: '', text: texts.text(settings.text) };
-    return teamsMessage(texts, whole, (parts) => cardMessage(parts, COLORS[texts.look]));
+    const runbook = texts.runbookUrlFor(settings.text);
+    const frame = { title, hasRunbookButton: runbook !== undefined };
+    const whole = {
+      title,
+      summary: '',
+      text: texts.within(frame, () => texts.text(settings.text)),
+    };
+    return teamsMessage(texts, whole, (parts) => cardMessage(parts, COLORS[texts.look], runbook));
   },
   classify: classifyTeams,
 });
 
-function cardMessage({ title, text }: CardTexts, color: string): object {
+function cardMessage(
+  { title, text }: CardTexts,
+  color: string,
+  runbook: string | undefined,
+): object {
   const heading = {
     type: 'TextBlock',
     text: title,
@@ -42,6 +52,7 @@ function cardMessage({ title, text }: CardTexts, color: string): object {
     type: 'AdaptiveCard',
     version: '1.2',
     body: [heading, { type: 'TextBlock', text, wrap: true }],
+    actions: runbook && [{ type: 'Action.OpenUrl', title: 'Runbook', url: runbook }],
     msteams: { width: 'full' },
   };
   const contentType = 'application/vnd.microsoft.card.adaptive';

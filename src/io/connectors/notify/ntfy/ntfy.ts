@@ -1,10 +1,11 @@
 /**
- * Publishes notifications to an ntfy topic, with a button to acknowledge them. ntfy does not deduplicate messages, so a
- * possible duplicate is marked.
+ * Publishes notifications to an ntfy topic, with buttons to acknowledge them and to open their runbook. ntfy does not
+ * deduplicate messages, so a possible duplicate is marked.
  */
 
 import { jsonObject } from '#base/lib/text/json-values.ts';
 import { fits } from '#base/lib/text/truncate.ts';
+import type { Frame } from '#base/template/summary-data.ts';
 import { cutTitle, onOneLine, unlessBlank } from '../fitted-fields.ts';
 import { goJson, unlessEmpty } from '../go-json.ts';
 import {
@@ -64,22 +65,38 @@ export const ntfy = httpIntegration({
     if (!TOPIC.test(topic)) throw new UnsendableText(`topic: ${TOPIC_RULE}`);
     const line = onOneLine(texts, 'title', markedText(notification, texts.text(settings.title)));
     const title = cutTitle(texts, 'title', line.trim(), LIMITS.title);
-    const whole = unlessBlank(texts, 'message', texts.text(settings.message)).trim();
-    const extras = extrasOf(settings, texts);
+    const full = { topic, title: unlessEmpty(title), ...extrasOf(settings, texts) };
+    const bodyWithin = (frame: Frame): string =>
+      unlessBlank(
+        texts,
+        'message',
+        texts.within(frame, () => texts.text(settings.message)),
+      ).trim();
+    const isOwn = !texts.isTocsinText(settings.message);
+    const ownBody = isOwn ? bodyWithin({}) : undefined;
+    // The text of a bundle refers to the link for the alerts that it does not name.
+    const mayDropLink = (notification.unnamed ?? []).length === 0;
+    const linked = isOwn ? undefined : withLinkButtons(full, settings, texts, mayDropLink);
+    const best = linked && { ...linked.head, message: bodyWithin(linked.frame) };
+    const fitted = (max: number): Head & { readonly message: string } => {
+      if (best !== undefined && Buffer.byteLength(goJson(best)) <= max) return best;
+      const head = fittedHead(full, max, texts);
+      const whole = ownBody ?? bodyWithin({ title: head.title });
+      const messageBytes = Math.max(MESSAGE_BYTES_MIN, max - bytesOf(head));
+      const message = cutMessage(texts, 'message', whole, inJsonBytes(messageBytes));
+      // The button of a bundle answers all its lines, so a message that has lost lines must not have the button.
+      const hasLostLines = notification.carries !== undefined && message !== whole;
+      if (hasLostLines) texts.adjustments.add('button left out (too long)');
+      return { ...head, actions: hasLostLines ? undefined : head.actions, message };
+    };
     return shrinkIfTooLarge(
       SIZES,
       (max) => {
-        const head = fittedHead({ topic, title: unlessEmpty(title), ...extras }, max, texts);
-        const messageBytes = Math.max(MESSAGE_BYTES_MIN, max - bytesOf(head));
-        const message = cutMessage(texts, 'message', whole, inJsonBytes(messageBytes));
-        // The button of a bundle answers all its lines, so a message that has lost lines must not have the button.
-        const hasLostLines = notification.carries !== undefined && message !== whole;
-        if (hasLostLines) texts.adjustments.add('button left out (too long)');
-        const actions = hasLostLines ? undefined : head.actions;
+        const request = fitted(max);
         return {
-          ...jsonMessage({ ...head, actions, message }, bearerHeader(token)),
+          ...jsonMessage(request, bearerHeader(token)),
           secrets: [token, topic],
-          readable: { title: head.title ?? '', text: message },
+          readable: { title: request.title ?? '', text: request.message },
         };
       },
       (answer) => TOO_LONG.includes(codeOf(answer)),
@@ -96,6 +113,31 @@ interface Head {
   readonly tags?: readonly string[] | undefined;
   readonly click?: string | undefined;
   readonly actions?: readonly object[] | undefined;
+}
+
+/**
+ * Adds the buttons that open the runbook and the page of the link, which makes the three buttons that ntfy allows.
+ *
+ * A watch, and the lock screen of an iPhone, show no buttons. So the text leaves out the link only if a tap opens it.
+ * In the iPhone's app a tap opens nothing, which is why the link is also a button.
+ */
+function withLinkButtons(
+  head: Head,
+  settings: NtfySettings,
+  texts: NotificationTexts,
+  mayDropLink: boolean,
+): { readonly head: Head; readonly frame: Frame } {
+  const [runbook, link] = [texts.runbookUrlFor(settings.message), texts.data.Tocsin?.ackURL];
+  const hasAckButton = mayDropLink && link !== undefined && head.click === link;
+  const actions = [
+    ...(head.actions ?? []),
+    ...(runbook === undefined ? [] : [{ action: 'view', label: 'Runbook', url: runbook }]),
+    ...(hasAckButton ? [{ action: 'view', label: 'More actions', url: link }] : []),
+  ];
+  return {
+    head: { ...head, actions: unlessEmpty(actions) },
+    frame: { title: head.title, hasAckButton, hasRunbookButton: runbook !== undefined },
+  };
 }
 
 function bytesOf(head: Head): number {

@@ -42,7 +42,15 @@ export const pushover = withPacing({
       const { exact, text, html } = texts;
       const user = exact(await readSecret('user_key', settings.user_key, settings.user_key_file));
       const token = exact(await readSecret('token', settings.token, settings.token_file));
-      const message = settings.html ? html(settings.message) : text(settings.message);
+      const title = cutTitle(
+        texts,
+        'title',
+        markedText(notification, text(settings.title)),
+        LIMITS.title,
+      );
+      const message = texts.within({ title }, () =>
+        (settings.html ? html : text)(settings.message),
+      );
       const seconds = (durationMs: number): string => String(Math.floor(durationMs / 1_000));
       const { priority, retry, expire } = urgencyOf(settings, texts);
       const tags = priority === EMERGENCY.priority ? tagOf(delivery, settings) : undefined;
@@ -58,12 +66,7 @@ export const pushover = withPacing({
         retry: seconds(retry),
         sound: text(settings.sound ?? '', ''),
         ...(tags === undefined ? {} : { tags }),
-        title: cutTitle(
-          texts,
-          'title',
-          markedText(notification, text(settings.title)),
-          LIMITS.title,
-        ),
+        title,
         token,
         ...(settings.ttl > 0 ? { ttl: seconds(settings.ttl) } : {}),
         url: cutText(texts, 'url', text(settings.url, ''), LIMITS.url),

@@ -104,7 +104,7 @@ function messageParts(
     attachment: {
       title: unlessEmpty(cutTitle(texts, 'title', title, TITLE)),
       title_link: link('title_link', settings.title_link),
-      text: text(settings.text),
+      text: texts.within({ title }, () => text(settings.text)),
       image_url: link('image_url', settings.image_url),
       thumb_url: link('thumb_url', settings.thumb_url),
       color: texts.look === 'notice' ? 'blue' : optional(settings.color),

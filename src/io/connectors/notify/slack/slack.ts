@@ -15,7 +15,7 @@ import { isOfIntake } from '#base/lib/text/alert-places.ts';
 import { jsonObject } from '#base/lib/text/json-values.ts';
 import { inRunes, type TextLimit } from '#base/lib/text/truncate.ts';
 import type { Delivery } from '#base/ports/notifier.ts';
-import { secretsOfInteraction } from '../chat-buttons.ts';
+import { hasAckButton, secretsOfInteraction, textOf } from '../chat-buttons.ts';
 import { classifyCutOff } from '../cut-off-answer.ts';
 import { cutTitle } from '../fitted-fields.ts';
 import { unlessEmpty } from '../go-json.ts';
@@ -104,6 +104,9 @@ interface Thread {
   readonly thread_ts: string;
 }
 
+/** A delivery, and the URL of its button for the runbook, if it has that button. */
+type Shown = Delivery & { readonly runbook: string | undefined };
+
 const sending = httpIntegration({
   schema: slackSchema,
   repeatability: 'marked',
@@ -123,33 +126,39 @@ const sending = httpIntegration({
       ...jsonMessage(body, bearerHeader(token)),
       secrets: [token, ...secretsOfInteraction(delivery.interaction)],
     });
-    const plain = { ...delivery, interaction: undefined };
+    // Buttons of the user's own would share their row, and Slack's limit of five buttons, with the runbook.
+    const runbook = settings.actions?.length ? undefined : texts.runbookUrlFor(settings.text);
+    const full = { ...delivery, runbook };
+    const plain = { ...delivery, interaction: undefined, runbook: undefined };
     const postAnew = (error: unknown): HttpMessage => {
       texts.adjustments.add(`posted as a new message (${String(error)})`);
-      return post(delivery);
+      return post(full);
     };
-    const post = (shown: Delivery, thread?: Thread): HttpMessage => ({
+    const post = (shown: Shown, thread?: Thread): HttpMessage => ({
       ...messageOf({ ...slackBody(shown, settings, texts, undefined), ...thread }),
       receipt: thread && {
         channel: thread.channel,
         [updates ? 'ts' : 'thread_ts']: thread.thread_ts,
       },
-      instead: ({ body }) => {
+      instead: ({ body, status }) => {
         const error = jsonObject(body)?.['error'];
         if (thread !== undefined && NO_THREAD.has(error)) return postAnew(error);
-        if (shown.interaction === undefined || !INVALID_BLOCKS.has(error)) return null;
-        texts.adjustments.add(`posted without buttons (${String(error)})`);
+        // A webhook refuses a message with the status 400, and the error is not JSON.
+        const isInvalid =
+          INVALID_BLOCKS.has(error) || (status === 400 && shown.runbook !== undefined);
+        if ((shown.interaction ?? shown.runbook) === undefined || !isInvalid) return null;
+        texts.adjustments.add(`posted without buttons (${textOf(error) ?? status})`);
         return post(plain, thread);
       },
     });
     if (channel === undefined || ts === undefined) {
-      if (edits === undefined) return post(delivery);
+      if (edits === undefined) return post(full);
       throw new UnsendableText('the receipt of the message to edit is not from Slack');
     }
     const thread = { channel, thread_ts: ts };
-    if (edits === undefined && !updates) return post(delivery, thread);
+    if (edits === undefined && !updates) return post(full, thread);
     return {
-      ...messageOf(slackBody(delivery, settings, texts, { channel, ts })),
+      ...messageOf(slackBody(full, settings, texts, { channel, ts })),
       url: new URL('chat.update', await urlOf(settings)),
       instead: (answer) => {
         if (edits !== undefined) return null;
@@ -176,7 +185,7 @@ function usesToken({ app_token: token, app_token_file: file }: SlackSettings): b
 }
 
 function slackBody(
-  { interaction, notification }: Delivery,
+  { interaction, notification, runbook }: Shown,
   settings: SlackSettings,
   texts: NotificationTexts,
   updated: { readonly channel: string; readonly ts: string } | undefined,
@@ -191,6 +200,12 @@ function slackBody(
   // off if it has the words of another tool.
   const isVerbatim =
     settings.text === DEFAULT_TEXT && notification.alerts.some(({ labels }) => isOfIntake(labels));
+  const title = cutTitle(texts, 'title', mark(text(settings.title)), LIMITS.title);
+  const frame = {
+    title,
+    hasAckButton: hasAckButton(interaction),
+    hasRunbookButton: runbook !== undefined,
+  };
   return {
     channel: updated?.channel ?? unlessEmpty(exact(settings.channel ?? '')),
     ts: updated?.ts,
@@ -209,10 +224,15 @@ function slackBody(
     ),
     attachments: [
       {
-        title: unlessEmpty(cutTitle(texts, 'title', mark(text(settings.title)), LIMITS.title)),
+        title: unlessEmpty(title),
         title_link: optional(settings.title_link),
         pretext: optional(settings.pretext),
-        text: cutMessage(texts, 'text', text(settings.text), LIMITS.text),
+        text: cutMessage(
+          texts,
+          'text',
+          texts.within(frame, () => text(settings.text)),
+          LIMITS.text,
+        ),
         fallback: text(settings.fallback, ''),
         callback_id: text(settings.callback_id, ''),
         fields: unlessEmpty(
@@ -222,9 +242,11 @@ function slackBody(
             short: field.short ?? settings.short_fields,
           })),
         ),
-        actions: unlessEmpty(
-          (settings.actions ?? []).map((action) => slackAction(action, optional)),
-        ),
+        // Unlike a button in a block, the link button of an attachment needs no app that confirms the click.
+        actions:
+          runbook === undefined
+            ? unlessEmpty((settings.actions ?? []).map((action) => slackAction(action, optional)))
+            : [{ type: 'button', text: 'Runbook', url: runbook }],
         image_url: optional(settings.image_url),
         thumb_url: optional(settings.thumb_url),
         footer: text(settings.footer, ''),

@@ -6,6 +6,7 @@
 import { counted } from '#base/lib/text/counted.ts';
 import { isNamedBySummary } from '#base/lib/text/intake-text.ts';
 import { oneLine, sentence } from '#base/lib/text/message-words.ts';
+import { isPrivateKey } from '#base/template/private-keys.ts';
 import { senderSummaryOf } from '#fold/alerting/alerts/machines.ts';
 import {
   environmentText,
@@ -66,7 +67,8 @@ export function* bundleSummaryOf(
   }
   const [state, listings] = [delivery.state?.(), named.map(([, examples]) => examples)];
   const firsts = listings.flatMap(({ kinds }) => kinds[0]?.first[0] ?? []);
-  const telling = state === undefined ? [] : tellingLabelsOf(state, firsts);
+  const telling =
+    state === undefined ? [] : tellingLabelsOf(state, firsts).filter((name) => !isPrivateKey(name));
   yield* phrases.prepare(listings, telling);
   const firing = notification.alerts.filter(({ resolved }) => !resolved);
   const note = yield* noteLinesOf(delivery, firing, phrases);

@@ -1,5 +1,6 @@
 /** Names lists of alerts in words, such as `HostDown on node-1, node-2 and 10 more (critical): no answer to ping`. */
 
+import { HELP_ANNOTATIONS, helpTexts } from '#base/lib/text/alert-links.ts';
 import {
   CONTEXT_LABELS,
   isOfIntake,
@@ -11,12 +12,14 @@ import {
 import { counted } from '#base/lib/text/counted.ts';
 import {
   descriptionInOneLine,
+  isJson,
   isNamedBySummary,
   readableIdOf,
 } from '#base/lib/text/intake-text.ts';
 import { listText, oneLine } from '#base/lib/text/message-words.ts';
 import { PROBLEM_MAX, problemOf, type Problem } from '#base/lib/text/problem-text.ts';
 import { readerZone } from '#base/lib/text/reader-time.ts';
+import { isPrivateKey } from '#base/template/private-keys.ts';
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '#commands/input/intakes.ts';
 import { labelPairs, labelValue, type Labels } from '#commands/labels.ts';
 import { PAGE_ALERT_NAME } from '#commands/on-call/pages.ts';
@@ -31,6 +34,9 @@ export const NAMED_MAX = 20;
 const ANNOTATIONS_MAX = 10;
 /** If a route groups by more labels than this, their values would crowd out the problem, so only the details have them. */
 const GROUP_LABELS_MAX = 3;
+
+/** A title names this many alerts. A line of a body names no more before it says what is wrong. */
+export const HEADLINE_MAX = 3;
 
 /** If only their hashed ids tell two alerts of an intake apart, a message shows this many characters of each id. */
 const SHORT_ID_LENGTH = 6;
@@ -113,6 +119,16 @@ function needlessLabels(labels: Labels): readonly string[] {
   return [INTAKE_LABEL, ...id, ...(isNamedBySummary(labels) ? ['severity'] : [])];
 }
 
+const HELP_KEYS = new Set<string>(Object.values(HELP_ANNOTATIONS).flat());
+
+/** Turns the name of an annotation into the caption of its line: `customer_impact` becomes `Customer impact`. */
+function captionOf(key: string): string {
+  const words = oneLine(key)
+    .replaceAll('_', ' ')
+    .replace(/\burl$/, 'URL');
+  return words.charAt(0).toUpperCase() + words.slice(1);
+}
+
 function shortIdOf(labels: Labels): string {
   return (
     readableIdOf(labels) || oneLine(labelValue(labels, INTAKE_ID_LABEL).slice(-SHORT_ID_LENGTH))
@@ -140,7 +156,11 @@ export class Phrases {
     const names = [...labelPairs(groupLabels)]
       .map(([name]) => name)
       .filter(
-        (name) => name !== 'alertname' && !CONTEXT_LABELS.includes(name) && !hidden.includes(name),
+        (name) =>
+          name !== 'alertname' &&
+          !CONTEXT_LABELS.includes(name) &&
+          !hidden.includes(name) &&
+          !isPrivateKey(name),
       );
     this.#tellingLabels = names.length > GROUP_LABELS_MAX ? [] : names;
   }
@@ -192,21 +212,47 @@ export class Phrases {
     return `${first}${problem}; ${this.names(rest, extent.alerts - 1)}`;
   }
 
-  /** Returns a line for each kind. A short list has a line for each alert whose problem differs from its kind's. */
-  lines({ count, kinds: all }: Listing, extent: Extent): readonly string[] {
+  /**
+   * Returns a line for each kind. A short list has a line for each alert whose problem differs from its kind's. With
+   * `hasTitle`, the lines of a single kind leave out what the title says.
+   */
+  lines({ count, kinds: all }: Listing, extent: Extent, hasTitle: boolean): readonly string[] {
     const kinds = all.filter(
       ({ first }, i) => i < extent.alerts || !isNamedBySummary(first[0].labels),
     );
+    const lineOf = (kind: Kind): string => {
+      const [alert] = kind.first;
+      if (!hasTitle || all.length > 1)
+        return this.line({ kinds: [kind], count: kind.count }, { ...extent, alerts: HEADLINE_MAX });
+      const text = oneLine(this.#problemOf(alert).text, extent.characters);
+      // The problem of a job continues its headline, as in `backup is late: it was due at 02:30`.
+      return this.#hasOneProblem(all[0] ?? kind)
+        ? text.replace(/^it /, 'It ')
+        : this.#withPlace(alert, text || 'firing');
+    };
     const split = kinds.flatMap((kind): readonly Kind[] =>
-      count > extent.alerts || this.#hasOneProblem(kind)
-        ? [kind]
-        : kind.first.map((alert) => ({ ...kind, first: [alert], count: 1 })),
+      this.#isSplit(kind, count, extent)
+        ? kind.first.map((alert) => ({ ...kind, first: [alert], count: 1 }))
+        : [kind],
     );
     const rest = kinds.reduce((left, kind) => left - kind.count, count);
     return [
-      ...split.map((kind) => this.line({ kinds: [kind], count: kind.count }, extent)),
+      ...split.map(lineOf).filter((line) => line !== ''),
       ...(rest > 0 ? [`And ${counted(rest, 'more alert')}.`] : []),
     ];
+  }
+
+  /** Returns a line with the places of each kind that has more places than {@link lines} names. */
+  placeLines({ count, kinds }: Listing, extent: Extent): readonly string[] {
+    return kinds
+      .filter((kind) => !this.#isSplit(kind, count, extent))
+      .flatMap((kind) => this.affected({ kinds: [kind], count: kind.count }, extent.alerts));
+  }
+
+  /** Returns a line that names up to `max` alerts of a list, unless a headline names as many. */
+  affected(listing: Listing, max: number): readonly string[] {
+    const isKnown = this.names(listing, max) === this.names(listing, HEADLINE_MAX);
+    return isKnown ? [] : [`Affected: ${this.places(listing, max)}.`];
   }
 
   /** Returns the words that follow the names of a kind. If its problems differ, they say whose problem is shown. */
@@ -218,15 +264,39 @@ export class Phrases {
     return text.includes(place) || this.#hasOneProblem(kind) ? `: ${text}` : `. ${place}: ${text}`;
   }
 
-  /** Returns the description of a kind's first alert if its summary names the alert, and otherwise an empty string. */
+  /** Returns the description of a kind's first alert on one line. It is empty if it adds nothing to the problem. */
   description({ first: [alert] }: Kind): string {
-    if (!isNamedBySummary(alert.labels)) return '';
-    const { annotations, headline = '' } = this.#problemOf(alert);
-    return descriptionInOneLine(annotations['description'] ?? '', headline, PROBLEM_MAX);
+    const { annotations, headline = '', text } = this.#problemOf(alert);
+    const description = annotations['description'] ?? '';
+    if (isNamedBySummary(alert.labels))
+      return descriptionInOneLine(description, headline, PROBLEM_MAX);
+    const line = oneLine(description, PROBLEM_MAX);
+    return line === text ? '' : line;
+  }
+
+  /** Like {@link description}, but says which alert is described if that could be in doubt. */
+  descriptionLine({ kinds: [kind, ...others] }: Listing): string {
+    const text = kind === undefined ? '' : this.description(kind);
+    if (kind === undefined || text === '') return '';
+    if (others.length > 0)
+      return `${this.#kindText({ ...kind, count: 1, context: [] }, 1)}: ${text}`;
+    const isShared = kind.first.every(
+      (alert) => this.description({ ...kind, first: [alert] }) === text,
+    );
+    return isShared ? text : this.#withPlace(kind.first[0], text);
+  }
+
+  /** Returns the annotations of a kind's first alert that hold its runbook and its dashboard. */
+  help({ first: [alert] }: Kind): ReturnType<typeof helpTexts> {
+    return helpTexts(this.#problemOf(alert).annotations);
   }
 
   /** Returns lines with the annotations and labels of a kind's first alert that no other line shows. */
-  details({ context, first: [alert] }: Kind): readonly string[] {
+  details(kind: Kind): readonly string[] {
+    const {
+      context,
+      first: [alert],
+    } = kind;
     const { annotations, headline } = this.#problemOf(alert);
     const name = nameOf(alert.labels);
     const places = this.#placeLabels.get(name) ?? [];
@@ -236,13 +306,21 @@ export class Phrases {
       ...(headline === undefined ? [...context, ...this.#tellingLabels, ...places] : []),
     ];
     const labels = [...labelPairs(name === PAGE_ALERT_NAME ? [] : alert.labels)]
-      .filter(([label]) => !shown.includes(label))
+      .filter(([label]) => !shown.includes(label) && !isPrivateKey(label))
       .map(([label, value]) => `${label}=${oneLine(value)}`);
+    const help = Object.values(this.help(kind));
+    const isShown = ([key, text]: readonly [string, string]): boolean =>
+      key === 'description'
+        ? !isJson(text) || !isNamedBySummary(alert.labels)
+        : HELP_KEYS.has(key) && help.includes(text);
+    const others = Object.entries(annotations).filter(
+      (each) => !isShown(each) && !isPrivateKey(each[0]),
+    );
     const lines = [
-      ...Object.entries(annotations).slice(0, ANNOTATIONS_MAX),
+      ...others.slice(0, ANNOTATIONS_MAX),
       ['labels', labels.join(', ')] as const,
     ].flatMap(([key, text]) =>
-      text === '' ? [] : `${oneLine(key)}: ${oneLine(text, PROBLEM_MAX)}`,
+      text === '' ? [] : `${captionOf(key)}: ${oneLine(text, PROBLEM_MAX)}`,
     );
     if (lines.length === 0 || this.#delivery.notification.alerts.length === 1) return lines;
     const alone = {
@@ -279,6 +357,16 @@ export class Phrases {
 
   #placeOf({ labels }: NotifiedAlert): string {
     return placeText(labels, this.#placeLabels.get(nameOf(labels)) ?? []);
+  }
+
+  #withPlace(alert: NotifiedAlert, text: string): string {
+    const place = this.#placeOf(alert);
+    return text.includes(place) ? text : `${place}: ${text}`;
+  }
+
+  /** Whether each alert of a kind gets a line of its own, in a list of `count` alerts. */
+  #isSplit(kind: Kind, count: number, extent: Extent): boolean {
+    return count <= extent.alerts && !this.#hasOneProblem(kind);
   }
 
   #hasOneProblem({ first }: Kind): boolean {

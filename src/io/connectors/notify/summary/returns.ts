@@ -9,7 +9,7 @@ import { logTimeOf } from '#state/time/client-time.ts';
  * The search for a reader's earlier messages visits every stored notification. If the state has more notifications than
  * this, the search would delay pages. It is then skipped, and every reader is told of a return.
  */
-const SEARCHED_MAX = 10_000;
+export const SEARCHED_MAX = 10_000;
 
 /**
  * Returns the alerts that have fired again after a short resolution, and that the receiver of the notification knows

@@ -19,6 +19,7 @@ import { noteLinesOf, type NoteLines } from './notes.ts';
 import { listingOf, Phrases, type Extent, type Listing } from './phrases.ts';
 import { sectionsOf, type Downgrade, type Sections, type Summarized } from './sections.ts';
 import { severityOf } from './severity.ts';
+import { unansweredOf, type Unanswered } from './unanswered.ts';
 
 /** With more authors than this, one sentence names the first authors together. */
 const AUTHORS_MAX = 3;
@@ -56,6 +57,8 @@ export interface Story {
   readonly reassigner: string;
   /** Whether a step of a catch-all sends the message, and only because the team of its alerts could not be reached. */
   readonly isForOtherTeam: boolean;
+  /** Absent unless a later step sends the message, and people who were paged before have not answered. */
+  readonly unanswered: Unanswered | undefined;
   readonly note: NoteLines;
   /** Absent unless the message has unacknowledged alerts whose acknowledgement has expired. */
   readonly expiredAcks: ExpiredAcks | undefined;
@@ -132,6 +135,7 @@ export function* storyOf(delivery: Summarized): Interruptible<Story> {
     requester: requesterOf(delivery),
     reassigner: reassignerOf(delivery),
     isForOtherTeam: isForOtherTeam(delivery),
+    unanswered: yield* unansweredOf(delivery),
     note: yield* noteLinesOf(delivery, firing, phrases),
     expiredAcks: yield* expiredAcksOf(delivery, firing, leading.count || fallen.length, authors),
   };
@@ -302,20 +306,8 @@ function unrecoveredLines({ phrases, unrecovered }: Story, max: number): readonl
   });
 }
 
-function resolvedLine({ phrases, resolved }: Story, { alerts }: Extent): string {
+export function resolvedLine({ phrases, resolved }: Story, { alerts }: Extent): string {
   return `${phrases.names(resolved, alerts)} ${resolved.kinds.length === 1 ? 'is' : 'are'} resolved`;
-}
-
-/** Returns the lines that take the place of the headline in the body of a message. */
-export function openingLines(story: Story, extent: Extent): readonly string[] {
-  const { leading, phrases, resolved, topic } = story;
-  if (topic === 'firing') return phrases.lines(leading, extent);
-  if (topic !== 'resolved') return [headline(story, extent)];
-  const [kind, ...others] = resolved.kinds;
-  const problem = kind && others.length === 0 ? phrases.problemSuffix(kind, extent) : '';
-  // A summary is in the present tense. Without these words, it would read as if the alert still fired.
-  const past = problem.startsWith(':') ? [`The problem was${problem}`] : [];
-  return [`${resolvedLine(story, extent)}.`, ...past];
 }
 
 function downgradeLine({ downgraded, fall, phrases }: Story, extent: Extent): string {
@@ -345,6 +337,14 @@ export function ownerLines(story: Story): readonly string[] {
   if (onCall?.heldUntil === undefined) return [hasIt];
   const until = timeText(onCall.heldUntil, decidedAt, story.phrases.zone);
   return [`${hasIt} It is held until ${until} at most.`];
+}
+
+/** Returns the sentence that says who has not answered, unless another sentence says why the reader is paged. */
+export function unansweredLines(story: Story): readonly string[] {
+  const { expiredAcks, owners, requester, unanswered } = story;
+  if (unanswered === undefined || owners + requester !== '' || expiredAcks !== undefined) return [];
+  const { names, span } = unanswered;
+  return [`${namesText(names)} ${names.length > 1 ? 'have' : 'has'} not answered for ${span}.`];
 }
 
 /** Returns words such as `ben has` or `ana, ben have`, and `You have` if the reader is the only owner. */

@@ -1,9 +1,12 @@
 /** Builds the summary of a notification, which the default texts of all channels that people read are made of. */
 
+import { buttonUrl } from '#base/lib/text/alert-links.ts';
 import { isOfIntake } from '#base/lib/text/alert-places.ts';
 import { counted } from '#base/lib/text/counted.ts';
+import { isNamedBySummary } from '#base/lib/text/intake-text.ts';
 import { oneLine, sentence } from '#base/lib/text/message-words.ts';
 import { PROBLEM_MAX } from '#base/lib/text/problem-text.ts';
+import type { Layout } from '#base/template/summary-data.ts';
 import { channelTraits } from '#commands/config/channel-traits.ts';
 import { labelValue } from '#commands/labels.ts';
 import { isNotice } from '#commands/notifications/decisions.ts';
@@ -16,13 +19,14 @@ import { codeLine, fitsShortSms } from '../twilio/sms.ts';
 import { bundleSummaryOf } from './bundle.ts';
 import { incidentLinksOf } from './incident-links.ts';
 import { NOTE_MIN, withLongestNote } from './notes.ts';
+import { openingOf } from './opening.ts';
 import { hasAlertWithPolicy } from './paged-alerts.ts';
-import { firstFitting, NAMED_MAX, type Extent } from './phrases.ts';
+import { firstFitting, HEADLINE_MAX, NAMED_MAX, type Extent } from './phrases.ts';
 import type { Summarized } from './sections.ts';
-import { headline, openingLines, otherLines, ownerLines, storyOf, type Story } from './story.ts';
+import { headline, otherLines, ownerLines, storyOf, unansweredLines, type Story } from './story.ts';
 import { saysWhoTook, takenSummaryOf } from './taken.ts';
 
-const TITLE: Extent = { alerts: 3, characters: 0 };
+const TITLE: Extent = { alerts: HEADLINE_MAX, characters: 0 };
 const SUBJECT: Extent = { alerts: 3, characters: 120 };
 const SPEECH: Extent = { alerts: 3, characters: 300 };
 const BODY: Extent = { alerts: NAMED_MAX, characters: PROBLEM_MAX };
@@ -31,6 +35,8 @@ const BODY: Extent = { alerts: NAMED_MAX, characters: PROBLEM_MAX };
 const BODY_EXTENTS: readonly Extent[] = [BODY, { alerts: 10, characters: 300 }, SUBJECT];
 /** Pushover cuts a message at 1,024 characters. This leaves space for the step and the link. */
 const BODY_MAX = 850;
+/** A longer description follows the sentences about people and other alerts, so that no service cuts these off. */
+const EARLY_DESCRIPTION_MAX = 300;
 
 /** An SMS takes the first of these extents that fits, so that it loses hosts and words before it loses a sentence. */
 const SMS_EXTENTS: readonly Extent[] = [
@@ -90,12 +96,18 @@ export function* summaryOf(delivery: Summarized): Interruptible<Summary> {
   const tag = topic === 'firing' ? `[${word}:${firing.length}]` : `[${word}]`;
   const [first] = isNotice(notification.reason) ? [] : leading.kinds;
   const ended = [...story.unrecovered.map(({ alerts }) => alerts), story.resolved];
+  const help = () => (first === undefined ? { runbook: '', dashboard: '' } : phrases.help(first));
   return {
     ...incidentLinksOf(delivery, [leading, story.downgraded, ...ended]),
     tag,
     title: () => `${tag} ${headline(story, TITLE)}`,
     subject: () => `${tag} ${inSentences([headline(story, SUBJECT), ...ownerLines(story)])}`,
-    lines: () => bodyLines(story, delivery),
+    lines: (layout) => bodyLines(story, delivery, layout),
+    links: ({ hasRunbookButton }) => [
+      ...linkLines('Runbook', hasRunbookButton === true ? '' : help().runbook),
+      ...linkLines('Dashboard', help().dashboard),
+    ],
+    runbookUrl: () => buttonUrl(help().runbook),
     details: () => (first === undefined ? [] : phrases.details(first)),
     sms: () => smsText(story, word, delivery),
     speech: () => speechText(story),
@@ -128,37 +140,71 @@ function inSentences(lines: readonly string[]): string {
   return lines.map((line, i) => (i < lines.length - 1 ? sentence(line) : line)).join(' ');
 }
 
-/** Returns the sentence that says how to stop the pages of an alert that keeps returning, if the message is such a page. */
-function flappingAdvice({ owners, returned }: Story, { ackUrl }: Summarized): readonly string[] {
-  return returned.count === 0 || owners !== '' || ackUrl === undefined
-    ? []
-    : ['If it flaps, open the link and acknowledge with a duration.'];
+function linkLines(caption: string, text: string): readonly string[] {
+  return text.trim() === '' ? [] : [`${caption}: ${oneLine(text, PROBLEM_MAX)}`];
 }
 
-function bodyLines(story: Story, delivery: Summarized): readonly string[] {
-  const { alerts, onCall } = story.notification;
+/** Returns the sentence that says how to stop the pages of an alert that keeps returning, if the message is such a page. */
+function flappingAdvice(
+  { owners, returned }: Story,
+  { ackUrl }: Summarized,
+  hasAckButton = false,
+): readonly string[] {
+  return returned.count === 0 || owners !== '' || ackUrl === undefined
+    ? []
+    : [
+        `If it flaps, open ${hasAckButton ? '"More actions"' : 'the link'} and acknowledge with a duration.`,
+      ];
+}
+
+function bodyLines(story: Story, delivery: Summarized, layout: Layout): readonly string[] {
+  const { firing, leading, phrases, topic } = story;
+  const { alerts, onCall, reason } = story.notification;
   const isHeld = onCall?.heldUntil !== undefined && story.owners !== '';
-  const textOf = (extent: Extent, note = story.note(NOTE_MIN)): string =>
-    [
-      ...openingLines(story, isHeld ? { ...extent, alerts: NAMED_MAX } : extent),
-      ...ownerLines(story),
-      ...(story.comment === '' ? [] : [`Comment: ${story.comment}`]),
+  const description = isNotice(reason) ? '' : phrases.descriptionLine(leading);
+  const isEarly = description.length <= EARLY_DESCRIPTION_MAX;
+  const people = [
+    ...ownerLines(story),
+    ...unansweredLines(story),
+    ...(story.comment === '' ? [] : [`Comment: ${story.comment}`]),
+  ];
+  // The reader of a notice knows the problem. The news is who has it.
+  const isAboutPeople = layout.hasTitle && isNotice(reason);
+  const textOf = (extent: Extent, note = story.note(NOTE_MIN)): string => {
+    const named = isHeld ? { ...extent, alerts: NAMED_MAX } : extent;
+    const { places, problems } = openingOf(story, named, layout.hasTitle);
+    return [
+      ...(isAboutPeople
+        ? [...people, ...problems]
+        : [...problems, isEarly ? description : '', ...people]),
       ...note,
+      ...places,
       ...(isHeld
         ? [
             'It pages then, or as soon as the acknowledged alerts end. To prevent a page, acknowledge it too.',
           ]
         : []),
       ...otherLines(story, extent.alerts),
-      ...flappingAdvice(story, delivery),
-    ].join('\n');
+      ...flappingAdvice(story, delivery, layout.hasAckButton),
+    ]
+      .filter((line) => line !== '')
+      .join('\n');
+  };
   const extents = alerts.length === 1 ? [BODY] : BODY_EXTENTS;
   const fits = (text: string): boolean => text.length <= BODY_MAX;
   const extent = extents.find((each) => fits(textOf(each))) ?? extents.at(-1) ?? BODY;
   // A long problem may fill the body by itself. The note then still gets its least length.
   const fitsWithNote = (text: string): boolean =>
     fits(text) || text.length <= textOf(extent).length;
-  return withLongestNote(story.note, (note) => textOf(extent, note), fitsWithNote).split('\n');
+  const text = withLongestNote(story.note, (note) => textOf(extent, note), fitsWithNote);
+  const lines = [...text.split('\n'), isEarly ? '' : description].filter((line) => line !== '');
+  if (lines.length > 0) return lines;
+  // The title has said everything, but some services refuse an empty body.
+  return [topic === 'firing' ? `${firingCount(firing.length)}.` : 'The problem is not over.'];
+}
+
+function firingCount(count: number): string {
+  return `${counted(count, 'alert is', 'alerts are')} firing`;
 }
 
 function smsText(story: Story, word: string, delivery: Summarized): string {
@@ -185,31 +231,36 @@ function smsText(story: Story, word: string, delivery: Summarized): string {
   const fits = (text: string): boolean => fitsShortSms(text + added);
   const shortNote = story.note(NOTE_MIN);
   const hasSpace = (text: string): boolean => fits(inSentences([text, ...shortNote]));
-  const shortened = firstFitting(extents, textOf, hasSpace);
+  const withLines = (text: string, lines: readonly string[], isShortEnough = fits): string =>
+    lines.reduce((kept, line) => {
+      const longer = inSentences([kept, line]);
+      return isShortEnough(longer) ? longer : kept;
+    }, text);
+  const unanswered = unansweredLines(story);
+  const shortened = withLines(firstFitting(extents, textOf, hasSpace), unanswered, hasSpace);
   const withNote = withLongestNote(story.note, (note) => inSentences([shortened, ...note]), fits);
   // If the note does not fit at any length, the hosts and the problem get their space back.
-  const text = withNote === shortened ? firstFitting(extents, textOf, fits) : withNote;
-  // Neither the description nor the advice may crowd out the problem or a host.
-  return [...descriptionLines(story), ...flappingAdvice(story, delivery)].reduce((kept, line) => {
-    const longer = inSentences([kept, line]);
-    return fits(longer) ? longer : kept;
-  }, text);
+  const text =
+    withNote === shortened ? withLines(firstFitting(extents, textOf, fits), unanswered) : withNote;
+  // These sentences are only added if they fit, so they never crowd out the problem or a host.
+  return withLines(text, [...descriptionLines(story), ...flappingAdvice(story, delivery)]);
 }
 
 /** Returns the sender's description, if the message is about a single alert of an intake that nobody has. */
 function descriptionLines({ firing, leading, owners, phrases }: Story): readonly string[] {
   const [kind] = firing.length === 1 && owners === '' ? leading.kinds : [];
-  const description = kind === undefined ? '' : phrases.description(kind);
+  const description =
+    kind && isNamedBySummary(kind.first[0].labels) ? phrases.description(kind) : '';
   return description === '' ? [] : [description];
 }
 
 function speechText(story: Story): string {
   const { firing, topic } = story;
-  const count = `${counted(firing.length, 'alert is', 'alerts are')} firing`;
   return [
-    ...(topic === 'firing' ? [count] : []),
+    ...(topic === 'firing' ? [firingCount(firing.length)] : []),
     headline(story, SPEECH),
     ...ownerLines(story),
+    ...unansweredLines(story),
     ...story.note(SPEECH.characters),
     ...otherLines(story, SPEECH.alerts),
   ]

@@ -7,11 +7,17 @@
  * With `interactive`, a message has buttons and ends with a status line. An edit replaces both its text and its buttons.
  */
 
+import { buttonUrl } from '#base/lib/text/alert-links.ts';
 import { jsonObject } from '#base/lib/text/json-values.ts';
 import { fits, inRunes, inUnits } from '#base/lib/text/truncate.ts';
 import type { Button } from '#base/ports/answers.ts';
 import type { Delivery } from '#base/ports/notifier.ts';
-import { retryAfterInBody, secretsOfInteraction, statusLine } from '../chat-buttons.ts';
+import {
+  hasAckButton,
+  retryAfterInBody,
+  secretsOfInteraction,
+  statusLine,
+} from '../chat-buttons.ts';
 import { classifyCutOff } from '../cut-off-answer.ts';
 import { unlessBlank } from '../fitted-fields.ts';
 import { goMap } from '../go-json.ts';
@@ -46,6 +52,8 @@ interface Content {
   readonly text: string;
   /** The `parse_mode`, or empty for plain text. */
   readonly mode: string;
+  /** The buttons that open a link, which the text then leaves out. */
+  readonly links?: readonly { readonly text: string; readonly url: string }[];
 }
 
 interface Draft extends Content {
@@ -57,10 +65,10 @@ interface Draft extends Content {
 }
 
 /**
- * How often one attempt may resend a corrected request: once to a migrated chat, once without the topic, and once as
- * plain text.
+ * How often one attempt may resend a corrected request: once to a migrated chat, once without the topic, once
+ * without the buttons that open links, and once as plain text.
  */
-const REVISIONS_MAX = 3;
+const REVISIONS_MAX = 4;
 
 /** How many buttons share a row. With more, a phone would truncate their labels. */
 const BUTTONS_PER_ROW = 2;
@@ -79,14 +87,33 @@ const sending = httpIntegration({
     const { secrets, url } = await botMethod(settings, method);
     // An edit is not marked as a possible duplicate, because repeating it still leaves one message.
     const mark = edits === undefined ? markedText(notification, '') : '';
-    const { first, plain } = contentsOf(settings, texts, mark, statusLine(interaction, texts));
+    const contents = () => contentsOf(settings, texts, mark, statusLine(interaction, texts));
+    const runbook = texts.runbookUrlFor(settings.message);
+    const isLinkAButton = hasAckButton(interaction) && texts.isTocsinText(settings.message);
+    const page = isLinkAButton ? buttonUrl(texts.data.Tocsin?.ackURL ?? '') : undefined;
+    const links = [
+      ...(runbook === undefined ? [] : [{ text: 'Runbook', url: runbook }]),
+      ...(page === undefined ? [] : [{ text: 'More actions', url: page }]),
+    ];
+    const frame = { hasAckButton: page !== undefined, hasRunbookButton: runbook !== undefined };
+    const framed = texts.within(frame, contents);
+    const first = { ...framed.first, links };
+    const revised = (draft: Draft, answer: HttpAnswer): Draft | null => {
+      const hasLinks = (draft.links ?? []).length > 0;
+      if (hasLinks && answer.status === 400 && /button|url|markup is too/i.test(answer.detail)) {
+        texts.adjustments.add('links sent as text (Telegram refused their buttons)');
+        return { ...draft, ...contents().first, links: [] };
+      }
+      const plain = () => (hasLinks || links.length === 0 ? framed : contents()).plain();
+      return correctDraft(draft, answer, plain, texts);
+    };
     const isSilent = settings.disable_notifications || texts.isSilent;
     const messageOf = (draft: Draft, revisions: number): HttpMessage => ({
       url,
       ...jsonMessage(goMap(bodyOf(draft, isSilent, interaction?.buttons ?? []))),
       secrets: [...secrets, ...secretsOfInteraction(interaction)],
       instead: (answer) => {
-        const next = revisions < REVISIONS_MAX ? correctDraft(draft, answer, plain, texts) : null;
+        const next = revisions < REVISIONS_MAX ? revised(draft, answer) : null;
         return next === null ? null : messageOf(next, revisions + 1);
       },
     });
@@ -106,11 +133,12 @@ const sending = httpIntegration({
 export const telegram: Integration<TelegramSettings> = { ...sending, interactive: polling };
 
 function bodyOf(
-  { chat, edited, mode, text, thread }: Draft,
+  { chat, edited, links = [], mode, text, thread }: Draft,
   isSilent: boolean,
   buttons: readonly Button[],
 ): Readonly<Record<string, unknown>> {
   const isEdit = edited !== undefined;
+  const rows = [...rowsOf(buttons), ...(links.length === 0 ? [] : [links])];
   return {
     chat_id: chat,
     disable_web_page_preview: 'true',
@@ -119,7 +147,7 @@ function bodyOf(
     ...(mode === '' ? {} : { parse_mode: mode }),
     ...(thread === 0 ? {} : { message_thread_id: String(thread) }),
     ...(isEdit ? { message_id: edited } : {}),
-    ...(isEdit || buttons.length > 0 ? { reply_markup: { inline_keyboard: rowsOf(buttons) } } : {}),
+    ...(isEdit || rows.length > 0 ? { reply_markup: { inline_keyboard: rows } } : {}),
   };
 }
 

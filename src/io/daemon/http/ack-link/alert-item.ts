@@ -8,6 +8,7 @@ import { counted } from '#base/lib/text/counted.ts';
 import { shortened } from '#base/lib/text/truncate.ts';
 import { durationText, MINUTE_MS } from '#base/lib/time/durations.ts';
 import { html, type Markup } from '#base/template/markup.ts';
+import { isPrivateKey } from '#base/template/private-keys.ts';
 import { labelValue } from '#commands/labels.ts';
 import { NOTES_PER_ALERT, notesOf } from '#fold/alerting/on-call/work/notes.ts';
 import { problemOfAlert } from '#service/queries/alerts/alert-details.ts';
@@ -64,7 +65,9 @@ export function alertItem(moment: Moment, item: ItemData): Markup {
   const { now, state } = moment;
   const { count, fingerprint, summary } = item;
   const alert = existing(state.alerts, fingerprint);
-  const labels = Object.entries(labelsObject(alert.labels)).map((pair) => pair.join('='));
+  const labels = Object.entries(labelsObject(alert.labels))
+    .filter(([name]) => !isPrivateKey(name))
+    .map((pair) => pair.join('='));
   const { annotations, text } = problemOfAlert(state, alert, now);
   const { description = '', source = '' } = annotations;
   const isInSummary = description === text && summary.endsWith(text);

@@ -8,6 +8,7 @@ import { CONTEXT_LABELS } from '#base/lib/text/alert-places.ts';
 import { counted } from '#base/lib/text/counted.ts';
 import { oneLine } from '#base/lib/text/message-words.ts';
 import { html, type Markup } from '#base/template/markup.ts';
+import { isPrivateKey } from '#base/template/private-keys.ts';
 import { labelValue, type Labels } from '#commands/labels.ts';
 import { tellingLabelsOf, valuesText } from '#fold/alerting/bundles/problems.ts';
 import { ackInForce } from '#service/queries/on-call/acks.ts';
@@ -33,7 +34,7 @@ export function* bundlePage(data: PageData): Interruptible<string> {
   const firsts = [...sets.values()]
     .slice(0, COMPARED_MAX)
     .map(([first = '']) => existing(state.alerts, first));
-  const telling = tellingLabelsOf(state, firsts);
+  const telling = tellingLabelsOf(state, firsts).filter((name) => !isPrivateKey(name));
   const textOf = (alert: Alert, compared: readonly Alert[]): string => {
     const text = summaryOf(data, alert, compared);
     const values = valuesText(alert.labels, telling, text);
