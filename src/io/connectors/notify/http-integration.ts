@@ -40,6 +40,7 @@ import type {
 } from './integration.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 import { alertsInWords, renderedMessage, type ReadableExtractor } from './readable-message.ts';
+import { readableRefusal } from './readable-refusal.ts';
 
 /** The settings that every HTTP integration has. */
 export interface HttpIntegrationSettings {
@@ -90,6 +91,8 @@ export interface HttpAnswer {
   readonly headers: ReadonlyMap<string, readonly string[]>;
   /** Set if the receiver confirmed the request with a 303 redirect. */
   readonly isTaken?: true;
+  /** The host name to which the request was sent. */
+  readonly hostname: string;
 }
 
 export type ResultKind = DeliveryResult['result'];
@@ -281,7 +284,7 @@ export async function attemptOverHttp(
         http = await logIn(settings.http_config, context, ends);
         last = await send(message);
       }
-      if (last.kind === 'answered') return last;
+      if (last.kind === 'answered') return { ...last, hostname: (message.url ?? url).hostname };
       throw new Unanswered(last, message.url ?? url, message.isQuery === true);
     };
     const outcome = await attempt.converse(ask);
@@ -428,7 +431,9 @@ function unansweredResult(
 
 function toDeliveryResult(outcome: ResponseOutcome, last: PostResult | undefined): DeliveryResult {
   if (last?.kind !== 'answered') return { status: 0, detail: '', ...outcome };
-  const { status, detail, retryAfterMs } = last;
+  const { status, retryAfterMs } = last;
+  const isRefusal = outcome.result === 'rejected' || outcome.result === 'retry';
+  const detail = isRefusal ? readableRefusal(last.detail) : last.detail;
   const isLoginRefused = outcome.result === 'rejected' && status === UNAUTHORIZED;
   const obstacle = outcome.obstacle ?? (isLoginRefused ? 'invalid-credentials' : undefined);
   return { status, detail, retryAfterMs, ...outcome, ...(obstacle && { obstacle }) };

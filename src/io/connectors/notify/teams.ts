@@ -10,10 +10,12 @@ import {
   jsonMessage,
   type HttpAnswer,
   type HttpMessage,
+  type ResponseOutcome,
   type ResultKind,
 } from './http-integration.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 import { shrinkIfTooLarge } from './smaller-message.ts';
+import { CONNECTOR_REMEDY, CONNECTORS_ENDED, isConnectorHost } from './teams-connectors.ts';
 import { cutMessage } from './text-limits.ts';
 
 /**
@@ -66,10 +68,18 @@ function sizeOfText(text: string): number {
 
 const PRECONDITION_FAILED = 412;
 
-export function classifyTeams(answer: HttpAnswer): ResultKind {
+export function classifyTeams(answer: HttpAnswer): ResultKind | ResponseOutcome {
   const status = statusOf(answer);
   // Microsoft asks clients to retry after a 412 too.
-  return status === PRECONDITION_FAILED ? 'retry' : classifyByStatus({ ...answer, status });
+  const result = status === PRECONDITION_FAILED ? 'retry' : classifyByStatus({ ...answer, status });
+  // A working connector confirms a message with the body `1`. Without that body, status 200 proves no delivery.
+  if (!isConnectorHost(answer.hostname) || (result === 'delivered' && answer.body.trim() === '1'))
+    return result;
+  const quoted = answer.detail === '' ? '' : ` (Teams answered: ${answer.detail})`;
+  return {
+    result: result === 'delivered' ? 'rejected' : result,
+    detail: `${CONNECTORS_ENDED}. To fix it, ${CONNECTOR_REMEDY}${quoted}`,
+  };
 }
 
 /**

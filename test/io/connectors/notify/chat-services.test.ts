@@ -427,13 +427,13 @@ test('a configuration gets a warning for each service that ends', () => {
 global: {opsgenie_api_key: k, opsgenie_api_url: 'https://api.atlassian.com/jsm/ops/integration/'}
 receivers:
 - name: team
-  msteams_configs: [{${HOOK}}]
+  msteams_configs: [{webhook_url_file: /run/teams}]
   msteamsv2_configs: [{${HOOK}}]
   opsgenie_configs: [{}, {api_url: 'https://api.eu.opsgenie.com/'}]
 `;
   expect(warningsOf(source)).toEqual([
     expect.stringMatching(
-      /:5:\d+: receivers\[0\].msteams_configs\[0\]: .*retiring.*msteamsv2_configs/,
+      /:5:\d+: receivers\[0\].msteams_configs\[0\]: .*delivers nothing.*msteamsv2_configs/,
     ),
     expect.stringMatching(
       /:7:\d+: receivers\[0\].opsgenie_configs\[1\]: Opsgenie ends on 2027-04-05/,

@@ -17,6 +17,8 @@ import { integrationSchema, isGiven, plainText, template } from '../integration-
 
 const threading = fields({ enabled: maybe(flag), thread_by_date: plainText });
 
+const MICROSOFT_365 = /^smtp(?:-legacy)?\.office365\.com\.?:/i;
+
 export const DEFAULT_HTML = '{{ template "email.default.html" . }}';
 
 export const emailSchema = integrationSchema({
@@ -102,6 +104,13 @@ export const emailSchema = integrationSchema({
       force_implicit_tls: global.smtp_force_implicit_tls,
     });
   },
+  warning: ({ auth_password: password, auth_password_file: file, smarthost = '' }) =>
+    MICROSOFT_365.test(smarthost) && isGiven(password, file)
+      ? {
+          message: 'Microsoft 365 refuses passwords for SMTP by default, so no e-mail may arrive',
+          hint: 'ask an admin of Microsoft 365 to enable SMTP AUTH with a password, or send through a relay',
+        }
+      : null,
   hints: {
     to: { title: 'To', placeholder: 'e.g. ana@example.com' },
     from: { title: 'From', placeholder: 'e.g. tocsin@example.com' },

@@ -3,9 +3,11 @@
 import {
   checkWebhookUrl,
   integrationSchema,
+  isGiven,
   template,
   webhookUrlKeys,
 } from '../integration-schema.ts';
+import { CONNECTOR_REMEDY, CONNECTORS_ENDED, connectorWarning } from '../teams-connectors.ts';
 
 export const msteamsSchema = integrationSchema({
   type: 'msteams',
@@ -22,9 +24,17 @@ export const msteamsSchema = integrationSchema({
     text: '{{ template "msteams.default.text" . }}',
   },
   check: checkWebhookUrl,
-  warning: () => ({
-    message: 'Microsoft is retiring the Office 365 connectors of Teams',
-    hint: 'create a workflow in Teams, and use its URL in msteamsv2_configs',
-  }),
-  hints: { webhook_url: { title: 'Webhook URL', help: 'The URL of an Office 365 connector.' } },
+  warning: ({ webhook_url: url }) =>
+    isGiven(url)
+      ? connectorWarning(url)
+      : {
+          message: `if webhook_url_file has the URL of a connector, this channel delivers nothing: ${CONNECTORS_ENDED}`,
+          hint: CONNECTOR_REMEDY,
+        },
+  hints: {
+    webhook_url: {
+      title: 'Webhook URL',
+      help: 'The URL of an Office 365 connector no longer works.',
+    },
+  },
 });

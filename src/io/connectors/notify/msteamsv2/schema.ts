@@ -7,6 +7,7 @@ import {
   template,
   webhookUrlKeys,
 } from '../integration-schema.ts';
+import { connectorWarning } from '../teams-connectors.ts';
 
 export const msteamsv2Schema = integrationSchema({
   type: 'msteamsv2',
@@ -17,6 +18,7 @@ export const msteamsv2Schema = integrationSchema({
     text: '{{ template "msteamsv2.default.text" . }}',
   },
   check: checkWebhookUrl,
+  warning: ({ webhook_url: url }) => connectorWarning(url),
   // This is the only integration type that merges the proxy of `global` into its own settings.
   fromGlobal: ({ http_config: own }, { http_config: { proxy_url: proxy } = {} }) =>
     good(

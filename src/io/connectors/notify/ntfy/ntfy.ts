@@ -20,6 +20,7 @@ import {
 import { readSecret, UnsendableText } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
+import { readableRefusal } from '../readable-refusal.ts';
 import { shrinkIfTooLarge } from '../smaller-message.ts';
 import { cutMessage, cutText, inJsonBytes } from '../text-limits.ts';
 import { ntfySchema, priorityOf, TOPIC, TOPIC_RULE } from './schema.ts';
@@ -188,7 +189,10 @@ function codeOf({ body }: HttpAnswer): unknown {
 
 function classifyNtfy(answer: HttpAnswer): ResponseOutcome {
   if (codeOf(answer) === QUOTA_USED_UP) {
-    return { result: 'rejected', detail: `the quota of this day is used up: ${answer.detail}` };
+    return {
+      result: 'rejected',
+      detail: `the quota of this day is used up: ${readableRefusal(answer.detail)}`,
+    };
   }
   if (answer.status === 403) return { result: 'rejected', obstacle: 'forbidden' };
   const result = classifyByStatus(answer);

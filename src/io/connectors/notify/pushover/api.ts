@@ -3,6 +3,7 @@
 import { jsonObject } from '#base/lib/text/json-values.ts';
 import { PUBLIC_URLS } from '#base/schema/providers.ts';
 import { classifyByStatus, type HttpAnswer, type ResponseOutcome } from '../http-integration.ts';
+import { readableRefusal } from '../readable-refusal.ts';
 import type { PushoverSettings } from './schema.ts';
 
 /** This default is not stored with the settings, because a stored `api_url` needs reducer version 10. */
@@ -23,7 +24,10 @@ export function urlOf({ api_url = API_URL }: PushoverSettings, resource: string)
  */
 export function classifyPushover(answer: HttpAnswer): ResponseOutcome {
   if (answer.status === 429 && !answer.headers.has('retry-after')) {
-    return { result: 'rejected', detail: `the quota of this month is used up: ${answer.detail}` };
+    return {
+      result: 'rejected',
+      detail: `the quota of this month is used up: ${readableRefusal(answer.detail)}`,
+    };
   }
   const result = classifyByStatus(answer);
   const { status = 1, token, user } = jsonObject(answer.body) ?? {};

@@ -2,6 +2,8 @@
 
 import type { Obstacle } from '#commands/notifications/obstacles.ts';
 
+const TRIAL_TEMPLATES_ONLY = 572_006;
+
 const CODES = new Map<unknown, readonly [meaning: string, obstacle?: Obstacle]>([
   // Twilio refuses the request with these codes.
   [13_224, ['Twilio cannot call this number']],
@@ -19,6 +21,7 @@ const CODES = new Map<unknown, readonly [meaning: string, obstacle?: Obstacle]>(
   [21_614, ['the number is no mobile number', 'unknown-recipient']],
   [21_635, ['the number is a landline', 'unknown-recipient']],
   [70_051, ['the API key lacks the permission', 'forbidden']],
+  [TRIAL_TEMPLATES_ONLY, ['a trial account cannot send this SMS; upgrade the account']],
   // These codes come later, in the status of an accepted SMS.
   [30_001, ['the queue of messages overflowed']],
   [30_002, ['the account is suspended', 'forbidden']],
@@ -32,6 +35,11 @@ const CODES = new Map<unknown, readonly [meaning: string, obstacle?: Obstacle]>(
   [30_032, ['the toll-free sender is not verified', 'forbidden']],
   [30_034, ['the sender is not registered for A2P 10DLC', 'forbidden']],
 ]);
+
+/** Whether Twilio has refused a request because the account is a trial account. A refused call has no error code. */
+export function isTrialRefusal(code: unknown, response: string): boolean {
+  return code === TRIAL_TEMPLATES_ONLY || /\btrial account/i.test(response);
+}
 
 export function meaningOfCode(code: unknown): string | undefined {
   return CODES.get(code)?.[0];

@@ -25,8 +25,9 @@ import {
 import { UnsendableText } from '../http-settings.ts';
 import { markedText } from '../incident.ts';
 import type { Integration, IntegrationContext } from '../integration.ts';
+import { readableRefusal } from '../readable-refusal.ts';
 import { callTwilio, formMessage, senderOf, TRANSIENT, urlOf, VALIDITY_SECONDS } from './api.ts';
-import { obstacleOfCode } from './error-codes.ts';
+import { isTrialRefusal, obstacleOfCode } from './error-codes.ts';
 import { incomingWarning } from './incoming-settings.ts';
 import { callKeys, keyOfferOf, keyUrlProblem } from './keys.ts';
 import { checkReplies, inboxOf, pollReplies } from './replies.ts';
@@ -139,6 +140,10 @@ function classifyTwilio(
   const { code, error_code: failure, sid, status } = jsonObject(answer.body) ?? {};
   if (code === QUOTA_USED_UP) return { result: 'rejected' };
   const result = classifyByStatus(answer);
+  if (result === 'rejected' && isTrialRefusal(code, answer.detail)) {
+    const detail = readableRefusal(answer.detail, 'upgrade the Twilio account to a paid account');
+    return { result, detail, obstacle: obstacleOfCode(code) };
+  }
   if (result !== 'delivered')
     return { result: TRANSIENT.has(code) ? 'retry' : result, obstacle: obstacleOfCode(code) };
   if (status === 'failed') return { result: 'rejected', obstacle: obstacleOfCode(failure) };

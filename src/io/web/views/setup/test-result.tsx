@@ -85,11 +85,11 @@ export function ChannelSign({ failure, integration, status }: ChannelResult) {
         {channel}: {status === 'trying' ? 'sending…' : 'not tried yet.'}
       </Sign>
     );
-  const [, code, json] = /^\w+ (\d+): (\{.*)/s.exec(failure) ?? [];
+  const [, code, detail] = /^\w+ (\d+): (.*)/s.exec(failure) ?? [];
   return (
     <Sign state="failing">
       Not delivered to {channel}:{' '}
-      <bdi>{json === undefined ? answerText(failure) : failureText(json, Number(code))}</bdi>
+      <bdi>{detail === undefined ? answerText(failure) : failureText(detail, Number(code))}</bdi>
       {status === 'owed' && ' (Tocsin tries again)'}
     </Sign>
   );
