@@ -491,7 +491,10 @@ const FIELDS: {
     { requiredKeys: ['alerts', 'author', 'comment', 'durationMs', 'before'] },
   ),
   unack: fc.record({ alerts: list(fc.stringMatching(/^[0-9a-f]{16}$/)) }),
-  page: fc.record({ labels, to: text, summary: text, author: text }),
+  page: fc.record(
+    { labels, to: text, summary: text, author: text, isTest: fc.constant(true as const) },
+    { requiredKeys: ['labels', 'to', 'summary', 'author'] },
+  ),
   closePage: fc.record({ fingerprint, closedBy: text }, { requiredKeys: ['fingerprint'] }),
   intake: fc.record(
     {

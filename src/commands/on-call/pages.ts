@@ -3,7 +3,7 @@
 import { actorField } from '../actor.ts';
 import { labelsSchema } from '../labels.ts';
 import { LIMITS } from '../limits.ts';
-import { record, text, type WithOptional } from '../schema.ts';
+import { mark, record, text, type WithOptional } from '../schema.ts';
 
 const name = text(LIMITS.name);
 
@@ -13,15 +13,21 @@ export const PAGE_SUMMARY_MAX = 1_024;
 /** A page by hand that nobody closes resolves after this time. */
 export const PAGE_LASTS_MS = 86_400_000;
 
-export const pageSchema = record({
-  /** The labels of the page's alert. They include a random id, so that each page is a new alert. */
-  labels: labelsSchema,
-  /** The name of the escalation policy, schedule or person to page. */
-  to: name,
-  summary: text(PAGE_SUMMARY_MAX),
-  author: name,
-  actor: actorField,
-});
+export const pageSchema = record(
+  {
+    /** The labels of the page's alert. They include a random id, so that each page is a new alert. */
+    labels: labelsSchema,
+    /** The name of the escalation policy, schedule or person to page. */
+    to: name,
+    summary: text(PAGE_SUMMARY_MAX),
+    author: name,
+    actor: actorField,
+  },
+  {
+    /** Set if the page only tests a phone. Such a page resolves after one round of its policy. */
+    isTest: mark,
+  },
+);
 
 /** Pages somebody by hand. The member that receives the request appends this command, and also {@link ClosePage}. */
 export type OpenPage = { readonly kind: 'page' } & WithOptional<typeof pageSchema, 'actor'>;

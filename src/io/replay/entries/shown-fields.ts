@@ -91,7 +91,7 @@ const SHOWN: { readonly [Kind in CommandKind]: Shown<Extract<Command, { kind: Ki
   lateNote: ['labels', 'incidentStartedAt', 'incidentEndedAt', 'text', 'author', 'actor'],
   withdrawNote: ['labels', 'incidentStartedAt', 'writtenAt', 'writtenBy', 'author', 'actor'],
   reassign: ['alerts', 'to', ...BY],
-  page: ['to', 'summary', ...BY, 'labels'],
+  page: ['to', 'summary', 'isTest', ...BY, 'labels'],
   closePage: ['fingerprint', 'closedBy', 'actor'],
   answer: ['follows', 'call', { copy: ['notification'], refusal: ['sentAt', 'isWrongCode'] }],
   override: [

@@ -37,6 +37,10 @@ export const FOLD_RULES = {
   /** A quiet catch-all yields to a quiet policy that names only chats. A chat's digest also collects the steps of escalations. */
   teamChats: { since: 13 },
 
+  // Pages by hand
+  /** A test page resolves after one round of its policy, and no successor takes it over from a person who leaves. */
+  testPages: { since: 13, fields: ['isTest'] },
+
   // Intakes
   /** A trigger for a sender's group of alerts is a new problem if it lists an alert that the last trigger lacked. */
   senderGroupMembers: {

@@ -319,7 +319,7 @@ export type ResolvedCause =
   | 'replaced'
   /** A person closed a page by hand, or the alert of an intake. */
   | 'closed'
-  /** Nobody closed a page by hand within a day. */
+  /** Nobody closed a page by hand within a day, or a test page within one round. */
   | 'page expired'
   | RemovalCause;
 

@@ -142,7 +142,7 @@ const CAUSES: Readonly<Record<ResolvedCause, string>> = {
   pushed: 'its sender resolved it',
   expired: 'it expired: no push or rule renewed it before its end time',
   closed: 'the page was closed',
-  'page expired': 'nobody closed the page within a day',
+  'page expired': 'nobody closed the page before it expired',
   'check changed': 'its check has changed',
   replaced: 'it has not recovered: an edit has replaced it with an alert that has other labels',
   'series forgotten': 'its series had no reading for series_expiry and was forgotten',

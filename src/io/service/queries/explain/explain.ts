@@ -101,7 +101,8 @@ export function* explain(
       origin,
       ...(missing && { noDataSince: timeOrNull(missing.since) }),
       ...(held === undefined ? {} : { held }),
-      ...(alert.page !== undefined && !alert.resolved && { page: alert.page }),
+      ...(alert.page !== undefined &&
+        !alert.resolved && { page: { to: alert.page.to, author: alert.page.author } }),
       ...(isAlertStale(state, fingerprint, now) ? { stale: STALE_TEXT } : {}),
     });
   }

@@ -26,6 +26,10 @@ export interface TestResult {
   readonly hasFailure: boolean;
   /** Whether a page to the person's current channels was acknowledged, on the phone or in Tocsin. */
   readonly isAnswered: boolean;
+  /** Whether the person has acknowledged no page by hand since the page that `channels` is about was sent. */
+  readonly isPageUnanswered: boolean;
+  /** The fingerprint of the page that `channels` is about. */
+  readonly page?: string | undefined;
   /** Whether the page was acknowledged, and no channel has failed or is still sending. False while the results are not loaded. */
   readonly isPassed: boolean;
   readonly isLoading: boolean;
@@ -48,7 +52,14 @@ export function useTestResult(
   const isLoading = person !== undefined && problem === null && (sent.isOld || all.isOld);
   const loading = { isLoading, problem };
   if (!progress || !person || !sent.value || sent.isOld || !all.value)
-    return { channels: [], hasFailure: false, isAnswered: false, isPassed: false, ...loading };
+    return {
+      channels: [],
+      hasFailure: false,
+      isAnswered: false,
+      isPageUnanswered: false,
+      isPassed: false,
+      ...loading,
+    };
   const version = channelsVersion(progress, person);
   const pages = sent.value.filter(
     ({ firing, groupLabels, index }) =>
@@ -71,7 +82,11 @@ export function useTestResult(
     isPhoneTested({ progress }, person) ||
     progress.answeredPages.some((each) => each.person === person.name && each.index > version);
   const isPassed = isAnswered && !hasFailure && channels.every(({ status }) => status !== 'trying');
-  return { channels, hasFailure, isAnswered, isPassed, ...loading };
+  const sentIndex = pages.findLast(({ firing }) => firing[0] === page)?.index;
+  const isPageUnanswered =
+    sentIndex !== undefined &&
+    !progress.answeredPages.some((each) => each.person === person.name && each.index > sentIndex);
+  return { channels, hasFailure, isAnswered, isPageUnanswered, page, isPassed, ...loading };
 }
 
 export function ChannelSign({ failure, integration, status }: ChannelResult) {

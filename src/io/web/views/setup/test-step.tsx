@@ -61,7 +61,9 @@ export function PhoneTest({ cluster, isOwn = false, isStep = false, person }: Ph
   const { isBusy, problem, run } = useAction();
   const open = pages.value?.pages.find((each) => isOwnTest(each) && each.to === person.name);
   const result = useTestResult(progress, person, open?.fingerprint);
-  const isAnswered = result.isAnswered && !isCancelled;
+  const isMissed =
+    result.isPageUnanswered && pages.value?.pages.every((each) => each.fingerprint !== result.page);
+  const isAnswered = result.isAnswered && !isCancelled && !isMissed;
   const isPassed = isAnswered && result.isPassed;
   const isUntried = open === undefined && !isAnswered && result.channels.length === 0;
   const page = async (): Promise<void> => {
@@ -101,6 +103,9 @@ export function PhoneTest({ cluster, isOwn = false, isStep = false, person }: Ph
       ) : (
         <>
           {channels}
+          {isMissed && !isCancelled && (
+            <Note tone="warn">The last page has ended, and nobody acknowledged it.</Note>
+          )}
           {!isAnswered ? (
             <p>
               {isOwn ? 'Lock and mute your phone' : <>Ask {name} to lock and mute the phone</>}, as
@@ -185,7 +190,7 @@ function OpenTest({ children, fingerprint, onClosed, to }: OpenTestProps) {
   useEffect(() => {
     if (ack !== undefined) close().catch(() => run(close));
   }, [ack === undefined]);
-  // Leaving the step closes the page. Otherwise a skipped test would ring every ten minutes for a day.
+  // Leaving the step closes the page. Otherwise a skipped test would still place its call.
   useEffect(
     () => () => {
       if (!isClosed.current) closePage(fingerprint).catch(() => undefined);

@@ -44,9 +44,12 @@ export function isLeaversName(
   return hasRule(state, 'leaversTypedNames') && !hasPerson(state, author);
 }
 
-/** Whether an alert is an open page by hand to the person. A policy with the person's name would get that page. */
+/**
+ * Whether an alert is an open page by hand to the person, which a successor must take. A test page needs no successor. A
+ * policy with the person's name would get the page in place of the person.
+ */
 export function isPageTo(state: Pick<State, 'config'>, person: string, alert: Alert): boolean {
-  if (alert.page?.to !== person || alert.resolved) return false;
+  if (alert.page?.to !== person || alert.page.isTest === true || alert.resolved) return false;
   return !directoryOf(configOf(state).command.config).policies.has(person);
 }
 

@@ -125,6 +125,8 @@ export interface PageByHand {
   /** The name of the paged policy, schedule or person. It follows renames, whereas the label `to` never changes. */
   readonly to: string;
   readonly author: string;
+  /** Set if the page only tests a phone. */
+  readonly isTest?: true;
 }
 
 export interface Reassignment {

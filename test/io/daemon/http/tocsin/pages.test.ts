@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Config } from '../../../../../src/commands/config/config.ts';
 import { fingerprint } from '../../../../../src/commands/labels.ts';
 import { incidentAddress } from '../../../../../src/io/base/lib/text/incident-id.ts';
+import { TEST_PAGE_SUMMARY } from '../../../../../src/io/base/lib/text/test-page.ts';
 import {
   PAGES_MAX,
   type OpenedPage,
@@ -41,6 +42,16 @@ const silence = (harness: ApiHarness) =>
     createdBy: 'ana',
     comment: 'planned',
   });
+
+it.each([
+  [TEST_PAGE_SUMMARY, 10],
+  ['Test cluster is down', 24 * 60],
+])('a page with the text "%s" expires after %i minutes', async (summary, minutes) => {
+  const harness = await firing();
+  await harness.post(PAGES, { ...PAGE, summary });
+  const { pages } = (await harness.get(PAGES)).json() as PageList;
+  expect(pages.map(({ expiresAt }) => Date.parse(expiresAt))).toEqual([NOON + minutes * 60_000]);
+});
 
 describe('POST /escalations/next', () => {
   it('ends the acknowledgement, and answers with the step that was taken', async () => {
