@@ -40,6 +40,8 @@ export interface WantedChange {
   readonly followsRename?: boolean;
   /** For the deletion of a person who leaves: the person who takes their overrides and open pages by hand. */
   readonly successor?: string;
+  /** For the deletion of a person who leaves without a successor: the caller ends their overrides afterwards. */
+  readonly endsOverrides?: boolean;
   /** For the deletion of the old name of a renamed person or team: the new name. */
   readonly renamedTo?: string;
 }

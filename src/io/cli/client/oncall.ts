@@ -154,9 +154,12 @@ export function oncallCommand(io: CommandIo): Command {
     .action((person: string, id: string | undefined, flags: NodeFlags) =>
       print(endAbsence(person, id, flags)),
     );
-  sub('leave', 'delete a person, give their duties to a successor, and show the resulting shifts')
+  sub('leave', 'delete a person, give their duties to others, and show the resulting shifts')
     .argument('<person>', 'name of the person who leaves')
-    .requiredOption('--successor <person>', 'person who takes their turns, overrides and pages')
+    .option(
+      '--successor <person>',
+      'person who takes their turns, overrides and pages; by default, the others move up',
+    )
     .option('--dry-run', 'show the result, and change nothing')
     .action((person: string, flags: LeaveFlags) => print(leave(person, flags, io)));
   sub('cancel', 'cancel an override')

@@ -133,6 +133,8 @@ it.skipIf(CHROMIUM === '')(
     await button('Leave').waitFor();
     await expectUsableOnScreens(page);
     await button('Leave').click();
+    await textOf(dialog).toContain('ben is removed from the schedule');
+    await calendarOf('primary').not.toContain('ben');
     await dialog.getByLabel('Who is the successor?').selectOption('dan');
     await calendarOf('primary').toContain('dan');
     await textOf(dialog).toMatch(/ben loses 1 session.*still lets "ben" sign in/);

@@ -43,7 +43,7 @@ export interface AbsencesFlags extends NodeFlags, ScheduleZoneFlags {
 }
 
 export interface LeaveFlags extends NodeFlags, ScheduleZoneFlags {
-  readonly successor: string;
+  readonly successor?: string;
   readonly dryRun?: true;
 }
 
@@ -146,7 +146,9 @@ export async function leave(person: string, flags: LeaveFlags, io: Terminals): P
     ...calendarLines(schedules, onCall.value, flags),
     `Deleted: people/${person}`,
     `Changed: ${definitions}`,
-    `Taken by ${successor}: ${counted(handedOver.overrides, 'override')}, ${counted(handedOver.pages, 'open page')}`,
+    successor === undefined
+      ? `No successor: removed from ${counted(ended.overrides ?? 0, 'override')}`
+      : `Taken by ${successor}: ${counted(handedOver.overrides, 'override')}, ${counted(handedOver.pages, 'open page')}`,
     `Ended: ${counted(ended.acknowledgements, 'acknowledgement')}, ${counted(ended.sessions, 'session')}, ${counted(ended.calendarLinks, 'calendar link')}${ended.accounts ? ', 1 account' : ''}`,
     ...(tokens.length === 0 ? [] : [`Tokens that keep working: ${tokens.join(', ')}`]),
   ];

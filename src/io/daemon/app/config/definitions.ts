@@ -237,7 +237,9 @@ export class DefinitionChanges implements Definitions {
     const command: Define = { kind: 'define', request: random.uuid(), readWith, changes, actor };
     const refusal = await runInTurns(clock, refusalOfDefine(definitionsIn(before, at), command));
     if (refusal !== null) return refusedByFold(refusal, wanted, before);
-    const inUse = await runInTurns(clock, refusalOfOverrides(before, changes, now));
+    const inUse = first?.endsOverrides
+      ? null
+      : await runInTurns(clock, refusalOfOverrides(before, changes, now));
     if (inUse !== null) return { ok: false, code: 'in-use', message: inUse };
     const tooEarly = definitionRefusal(changes, before);
     if (tooEarly !== null) return { ok: false, code: 'too-early', message: tooEarly };

@@ -1,6 +1,7 @@
 /**
  * Removes a person who leaves. One `define` command deletes the person, and puts the successor in their place in
- * every definition. The fold then does the rest: see `projections/fold/admin/definitions/leavers.ts`.
+ * every definition. The fold then does the rest: see `projections/fold/admin/definitions/leavers.ts`. Without a
+ * successor, the other people move up in the turns, and further commands end the leaver's overrides and acknowledgements.
  */
 
 import { warningFields } from '#base/lib/text/form-messages.ts';
@@ -10,6 +11,7 @@ import type { WantedChange } from '#base/ports/definitions.ts';
 import type { Warning } from '#base/ports/forms.ts';
 import type { Command } from '#commands/command.ts';
 import { definitionKey } from '#commands/config/definitions.ts';
+import { peopleOfOverride } from '#commands/on-call/overrides.ts';
 import {
   isCalendarLinkOf,
   isLeaversName,
@@ -26,6 +28,7 @@ import type { State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { entries, get } from '#state/store/table.ts';
 import { isOfAccount } from '#state/tables/accounts.ts';
+import type { Override } from '#state/tables/on-call/overrides.ts';
 import type { API } from '../../api/operations.ts';
 import type { LeaveAnswer } from '../../api/people/absences.ts';
 import {
@@ -51,6 +54,7 @@ import {
 } from '../../queries/on-call/own-backups.ts';
 import {
   backupSchedulesOf,
+  editedOverrides,
   resultingCalendars,
   rostersIn,
   withReplacedPeople,
@@ -63,12 +67,12 @@ import { bodyProblem } from '../posted-fields.ts';
 import { silenceWarnings } from './leaver-silences.ts';
 import { planSuccession } from './succession.ts';
 
-const FORM = 'write {"successor": NAME, "dryRun"?: true}';
+const FORM = 'write {"successor"?: NAME, "dryRun"?: true}';
 const NOT_ENDED =
-  'the person is deleted, but their acknowledgements and calendar links may remain (hint: take over their alerts, and revoke their links)';
+  'the person is deleted, but their acknowledgements, calendar links and test pages may remain (hint: take over their alerts, and revoke their links)';
 /** How far ahead the answer shows the resulting shifts. */
 const CALENDAR_MS = 12 * 7 * DAY_MS;
-/** The most definitions of the file that a refusal names. */
+/** The most definitions or duties that a refusal names. */
 const NAMED_MAX = 10;
 
 type Leave = typeof API.absences.leave;
@@ -95,7 +99,10 @@ export function leave({ body, name }: ActionInput<Leave>, waysIn: WaysIn): Plann
     *finish(changed, situation) {
       const answer = yield* answerOf({ ...leaving, ...changed }, situation, waysIn);
       return {
-        commands: leaving.successor === undefined ? yield* endingCommands(name, situation) : [],
+        commands: [
+          ...(yield* testPageCommands(name, situation)),
+          ...(leaving.successor === undefined ? yield* endingCommands(name, situation) : []),
+        ],
         answer,
         partialAnswer: { ...answer, ...warningFields([NOT_ENDED, ...(answer.warningParts ?? [])]) },
       };
@@ -105,8 +112,9 @@ export function leave({ body, name }: ActionInput<Leave>, waysIn: WaysIn): Plann
 
 function* planLeaving(
   { leaver, successor }: Leaving,
-  { now, state }: Situation,
+  situation: Situation,
 ): Interruptible<readonly WantedChange[] | Refusal> {
+  const { state, wallTime } = situation;
   const tooEarly = refusalIfTooEarly(state, 'leavers', 'a person who leaves with a successor');
   if (tooEarly !== null) return tooEarly;
   if (!hasPerson(state, leaver)) return refusal('not-found', unknownPerson(state, leaver));
@@ -129,35 +137,69 @@ function* planLeaving(
   }
   if (successor === leaver)
     return refusal('invalid', 'successor is the person who leaves: name somebody else');
-  if (successor === undefined && (yield* hasDuties(state, leaver, now)))
-    return refusal(
-      'invalid',
-      `${titleOf('people', leaver)} has a turn, a step, an override or an open page: name a successor`,
-    );
   if (successor !== undefined && !hasPerson(state, successor))
     return refusal('invalid', `successor: ${unknownPerson(state, successor)}`);
-  const planned = yield* planSuccession(state, leaver, successor);
-  return 'declined' in planned ? refusal('conflict', planned.declined) : planned;
+  const planned = yield* planSuccession(state, leaver, successor, wallTime);
+  if ('declined' in planned) return refusal('conflict', planned.declined);
+  if (successor !== undefined) return planned.changes;
+  const duties = [...new Set([...planned.needsSuccessor, ...(yield* dutiesOf(leaver, situation))])];
+  if (duties.length === 0) return planned.changes;
+  const where = listText(duties.slice(0, NAMED_MAX), duties.length);
+  return refusal('invalid', `${titleOf('people', leaver)} is ${where}: name a successor`);
 }
 
-/** Whether the leaver has anything that a successor must take. */
-function* hasDuties(state: State, leaver: string, now: number): Interruptible<boolean> {
-  for (const [, { list }] of entries(state.overrides)) {
+/** Describes the leaver's duties as a cover, overrides and open pages that would be left to nobody without a successor. */
+function* dutiesOf(leaver: string, { now, state, wallTime }: Situation): Interruptible<string[]> {
+  const duties: string[] = [];
+  const others = editedOverrides(storedIn(state), (list) =>
+    list.filter((each) => !isAloneIn(each, leaver)),
+  );
+  const rosterOf = rostersIn(configOf(state).command.config, others);
+  for (const [schedule, { list }] of entries(state.overrides)) {
     yield;
-    if (list.some((each) => isOverrideOf(leaver, each, now))) return true;
+    for (const each of list.filter((one) => isOverrideOf(leaver, one, now))) {
+      const roster = rosterOf(schedule);
+      const shifts =
+        roster && (yield* listShifts(roster, Math.max(each.startsAt, wallTime), each.endsAt));
+      if (each.absence !== undefined)
+        duties.push(`the cover of ${JSON.stringify(each.absence.person)}`);
+      else if (shifts?.some(({ people }) => people.length === 0))
+        duties.push(`needed for an override that fills a gap of ${titleOf('schedules', schedule)}`);
+    }
   }
   for (const [, alert] of entries(state.alerts)) {
     yield;
-    if (isPageTo(state, leaver, alert)) return true;
+    if (isPageTo(state, leaver, alert)) duties.push('the recipient of an open page by hand');
   }
-  const users = yield* referrersOf(state, definitionKey('people', leaver));
-  return users.some(({ kind }) => kind !== 'teams');
+  return duties;
 }
 
-/** Returns the commands that end the leaver's acknowledgements and calendar links. The fold ends them only if there is a successor. */
+function isAloneIn(override: Override, person: string): boolean {
+  const [first, second] = peopleOfOverride(override);
+  return first === person && second === undefined;
+}
+
+/** Returns the commands that close the test pages to the leaver, which no successor takes. */
+function* testPageCommands(
+  leaver: string,
+  { principal: { actor }, state }: Situation,
+): Interruptible<Command[]> {
+  const commands: Command[] = [];
+  for (const [fingerprint, { page, resolved }] of entries(state.alerts)) {
+    yield;
+    if (page?.isTest === true && page.to === leaver && !resolved)
+      commands.push({ kind: 'closePage', fingerprint, actor });
+  }
+  return commands;
+}
+
+/**
+ * Returns the commands that end the leaver's acknowledgements, calendar links, overrides and absences, if there is no
+ * successor. An override that has other people too goes on with these people.
+ */
 function* endingCommands(
   leaver: string,
-  { now, principal: { actor }, state }: Situation,
+  { now, principal: { actor }, state, wallTime }: Situation,
 ): Interruptible<Command[]> {
   const acknowledged: string[] = [];
   for (const [fingerprint, { dip }] of entries(state.alerts)) {
@@ -170,6 +212,12 @@ function* endingCommands(
     yield;
     if (isCalendarLinkOf(leaver, link)) commands.push({ kind: 'revokeCalendarLink', id, actor });
   }
+  for (const [schedule, { list }] of entries(state.overrides)) {
+    yield;
+    for (const each of list)
+      if (each.endsAt > wallTime && (each.absence?.person === leaver || isAloneIn(each, leaver)))
+        commands.push({ kind: 'cancelOverride', schedule, id: each.id, actor });
+  }
   return commands;
 }
 
@@ -181,7 +229,7 @@ function* answerOf(
   waysIn: WaysIn,
 ): Interruptible<LeaveAnswer> {
   // `before` is the state that still has the leaver.
-  const { before, leaver, wanted } = change;
+  const { before, leaver, successor, wanted } = change;
   const changed = wanted
     .filter(({ value }) => value !== null)
     .map(({ kind, name }) => ({ kind, name }));
@@ -189,7 +237,7 @@ function* answerOf(
     changed.filter(({ kind }) => kind === 'schedules').map(({ name }) => name),
   );
   const sessions = yield* sessionsWhere(before, (each) => personOf(before, each) === leaver);
-  const handedOver = { overrides: 0, pages: 0 };
+  let [overrides, pages] = [0, 0];
   const ended = {
     acknowledgements: 0,
     sessions: sessions.size,
@@ -199,13 +247,13 @@ function* answerOf(
   for (const [schedule, { list }] of entries(before.overrides)) {
     yield;
     for (const { coveredShifts = [] } of list.filter((each) => isOverrideOf(leaver, each, now))) {
-      handedOver.overrides++;
+      overrides++;
       for (const each of [{ schedule }, ...coveredShifts]) schedules.add(each.schedule);
     }
   }
   for (const [fingerprint, alert] of entries(before.alerts)) {
     yield;
-    if (isPageTo(before, leaver, alert)) handedOver.pages++;
+    if (isPageTo(before, leaver, alert)) pages++;
     const ack = get(before.acks, fingerprint) ?? suspendedAck(alert.dip, now);
     if (isLeaversName(before, leaver, ack?.author)) ended.acknowledgements++;
   }
@@ -237,25 +285,26 @@ function* answerOf(
   ];
   return {
     changed,
-    handedOver,
-    ended,
+    handedOver: { overrides: successor === undefined ? 0 : overrides, pages },
+    ended: { ...ended, ...(successor === undefined && overrides > 0 && { overrides }) },
     ...calendars,
     ...warningFields(warnings),
     ...(tokens.names.length > 0 && { tokens: tokens.names }),
   };
 }
 
-/** Returns the resulting shifts of the changed `schedules`, and the warnings about the successor. */
+/** Returns the resulting shifts of the changed `schedules`, and the warnings about these shifts. */
 function* calendarsOf(
   { before, config, leaver, successor, wanted }: Change,
   schedules: readonly string[],
   from: number,
 ): Interruptible<Pick<LeaveAnswer, 'backupOffers' | 'schedules'> & { warnings: Warning[] }> {
-  if (successor === undefined) return { schedules: [], warnings: [] };
   const stored = withReplacedPeople(storedIn(before), (name) =>
-    name === leaver ? successor : name,
+    name === leaver ? (successor ?? name) : name,
   );
   const rosterOf = rostersIn(config, stored);
+  const shown = [...new Set([...schedules, ...backupSchedulesOf(config, schedules)])];
+  const calendars = yield* resultingCalendars(rosterOf, shown, from, from + CALENDAR_MS);
   // A step that named the leaver now names the successor, who may be on call in the schedule of another step.
   const inPolicies = wanted
     .filter(({ kind }) => kind === 'escalations')
@@ -266,14 +315,17 @@ function* calendarsOf(
     const roster = rosterOf(name);
     const shifts = roster && (yield* listShifts(roster, from, from + LOOK_AHEAD_MS));
     const all = yield* ownBackupsIn(rosterOf, name, shifts ?? []);
-    found.push(...all.filter(({ person }) => person === successor));
+    found.push(...all.filter(({ person }) => successor === undefined || person === successor));
+  }
+  if (successor === undefined) {
+    const warnings = ownBackupTexts(found, 'name a successor, or change the rotations afterwards');
+    return { ...backupOffersField(found), schedules: calendars, warnings: [...warnings] };
   }
   const absences = yield* comingAbsences(config, stored, from);
   const year = { startsAt: from, endsAt: from + LOOK_AHEAD_MS };
-  const shown = [...new Set([...schedules, ...backupSchedulesOf(config, schedules)])];
   return {
     ...backupOffersField(found),
-    schedules: yield* resultingCalendars(rosterOf, shown, from, from + CALENDAR_MS),
+    schedules: calendars,
     warnings: [
       ...unopenedInvitationWarnings(before, [successor]),
       ...(yield* lostCoverWarnings(config, stored, from)),

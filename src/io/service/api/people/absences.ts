@@ -66,7 +66,7 @@ export const postedLeaveSchema = z.object({
     .string()
     .optional()
     .describe(
-      'The person who takes the place of the leaver. It is needed if the leaver has a turn, a step, an override or an open page.',
+      'The person who takes the place of the leaver. Without a successor, the other people move up in the turns. A successor is needed if a shift, a step or an open page would be left to nobody.',
     ),
   dryRun,
 });
@@ -86,6 +86,7 @@ export const leaveSchema = z.lazy(() =>
         sessions: z.number(),
         calendarLinks: z.number(),
         accounts: z.number().optional(),
+        overrides: z.number().optional(),
       })
       .describe('How many of these end. Held alerts count as acknowledgements.'),
     schedules: z
@@ -141,7 +142,7 @@ export const ABSENCE_OPERATIONS = {
     path: '/people/{name}/leave',
     scope: 'admin',
     summary:
-      'Deletes a person, gives their turns, overrides and pages to a successor, and ends their acknowledgements, sessions and links.',
+      'Deletes a person, gives their duties to a successor or to the other people in the turns, and ends their acknowledgements, sessions and links.',
     parameters: [NAME],
     body: json(postedLeaveSchema),
     answer: json(leaveSchema),

@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
+import { TEST_PAGE_SUMMARY } from '../../../../../src/io/base/lib/text/test-page.ts';
 import { OPEN } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
 import type { LeaveAnswer } from '../../../../../src/io/service/api/people/absences.ts';
 import { pairingSince } from '../../../../../src/projections/fold/alerting/reload/renames.ts';
@@ -235,7 +236,6 @@ describe('a person who leaves', () => {
       `write the successor's name in the schedule "filed" of the file`,
     ],
     ['eve', { successor: 'dan' }, 404, 'unknown person "eve"'],
-    ['ben', {}, 400, 'name a successor'],
     ['ben', { successor: 'ben' }, 400, 'successor is the person who leaves'],
     ['ben', { successor: 'primary' }, 400, 'successor: unknown person "primary"'],
     ['ben', { successor: 'dan', dry_run: true }, 400, 'unknown key "dry_run"'],
@@ -254,6 +254,124 @@ describe('a person who leaves', () => {
     expect(status).toBe(409);
   });
 });
+
+describe('a person who leaves without a successor', () => {
+  const leaveAlone = (company: Company, name = 'ben', dryRun = false) =>
+    company.ok<LeaveAnswer>('POST', `people/${name}/leave`, { dryRun });
+
+  /** Four people take turns since `start`. In the running week, ana is primary and ben is secondary. */
+  async function teamOfFour(start: string, weeksPassed: number): Promise<Company> {
+    const company = await Company.open();
+    const names = ['ana', 'ben', 'cem', 'dan'];
+    for (const [ahead, schedule] of ['primary', 'secondary'].entries()) {
+      const people = names.map((_, i) => names[(i + ahead + 8 - weeksPassed) % 4]);
+      await company.put(`schedules/${schedule}`, { rotations: [{ people, start, shift: '1w' }] });
+    }
+    return company;
+  }
+
+  describe.each([
+    ['2024-03-05T12:00', 0],
+    ['2024-01-30T12:00', 5],
+  ])('from turns that began at %s', (start, weeksPassed) => {
+    it.each([
+      ['ana', '0 dan, 7 ben, 14 cem, 21 dan', '0 ben, 7 cem, 14 dan, 21 ben'],
+      ['ben', '0 ana, 7 cem, 14 dan, 21 ana', '0 cem, 7 dan, 14 ana, 21 cem'],
+      ['cem', '0 ana, 7 ben, 14 dan, 21 ana', '0 ben, 7 dan, 14 ana, 21 ben'],
+      ['dan', '0 ana, 7 ben, 14 cem, 21 ana', '0 ben, 7 cem, 14 ana, 21 ben'],
+    ])(
+      '%s moves no running shift of others, and the next person stays the backup',
+      async (name, ...expected) => {
+        const company = await teamOfFour(start, weeksPassed);
+        const { schedules, warnings } = await leaveAlone(company, name, true);
+        expect(schedules.map(({ shifts }) => shiftsText(shifts.slice(0, 4)))).toEqual(expected);
+        expect(warnings).toEqual([]);
+        await leaveAlone(company, name);
+        expect([
+          await company.shifts('primary', 28),
+          await company.shifts('secondary', 28),
+        ]).toEqual(expected);
+      },
+    );
+  });
+
+  it('leaves shared turns and steps, and rotations that have ended or not yet begun', async () => {
+    const company = await Company.open();
+    const rotations = [
+      { people: ['ben'], start: '2024-01-02T12:00', end: '2024-03-05T12:00', shift: '1w' },
+      { people: [['ben', 'dan']], start: '2024-03-05T12:00', end: '2024-03-12T12:00', shift: '1w' },
+      { people: ['ben', 'dan', 'ana'], start: '2024-03-12T12:00', shift: '2w' },
+    ];
+    await company.put('schedules/shared', { rotations });
+    await company.put('escalations/all', { steps: [{ notify: ['ben', 'ana'] }] });
+    await leaveAlone(company);
+    expect(await company.shifts('shared', 28)).toBe('0 dan, 21 ana');
+    expect(await company.definition('escalations/all')).toMatchObject({
+      steps: [{ notify: ['ana'] }],
+    });
+  });
+
+  it('leaves their overrides, and their absences end', async () => {
+    const company = await Company.open();
+    await company.override('filed', ['ben'], 1, 2);
+    await company.override('filed', ['ben', 'cem'], 3, 4);
+    const holiday = { startsAt: day(7), endsAt: day(14), cover: 'dan', author: 'ben' };
+    await company.ok('POST', 'people/ben/away', holiday);
+    expect(await leaveAlone(company)).toMatchObject({
+      handedOver: { overrides: 0 },
+      ended: { overrides: 2 },
+    });
+    expect(await company.shifts('filed')).toBe('0 fay, 3 cem, 4 fay');
+    const stored = [...entries(company.harness.node.view().state.overrides)];
+    expect(stored.flatMap(([, { list }]) => list.map(({ people }) => people))).toEqual([
+      ['ben', 'cem'],
+    ]);
+  });
+
+  it('is refused where nobody would be left, and the refusal names each place', async () => {
+    const company = await Company.open();
+    await company.put('schedules/alone', weekly('ben'));
+    await company.put('schedules/sparse', weekly('ana', [], 'ben'));
+    await company.put('escalations/all', {
+      steps: [{ notify: ['ana'], wait: '5m' }, { notify: ['ben'] }],
+    });
+    await company.put('people/gus', person('gus', { fallback: 'ben' }));
+    await company.override('sparse', ['ben'], 8, 9);
+    await company.ok('POST', 'people/cem/away', {
+      startsAt: day(14),
+      endsAt: day(21),
+      cover: 'ben',
+      author: 'cem',
+    });
+    await company.ok('POST', 'pages', { to: 'ben', summary: 'Help', author: 'ana' });
+    const { index } = company;
+    const [status, refusal] = await company.send<string>('POST', 'people/ben/leave', {});
+    expect([status, company.index]).toEqual([400, index]);
+    for (const place of [
+      'a gap in rotation 1 of the schedule "alone"',
+      'a gap in rotation 1 of the schedule "sparse"',
+      'the only person in step 2 of the',
+      'the key fallback of the person "gus"',
+      'fills a gap of the schedule "sparse"',
+      'the cover of "cem"',
+      'an open page by hand',
+      'name a successor',
+    ])
+      expect(refusal).toContain(place);
+  });
+});
+
+it.each([{}, { successor: 'dan' }])(
+  'a test page ends when its person leaves with %j',
+  async (body) => {
+    const company = await Company.open();
+    await company.ok('POST', 'pages', { to: 'ben', summary: TEST_PAGE_SUMMARY, author: 'ben' });
+    expect(await company.ok('POST', 'people/ben/leave', body)).toMatchObject({
+      handedOver: { pages: 0 },
+    });
+    expect(await company.ok('GET', 'pages')).toMatchObject({ pages: [] });
+  },
+);
 
 describe('sessions', () => {
   it.each([

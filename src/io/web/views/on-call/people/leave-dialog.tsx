@@ -1,4 +1,4 @@
-/** The dialog that deletes a person who leaves, and gives their duties to a successor. */
+/** The dialog that deletes a person who leaves, and gives their duties to a successor or to the other people in the turns. */
 
 import { useState } from 'preact/hooks';
 import type { LeaveAnswer } from '#service/api/people/absences.ts';
@@ -13,7 +13,6 @@ import { messageOf } from '../../../core/data.ts';
 import { nounOf } from '../../../core/nouns.ts';
 import { call } from '../../../core/request.ts';
 import { go } from '../../../core/router.ts';
-import { useDependents } from '../../definitions/dependents.tsx';
 import { useAnswer } from '../../definitions/editor/use-answer.ts';
 import { namesText } from '../../definitions/sentences.ts';
 import { showLateWarnings } from '../../definitions/warnings/warnings.tsx';
@@ -31,16 +30,11 @@ export function LeaveDialog({ onClose, person }: LeaveDialogProps) {
   const [successor, setSuccessor] = useState('');
   const { isBusy: isSaving, problem, run } = useAction();
   const [addedKeys, setAddedKeys] = useState(0);
-  const isOnlyInTeams = useDependents('people', person).value?.usedBy.every(
-    ({ kind }) => kind === 'teams',
-  );
   const body = successor === '' ? {} : { successor };
-  const key = successor === '' && !isOnlyInTeams ? null : `${addedKeys} ${successor}`;
+  const key = `${addedKeys} ${successor}`;
   const { error, isBusy, value } = useAnswer(key, PAUSE_MS, (signal) =>
     call('POST /people/{name}/leave', { name: person, body: { ...body, dryRun: true }, signal }),
   );
-  // The server also asks for a successor if the person is a cover, or has an open page.
-  const needsSuccessor = isOnlyInTeams !== true || successor !== '' || Boolean(error);
   const save = async (): Promise<void> => {
     const answer = await call('POST /people/{name}/leave', { name: person, body });
     showMessage(`${person} has left${successor && `, and ${successor} has taken over`}.`);
@@ -53,19 +47,19 @@ export function LeaveDialog({ onClose, person }: LeaveDialogProps) {
       <div class="travel absence">
         <p>
           <bdi>{person}</bdi> is deleted at once. This cannot be undone.
-          {needsSuccessor &&
-            ' A successor takes their turns, and everybody else keeps their own turns.'}
+          {successor === ''
+            ? ' Without a successor, the other people move up in the turns.'
+            : ' The successor takes their turns, and everybody else keeps their own turns.'}
         </p>
-        {needsSuccessor && (
-          <ColleagueField
-            title="Who is the successor?"
-            person={person}
-            onCall={onCall.value}
-            value={successor}
-            onChange={setSuccessor}
-          />
-        )}
-        {value !== null && (
+        <ColleagueField
+          title="Who is the successor?"
+          person={person}
+          onCall={onCall.value}
+          value={successor}
+          onChange={setSuccessor}
+          emptyLabel="No successor"
+        />
+        {value !== null && !error && (
           <div class="travel" aria-busy={isBusy} aria-live="polite">
             <ul class="effects">
               {effectsOf(value, person, successor).map((text) => (
@@ -85,10 +79,10 @@ export function LeaveDialog({ onClose, person }: LeaveDialogProps) {
           <Button
             kind="danger"
             needs="admin"
-            disabled={value === null || isBusy || isSaving}
+            disabled={value === null || Boolean(error) || isBusy || isSaving}
             onClick={() => run(save)}
           >
-            {needsSuccessor ? 'Hand over' : 'Delete'}
+            {successor === '' ? 'Delete' : 'Hand over'}
           </Button>
         </div>
       </div>
@@ -111,7 +105,12 @@ function effectsOf(
   const sentence = (start: string, items: readonly string[], end = ''): readonly string[] =>
     items.length === 0 ? [] : [`${start} ${namesText(items)}${end}.`];
   return [
-    ...sentence(`${successor} takes the place of ${person} in`, titles(false)),
+    ...sentence(
+      successor === ''
+        ? `${person} is removed from`
+        : `${successor} takes the place of ${person} in`,
+      [...titles(false), ...counted(ended.overrides ?? 0, 'override')],
+    ),
     ...sentence(`${successor} takes`, [
       ...counted(handedOver.overrides, 'override'),
       ...counted(handedOver.pages, 'open page by hand', 'open pages by hand'),

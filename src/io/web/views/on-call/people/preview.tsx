@@ -23,11 +23,20 @@ interface ColleagueFieldProps {
   readonly person: string;
   readonly onCall: OnCallAnswer | null;
   readonly value: string;
+  /** The label of the option that chooses nobody. */
+  readonly emptyLabel?: string;
   readonly onChange: (name: string) => void;
 }
 
 /** Chooses somebody other than `person`. The people who share a schedule with that person come first. */
-export function ColleagueField({ onCall, onChange, person, title, value }: ColleagueFieldProps) {
+export function ColleagueField({
+  emptyLabel = 'Choose a person',
+  onCall,
+  onChange,
+  person,
+  title,
+  value,
+}: ColleagueFieldProps) {
   const own = (onCall?.schedules ?? []).filter(({ people }) => people.includes(person));
   const near = new Set(own.flatMap(({ people }) => people));
   const others = (onCall?.people ?? []).filter((name) => name !== person).sort();
@@ -45,7 +54,7 @@ export function ColleagueField({ onCall, onChange, person, title, value }: Colle
     <label class="field">
       <span>{title}</span>
       <select class="input" value={value} onChange={(event) => onChange(event.currentTarget.value)}>
-        <option value="">Choose a person</option>
+        <option value="">{emptyLabel}</option>
         {group(
           'In the same schedules',
           others.filter((name) => near.has(name)),
