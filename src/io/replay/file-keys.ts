@@ -49,7 +49,7 @@ export function scheduleKeys(schedule: OnCallSchedule) {
   };
 }
 
-function rotationKeys(rotation: Rotation): object {
+export function rotationKeys(rotation: Rotation) {
   const { activeIntervals, end, muteIntervals, people, shiftMs, start, together, ...unwritten } =
     rotation;
   unwritten satisfies NoFields;

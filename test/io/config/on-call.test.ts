@@ -168,9 +168,9 @@ receivers: [{name: a, resolved_contract: unless_muted}]`;
       .replace('within: 2m', 'within: 1m');
     expect(changesBetween(accepted(FILE).command, accepted(after).command)).toEqual([
       'receiver chat: deliver_within 2m → 1m',
-      'person kim: other integrations',
-      'schedule duty: other rotations',
-      'escalation wake: steps [duty, wait 10m; lou, mail] → [duty, wait 5m; lou, mail]',
+      'person kim: changed the setting after in the channel webhook[1]',
+      'schedule duty: shift 1w → 2w in rotation 2',
+      'escalation wake: step 1 now waits 5m instead of 10m',
       'acknowledgements: ack_timeout 8h → 4h',
     ]);
   });

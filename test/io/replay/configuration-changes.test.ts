@@ -103,7 +103,7 @@ describe('the changes between two configurations', () => {
     const before = { ...PLAIN, templates: [{ name: 'a.tmpl', text: 'one' }] };
     const templates = [{ name: 'a.tmpl', text: 'hunter2' }];
     expect(changesBetween(before, { ...PLAIN, templates, externalUrl: 'http://u:p@h' })).toEqual([
-      'template file a.tmpl: other text',
+      'template file a.tmpl: new text',
       'other external URL',
     ]);
   });

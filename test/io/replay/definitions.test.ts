@@ -239,7 +239,9 @@ test('people, schedules and policies are in the history, a what-if and a redacte
 
   const story = await ask(explainCommand, own, 'Load');
   expect(story.text).toContain('its time interval private-days was changed');
-  expect(story.text).toMatch(/its policy private-policy was changed: .*1m.*2m/);
+  expect(story.text).toMatch(
+    /its policy private-policy was changed: step 1 now waits 2m instead of 1m/,
+  );
   const shown = await ask(configCommand, 'show', own, String(middle));
   const state = await ask(snapshotCommand, 'show', own, String(middle), '-o', 'json');
   expect(shown.text).toContain('private-shifts');

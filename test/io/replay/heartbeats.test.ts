@@ -97,7 +97,7 @@ test('a what-if folds the pings again, under another grace or schedule', async (
 
 test('no tool shows a key or its hash', async () => {
   const changes = await ask(configCommand, 'log', folder, '-o', 'json');
-  expect(changes.text).toContain('heartbeat nightly: other key');
+  expect(changes.text).toContain('heartbeat nightly: new key');
   expect(changes.text).toContain('heartbeat mirror: interval 1h → 2h');
   const shown = await ask(snapshotCommand, 'show', folder, '-o', 'wide');
   expect(shown.lines.join('\n')).toContain('nightly | down | failed');

@@ -29,6 +29,7 @@ import { runToCompletion, type Interruptible } from '#state/store/interruptible.
 import { allChecks, isPlain, levelsOf, type AnyCheck } from '#views/conditions/check-of-alert.ts';
 import { conditionText } from '../checks/breach-words.ts';
 import { policyKeys, receiverKeys, scheduleKeys } from '../file-keys.ts';
+import { PART_CHANGES, textOf } from './part-changes.ts';
 
 /** A configuration as the state holds it. */
 export type Applied = AppliedConfig['command'];
@@ -152,24 +153,13 @@ const COMPARED: ByList = {
   },
   schedules: (schedule) => {
     const { gaps, ...keys } = scheduleKeys(schedule);
-    return { ...keys, ...gaps };
+    return { ...keys, ...gaps, rotations: schedule.rotations };
   },
-  escalations: (policy) => {
-    const keys = policyKeys(policy);
-    return { ...keys, steps: `[${keys.steps.map(stepText).join('; ')}]` };
-  },
+  escalations: (policy) => ({ ...policyKeys(policy), steps: policy.steps }),
   timeIntervals: (interval) => interval,
   subscriptions: (subscription) => subscription,
   teams: (team) => team,
 };
-
-/** Returns a step of a policy as text, such as `ana, ben, wait 5m`. */
-function stepText({ notify, ...others }: { readonly notify: readonly string[] }): string {
-  const settings = Object.entries(others).filter(([, value]) => value !== undefined);
-  return [...notify, ...settings.map(([key, value]) => `${key} ${valueText(key, value)}`)].join(
-    ', ',
-  );
-}
 
 /** Describes the changes of `team` in the definitions that both files have. */
 function* ownershipChanges(before: Config, after: Config): Sentences {
@@ -322,25 +312,19 @@ function* listChanges(
   ];
 }
 
-/** Fields whose values are never shown, because they may hold secrets or be too long for a line. */
-const HIDDEN_FIELDS = new Set([
-  'integrations',
-  'settings',
-  'params',
-  'parts',
-  'rotations',
-  'annotations',
-  'text',
-  'key',
-]);
-
 function fieldChanges(what: string, before: object, after: object): readonly string[] {
   const values = (each: object): Readonly<Record<string, unknown>> => ({ ...each });
   const [a, b] = [values(before), values(after)];
   return Object.keys({ ...b, ...a }).flatMap((field) => {
     if (field === 'routes' || textOf(a[field]) === textOf(b[field])) return [];
     if (field === 'labels') return labelChanges(what, a[field] as Labels, b[field] as Labels);
-    if (HIDDEN_FIELDS.has(field)) return [`${what}: other ${field}`];
+    const phrases = PART_CHANGES[field]?.(a[field] as never, b[field] as never);
+    // If no single part has changed, the parts have another order, or a redacted export has hidden the difference.
+    if (phrases?.length === 0)
+      return [
+        `${what}: changed the order or the details of the ${field === 'integrations' ? 'channels' : field}`,
+      ];
+    if (phrases !== undefined) return phrases.map((each) => `${what}: ${each}`);
     const [was, is] = [valueText(field, a[field]), valueText(field, b[field])];
     return [`${what}: ${keyOf(field)}${was} → ${is}`];
   });
@@ -457,15 +441,4 @@ function* countedChanges(
     ...(added === 0 ? [] : [`${counted(added, what)} more`]),
     ...(removed === 0 ? [] : [`${counted(removed, what)} fewer`]),
   ];
-}
-
-/**
- * Returns JSON with sorted keys, because a configuration from a snapshot has its keys in a different order than one
- * from the log.
- */
-function textOf(value: unknown): string | undefined {
-  return JSON.stringify(value, (_, each: unknown) => {
-    if (typeof each !== 'object' || each === null || Array.isArray(each)) return each;
-    return Object.fromEntries(Object.entries(each).sort(([a], [b]) => (a < b ? -1 : 1)));
-  });
 }

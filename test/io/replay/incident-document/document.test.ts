@@ -170,7 +170,7 @@ it('has lines for holds, expired acknowledgements, reassignments, silences and r
       "04:00 the hold under the acknowledgement of ana ended (Down on h3)",
       "04:00 Down on h3 was muted by silence s-0 of alice",
       "04:00 ana was notified by webhook and webhook 2",
-      "05:00 the configuration was reloaded: escalation ops: steps [ana, wait 10m; ben, wait 30m] → [ana, wait 10m; ben, wait 40m]",
+      "05:00 the configuration was reloaded: escalation ops: step 2 now waits 40m instead of 30m",
       "07:00 the acknowledgement of ana expired (Down on h1)",
       "07:00 the hold under the acknowledgement of ana ended (Down on h2)",
       "07:00 ana was paged by webhook and webhook 2",

@@ -240,7 +240,7 @@ describe('a configuration with a secret, and with definitions of the API', () =>
     for (const points of [[], [String(from + 1), String(from + 2)]]) {
       const { stdout } = await run('diff', ...points);
       expect(stdout).toContain('tocsin.yml was applied');
-      expect(stdout.includes('other integrations')).toBe(isChanged);
+      expect(stdout.includes('in the channel webhook[0]')).toBe(isChanged);
       expect(stdout).not.toContain('hush');
     }
   });

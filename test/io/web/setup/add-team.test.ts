@@ -223,8 +223,11 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     expect(await policiesOf('severity=critical')).toEqual([name]);
     await button('Add ines').click();
     await look('team-single-step');
+    const policy = await api(`tocsin/v1/definitions/escalations/${name}`);
     await button('Save the rotation').click();
     await textOf(section('People')).toContain('ines');
+    // The policy keeps its version, so the audit trail reports no change of it.
+    expect(await api(`tocsin/v1/definitions/escalations/${name}`)).toEqual(policy);
 
     await link('Add a heartbeat').click();
     await field('Name').fill('backup');

@@ -94,6 +94,15 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
     await textOf(page.getByRole('dialog')).toContain(
       'ben has acknowledged a page from its message.',
     );
+    expect(await page.getByText('nobody acknowledged it').count()).toBe(0);
+    // A second test ends without an answer. The answer to the first test must not pass for its answer.
+    await button('Send a test page').click();
+    await expect.poll(() => ntfy.pagesOf(ben)).toHaveLength(2);
+    await api('tocsin/v1/alerts/close', 'POST', {
+      filter: 'alertname="TocsinPage"',
+      author: 'ana',
+    });
+    await textOf(page.getByRole('dialog')).toContain('has ended, and nobody acknowledged it.');
     await button('Done').click();
     await textOf(step).toContain('Pages may not reach ana:');
     await textOf(page.getByRole('navigation', { name: 'Steps' })).not.toMatch(/Test page ?\(done/);

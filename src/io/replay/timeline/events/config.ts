@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import { counted } from '#base/lib/text/counted.ts';
+import { oneLine } from '#base/lib/text/message-words.ts';
 import { withoutPeople, type Config } from '#commands/config/config.ts';
 import {
   DEFINITION_KINDS,
@@ -98,12 +99,17 @@ export function* configChangesIn({
 
 /** How many changes the text of an event lists. The JSON has all changes. */
 const CHANGES_SHOWN = 3;
+/** The most characters of one change in the text of an event. A changed expression can fill many lines. */
+const CHANGE_LENGTH_MAX = 300;
 
 /** Lists the first changes of a configuration, and counts the others. Returns `none` if the list is empty. */
 export function changesText(changes: readonly string[], none = 'no setting has changed'): string {
   if (changes.length === 0) return none;
   const more = changes.length - CHANGES_SHOWN;
-  const shown = changes.slice(0, CHANGES_SHOWN).join('; ');
+  const shown = changes
+    .slice(0, CHANGES_SHOWN)
+    .map((each) => oneLine(each, CHANGE_LENGTH_MAX))
+    .join('; ');
   return more > 0 ? `${shown}; and ${more} more` : shown;
 }
 
@@ -172,10 +178,12 @@ export const definition = defineEvent(
       if (replaced === true)
         return 'taken over by the configuration file, and replaced with a different definition';
       if (change === 'taken over') return 'taken over by the configuration file';
+      if (changes?.length === 0) return `saved with the same settings${actorSuffix(actor)}`;
       const details = changes === null ? '' : `: ${ownChangesText(changes, kind, name)}`;
       return change + details + actorSuffix(actor);
     },
-    label: ({ change, otherName }) => (otherName === undefined ? change : 'renamed'),
+    label: ({ change, changes, otherName }) =>
+      otherName !== undefined ? 'renamed' : changes?.length === 0 ? 'saved' : change,
     shortText({ actor, change, changes, kind, name, replaced }) {
       if (change === 'taken over')
         return `by the configuration file${replaced ? ', and replaced with a different definition' : ''}`;

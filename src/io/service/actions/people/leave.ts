@@ -24,7 +24,6 @@ import { directoryOf, hasPerson } from '#fold/alerting/on-call/directory.ts';
 import { storedIn } from '#fold/alerting/on-call/schedules/overrides.ts';
 import { listShifts } from '#fold/alerting/on-call/schedules/shifts.ts';
 import { configOf, routingOf } from '#state/match/routing.ts';
-import type { State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { entries, get } from '#state/store/table.ts';
 import { isOfAccount } from '#state/tables/accounts.ts';

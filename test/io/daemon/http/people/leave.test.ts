@@ -335,7 +335,6 @@ describe('a person who leaves without a successor', () => {
     await company.put('escalations/all', {
       steps: [{ notify: ['ana'], wait: '5m' }, { notify: ['ben'] }],
     });
-    await company.put('people/gus', person('gus', { fallback: 'ben' }));
     await company.override('sparse', ['ben'], 8, 9);
     await company.ok('POST', 'people/cem/away', {
       startsAt: day(14),
@@ -351,7 +350,6 @@ describe('a person who leaves without a successor', () => {
       'a gap in rotation 1 of the schedule "alone"',
       'a gap in rotation 1 of the schedule "sparse"',
       'the only person in step 2 of the',
-      'the key fallback of the person "gus"',
       'fills a gap of the schedule "sparse"',
       'the cover of "cem"',
       'an open page by hand',

@@ -79,7 +79,8 @@ export async function renameItem(
 
 /**
  * Saves a definition, or deletes it if `definition` is null. The write succeeds only if the server still has the
- * version `over`; if `over` is null, only if the name is unused. The answer to a deletion has only warnings.
+ * version `over`; if `over` is null, only if the name is unused. An unchanged definition is not stored again, so the
+ * audit trail reports no change. The answer to a deletion has only warnings.
  */
 export async function writeItem<Written extends Definition | null>(
   kind: DefinitionKind,
@@ -91,7 +92,11 @@ export async function writeItem<Written extends Definition | null>(
   const input = { ...named(name), headers };
   const answer = await (definition === null
     ? call(`DELETE /definitions/${kind}/{name}`, input)
-    : call(`PUT /definitions/${kind}/{name}`, { ...input, body: definition }));
+    : call(`PUT /definitions/${kind}/{name}`, {
+        ...input,
+        query: { onlyIfChanged: true },
+        body: definition,
+      }));
   return answer as Written extends null ? Partial<DefinitionItem> : DefinitionItem;
 }
 
