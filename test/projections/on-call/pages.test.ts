@@ -6,7 +6,7 @@ import { labelsFrom } from '../../../src/commands/labels.ts';
 import { lacksLinkKey } from '../../../src/projections/fold/alerting/on-call/acks.ts';
 import { longIt } from '../../support/long.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
-import { Scenario } from '../../support/scenario.ts';
+import type { Scenario } from '../../support/scenario.ts';
 import {
   ack,
   scenarioOf,
@@ -60,17 +60,9 @@ describe('a page by hand', () => {
     ]);
   });
 
-  it.each([
-    ['ends after one round', undefined, ['0:00 firing', '10:00 resolved']],
-    [
-      'repeats before the upgrade is finalized',
-      12,
-      ['0:00 firing', '10:00 firing', '20:00 firing'],
-    ],
-  ])('that tests a phone %s', (_, reducers, expected) => {
-    const scenario = new Scenario({ config: onlyPeople({ ben: '{}' }), start: START, reducers });
+  it('ends after one round if it only tests a phone', () => {
     const labels = labelsFrom(Object.entries(labelsOf('ben')));
-    scenario.append({
+    const scenario = scenarioOf(onlyPeople({ ben: '{}' })).append({
       kind: 'page',
       labels,
       to: 'ben',
@@ -78,9 +70,10 @@ describe('a page by hand', () => {
       author: 'dee',
       isTest: true,
     });
-    expect(sent(scenario.at('25:00')).map((line) => line.replace(/ ben .*\|/, ''))).toEqual(
-      expected,
-    );
+    expect(sent(scenario.at('25:00'))).toEqual([
+      '0:00 ben | escalation step | firing',
+      '10:00 ben | all alerts resolved | resolved',
+    ]);
   });
 
   it('has a link although the configuration has no policy', () => {

@@ -78,7 +78,7 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
   });
 
   it("warns of a colleague's phone until it has acknowledged a test page", async () => {
-    const { ntfy, open } = await start();
+    const { api, ntfy, open } = await start();
     const { addColleague, button, connectPhone, link, look, page, step } = await open('#/setup');
     await connectPhone('ana');
     await link('Continue').click();

@@ -7,7 +7,6 @@
 import { annotationsFrom, fingerprint } from '#commands/labels.ts';
 import { PAGE_LASTS_MS, type ClosePage, type OpenPage } from '#commands/on-call/pages.ts';
 import { audit } from '#state/audit.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import { configOf } from '#state/match/routing.ts';
 import type { Alert } from '#state/state.ts';
 import type { Transaction } from '#state/transaction.ts';
@@ -19,8 +18,7 @@ import { policyOf } from './directory.ts';
 
 /** Folds a `page` command. A command that arrives twice opens one page. */
 export function openPage(tx: Transaction, command: OpenPage): void {
-  const { actor, author, labels, summary, to } = command;
-  const isTest = command.isTest === true && hasRule(tx, 'testPages');
+  const { actor, author, isTest, labels, summary, to } = command;
   const key = fingerprint(labels);
   if (tx.get('alerts', key) !== undefined)
     return tx.note({ kind: 'ignored', command: 'page', subject: key, why: 'the page exists' });

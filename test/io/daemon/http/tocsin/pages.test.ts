@@ -44,14 +44,18 @@ const silence = (harness: ApiHarness) =>
   });
 
 it.each([
-  [TEST_PAGE_SUMMARY, 10],
-  ['Test cluster is down', 24 * 60],
-])('a page with the text "%s" expires after %i minutes', async (summary, minutes) => {
-  const harness = await firing();
-  await harness.post(PAGES, { ...PAGE, summary });
-  const { pages } = (await harness.get(PAGES)).json() as PageList;
-  expect(pages.map(({ expiresAt }) => Date.parse(expiresAt))).toEqual([NOON + minutes * 60_000]);
-});
+  [TEST_PAGE_SUMMARY, 13, 10],
+  [TEST_PAGE_SUMMARY, 12, 24 * 60],
+  ['Test cluster is down', 13, 24 * 60],
+])(
+  'a page with the text "%s" at reducer version %i expires after %i minutes',
+  async (summary, reducers, minutes) => {
+    const harness = await firing(MODEL, reducers);
+    await harness.post(PAGES, { ...PAGE, summary });
+    const { pages } = (await harness.get(PAGES)).json() as PageList;
+    expect(pages.map(({ expiresAt }) => Date.parse(expiresAt))).toEqual([NOON + minutes * 60_000]);
+  },
+);
 
 describe('POST /escalations/next', () => {
   it('ends the acknowledgement, and answers with the step that was taken', async () => {
