@@ -1,8 +1,10 @@
 /** Plans the changes of definitions by which a person leaves, with or without a successor. */
 
 import type { Declined, WantedChange } from '#base/ports/definitions.ts';
-import { definitionKey, kindsNamedAt, type DefinitionKind } from '#commands/config/definitions.ts';
+import type { Config } from '#commands/config/config.ts';
+import { definitionKey, kindsNamedAt } from '#commands/config/definitions.ts';
 import { keysOfUse, titleOf } from '#fold/admin/definitions/references.ts';
+import { directoryOf, isPersonIn } from '#fold/alerting/on-call/directory.ts';
 import { configOf } from '#state/match/routing.ts';
 import type { State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
@@ -27,7 +29,8 @@ export function* planSuccession(
   successor: string | undefined,
   wallTime: number,
 ): Interruptible<Succession | Declined<string>> {
-  const turns = new TurnsWithout(leaver, configOf(state).command.config, wallTime);
+  const { config } = configOf(state).command;
+  const turns = new TurnsWithout(leaver, config, wallTime);
   const needsSuccessor: string[] = [];
   const key = definitionKey('people', leaver);
   const changes: WantedChange[] = [
@@ -41,22 +44,17 @@ export function* planSuccession(
   for (const [, { attachment, kind, name, text, uses }] of entries(state.definitions)) {
     yield;
     if (!uses.some((use) => use.endsWith(leaver) && keysOfUse(use).includes(key))) continue;
-    const stored: unknown = JSON.parse(text);
+    const stored = JSON.parse(text) as StoredLists;
     const need = (place: string): void =>
       void needsSuccessor.push(`${place} of ${titleOf(kind, name)}`);
-    const replace = (each: string, path: string): string => {
-      if (each !== leaver || !kindsNamedAt(kind, path).includes('people')) return each;
-      if (successor === undefined) need(`named in the key ${path}`);
-      return successor ?? each;
-    };
-    const remaining =
-      successor === undefined
-        ? withoutLeaver({ kind, name, stored: stored as StoredLists }, leaver, turns, need)
-        : stored;
-    const value =
-      kind === 'teams'
-        ? withoutMember(stored as { readonly people: unknown }, leaver)
-        : withNameOnce(withTexts(remaining, '', replace), successor ?? leaver);
+    const replace = (each: string, path: string): string =>
+      each === leaver && kindsNamedAt(kind, path).includes('people') ? (successor ?? each) : each;
+    let value: unknown;
+    if (kind === 'teams') value = withoutMember(stored, leaver);
+    else if (successor !== undefined)
+      value = withNameOnce(withTexts(stored, '', replace), successor);
+    else if (kind === 'schedules') value = withTurns(stored, turns.of(name), need);
+    else value = withoutNotified(stored, leaver, config, need);
     changes.push({ kind, name, value, attachment });
     if (changes.length <= REFERRERS_MAX + 1) continue;
     const users = `more than ${REFERRERS_MAX} definitions`;
@@ -67,35 +65,45 @@ export function* planSuccession(
   return { changes, needsSuccessor };
 }
 
+/** The keys in which a team, a schedule or a policy names people. */
 interface StoredLists {
+  readonly people?: unknown;
   readonly rotations?: readonly object[];
   readonly steps?: readonly { readonly notify: unknown }[];
 }
 
-/** Returns a schedule or a policy without the leaver. Calls `onEmpty` for each rotation or step that cannot do without them. */
-function withoutLeaver(
-  { kind, name, stored }: { kind: DefinitionKind; name: string; stored: StoredLists },
-  leaver: string,
-  turns: TurnsWithout,
-  onEmpty: (place: string) => void,
+/** Reports a place in a definition that needs a successor. */
+type Need = (place: string) => void;
+
+/** Returns a schedule in which each rotation has its new `turns`. */
+function withTurns(
+  schedule: StoredLists,
+  turns: ReturnType<TurnsWithout['of']>,
+  need: Need,
 ): object {
-  if (kind === 'schedules') {
-    const rotations = turns.of(name).map((people, i) => {
-      if (people === null) onEmpty(`needed to avoid a gap in rotation ${i + 1}`);
-      return { ...stored.rotations?.[i], people };
-    });
-    return rotations.length === 0 ? stored : { ...stored, rotations };
-  }
-  const steps = stored.steps?.map((step, i) => {
-    const notify = [step.notify].flat().filter((each) => String(each) !== leaver);
-    if (notify.length === 0) onEmpty(`the only person in step ${i + 1}`);
+  const rotations = turns.map((people, i) => {
+    if (people === null) need(`needed to avoid a gap in rotation ${i + 1}`);
+    return { ...schedule.rotations?.[i], people };
+  });
+  return { ...schedule, rotations };
+}
+
+/** Returns a policy whose steps no longer notify the leaver. A step must keep a person or a schedule, because a chat wakes nobody. */
+function withoutNotified(policy: StoredLists, leaver: string, config: Config, need: Need): object {
+  const isPaged = (name: string): boolean =>
+    isPersonIn(config, name) || directoryOf(config).schedules.has(name);
+  const steps = policy.steps?.map((step, i) => {
+    const names = [step.notify].flat().map(String);
+    if (!names.includes(leaver)) return step;
+    const notify = names.filter((each) => each !== leaver);
+    if (!notify.some(isPaged)) need(`the only person in step ${i + 1}`);
     return { ...step, notify };
   });
-  return steps === undefined ? stored : { ...stored, steps };
+  return { ...policy, steps };
 }
 
 /** Returns a team without the leaver. The successor does not join it, because membership gives permissions. */
-function withoutMember(team: { readonly people: unknown }, leaver: string): object {
+function withoutMember(team: StoredLists, leaver: string): object {
   return { ...team, people: [team.people].flat().filter((each) => String(each) !== leaver) };
 }
 

@@ -333,7 +333,7 @@ describe('a person who leaves without a successor', () => {
     await company.put('schedules/alone', weekly('ben'));
     await company.put('schedules/sparse', weekly('ana', [], 'ben'));
     await company.put('escalations/all', {
-      steps: [{ notify: ['ana'], wait: '5m' }, { notify: ['ben'] }],
+      steps: [{ notify: ['ana'], wait: '5m' }, { notify: ['ben', 'team'] }],
     });
     await company.override('sparse', ['ben'], 8, 9);
     await company.ok('POST', 'people/cem/away', {
