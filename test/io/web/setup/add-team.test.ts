@@ -211,7 +211,7 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
   });
 
   longIt('names the only team in one step, and returns to its page after each change', async () => {
-    const { open, policiesOf } = await start();
+    const { api, open, policiesOf } = await start();
     const { button, complaints, field, link, look, page } = await open('ana', '#/on-call');
     const section = (name: string) => page.getByRole('region', { name });
     const name = 'Ops <b> a/b #1';
