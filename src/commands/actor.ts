@@ -83,7 +83,10 @@ export function actorText(actor: Actor | null): string {
   return channel === '' ? `${actor.kind} ${actor.name}` : actor.name + channel;
 }
 
-/** A session ends this long after its sign-in, however often it is used. */
+/**
+ * A session ends this long after its sign-in, however often it is used. There is no idle timeout, because an alerter
+ * stays open in the browser through a quiet shift.
+ */
 export const SESSION_MS = 12 * 3_600_000;
 /** The most sessions of the cluster. Every member holds them in memory. One more sign-in ends the oldest session. */
 export const SESSIONS_MAX = 4_096;

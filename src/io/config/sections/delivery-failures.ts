@@ -70,6 +70,7 @@ export function withDeliveryFailures(reader: Reader, config: Config, names: Name
   return {
     ...config,
     checks,
+    // The section's route comes first, so that no route of the file takes the alert away from its receiver.
     route: { ...route, routes: [own, ...route.routes] },
   };
 }

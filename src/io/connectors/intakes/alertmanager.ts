@@ -23,6 +23,7 @@ export function hasAlertList({ alerts }: Fields): boolean {
 }
 
 export function* readAlertmanager(body: Fields): Generator<Draft> {
+  // The hash of `groupKey` becomes the label `intake_id`, so the alerts of one group of the sender page together.
   const groupKey = textOf(body['groupKey']);
   const incident = groupKey === '' ? undefined : fingerprint([groupKey]);
   for (const item of body['alerts'] as readonly unknown[]) {

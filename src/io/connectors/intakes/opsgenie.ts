@@ -69,6 +69,10 @@ function teamOf(body: Fields): string {
   return firstText(...teams.map(({ id, name }) => firstText(name, id)));
 }
 
+/**
+ * Reads an action on an existing alert. The path always holds the alias, whatever the parameter `identifierType` says.
+ * The request's `user` becomes the author of an acknowledgement; without `user`, the author is the intake's name.
+ */
 export function readOpsgenieAction(data: Fields, { action, alias }: OpsgenieAction): Read {
   const id = alias.trim();
   if (id === '') return { refusal: 'the path has no alias: write /v2/alerts/ALIAS/ACTION' };

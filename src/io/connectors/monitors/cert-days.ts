@@ -22,6 +22,7 @@ export async function certDaysReadings(
   let endsAt = Infinity;
   for (const { sent, settings } of servers) {
     const authorities = await authoritiesOf(settings);
+    // The trusted chain comes first, because a server may also send an expired cross-signature that no client needs.
     endsAt = Math.min(endsAt, trustedUntil(sent, authorities) ?? sentChainExpiry(sent));
   }
   return Number.isFinite(endsAt) ? [[`${name}.cert_days`, (endsAt - clock.now()) / DAY_MS]] : [];

@@ -50,7 +50,10 @@ export class NodeProxy implements NodeHandle {
     this.#isListening = pending.isAlone;
   }
 
-  /** Says when the TCP ports for readings open. Null if they are open from the start. */
+  /**
+   * Says when the TCP ports for readings open. Null if they are open from the start. With `--peers`, `--etcd` or
+   * `--join`, a node counts as alone only if it has created its cluster in an earlier start.
+   */
   get firstOpening(): FirstOpening | null {
     if (this.#pending.isAlone) return null;
     return { isDue: () => this.#isCaughtUp(), onTried: () => (this.#isListening = true) };

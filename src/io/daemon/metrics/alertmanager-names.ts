@@ -146,6 +146,8 @@ export function alertmanagerGauges(
 ): void {
   const config = () => node.view().state.config;
   const numbers: ReadGauges = {
+    // Members that are down do not count, so the mixin's rule `AlertmanagerMembersInconsistent` detects a member that
+    // runs but is cut off from the others.
     alertmanager_cluster_members: [
       'Members that this node does not consider down, itself included.',
       () => node.status().members.filter(({ health }) => health !== 'down').length,

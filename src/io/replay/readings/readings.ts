@@ -3,6 +3,8 @@
  *
  * A query extracts only its own series. Series ids are reused, so a reading counts only if its id belonged to this
  * series at the time.
+ *
+ * A reading is plotted at the time at which it entered the log, and not at the timestamp that its sender gave it.
  */
 
 import { MINUTE_MS } from '#base/lib/time/durations.ts';

@@ -92,7 +92,11 @@ export class ReportData {
   #lastElected: string | null = null;
   /** The gaps: periods in which no node listened. */
   readonly gaps: Span[] = [];
-  /** The changes of the members, by action and node id. A request that was repeated has only its last record. */
+  /**
+   * The changes of the members, by action and node id. A request that was repeated has only its last record. The
+   * changes come from the audit, which records requests. So a request that then failed is listed too, and members that
+   * created the cluster together may be missing.
+   */
   readonly memberChanges = new Map<string, MemberChange>();
   /** The number of changes of the members beyond the limit. */
   moreMemberChanges = 0;

@@ -73,7 +73,8 @@ function notesSection({ notes }: Report): readonly Section[] {
 
 function figuresOf({ report }: SectionContext): readonly Figure[] {
   const { alerts, deferrals, notifications, withheld } = report.facts;
-  // The election that ends the last outage may lie after the range.
+  // The election that ends the last outage may lie after the range. The sum counts each outage whole, also the part
+  // outside the range.
   const unended = report.outages.filter(({ to }) => Date.parse(to) > report.facts.endedAt);
   const withoutLeaderMs = unended.reduce(
     (sum, each) => sum + outageMs(each),

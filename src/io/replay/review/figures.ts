@@ -1,4 +1,8 @@
-/** Counts the figures of a review from incidents, pages and shifts. It reads nothing, and knows no clock. */
+/**
+ * Counts the figures of a review from incidents, pages and shifts. It reads nothing, and knows no clock.
+ *
+ * People are counted by name, so a new person who gets the name of a deleted person shares that person's row.
+ */
 
 import type { Outage } from '#service/api/common-schemas.ts';
 import type { CountedUnit } from '#service/api/incidents.ts';
@@ -201,6 +205,7 @@ function incidentFiguresOf({ by, firings, incidents }: Tally): IncidentFigures {
     ...(by === 'incident' && { expired: incidents.filter(({ hasExpired }) => hasExpired).length }),
     toAcknowledge: percentilesUntil('acknowledgedAt', answers),
     toResolve: percentilesUntil('resolvedAt', answers),
+    // These incidents have their own figure. Otherwise many alerts that heal within a minute would hide slow repairs.
     toResolveUnacknowledged: percentilesUntil(
       'resolvedAt',
       others.map((each) => [each]),

@@ -1,6 +1,8 @@
 /**
  * Evaluates one Prometheus rule against one replica, as that Prometheus would: runs the query, applies `limit`, and
  * expands the templates, which may run further queries.
+ *
+ * An incomplete answer starts no alert, but it keeps an alert firing if it contains that alert.
  */
 
 import { RuleAlerts } from '#base/lib/rule-alerts.ts';

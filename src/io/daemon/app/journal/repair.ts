@@ -75,7 +75,10 @@ export class Repair {
   #reportedDamage: ReadonlySet<string> = new Set();
   /** Retention has deleted the entries up to this index. */
   #deletedIndex = 0;
-  /** Retention has dropped incidents that had not expired, up to this log time. */
+  /**
+   * Retention has dropped incidents that had not expired, up to this log time. This time is not stored, so a restart
+   * can clear the warning and its metric until retention drops more incidents.
+   */
   #lostUntilAt = 0;
   /** Entries before this log time had expired at the latest survey. */
   #expiredAt = 0;

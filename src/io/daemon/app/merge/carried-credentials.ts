@@ -3,6 +3,8 @@
  *
  * A cluster that lacks a row has either revoked the row, or has never had it. The audit says which of the two. If the
  * audit no longer reaches back to the creation of the row, the row counts as revoked.
+ *
+ * Sessions are not carried over, so the users of the old cluster sign in again.
  */
 
 import type { Actor } from '#commands/actor.ts';

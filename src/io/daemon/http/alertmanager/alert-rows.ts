@@ -172,6 +172,7 @@ export function* groupList(moment: ListedState, query: AlertQuery): Parts {
     beforeGroup = ',';
     const receiver = textJson(group.receiver);
     const labels = labelsJson(group.labels);
+    // `routeLabels` is always empty here: the `labels` of a route are rendered only for notifications.
     yield `],"labels":${labels},"receiver":{"name":${receiver}},"routeLabels":{}}`;
   }
   yield ']';

@@ -2,6 +2,9 @@
  * Serves `/alerts/history` of the Hosted Graphite API: when alerts fired and recovered.
  *
  * The events come from the history thread, which folds the log only from the creation of the oldest requested alert on.
+ *
+ * The alerts of failed queries are left out. So is a breach during the wait of `["every", n]`, because that breach has
+ * not fired.
  */
 
 import type { Context } from 'hono';

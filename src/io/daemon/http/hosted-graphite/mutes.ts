@@ -39,6 +39,7 @@ export function muteRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
     return c.json({
       id: alert.id,
       name: alert.name,
+      // `muted` is also true during a scheduled mute, but `duration` describes only a manual mute.
       muted: mutes.isMuted(alert),
       duration: Math.ceil((100 * mutes.leftMs(alert.name)) / MINUTE_MS) / 100,
       scheduled_mutes: schedulesOf(alert).map((name) => SCHEDULES.idOf(mutes.state, name)),
@@ -74,6 +75,7 @@ function hasBody(c: Context<HttpEnv>): boolean {
   return stream === undefined ? 'transfer-encoding' in incoming.headers : !stream.endAfterHeaders;
 }
 
+/** Returns the alerts to mute or unmute. If the request has both `ids` and `search`, an alert must match both. */
 function selectAlerts(c: Context<HttpEnv>, state: State, form: Form): readonly Alert[] {
   // Without a filter, the request applies to all alerts. So a filter that is misspelled or put into the URL must be an
   // error, and not be ignored.

@@ -208,7 +208,10 @@ class SignInFlow {
       warn('groups', TOO_MANY_GROUPS);
   }
 
-  /** Ends the session on all members. The cookie stays if that fails, so that the user can try again. */
+  /**
+   * Ends the session on all members. The user stays signed in at the provider. If the session cannot be ended, the
+   * cookie stays, so that the user can try again.
+   */
   async signOut(c: Context<HttpEnv>): Promise<Response> {
     const { node } = this.#modules;
     const cookies = ownCookies(c, node);

@@ -7,6 +7,10 @@
  *
  * New series and reloads are accepted only if the heap would stay under 80 % with all possible breaches. That includes
  * breaches of the series that this node has accepted but not yet folded.
+ *
+ * The budget is no guarantee, so a heap needs headroom. Members with larger heaps, or of an earlier release, may have
+ * accepted more than this node would. Pushed alerts, silences and imports can use up the reserved memory. And one entry
+ * can make the same series breach and recover many times.
  */
 
 import type { HeapMoment, Vitals } from '#base/ports/status.ts';

@@ -27,6 +27,10 @@ export interface SilentMembersModules {
 export const VOTERS_MIN = 3;
 /** After this silence, a voter may lose its vote, and a learner is away. */
 const AWAY_MS = 60_000;
+/**
+ * After this silence, a member that is away is removed. No disk records the silence, so the count begins again if all
+ * running members restart at the same time.
+ */
 const FORGET_AFTER_MS = 7 * 86_400_000;
 /** Every member keeps dialling the members that are away. Beyond this number, the longest silent is removed early. */
 const AWAY_MAX = 32;

@@ -4,6 +4,10 @@
  *
  * Each redacted entry must cause the same kinds of transitions as the original entry; otherwise the export is refused.
  * Every string that is not known to be harmless is replaced or left out.
+ *
+ * A hold can tell two alerts of an intake apart by their summaries, which redaction removes; such an export is refused.
+ * The wait for a bundle can differ from the original if two problems differ only in their summaries, or if a problem
+ * ended in the hour before the range and fires again.
  */
 
 import { ADMIN_ACTIONS } from '#commands/cluster/admin.ts';

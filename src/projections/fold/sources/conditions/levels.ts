@@ -301,6 +301,7 @@ function withResult(
 ): LevelAlert {
   let { recent } = alert;
   let isInBreach = result;
+  // When `no_data: resolve` applies, the count of `for: N of M` starts again.
   if (among === null || (occasion === 'no data' && !result)) {
     recent = 0;
   } else if (occasion !== 'no data') {

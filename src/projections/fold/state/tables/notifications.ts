@@ -195,6 +195,7 @@ export interface NotifiedAlert extends ByClientClock {
   readonly startsAt: number;
   readonly endsAt: number;
   readonly resolved: boolean;
+  /** The alert's value at the time of the decision. A retry of the notification shows the same value. */
   readonly value: number | null;
 }
 

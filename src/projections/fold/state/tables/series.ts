@@ -18,6 +18,8 @@ export interface Breach {
   /**
    * When `for` will have elapsed, not counting later gaps in listening (see `time/gaps.ts`). It is 0 once the alert
    * fires, and {@link DEFERRED_FIRES_AT} while the alert is deferred.
+   *
+   * An edit of only the check's `for` does not move this time, so a pending alert waits for the old duration.
    */
   readonly firesAt: number;
   /** The total length of the gaps that `firesAt` already accounts for. Absent if 0. */
