@@ -1,11 +1,11 @@
 /** How the web interface rearranges rotations, and joins the shared shifts of a person. */
 
 import { expect, test } from 'vitest';
+import { namesText } from '../../../../src/io/web/core/names.ts';
 import {
   keptItems,
   movedUp,
 } from '../../../../src/io/web/views/definitions/forms/rotation-order.ts';
-import { namesText } from '../../../../src/io/web/views/definitions/sentences.ts';
 import { periodsOnCall } from '../../../../src/io/web/views/on-call/periods.ts';
 
 /** In `a +b c`, the rotation b is on call together with the rotation a. */

@@ -15,8 +15,6 @@ export function textsOf(value: unknown): readonly string[] {
   return [value ?? []].flat().map(textOf);
 }
 
-export { namesText };
-
 const UNITS = { s: 'second', m: 'minute', h: 'hour', d: 'day', w: 'week', y: 'year' } as const;
 
 /** Spells out a duration such as `1h30m`. Returns '' for any other text. */

@@ -2,10 +2,11 @@
 
 import { NameLink } from '../../components/name-link.tsx';
 import { watchedLink } from '../../core/attention.ts';
+import { namesText } from '../../core/names.ts';
 import { linkTo } from '../../core/router.ts';
 import { DefinitionList, Row } from '../definitions/list/definition-list.tsx';
 import type { TabProps } from '../definitions/list/listing.tsx';
-import { namesText, textsOf, timingText } from '../definitions/sentences.ts';
+import { textsOf, timingText } from '../definitions/sentences.ts';
 import { textOf, type Definition } from '../definitions/words.ts';
 import { EARLIER, GAPS, URGENT, WARNINGS } from '../setup/matchers.ts';
 import { spelled } from '../setup/own.ts';

@@ -4,9 +4,9 @@ import type { ListedShift } from '#service/api/schedules.ts';
 import { Mark } from '../../components/mark.tsx';
 import { Note } from '../../components/signs.tsx';
 import '../../components/table.css';
+import { namesText } from '../../core/names.ts';
 import { linkTo } from '../../core/router.ts';
 import { momentText } from '../../core/time.ts';
-import { namesText } from '../definitions/sentences.ts';
 
 interface Props {
   /** The shifts of the primary and of the secondary schedule. Null while the server is asked. */

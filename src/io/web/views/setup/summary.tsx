@@ -6,10 +6,10 @@ import { watchedLink } from '../../core/attention.ts';
 import { useData } from '../../core/data.ts';
 import { integrationName } from '../../core/integrations.ts';
 import { ownTroubles } from '../../core/live.ts';
+import { namesText } from '../../core/names.ts';
 import { linkTo } from '../../core/router.ts';
 import { isPortOpen } from '../definitions/accounts/logins.ts';
 import { teamLink } from '../definitions/kinds.ts';
-import { namesText } from '../definitions/sentences.ts';
 import { isChatPolicy } from '../on-call/team/chat-definitions.ts';
 import { pagingText } from './choices.ts';
 import {

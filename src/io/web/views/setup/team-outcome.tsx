@@ -2,7 +2,8 @@
 
 import type { ListedShift } from '#service/api/schedules.ts';
 import { Time } from '../../components/time/time.tsx';
-import { lengthText, namesText } from '../definitions/sentences.ts';
+import { namesText } from '../../core/names.ts';
+import { lengthText } from '../definitions/sentences.ts';
 import type { Step } from './own.ts';
 import type { Team } from './team.ts';
 

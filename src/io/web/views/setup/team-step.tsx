@@ -10,10 +10,11 @@ import { Problem } from '../../components/notices.tsx';
 import { Note, Sign } from '../../components/signs.tsx';
 import { submitWith } from '../../components/submit.ts';
 import { useAction } from '../../components/use-action.ts';
+import { namesText } from '../../core/names.ts';
 import { go, linkTo } from '../../core/router.ts';
 import { AddedPersonDialog } from '../definitions/accounts/account-panel.tsx';
 import { isPortOpen } from '../definitions/accounts/logins.ts';
-import { lengthText, namesText } from '../definitions/sentences.ts';
+import { lengthText } from '../definitions/sentences.ts';
 import { ServerWarnings } from '../definitions/warnings/warnings.tsx';
 import {
   hasChannels,

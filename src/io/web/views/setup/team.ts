@@ -1,8 +1,9 @@
 /** Finds the setup's rotation among the definitions of the cluster, and saves it. */
 
 import type { DefinitionItem } from '#service/api/definitions.ts';
+import { namesText } from '../../core/names.ts';
 import { withSafeDefaults } from '../definitions/forms/safe-defaults.ts';
-import { namesText, textsOf } from '../definitions/sentences.ts';
+import { textsOf } from '../definitions/sentences.ts';
 import type { Cluster } from './cluster.ts';
 import { named, nameInRun, ownerKeys, setupMark, unusedName } from './names.ts';
 import { pagingStepsOf, stepsOf, type Step } from './own.ts';

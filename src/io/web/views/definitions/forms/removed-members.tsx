@@ -2,6 +2,7 @@
 
 import { Problem } from '../../../components/notices.tsx';
 import { Note } from '../../../components/signs.tsx';
+import { namesText } from '../../../core/names.ts';
 import { useOnCall } from '../../on-call/data.ts';
 import { singleStepLink } from '../../on-call/team/parts.tsx';
 import { useCluster } from '../../setup/cluster.ts';
@@ -9,7 +10,7 @@ import { stepsOf, type Item } from '../../setup/own.ts';
 import { storedTeam } from '../../setup/team.ts';
 import type { Editing } from '../editor/editing.ts';
 import { editLink } from '../kinds.ts';
-import { namesText, textsOf } from '../sentences.ts';
+import { textsOf } from '../sentences.ts';
 
 const notifiedBy = (policy: Item) => stepsOf(policy).flatMap(({ notify = [] }) => notify);
 

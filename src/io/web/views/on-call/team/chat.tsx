@@ -5,9 +5,9 @@ import { useState } from 'preact/hooks';
 import type { DefinitionItem } from '#service/api/definitions.ts';
 import { Button } from '../../../components/button.tsx';
 import { Note } from '../../../components/signs.tsx';
+import { namesText } from '../../../core/names.ts';
 import { failureText, recipientsOf } from '../../../core/recipients.ts';
 import { maySave } from '../../definitions/ownership.ts';
-import { namesText } from '../../definitions/sentences.ts';
 import { isQuietPolicy } from '../../setup/own.ts';
 import {
   isChat,

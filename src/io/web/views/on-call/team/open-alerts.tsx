@@ -10,9 +10,9 @@ import { resource } from '../../../core/api.ts';
 import { counted } from '../../../core/counted.ts';
 import { useData } from '../../../core/data.ts';
 import { filterText } from '../../../core/filters.ts';
+import { namesText } from '../../../core/names.ts';
 import { linkTo } from '../../../core/router.ts';
 import { alertsLink } from '../../definitions/list/definition.tsx';
-import { namesText } from '../../definitions/sentences.ts';
 import { useShowMore } from '../show-more.tsx';
 import { Section } from './parts.tsx';
 

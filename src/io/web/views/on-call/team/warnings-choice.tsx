@@ -1,6 +1,6 @@
 /** The choice to send a team's warnings only to its chat. It belongs to the setup's step that chooses which alerts page. */
 
-import { namesText } from '../../definitions/sentences.ts';
+import { namesText } from '../../../core/names.ts';
 import type { Cluster } from '../../setup/cluster.ts';
 import { exclusionsOfWarnings, stepsOf } from '../../setup/own.ts';
 import { chatsIn, isChatPolicy, onCallNames } from './chat-definitions.ts';
