@@ -3,6 +3,11 @@
  */
 
 import { fits } from '#base/lib/text/truncate.ts';
+import {
+  CONNECTOR_REMEDY,
+  CONNECTORS_ENDED,
+  isConnectorHost,
+} from '#base/schema/teams-connectors.ts';
 import { cutTitle } from './fitted-fields.ts';
 import { goJson } from './go-json.ts';
 import {
@@ -15,7 +20,6 @@ import {
 } from './http-integration.ts';
 import type { NotificationTexts } from './notification-texts.ts';
 import { shrinkIfTooLarge } from './smaller-message.ts';
-import { CONNECTOR_REMEDY, CONNECTORS_ENDED, isConnectorHost } from './teams-connectors.ts';
 import { cutMessage } from './text-limits.ts';
 
 /**

@@ -1,13 +1,17 @@
 /** The settings of `msteams_configs`, as Alertmanager 0.34 has them. */
 
 import {
+  CONNECTOR_REMEDY,
+  CONNECTORS_ENDED,
+  connectorWarning,
+} from '#base/schema/teams-connectors.ts';
+import {
   checkWebhookUrl,
   integrationSchema,
   isGiven,
   template,
   webhookUrlKeys,
 } from '../integration-schema.ts';
-import { CONNECTOR_REMEDY, CONNECTORS_ENDED, connectorWarning } from '../teams-connectors.ts';
 
 export const msteamsSchema = integrationSchema({
   type: 'msteams',

@@ -1,13 +1,13 @@
 /** The settings of `msteamsv2_configs`, as Alertmanager 0.34 has them. */
 
 import { good } from '#base/lib/parsed.ts';
+import { connectorWarning } from '#base/schema/teams-connectors.ts';
 import {
   checkWebhookUrl,
   integrationSchema,
   template,
   webhookUrlKeys,
 } from '../integration-schema.ts';
-import { connectorWarning } from '../teams-connectors.ts';
 
 export const msteamsv2Schema = integrationSchema({
   type: 'msteamsv2',
