@@ -75,3 +75,14 @@ test('the button answers for the alerts that the page has shown, also if one has
   });
   expect(ledger).toMatch(/status 200, and the page reads: .* and 1 more Acknowledged by ana/);
 });
+
+test('the page leaves out private labels, also if an alert has no other place', async () => {
+  const labels = { alertname: 'Down', __alert_rule_uid__: 'hidden' };
+  const { ledger } = await play({
+    '03:00': (week) => week.fires({ labels, annotations: {} }),
+    '03:02': (week) => week.opensLink('ana'),
+  });
+  const received = ledger.slice(ledger.indexOf('03:00:30'));
+  expect(received).toContain('alertname=Down');
+  expect(received).not.toContain('hidden');
+});

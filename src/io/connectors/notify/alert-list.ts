@@ -11,6 +11,7 @@
 
 import { counted } from '#base/lib/text/counted.ts';
 import type { KeyValues } from '#base/template/data.ts';
+import { isPrivateKey } from '#base/template/private-keys.ts';
 import { labelValue } from '#commands/labels.ts';
 import type { NotifiedAlert } from '#state/state.ts';
 import { labelsObject } from '#views/views.ts';
@@ -53,6 +54,7 @@ export function alertList(
   const allValues = (labels: KeyValues): string =>
     Object.entries(labels)
       .filter(([name]) => name !== 'alertname' && !Object.hasOwn(data.CommonLabels, name))
+      .filter(([name]) => !isPrivateKey(name))
       .map(([, value]) => sanitizeValue(value))
       .join(' ');
   const fewValues = (line: Line): string[] => {
@@ -104,7 +106,7 @@ function identifyingLabel(labels: readonly KeyValues[]): string | null {
   const names = [...IDENTIFYING, ...Object.keys(labels[0] ?? {})];
   const differs = (name: string): boolean =>
     new Set(labels.map((each) => each[name])).size === labels.length;
-  return names.find(differs) ?? null;
+  return names.find((name) => !isPrivateKey(name) && differs(name)) ?? null;
 }
 
 /**

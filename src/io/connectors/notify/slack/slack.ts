@@ -163,7 +163,8 @@ const sending = httpIntegration({
       instead: (answer) => {
         if (edits !== undefined) return null;
         const error = jsonObject(answer.body)?.['error'];
-        if (NOT_UPDATABLE.has(error)) return postAnew(error);
+        const mayBeRunbook = runbook !== undefined && INVALID_BLOCKS.has(error);
+        if (NOT_UPDATABLE.has(error) || mayBeRunbook) return postAnew(error);
         const isUpdated = classifySlack(answer, settings, delivery).result === 'delivered';
         return replies && isUpdated ? post(plain, thread) : null;
       },
