@@ -27,7 +27,7 @@ import {
   type Roster,
   type Shift,
 } from '#fold/alerting/on-call/schedules/shifts.ts';
-import { wantsNotices } from '#fold/alerting/on-call/schedules/watches.ts';
+import { wantsNotices } from '#fold/alerting/on-call/schedules/watch-rows.ts';
 import { hasRule } from '#state/fold-rules.ts';
 import { configOf, routingOf } from '#state/match/routing.ts';
 import type { State } from '#state/state.ts';

@@ -14,7 +14,6 @@ import {
   OVERRIDES_PER_SCHEDULE_MAX,
   overridePeopleFields,
   peopleOfOverride,
-  withRenamedOverridePeople,
   type CancelOverride,
   type CoveredShift,
   type SetOverride,
@@ -32,6 +31,7 @@ import type { Administered } from '#state/transitions.ts';
 import { newName, type Renames } from '../../reload/pairing.ts';
 import { peopleNamedBy, refusalIfNoChannel } from '../without-channels.ts';
 import { namesText } from './names-text.ts';
+import { withRenamedCovers, withRenamedOverride } from './renamed-override.ts';
 import { absencesOfPerson, absentPerson, type Span } from './stand-ins.ts';
 import { noteIndirectChanges, noteOverrideChange } from './watches.ts';
 
@@ -263,12 +263,13 @@ export function* renameOverrides(
       peopleNamedBy(each).some((name) => people.has(name)),
     );
     if (!schedules.has(schedule) && !hasRenamedPerson && schedule !== ABSENCES) continue;
-    const renamed = list.map((each) => ({
-      ...withRenamedPeople(each, (name) => newName(people, name), schedules),
-      ...(each.absence && {
-        absence: { ...each.absence, person: newName(people, each.absence.person) },
-      }),
-    }));
+    const renamed = list.map((each) =>
+      withRenamedOverride(
+        each,
+        (name) => newName(people, name),
+        (name) => newName(schedules, name),
+      ),
+    );
     moved.push([newName(schedules, schedule), renamed]);
     store(tx, schedule, []);
   }
@@ -278,23 +279,6 @@ export function* renameOverrides(
     const all = [...listOf(tx, schedule), ...list].sort((a, b) => a.at - b.at);
     store(tx, schedule, all.slice(-limitOf(schedule)));
   }
-}
-
-/** Renames the people whom an override or an absence puts on call, and the `schedules` of its covered shifts. */
-function withRenamedPeople(
-  override: Override,
-  rename: (person: string) => string,
-  schedules: Renames = new Map(),
-): Override {
-  const coveredShifts = override.coveredShifts?.map((each) => ({
-    ...each,
-    person: rename(each.person),
-    schedule: newName(schedules, each.schedule),
-  }));
-  return {
-    ...withRenamedOverridePeople(override, rename),
-    ...(coveredShifts && { coveredShifts }),
-  };
 }
 
 interface HandOver extends Pick<SetOverride, 'actor'> {
@@ -313,7 +297,7 @@ export function* handOverOverrides(
   for (const [i, former] of list.entries()) {
     yield;
     if (!isTaken(former)) continue;
-    const override = withRenamedPeople(former, (name) => (name === leaver ? successor : name));
+    const override = withRenamedCovers(former, (name) => (name === leaver ? successor : name));
     list[i] = override;
     noteChange(tx, schedule, override, 'created');
     tx.note({ kind: 'overridden', schedule, override, actor: actor ?? null });

@@ -5,8 +5,6 @@
  * A review names the version of the row that it was made from, so it takes effect only once.
  */
 
-import { integrationKey } from '#commands/config/config.ts';
-import { labelsFrom } from '#commands/labels.ts';
 import { overridePeopleFields, peopleOfOverride } from '#commands/on-call/overrides.ts';
 import { UPCOMING_SHIFTS_MAX, type ScheduleReview } from '#commands/on-call/schedules.ts';
 import { hasRule } from '#state/fold-rules.ts';
@@ -16,13 +14,12 @@ import type { ShiftNotice } from '#state/tables/notifications.ts';
 import type { AnnouncedShift, ScheduleWatch } from '#state/tables/on-call/schedule-watches.ts';
 import type { Transaction } from '#state/transaction.ts';
 import { DEFERRED_RETRY_MS } from '../../life-cycle/life-cycle.ts';
-import { oweNotice, quietIntegrations, withdrawNotice } from '../../notifications/notices.ts';
+import { quietIntegrations, withdrawNotice } from '../../notifications/notices.ts';
 import { directoryOf, escalatesTo, hasPerson } from '../directory.ts';
 import { endGapAlert, raiseGapAlert } from './gap-alert.ts';
-import { storeWatch } from './watches.ts';
+import { oweShiftNotice } from './shift-notices.ts';
+import { storeWatch } from './watch-rows.ts';
 
-/** The group key that receivers see in a shift notice. */
-const GROUP_TEXT = 'shift:{}';
 /** The most announced shifts that a row remembers. Beyond it, the oldest announcements are forgotten. */
 const ANNOUNCED_MAX = 4 * UPCOMING_SHIFTS_MAX;
 /** The most waiting notices that a row lists. An older notice cannot be withdrawn, but it still expires. */
@@ -218,21 +215,10 @@ class Announcer {
   #sendTo(name: string, shift: ShiftNotice, validUntil: number): void {
     const receiver = this.#receiverNamed(name);
     if (receiver === undefined) return;
-    const schedule = this.#schedule;
-    for (const each of quietIntegrations(receiver.integrations)) {
-      const content = {
-        groupText: GROUP_TEXT,
-        groupLabels: labelsFrom([]),
-        receiver: name,
-        integration: integrationKey(name, each),
-        reason: 'shift',
-        alerts: [],
-        firing: [],
-        resolved: [],
-        onCall: { schedule, ...(receiver.isPerson === true && { person: name }), shift },
-      } as const;
-      this.#notices.add(oweNotice(this.#tx, content, this.#tx.at + validUntil - this.#clock));
-    }
+    const [tx, about] = [this.#tx, { schedule: this.#schedule, shift }];
+    const expiresAt = tx.at + validUntil - this.#clock;
+    for (const integration of quietIntegrations(receiver.integrations))
+      this.#notices.add(oweShiftNotice(tx, { receiver, integration }, about, expiresAt));
   }
 
   #receiverNamed(name: string) {

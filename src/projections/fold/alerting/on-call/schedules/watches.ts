@@ -5,7 +5,7 @@
  * follows from the change: see `schedule-reviews.ts`. Rows that may be new or renamed are written directly.
  */
 
-import type { Config, Receiver } from '#commands/config/config.ts';
+import type { Config } from '#commands/config/config.ts';
 import {
   type CoveredShift,
   overridePeopleFields,
@@ -26,27 +26,7 @@ import { hasPerson } from '../directory.ts';
 import { formerSchedules, withRenamedPeople } from './former-schedule.ts';
 import { continueGapAlert, endGapAlert, replaceGapAlert } from './gap-alert.ts';
 import { absentPerson } from './stand-ins.ts';
-
-const NEW_WATCH: ScheduleWatch = {
-  version: 0,
-  reviewAt: 0,
-  announced: [],
-  changes: [],
-  notices: [],
-};
-
-/** Stores the row of a schedule under a new version, and moves its timer to `reviewAt`. */
-export function storeWatch(
-  tx: Transaction,
-  name: string,
-  row: ScheduleWatch,
-  reviewAt: number,
-): void {
-  const before = tx.get('scheduleWatches', name);
-  if (before !== undefined) tx.clearTimer('reviewTimers', name, before.reviewAt);
-  tx.setTimer('reviewTimers', name, reviewAt);
-  tx.put('scheduleWatches', name, { ...row, version: row.version + 1, reviewAt });
-}
+import { NEW_WATCH, removeWatch, storeWatch, wantsNotices } from './watch-rows.ts';
 
 /**
  * Makes the rows match the configuration, and makes a review of each watched schedule due. `before` is the
@@ -110,10 +90,6 @@ function watchedSchedules({ receivers, schedules = [] }: Config): ReadonlySet<st
   return new Set(watched.map(({ name }) => name));
 }
 
-export function wantsNotices({ shiftNoticeMs }: Receiver): boolean {
-  return shiftNoticeMs !== undefined;
-}
-
 /** Records that an override has begun or ceased to apply, so that the next review tells its people. */
 export function noteOverrideChange(
   tx: Transaction,
@@ -150,10 +126,8 @@ export function noteIndirectChanges(tx: Transaction, schedules: readonly OnCallS
  * Updates the rows after a reload has renamed schedules or people. All affected rows are removed before any is stored
  * again, because two schedules may have swapped their names.
  */
-export function* renameWatches(
-  tx: Transaction,
-  { receivers, schedules }: Pairing,
-): Interruptible<void> {
+export function* renameWatches(tx: Transaction, pairing: Pairing): Interruptible<void> {
+  const { receivers, schedules } = pairing;
   const rename = (person: string): string => newName(receivers, person);
   const moved: (readonly [names: readonly [string, string], row: ScheduleWatch])[] = [];
   const newNames = new Set(schedules.values());
@@ -198,9 +172,4 @@ function endWatch(tx: Transaction, name: string, row: ScheduleWatch): void {
   for (const id of row.notices) withdrawNotice(tx, id);
   endGapAlert(tx, name, row.gap, 'check changed');
   removeWatch(tx, name, row);
-}
-
-function removeWatch(tx: Transaction, name: string, { reviewAt }: ScheduleWatch): void {
-  tx.clearTimer('reviewTimers', name, reviewAt);
-  tx.remove('scheduleWatches', name);
 }
