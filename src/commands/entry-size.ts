@@ -175,7 +175,17 @@ function estimatedBytes(command: Command): number {
         (sum, { period, person }) => sum + 64 + maxBytes([person, period.zone]),
         2_048 +
           maxBytes([command.schedule, ...(command.change?.others ?? [])]) +
-          2 * maxBytes(command.duty?.people ?? []),
+          2 * maxBytes(command.duty?.people ?? []) +
+          (command.comparison?.people ?? [])
+            .flatMap(({ listed, person }) =>
+              listed.map(({ other, period, schedule }) => [
+                person,
+                schedule,
+                period.zone,
+                other ?? '',
+              ]),
+            )
+            .reduce((sum, names) => sum + 64 + maxBytes(names), 0),
       );
     case 'signIn':
       return 512 + maxBytes([command.issuer, command.name, command.email ?? '', ...command.groups]);

@@ -407,6 +407,21 @@ const FIELDS: {
           waitMs: time,
         }),
       ),
+      comparison: fc.record({
+        compared: fc.nat(),
+        isComplete: fc.boolean(),
+        isUrgent: fc.boolean(),
+        people: list(
+          fc.record({
+            person: text,
+            gained: fc.nat(),
+            lost: fc.nat(),
+            listed: list(
+              fc.record({ schedule: text, isGained: fc.boolean(), period, other: fc.option(text) }),
+            ),
+          }),
+        ),
+      }),
       movedShifts: list(fc.record({ person: text, isGained: fc.boolean(), period })),
       duty: fc.record({
         people: list(text),

@@ -161,6 +161,44 @@ export const UPCOMING_SHIFTS_MAX = 256;
 /** The most people who are told that one override replaces their shifts. */
 export const REVIEWED_PEOPLE_MAX = 256;
 
+/** The `schedule` of a review that compares everybody's shifts before and after a change. No schedule has this name. */
+export const ALL_SCHEDULES = '';
+/** The most people whose changes one review has. If more people of one schedule have changes, the rest are not told. */
+export const COMPARED_PEOPLE_MAX = 512;
+/** The most changes that one notice lists. Further changes are only counted. */
+const LISTED_CHANGES_MAX = 10;
+
+const count = whole(0, 4_294_967_295);
+
+const personalChangesSchema = record({
+  person: name,
+  /** The numbers of periods that the person has gained and lost. */
+  gained: count,
+  lost: count,
+  /** The earliest of these periods, in order. `other` is who had a gained period, or who takes a lost period. */
+  listed: list(
+    record({ schedule: name, isGained: flag, period: periodSchema, other: optional(name) }),
+    LISTED_CHANGES_MAX,
+  ),
+});
+
+/** How the shifts of one person have changed. */
+export type PersonalChanges = TypeOf<typeof personalChangesSchema>;
+
+/** Joins the items that are about the same person. */
+export function mergedChanges(all: readonly PersonalChanges[]): readonly PersonalChanges[] {
+  const merged = new Map<string, PersonalChanges>();
+  for (const { gained, listed, lost, person } of all) {
+    const known = merged.get(person) ?? { gained: 0, lost: 0, listed: [] };
+    const inOrder = [...known.listed, ...listed].sort(
+      (a, b) => a.period.start.at - b.period.start.at,
+    );
+    const counts = { gained: known.gained + gained, lost: known.lost + lost };
+    merged.set(person, { person, ...counts, listed: inOrder.slice(0, LISTED_CHANGES_MAX) });
+  }
+  return [...merged.values()];
+}
+
 export const scheduleReviewSchema = record(
   {
     schedule: name,
@@ -174,7 +212,7 @@ export const scheduleReviewSchema = record(
      * whose shifts the override replaces.
      */
     change: optional(record({ period: periodSchema, others: list(name, REVIEWED_PEOPLE_MAX) })),
-    /** Present in every other review. */
+    /** Present in every other review of a schedule. */
     outlook: optional(
       record({
         /** The shifts that begin within the `shift_notice` of their person, whether or not they were announced before. */
@@ -199,6 +237,15 @@ export const scheduleReviewSchema = record(
       changesAt: optional(time),
       /** The people who have come on call since the last review, and the time for which all of them stay on call. */
       started: optional(record({ people: list(name, PEOPLE_ON_CALL_MAX), period: periodSchema })),
+    }),
+    /** The changes in the next few schedules. Present only in a review of {@link ALL_SCHEDULES}. */
+    comparison: record({
+      /** How many schedules this review and the reviews before it have compared. */
+      compared: count,
+      isComplete: flag,
+      /** Whether a change begins so soon that the notices must not wait for further edits. */
+      isUrgent: flag,
+      people: list(personalChangesSchema, COMPARED_PEOPLE_MAX),
     }),
   },
 );

@@ -237,7 +237,13 @@ export function checkTimers(state: State): void {
     if (isWatched || wasForgotten || mayBeOfDefinition) fold.takeAny(key);
   }
   const reviews = new TimersLeft('reviewTimers', state.reviewTimers);
-  for (const [name, { reviewAt }] of entries(state.scheduleWatches)) reviews.take(name, reviewAt);
+  for (const [name, { reviewAt, untold }] of entries(state.scheduleWatches)) {
+    reviews.take(name, reviewAt);
+    if ((name === '') !== (untold !== undefined))
+      throw new Error(
+        `the watch of the schedule "${name}" must have untold changes exactly if its name is empty`,
+      );
+  }
   for (const left of [fold, attempts, schedules, flushes, reviews]) left.expectNone();
 }
 

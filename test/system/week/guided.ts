@@ -20,7 +20,12 @@ import { CHOICES, matcherLists, saveChoice } from '../../../src/io/web/views/set
 import type { Cluster } from '../../../src/io/web/views/setup/cluster.ts';
 import { ownDefinitions } from '../../../src/io/web/views/setup/own.ts';
 import { newPerson } from '../../../src/io/web/views/setup/person-definition.ts';
-import { newTeam, saveTeam, scheduleNames } from '../../../src/io/web/views/setup/team.ts';
+import {
+  newTeam,
+  saveTeam,
+  scheduleNames,
+  storedTeam,
+} from '../../../src/io/web/views/setup/team.ts';
 import type { ApiHarness } from '../../io/daemon/http/harness.ts';
 import { KEY } from '../../io/daemon/http/tocsin/intake-harness.ts';
 import { EXTERNAL_URL, numberOf, PEOPLE, type Setup, type Team } from './team.ts';
@@ -63,6 +68,27 @@ export async function runGuidedSetup(harness: ApiHarness, team: Team, setup: Set
   const quiet = proposedQuietRoute(escalation, { ...own, own, isDefaultHeard: false });
   const intake = withQuietRoute({ key: KEY, routes: [{ escalation }] }, quiet);
   await own.write('intakes', 'zabbix', intake, null);
+}
+
+/** Adds a colleague, and appends the colleague under **Change the turns**. */
+export async function addToTurns(harness: ApiHarness, team: Team, name: string): Promise<void> {
+  const before = await clusterOf(harness);
+  const phone = { server: team.ntfyOrigin, topic: name };
+  const fields = { email: '', number: numberOf(name), phone };
+  await before.write('people', name, newPerson(fields, before.progress), null);
+  const cluster = await clusterOf(harness);
+  const stored = storedTeam(cluster, harness.clock.now());
+  if (stored === null) throw new Error('the guided setup has not saved a team');
+  const turns = { ...stored.turns, people: [...stored.turns.people, name] };
+  // The form saves the two schedules one after the other, so the first answer may warn of the second schedule.
+  const write = async (kind: string, key: string, definition: unknown): Promise<unknown> => {
+    const put = { method: 'PUT', body: JSON.stringify(definition) };
+    const answer = await harness.request(`/tocsin/v1/definitions/${kind}/${key}`, put);
+    expect(answer.status).toBe(200);
+    return answer.json();
+  };
+  const writes = { write: write as Cluster['write'], writeChecked: write as Cluster['write'] };
+  await saveTeam({ ...stored, turns }, scheduleNames(cluster), { ...cluster, ...writes });
 }
 
 /** Reads what the setup reads in a browser. */

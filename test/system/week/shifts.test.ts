@@ -97,26 +97,33 @@ test('Eli leaves the team during her override: Ana is told that the shift is her
       '02:30': (week) => week.posts('/tocsin/v1/schedules/primary/overrides', override),
       '03:00': (week) => week.changesTeam(['ben', 'ana']),
       '03:10': (week) => week.changesTeam(['ben', 'eli', 'ana']),
+      '03:11': null,
     },
     { people: ['ben', 'eli', 'ana'], person: 'shift_notice: 1h' },
   );
-  expect(ledger).toMatch(/03:00:00 ana SMS .* The shifts of ana in that time apply again/);
-  expect(ledger).toMatch(/03:10:00 ana SMS .* eli takes over .* The shifts of ana .* do not apply/);
+  expect(ledger).toMatch(
+    /03:00:05 ana SMS .* New: primary from Wed 2024-03-06 03:00 until Wed 2024-03-06 06:00/,
+  );
+  expect(ledger).toMatch(/03:10:05 ana SMS .* No longer yours: primary from Wed 2024-03-06 03:10/);
   expect(ledger).toMatchInlineSnapshot(`
     "
     02:30:00 > POST /tocsin/v1/schedules/primary/overrides {"person":"eli","endsAt":"2024-03-06T06:00:00Z","author":"eli"}
-    02:30:00 eli ntfy 2   [SHIFT] eli in primary | New override: eli is on call in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC).
-    02:30:00 ana ntfy 2   [SHIFT] ana in primary | New override: eli takes over in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC). The shifts of ana in that time do not apply.
-    02:30:00 eli SMS      New override: eli is on call in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC).
-    02:30:00 ana SMS      New override: eli takes over in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC). The shifts of ana in that time do not apply.
+    02:30:05 eli ntfy 2   [SHIFT] Changes for eli | New shift: you are on call in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC), in place of ana.
+    02:30:05 ana ntfy 2   [SHIFT] Changes for ana | You are no longer on call in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC); eli takes over.
+    02:30:05 eli SMS      New shift: you are on call in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC), in place of ana.
+    02:30:05 ana SMS      You are no longer on call in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC); eli takes over.
     03:00:00 > the file is reloaded with the team ben, ana
-    03:00:00 ana ntfy 2   [SHIFT] ana in primary | Override cancelled: eli no longer takes over in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC). The shifts of ana in that time apply again.
-    03:00:00 ana SMS      Override cancelled: eli no longer takes over in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC). The shifts of ana in that time apply again.
+    03:00:05 ana ntfy 2   [SHIFT] Changes for ana | Your shifts have changed: 7 new, 3 no longer yours. | New: primary from Wed 2024-03-06 03:00 until Wed 2024-03-06 06:00 (UTC), in place of eli. | New: secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00, in place of eli. | New: primary from Wed 2024-03-13 09:00 until Wed 2024-03-20 09:00, in place of eli. | No longer yours: secondary from Wed 2024-03-13 09:00 until Wed 2024-03-20 09:00; ben takes over. | No longer yours: primary from Wed 2024-03-20 09:00 until Wed 2024-03-27 09:00; ben takes over. | New: secondary from Wed 2024-03-20 09:00 until Wed 2024-03-27 09:00, in place of ben. | New: primary from Wed 2024-03-27 09:00 until Wed 2024-04-03 09:00, in place of ben. | New: secondary from Wed 2024-04-17 09:00 until Wed 2024-04-24 09:00, in place of eli. | New: primary from Wed 2024-04-24 09:00 until Wed 2024-05-01 09:00, in place of eli. | No longer yours: secondary from Wed 2024-04-24 09:00 until Wed 2024-05-01 09:00; ben takes over.
+    03:00:05 ben ntfy 2   [SHIFT] Changes for ben | Your shifts have changed: 5 new, 2 no longer yours. | New: secondary from Wed 2024-03-13 09:00 until Wed 2024-03-20 09:00 (UTC), in place of ana. | New: primary from Wed 2024-03-20 09:00 until Wed 2024-03-27 09:00, in place of ana. | No longer yours: secondary from Wed 2024-03-20 09:00 until Wed 2024-03-27 09:00; ana takes over. | No longer yours: primary from Wed 2024-03-27 09:00 until Wed 2024-04-03 09:00; ana takes over. | New: secondary from Wed 2024-03-27 09:00 until Wed 2024-04-03 09:00, in place of eli. | New: primary from Wed 2024-04-03 09:00 until Wed 2024-04-10 09:00, in place of eli. | New: secondary from Wed 2024-04-24 09:00 until Wed 2024-05-01 09:00, in place of ana.
+    03:00:05 ana SMS      Your shifts have changed: 7 new, 3 no longer yours. | New: primary from Wed 2024-03-06 03:00 until Wed 2024-03-06 06:00 (UTC). | New: secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00. | And 8 more: see your calendar.
+    03:00:05 ben SMS      Your shifts have changed: 5 new, 2 no longer yours. | New: secondary from Wed 2024-03-13 09:00 until Wed 2024-03-20 09:00 (UTC). | New: primary from Wed 2024-03-20 09:00 until Wed 2024-03-27 09:00. | And 5 more: see your calendar.
     03:10:00 > the file is reloaded with the team ben, eli, ana
-    03:10:00 eli ntfy 2   [SHIFT] eli in primary | New override: eli is on call in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC).
-    03:10:00 ana ntfy 2   [SHIFT] ana in primary | New override: eli takes over in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC). The shifts of ana in that time do not apply.
-    03:10:00 eli SMS      New override: eli is on call in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC).
-    03:10:00 ana SMS      New override: eli takes over in primary from Wed 2024-03-06 02:30 until Wed 2024-03-06 06:00 (UTC). The shifts of ana in that time do not apply.
+    03:10:05 eli ntfy 2   [SHIFT] Changes for eli | Your shifts have changed: 7 new. | New: primary from Wed 2024-03-06 03:10 until Wed 2024-03-06 06:00 (UTC), in place of ana. | New: secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00, in place of ana. | New: primary from Wed 2024-03-13 09:00 until Wed 2024-03-20 09:00, in place of ana. | New: secondary from Wed 2024-03-27 09:00 until Wed 2024-04-03 09:00, in place of ben. | New: primary from Wed 2024-04-03 09:00 until Wed 2024-04-10 09:00, in place of ben. | New: secondary from Wed 2024-04-17 09:00 until Wed 2024-04-24 09:00, in place of ana. | New: primary from Wed 2024-04-24 09:00 until Wed 2024-05-01 09:00, in place of ana.
+    03:10:05 ana ntfy 2   [SHIFT] Changes for ana | Your shifts have changed: 3 new, 7 no longer yours. | No longer yours: primary from Wed 2024-03-06 03:10 until Wed 2024-03-06 06:00 (UTC); eli takes over. | No longer yours: secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00; eli takes over. | No longer yours: primary from Wed 2024-03-13 09:00 until Wed 2024-03-20 09:00; eli takes over. | New: secondary from Wed 2024-03-13 09:00 until Wed 2024-03-20 09:00, in place of ben. | New: primary from Wed 2024-03-20 09:00 until Wed 2024-03-27 09:00, in place of ben. | No longer yours: secondary from Wed 2024-03-20 09:00 until Wed 2024-03-27 09:00; ben takes over. | No longer yours: primary from Wed 2024-03-27 09:00 until Wed 2024-04-03 09:00; ben takes over. | No longer yours: secondary from Wed 2024-04-17 09:00 until Wed 2024-04-24 09:00; eli takes over. | No longer yours: primary from Wed 2024-04-24 09:00 until Wed 2024-05-01 09:00; eli takes over. | New: secondary from Wed 2024-04-24 09:00 until Wed 2024-05-01 09:00, in place of ben.
+    03:10:05 ben ntfy 2   [SHIFT] Changes for ben | Your shifts have changed: 2 new, 5 no longer yours. | No longer yours: secondary from Wed 2024-03-13 09:00 until Wed 2024-03-20 09:00 (UTC); ana takes over. | No longer yours: primary from Wed 2024-03-20 09:00 until Wed 2024-03-27 09:00; ana takes over. | New: secondary from Wed 2024-03-20 09:00 until Wed 2024-03-27 09:00, in place of ana. | New: primary from Wed 2024-03-27 09:00 until Wed 2024-04-03 09:00, in place of ana. | No longer yours: secondary from Wed 2024-03-27 09:00 until Wed 2024-04-03 09:00; eli takes over. | No longer yours: primary from Wed 2024-04-03 09:00 until Wed 2024-04-10 09:00; eli takes over. | No longer yours: secondary from Wed 2024-04-24 09:00 until Wed 2024-05-01 09:00; ana takes over.
+    03:10:05 eli SMS      Your shifts have changed: 7 new. | New: primary from Wed 2024-03-06 03:10 until Wed 2024-03-06 06:00 (UTC). | New: secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00. | And 5 more: see your calendar.
+    03:10:05 ana SMS      Your shifts have changed: 3 new, 7 no longer yours. | No longer yours: primary from Wed 2024-03-06 03:10 until Wed 2024-03-06 06:00 (UTC). | No longer yours: secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00. | And 8 more: see your calendar.
+    03:10:05 ben SMS      Your shifts have changed: 2 new, 5 no longer yours. | No longer yours: secondary from Wed 2024-03-13 09:00 until Wed 2024-03-20 09:00 (UTC). | No longer yours: primary from Wed 2024-03-20 09:00 until Wed 2024-03-27 09:00. | And 5 more: see your calendar.
     "
   `);
 });
@@ -180,6 +187,62 @@ test('an edit gives step 1 to Dia while Ana is being paged: Dia is paged at once
     03:09:00 > the file is reloaded with the steps [{notify: [dia], wait: 15m}, {notify: [secondary], wait: 30m}]
     03:15:30 ben ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | Escalation ops, step 2.
     03:15:30 ben SMS      FIRING HostDown on node-1: No answer to ping | Ack: LINK | Reply CODE to acknowledge
+    "
+  `);
+});
+
+test('Ben is away for two weeks, and Dia joins the turns: each change gives each person one quiet push', async () => {
+  const away = {
+    startsAt: '2024-03-11T00:00:00Z',
+    endsAt: '2024-03-25T00:00:00Z',
+    cover: 'cem',
+    author: 'ben',
+  };
+  const { ledger, woken } = await play(
+    {
+      '03:00': (week) => week.posts('/tocsin/v1/people/ben/away', away),
+      '04:00': (week) => week.addsToTurns('dia'),
+      '05:00': null,
+    },
+    { isGuided: true, people: ['ana', 'ben', 'cem'], showsSetup: true },
+  );
+  expect(woken).toEqual([]);
+  const afterSetup = ledger
+    .slice(0, ledger.indexOf('03:00:00 >'))
+    .match(/\w+ ntfy 2(?=.*Changes for)/g);
+  expect(afterSetup?.toSorted()).toEqual(['ana ntfy 2', 'ben ntfy 2', 'cem ntfy 2']);
+  expect(ledger).toMatch(/03:02:00 ana ntfy 2 .* secondary from /);
+  expect(ledger.slice(ledger.indexOf('03:00:00 >'))).toMatchInlineSnapshot(`
+    "03:00:00 > POST /tocsin/v1/people/ben/away {"startsAt":"2024-03-11T00:00:00Z","endsAt":"2024-03-25T00:00:00Z","cover":"cem","author":"ben"}
+    03:02:00 cem ntfy 2   [SHIFT] Changes for cem | Your shifts have changed: 2 new, 1 no longer yours. | New: secondary from Mon 2024-03-11 00:00 until Wed 2024-03-13 09:00 (UTC), in place of ben. | New: primary from Wed 2024-03-13 09:00 until Wed 2024-03-20 09:00, in place of ben. | No longer yours: secondary from Wed 2024-03-13 09:00 until Wed 2024-03-20 09:00; ana takes over.
+    03:02:00 ben ntfy 2   [SHIFT] Changes for ben | Your shifts have changed: 2 no longer yours. | No longer yours: secondary from Mon 2024-03-11 00:00 until Wed 2024-03-13 09:00 (UTC); cem takes over. | No longer yours: primary from Wed 2024-03-13 09:00 until Wed 2024-03-20 09:00; cem takes over.
+    03:02:00 ana ntfy 2   [SHIFT] Changes for ana | New shift: you are on call in secondary from Wed 2024-03-13 09:00 until Wed 2024-03-20 09:00 (UTC), in place of cem.
+    04:00:00 > dia is added under Change the turns
+    04:02:00 dia ntfy 2   [SHIFT] Changes for dia | Your shifts have changed: 4 new. | New: secondary from Wed 2024-03-13 09:00 until Wed 2024-03-20 09:00 (UTC), in place of ana. | New: primary from Wed 2024-03-20 09:00 until Wed 2024-03-27 09:00, in place of cem. | New: secondary from Wed 2024-04-10 09:00 until Wed 2024-04-17 09:00, in place of ana. | New: primary from Wed 2024-04-17 09:00 until Wed 2024-04-24 09:00, in place of ana.
+    04:02:00 cem ntfy 2   [SHIFT] Changes for cem | Your shifts have changed: 4 new, 4 no longer yours. | No longer yours: primary from Wed 2024-03-20 09:00 until Wed 2024-03-27 09:00 (UTC); dia takes over. | New: secondary from Wed 2024-03-20 09:00 until Wed 2024-03-27 09:00, in place of ana. | New: primary from Wed 2024-03-27 09:00 until Wed 2024-04-03 09:00, in place of ana. | No longer yours: secondary from Wed 2024-04-03 09:00 until Wed 2024-04-10 09:00; ben takes over. | No longer yours: primary from Wed 2024-04-10 09:00 until Wed 2024-04-17 09:00; ben takes over. | New: secondary from Wed 2024-04-17 09:00 until Wed 2024-04-24 09:00, in place of ben. | New: primary from Wed 2024-04-24 09:00 until Wed 2024-05-01 09:00, in place of ben. | No longer yours: secondary from Wed 2024-04-24 09:00 until Wed 2024-05-01 09:00; ana takes over.
+    04:02:00 ana ntfy 2   [SHIFT] Changes for ana | Your shifts have changed: 3 new, 4 no longer yours. | No longer yours: secondary from Wed 2024-03-13 09:00 until Wed 2024-03-27 09:00 (UTC). | No longer yours: primary from Wed 2024-03-27 09:00 until Wed 2024-04-03 09:00; cem takes over. | New: secondary from Wed 2024-03-27 09:00 until Wed 2024-04-03 09:00, in place of ben. | New: primary from Wed 2024-04-03 09:00 until Wed 2024-04-10 09:00, in place of ben. | No longer yours: secondary from Wed 2024-04-10 09:00 until Wed 2024-04-17 09:00; dia takes over. | No longer yours: primary from Wed 2024-04-17 09:00 until Wed 2024-04-24 09:00; dia takes over. | New: secondary from Wed 2024-04-24 09:00 until Wed 2024-05-01 09:00, in place of cem.
+    04:02:00 ben ntfy 2   [SHIFT] Changes for ben | Your shifts have changed: 2 new, 4 no longer yours. | No longer yours: secondary from Wed 2024-03-27 09:00 until Wed 2024-04-03 09:00 (UTC); ana takes over. | No longer yours: primary from Wed 2024-04-03 09:00 until Wed 2024-04-10 09:00; ana takes over. | New: secondary from Wed 2024-04-03 09:00 until Wed 2024-04-10 09:00, in place of cem. | New: primary from Wed 2024-04-10 09:00 until Wed 2024-04-17 09:00, in place of cem. | No longer yours: secondary from Wed 2024-04-17 09:00 until Wed 2024-04-24 09:00; cem takes over. | No longer yours: primary from Wed 2024-04-24 09:00 until Wed 2024-05-01 09:00; cem takes over.
+    "
+  `);
+});
+
+test('Ben takes over while Ana has an acknowledged alert: the notice to Ben names the alert', async () => {
+  const override = { person: 'ben', endsAt: '2024-03-06T06:00:00Z', author: 'ben' };
+  const { ledger } = await play(
+    {
+      '02:30': (week) => week.fires(host(1)),
+      '02:32': (week) =>
+        week.posts('/tocsin/v1/acks', { filter: '{alertname=~".+"}', author: 'ana' }),
+      '03:00': (week) => week.posts('/tocsin/v1/schedules/primary/overrides', override),
+      '03:01': null,
+    },
+    { person: 'shift_notice: 1h' },
+  );
+  expect(ledger.slice(ledger.indexOf('03:00:05 '))).toMatchInlineSnapshot(`
+    "03:00:05 ben ntfy 2   [SHIFT] Changes for ben | New shift: you are on call in primary from Wed 2024-03-06 03:00 until Wed 2024-03-06 06:00 (UTC), in place of ana. Acknowledged and still firing: HostDown on node-1.
+    03:00:05 ana ntfy 2   [SHIFT] Changes for ana | You are no longer on call in primary from Wed 2024-03-06 03:00 until Wed 2024-03-06 06:00 (UTC); ben takes over.
+    03:00:05 ben SMS      New shift: you are on call in primary from Wed 2024-03-06 03:00 until Wed 2024-03-06 06:00 (UTC), in place of ana. Acknowledged and still firing: HostDown on node-1.
+    03:00:05 ana SMS      You are no longer on call in primary from Wed 2024-03-06 03:00 until Wed 2024-03-06 06:00 (UTC); ben takes over.
     "
   `);
 });

@@ -32,6 +32,8 @@ export interface Setup {
   readonly sections?: string;
   /** The people of the team, in the order of their turns as primary. Ana's shift ends at 09:00. */
   readonly people?: readonly string[];
+  /** Whether the ledger has the notices that tell the people their shifts, two minutes after the setup. */
+  readonly showsSetup?: boolean;
   readonly push?: 'ntfy' | 'pushover';
   readonly hasOnlySms?: boolean;
   /** Whether the team comes from `tocsin init` and the guided setup. Of the keys above, only `sections` and `people` then count. */

@@ -28,7 +28,7 @@ import type { Call } from '../../io/daemon/answers/phone/twilio-mock.ts';
 import { openHarness, type ApiHarness } from '../../io/daemon/http/harness.ts';
 import { event, type Sketch } from '../../io/daemon/http/tocsin/intake-harness.ts';
 import { sampled } from '../../support/thorough.ts';
-import { initialFile, runGuidedSetup } from './guided.ts';
+import { addToTurns, initialFile, runGuidedSetup } from './guided.ts';
 import { Leader } from './leader.ts';
 import { onOtherChannels } from './other-channels.ts';
 import { EXTERNAL_URL, numberOf, Team, type Received, type Setup } from './team.ts';
@@ -362,6 +362,11 @@ export class Week {
     for (const warning of this.#load({ ...this.#setup, people })) this.#note(`warning: ${warning}`);
   }
 
+  async addsToTurns(person: string): Promise<void> {
+    await addToTurns(this.#harness, this.#team, person);
+    this.#note(`${person} is added under Change the turns`);
+  }
+
   changesSteps(steps: string): void {
     this.#note(`the file is reloaded with the steps ${steps}`);
     for (const warning of this.#load({ ...this.#setup, steps })) this.#note(`warning: ${warning}`);
@@ -445,7 +450,10 @@ export class Week {
   async #work(): Promise<void> {
     await this.#leader.work();
     const received = this.#team.takeReceived();
-    for (const each of received) this.#record(each);
+    const isAfterSetup =
+      this.#harness.clock.now() === timeOf('02:02') && this.#setup.showsSetup !== true;
+    for (const each of received)
+      if (!isAfterSetup || !each.text.includes('Your shifts have changed')) this.#record(each);
     if (received.length > 0) this.#changeLeader();
   }
 

@@ -135,11 +135,11 @@ export const DEFAULT_EMAIL =
     title: '{{ template "__subject" . }}',
     link: '__alertmanagerURL',
     runbook: '',
-    banner: `{{ if .Tocsin.Shift.Kind }}On call in {{ .Tocsin.Schedule }}{{ else }}{{ if ${IS_ACK} }}Acknowledged: {{ end }}{{ len .Alerts }} alert{{ if gt (len .Alerts) 1 }}s{{ end }} for{{ range .GroupLabels.SortedPairs }}
+    banner: `{{ if eq .Tocsin.Shift.Kind "changed" }}Changed shifts{{ else if .Tocsin.Shift.Kind }}On call in {{ .Tocsin.Schedule }}{{ else }}{{ if ${IS_ACK} }}Acknowledged: {{ end }}{{ len .Alerts }} alert{{ if gt (len .Alerts) 1 }}s{{ end }} for{{ range .GroupLabels.SortedPairs }}
 {{ .Name }}={{ .Value }}{{ end }}{{ end }}`,
     product: `{{ if ${HAS_WHY} }}{{ template "__product" . }}{{ else }}{{ template "__alertmanager" . }}{{ end }}`,
     opening: `{{- if ${HAS_WHY} }}
-${PARAGRAPH}{{ template "__why" . }}</p>
+${PARAGRAPH}{{ if eq .Tocsin.Shift.Kind "changed" }}<span style="white-space: pre-line;">{{ template "__why" . }}</span>{{ else }}{{ template "__why" . }}{{ end }}</p>
 {{- end }}`,
     alerts: `{{- if .Alerts.Firing }}
 ${HEADING}[{{ len .Alerts.Firing }}] {{ if ${IS_ACK} }}Acknowledged{{ else }}Firing{{ end }}</h2>

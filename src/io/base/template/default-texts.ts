@@ -28,7 +28,7 @@ const PARTS = String.raw`
 
 {{- define "__values" }}{{ range $i, $pair := . }}{{ if $i }} {{ end }}{{ $pair.Value }}{{ end }}{{ end }}
 
-{{- define "__subject" }}{{ if .Tocsin.Shift.Kind }}[SHIFT] {{ with .Tocsin.Person }}{{ . }} in {{ end }}{{ .Tocsin.Schedule }}{{ else }}[{{ if ${IS_ACK} }}ACKNOWLEDGED{{ else if .Tocsin.ReassignedTo }}REASSIGNED{{ else }}{{ toUpper .Status }}{{ end }}
+{{- define "__subject" }}{{ if eq .Tocsin.Shift.Kind "changed" }}[SHIFT] Changes for {{ .Tocsin.Person }}{{ else if .Tocsin.Shift.Kind }}[SHIFT] {{ with .Tocsin.Person }}{{ . }} in {{ end }}{{ .Tocsin.Schedule }}{{ else }}[{{ if ${IS_ACK} }}ACKNOWLEDGED{{ else if .Tocsin.ReassignedTo }}REASSIGNED{{ else }}{{ toUpper .Status }}{{ end }}
   {{- if eq .Status "firing" }}:{{ len .Alerts.Firing }}{{ end }}] {{ template "__values" .GroupLabels.SortedPairs }} {{ if gt (len .CommonLabels) (len .GroupLabels) -}}
     ({{ template "__values" (.CommonLabels.Remove .GroupLabels.Names).SortedPairs }})
   {{- end }}{{ end }}

@@ -99,7 +99,10 @@ export class StateNames implements Names {
   timer(table: string, key: string): string {
     if (table === 'attemptTimers') return `${this.key('notifications', key)}: next attempt`;
     if (table === 'scheduleTimers') return `heartbeat ${key}: find the next time of its cron job`;
-    if (table === 'reviewTimers') return `schedule ${key}: review the coming shifts`;
+    if (table === 'reviewTimers')
+      return key === ''
+        ? 'tell people how their shifts have changed'
+        : `schedule ${key}: review the coming shifts`;
     if (table === 'flushTimers') {
       const integration = integrationOfTimer(key);
       if (integration !== null) return `digest for ${integration}: send what was held back`;

@@ -227,7 +227,7 @@ async function textsOf(
 ): Promise<NotificationTexts> {
   if (delivery.notification.onCall?.shift !== undefined) {
     const postscript = await runInSlices(acknowledgedAlertsText(delivery));
-    const notification = withShiftPostscript(delivery.notification, postscript);
+    const notification = withShiftPostscript(delivery.notification, postscript, type === 'twilio');
     return preparedTexts({ ...delivery, notification }, context);
   }
   const remarks = remarksOf(delivery);

@@ -118,22 +118,27 @@ function silentMembersText(
   return `No data from ${listText(shown, count)} since ${timeText(since, now, zone)}`;
 }
 
-/** Returns a shift notice whose text ends with `postscript`, unless that sentence is empty. */
-export function withShiftPostscript(notification: Notification, postscript: string): Notification {
+/** Returns a shift notice whose text ends with `postscript`, unless that sentence is empty. A brief notice lists fewer changes. */
+export function withShiftPostscript(
+  notification: Notification,
+  postscript: string,
+  isBrief: boolean,
+): Notification {
   const { onCall } = notification;
-  if (onCall?.shift === undefined || postscript === '') return notification;
-  const shift: WordedShiftNotice = { ...onCall.shift, postscript };
+  if (onCall?.shift === undefined) return notification;
+  const shift: WordedShiftNotice = { ...onCall.shift, postscript, isBrief };
   return { ...notification, onCall: { ...onCall, shift } };
 }
 
 /** A shift notice as it is sent. The state never has the postscript. */
 interface WordedShiftNotice extends ShiftNotice {
   readonly postscript?: string;
+  readonly isBrief?: boolean;
 }
 
 function shiftText(shift: WordedShiftNotice, person?: string, schedule?: string): string {
-  const text = noticeText(shift, person, schedule);
-  return shift.postscript === undefined ? text : `${text} ${shift.postscript}`;
+  const text = noticeText(shift, person, schedule, shift.isBrief);
+  return shift.postscript ? `${text}${text.includes('\n') ? '\n' : ' '}${shift.postscript}` : text;
 }
 
 /** Returns the group data of a notification. Pass `alerts` if the message shows only some of its alerts. */

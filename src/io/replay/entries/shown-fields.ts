@@ -108,6 +108,7 @@ const SHOWN: { readonly [Kind in CommandKind]: Shown<Extract<Command, { kind: Ki
   scheduleReview: [
     'schedule',
     { duty: ['people', 'changesAt'], change: [PERIOD, 'others'] },
+    { comparison: ['isUrgent', { people: ['person', 'gained', 'lost'] }] },
     { movedShifts: ['person', 'isGained', PERIOD] },
     { outlook: [{ upcoming: ['person', PERIOD], gap: PERIOD.period }] },
   ],

@@ -8,6 +8,7 @@
 
 import { peopleOfOverride } from '#commands/on-call/overrides.ts';
 import {
+  ALL_SCHEDULES,
   peopleInRotations,
   REVIEWED_PEOPLE_MAX,
   UPCOMING_SHIFTS_MAX,
@@ -35,6 +36,7 @@ import type { Interruptible } from '#state/store/interruptible.ts';
 import { existing } from '#state/store/table.ts';
 import { someDue } from '#state/store/timers.ts';
 import type { OverrideChange, ScheduleWatch } from '#state/tables/on-call/schedule-watches.ts';
+import { compareShifts } from './shift-comparison.ts';
 
 /** A schedule is reviewed at least this often, so that a corrected clock or new time zone rules take effect. */
 const REVIEW_MS_MAX = 6 * 3_600_000;
@@ -58,6 +60,8 @@ export function* dueReviews(
   const reviews: ScheduleReview[] = [];
   let parts = 0;
   for (const { key } of someDue(state.reviewTimers, now, REVIEWS_PER_ENTRY)) {
+    // The comparison has a limit of its own, so no further review shares its entry.
+    if (key === ALL_SCHEDULES) return [...reviews, yield* compareShifts(state, now, localTimeIn)];
     const reviewer = new Reviewer(state, key, now, localTimeIn);
     reviews.push(yield* reviewer.review());
     parts += reviewer.parts;
@@ -73,6 +77,7 @@ export function reviewOf(
   now: number,
   localTimeIn: LocalTimeIn,
 ): Interruptible<ScheduleReview> {
+  if (schedule === ALL_SCHEDULES) return compareShifts(state, now, localTimeIn);
   return new Reviewer(state, schedule, now, localTimeIn).review();
 }
 

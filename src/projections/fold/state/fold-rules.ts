@@ -41,6 +41,10 @@ export const FOLD_RULES = {
   /** A test page resolves after one round of its policy, and no successor takes it over from a person who leaves. */
   testPages: { since: 13, fields: ['isTest'] },
 
+  // Schedules
+  /** A person gets one notice of how their shifts have changed. Only webhooks still get a notice for each override. */
+  changedShiftNotices: { since: 13, fields: ['comparison'] },
+
   // Intakes
   /** A trigger for a sender's group of alerts is a new problem if it lists an alert that the last trigger lacked. */
   senderGroupMembers: {

@@ -63,6 +63,7 @@ export class NoticeLaws {
 
   #newsOf({ firing, onCall: { schedule, shift } = {} }: Notification): readonly string[] {
     if (shift === undefined) return firing.map((each) => `${each} ${this.#acknowledged.get(each)}`);
+    if (shift.kind === 'changed') return [`changed ${this.#edits} ${this.#overrides}`];
     if (shift.kind === 'gained' || shift.kind === 'lost')
       return [`${shift.kind} ${schedule} ${this.#edits} ${this.#overrides}`];
     return [`${shift.kind} ${shift.override?.id ?? `${shift.period.start.at} ${this.#overrides}`}`];

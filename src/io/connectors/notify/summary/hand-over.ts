@@ -30,15 +30,20 @@ const MARKUP = /[^\p{L}\p{N} .,:;=()_/-]+/gu;
 export function* acknowledgedAlertsText(delivery: Summarized): Interruptible<string> {
   const { decidedAt, onCall: { schedule = '', shift } = {} } = delivery.notification;
   const state = delivery.state?.();
-  if (state === undefined || shift === undefined || !INCOMING.includes(shift.kind)) return '';
-  if (shift.period.start.at > decidedAt + AHEAD_MS_MAX) return '';
+  if (state === undefined || shift === undefined) return '';
+  const { changes, kind, period } = shift;
+  const incoming = (
+    changes?.listed ?? [{ schedule, period, isGained: INCOMING.includes(kind) }]
+  ).filter((each) => each.isGained && each.period.start.at <= decidedAt + AHEAD_MS_MAX);
+  if (incoming.length === 0) return '';
   const alerts: NotifiedAlert[] = [];
   for (const [fingerprint, ack] of entries(state.acks)) {
     yield;
     const alert = get(state.alerts, fingerprint);
     // A later preview of the notice must not list a later acknowledgement.
     if (alert === undefined || ack.at > decidedAt) continue;
-    if (escalatesTo(state, alert, schedule)) alerts.push({ ...alert, fingerprint, value: null });
+    if (incoming.some((each) => escalatesTo(state, alert, each.schedule)))
+      alerts.push({ ...alert, fingerprint, value: null });
   }
   if (alerts.length === 0) return '';
   const [listing, phrases] = [

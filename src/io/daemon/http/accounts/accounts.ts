@@ -10,6 +10,7 @@ import type { Warning } from '#base/ports/forms.ts';
 import { ACCOUNTS_MAX } from '#commands/cluster/accounts.ts';
 import type { Role } from '#commands/cluster/roles.ts';
 import { LIMITS } from '#commands/limits.ts';
+import { DEFAULT_SHIFT_NOTICE } from '#commands/on-call/shift-notice.ts';
 import { hasPerson } from '#fold/alerting/on-call/directory.ts';
 import {
   postedInvitationSchema,
@@ -60,7 +61,8 @@ export async function postInvitation(
     if (posted.createPerson !== true) return problem(c, 404, unknownPerson(before, person));
     const mistake = mistakeInNewName(before, person);
     if (mistake !== null) return problem(c, 409, mistake);
-    const change = { kind: 'people', name: person, value: {}, expected: 0 } as const;
+    const value = { shift_notice: DEFAULT_SHIFT_NOTICE };
+    const change = { kind: 'people', name: person, value, expected: 0 } as const;
     const created = await modules.definitions.change(() => [change], principalOf(c, modules));
     if ('ok' in created && !created.ok) return refusedChange(c, created);
   }

@@ -78,7 +78,8 @@ const COMMANDS: {
   cancelOverride: { id: keep, actor: ACTOR, schedule: field.overridesKey },
   calendarLink: { id: keep, ...field.CALENDAR_LINK, actor: ACTOR },
   scheduleReview: {
-    schedule: field.schedule,
+    schedule: field.overridesKey,
+    comparison: field.COMPARISON,
     change: { period: field.PERIOD, others: each(field.person) },
     outlook: { upcoming: { person: field.person, period: field.PERIOD }, gap: field.PERIOD },
     movedShifts: { person: field.person, period: field.PERIOD },

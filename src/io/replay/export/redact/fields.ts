@@ -59,7 +59,7 @@ export const OVERRIDE_PEOPLE: Redactors<OverridePeople> = {
   person: (name, context) => (name === '' ? name : person(name, context)),
   people: each(person),
 };
-/** Redacts the name of a schedule. The key of the absences is no name, and gets no pseudonym. */
+/** Redacts the name of a schedule. The empty key, which the absences and the untold changes of shifts have, gets no pseudonym. */
 export const overridesKey: Redactor<string> = (key, context) =>
   key === ABSENCES ? key : schedule(key, context);
 export const OVERRIDE = {
@@ -69,8 +69,11 @@ export const OVERRIDE = {
   absence: { person },
   coveredShifts: { id: keep, schedule, person },
 };
+export const STORED_OVERRIDE = { ...OVERRIDE, user: person, despite: keep };
 /** The time zone of a schedule is kept, as in the redacted configuration. */
 export const PERIOD = { zone: keep };
+export const CHANGED_SHIFTS = { listed: { schedule, period: PERIOD, other: person } };
+export const COMPARISON = { people: { person, ...CHANGED_SHIFTS } };
 export const CALENDAR_LINK = { person, ...AUTHOR_AND_COMMENT, schedule };
 export const MEMBER = {
   name: node,

@@ -5,7 +5,6 @@
 
 import type { Config } from '#commands/config/config.ts';
 import { isNotice } from '#commands/notifications/decisions.ts';
-import { renamedTurn } from '#commands/on-call/schedules.ts';
 import { MANY_GROUPS_TEXT } from '#fold/alerting/notifications/ack-notices.ts';
 import { importedKey } from '#fold/alerting/notifications/imported.ts';
 import { digestTimer, integrationOfTimer } from '#fold/alerting/on-call/digest-windows.ts';
@@ -37,6 +36,7 @@ import * as field from './fields.ts';
 import { fingerprint, fingerprints, generatorUrl, integration, labels } from './fields.ts';
 import { redactCaptures, redactInstanceKey } from './instances.ts';
 import { namedProblemsOf } from './named-problems.ts';
+import { SCHEDULE_WATCH } from './on-call.ts';
 import {
   each,
   emptyList,
@@ -222,6 +222,7 @@ const NOTIFICATION: Redactors<Notification, RowContext> = {
     shift: {
       period: field.PERIOD,
       people: each(field.person),
+      changes: field.CHANGED_SHIFTS,
       override: { id: keep, ...field.OVERRIDE_PEOPLE },
     },
     acknowledged: (list, context) =>
@@ -258,28 +259,10 @@ const TABLES: Redactors<Tables, StateContext> = {
   alerts: tableOf(fingerprint, ALERT),
   acks: tableOf(fingerprint, field.ACK),
   notes: tableOf(fingerprint, { notes: { author: field.person, text: field.ACK.comment } }),
-  overrides: tableOf(field.overridesKey, {
-    list: { ...field.OVERRIDE, user: field.person, despite: keep },
-  }),
+  overrides: tableOf(field.overridesKey, { list: field.STORED_OVERRIDE }),
   calendarLinks: tableOf(keep, field.CALENDAR_LINK),
-  scheduleWatches: tableOf(field.schedule, {
-    announced: { person: field.person },
-    changes: { id: keep, ...field.OVERRIDE_PEOPLE, away: field.person },
-    notices: keep,
-    duty: { people: each(field.person), told: each(field.person) },
-    gap: { period: field.PERIOD },
-    beforeEdit: {
-      zone: keep,
-      rotations: {
-        people: (turns, context) =>
-          turns.map((turn) => renamedTurn(turn, (name) => field.person(name, context))),
-        muteIntervals: each(field.pseudonym('interval')),
-        activeIntervals: each(field.pseudonym('interval')),
-      },
-      timeIntervals: { name: field.pseudonym('interval'), parts: { zone: keep } },
-    },
-  }),
-  reviewTimers: timersOf(field.schedule),
+  scheduleWatches: tableOf(field.overridesKey, SCHEDULE_WATCH),
+  reviewTimers: timersOf(field.overridesKey),
   followed: tableOf(keep, { receipt: omit }),
   allowances: (table, context) => {
     const named = namedProblemsOf(context.state);

@@ -135,7 +135,7 @@ export function contextText({
   step,
 }: OnCallContext = {}): string {
   return [
-    ...(shift === undefined ? [] : [noticeText(shift, person, schedule)]),
+    ...(shift === undefined ? [] : [noticeText(shift, person, schedule).replaceAll('\n', ' ')]),
     ...(step === undefined ? [] : [viaText({ round, step, schedule: schedule ?? null })]),
     ...(fallbackFor === undefined ? [] : [`in place of ${fallbackFor}`]),
     ...(digest === undefined ? [] : [counted(digest.groups, 'group')]),

@@ -285,8 +285,17 @@ function renamedContext(pairing: Pairing, context: OnCallContext): OnCallContext
     shift?.override &&
     withRenamedOverridePeople(shift.override, (name) => newName(pairing.receivers, name));
   const people = shift?.people?.map((name) => newName(pairing.receivers, name));
+  const changes = shift?.changes && {
+    ...shift.changes,
+    listed: shift.changes.listed.map((each) => ({
+      ...each,
+      schedule: newName(pairing.schedules, each.schedule),
+      other: each.other && newName(pairing.receivers, each.other),
+    })),
+  };
   return {
     ...context,
+    ...(shift && changes && { shift: { ...shift, changes } }),
     ...(shift && override && { shift: { ...shift, override } }),
     ...(shift && people && { shift: { ...shift, people } }),
     ...(escalation !== undefined && { escalation: newName(pairing.policies, escalation) }),

@@ -5,7 +5,7 @@
 import type { Labels } from '#commands/labels.ts';
 import type { Reason } from '#commands/notifications/decisions.ts';
 import type { OverridePeople } from '#commands/on-call/overrides.ts';
-import type { Period } from '#commands/on-call/schedules.ts';
+import type { Period, PersonalChanges } from '#commands/on-call/schedules.ts';
 import { entries, type Table } from '../store/table.ts';
 import type { ByClientClock } from '../time/client-time.ts';
 import { keyed, section } from './layout.ts';
@@ -136,6 +136,7 @@ export interface ShiftNotice {
    * - `relieved`, `restored`: an override that replaces the person was created, or was cancelled.
    * - `gained`, `lost`: an edit has given the running shift to the person, or has taken it from the person.
    * - `started`: `people` have come on call in a schedule with `announce`.
+   * - `changed`: the shifts of the person have changed, in any schedules. `period` is the period of the first change.
    */
   readonly kind:
     | 'upcoming'
@@ -145,13 +146,16 @@ export interface ShiftNotice {
     | 'restored'
     | 'gained'
     | 'lost'
-    | 'started';
+    | 'started'
+    | 'changed';
   /** The period of the upcoming shift, of the override, or of the rest of the running shift. */
   readonly period: Period;
   /** The override, and the people whom it puts on call. Present only in a notice about an override. */
   readonly override?: { readonly id: string } & OverridePeople;
   /** The people who have come on call. Present only for the kind `started`. */
   readonly people?: readonly string[];
+  /** Present only for the kind `changed`. */
+  readonly changes?: Omit<PersonalChanges, 'person'>;
 }
 
 interface EndedAttempt {

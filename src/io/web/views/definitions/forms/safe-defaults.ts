@@ -4,6 +4,7 @@
  */
 
 import { CHAT_TYPES } from '#commands/config/channel-traits.ts';
+import { DEFAULT_SHIFT_NOTICE } from '#commands/on-call/shift-notice.ts';
 import type { FormKind, SetupProgress } from '#service/api/forms.ts';
 import { isMap, type Definition } from '../words.ts';
 import { listOf, valueAt, withValue, type Path } from './values.ts';
@@ -95,7 +96,7 @@ function defaultsOf(
   if (kind === 'schedules') defaults.push([['announce', 'people'], true]);
   if (kind === 'receivers') defaults.push(...receiverDefaults(definition));
   if (kind === 'people')
-    defaults.push([['shift_notice'], '12h'], ...twilioDefaults(definition, around));
+    defaults.push([['shift_notice'], DEFAULT_SHIFT_NOTICE], ...twilioDefaults(definition, around));
   return defaults.filter(([path]) => !around.omittedKeys.some((key) => path.includes(key)));
 }
 

@@ -39,7 +39,10 @@ export function withRenamedPeople(
   return { ...former, rotations };
 }
 
-function copyOf({ timeIntervals }: Config, { rotations, zone }: OnCallSchedule): FormerSchedule {
+export function copyOf(
+  { timeIntervals }: Config,
+  { rotations, zone }: OnCallSchedule,
+): FormerSchedule {
   const used = new Set(
     rotations.flatMap((each) => [...each.activeIntervals, ...each.muteIntervals]),
   );

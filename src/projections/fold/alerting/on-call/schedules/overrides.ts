@@ -32,6 +32,7 @@ import { newName, type Renames } from '../../reload/pairing.ts';
 import { peopleNamedBy, refusalIfNoChannel } from '../without-channels.ts';
 import { namesText } from './names-text.ts';
 import { withRenamedCovers, withRenamedOverride } from './renamed-override.ts';
+import { keepFormerOverrides } from './shift-changes.ts';
 import { absencesOfPerson, absentPerson, type Span } from './stand-ins.ts';
 import { noteIndirectChanges, noteOverrideChange } from './watches.ts';
 
@@ -126,7 +127,7 @@ export function setOverride(tx: Transaction, command: SetOverride): void {
     forgetAt,
     ...rest,
   };
-  store(tx, schedule, [...list, override]);
+  change(tx, schedule, [...list, override]);
   if (hasRule(tx, 'promptHandOvers')) tx.changedSchedules.add(schedule);
   noteChange(tx, schedule, override, 'created');
   tx.note({ kind: 'overridden', schedule, override, actor: actor ?? null });
@@ -141,7 +142,7 @@ export function cancelOverride(tx: Transaction, command: CancelOverride): void {
   const override = listed ?? returnCoveredShift(tx, command);
   if (override === undefined) return ignore(tx, command, 'there is no such override');
   if (listed !== undefined)
-    store(
+    change(
       tx,
       schedule,
       list.filter((each) => each !== listed),
@@ -170,7 +171,7 @@ function returnCoveredShift(
       ? { ...each, coveredShifts: (each.coveredShifts ?? []).map(returned) }
       : each,
   );
-  store(tx, ABSENCES, edited);
+  change(tx, ABSENCES, edited);
   return shift;
 }
 
@@ -302,7 +303,7 @@ export function* handOverOverrides(
     noteChange(tx, schedule, override, 'created');
     tx.note({ kind: 'overridden', schedule, override, actor: actor ?? null });
   }
-  store(tx, schedule, list);
+  change(tx, schedule, list);
   tx.changedSchedules.add(schedule);
 }
 
@@ -316,6 +317,12 @@ export function firstForgetAt(list: readonly Override[]): number {
 
 function listOf(tx: Transaction, schedule: string): readonly Override[] {
   return tx.get('overrides', schedule)?.list ?? [];
+}
+
+/** Stores a list that can give other shifts than the stored list. */
+function change(tx: Transaction, schedule: string, list: readonly Override[]): void {
+  keepFormerOverrides(tx, schedule);
+  store(tx, schedule, list);
 }
 
 function store(tx: Transaction, schedule: string, list: readonly Override[]): void {

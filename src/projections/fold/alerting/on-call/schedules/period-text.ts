@@ -10,8 +10,12 @@ const DAY_MS = 86_400_000;
 const WEEKDAYS = ['Thu', 'Fri', 'Sat', 'Sun', 'Mon', 'Tue', 'Wed'];
 
 /** Returns for example `from Mon 2027-01-04 09:00 until Mon 2027-01-11 09:00 (Europe/Berlin)`. */
-export function periodText({ end, start, zone }: Period): string {
-  return `from ${localText(start)} ${end === null ? 'on' : `until ${localText(end)}`} (${zone})`;
+export function periodText(period: Period): string {
+  return `${periodTextWithoutZone(period)} (${period.zone})`;
+}
+
+export function periodTextWithoutZone({ end, start }: Period): string {
+  return `from ${localText(start)} ${end === null ? 'on' : `until ${localText(end)}`}`;
 }
 
 function localText({ at, offsetMs }: LocalInstant): string {

@@ -6,7 +6,11 @@
  */
 
 import { overridePeopleFields, peopleOfOverride } from '#commands/on-call/overrides.ts';
-import { UPCOMING_SHIFTS_MAX, type ScheduleReview } from '#commands/on-call/schedules.ts';
+import {
+  ALL_SCHEDULES,
+  UPCOMING_SHIFTS_MAX,
+  type ScheduleReview,
+} from '#commands/on-call/schedules.ts';
 import { hasRule } from '#state/fold-rules.ts';
 import { configOf, routingOf } from '#state/match/routing.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
@@ -17,7 +21,8 @@ import { DEFERRED_RETRY_MS } from '../../life-cycle/life-cycle.ts';
 import { quietIntegrations, withdrawNotice } from '../../notifications/notices.ts';
 import { directoryOf, escalatesTo, hasPerson } from '../directory.ts';
 import { endGapAlert, raiseGapAlert } from './gap-alert.ts';
-import { oweShiftNotice } from './shift-notices.ts';
+import { reviewChanges } from './shift-changes.ts';
+import { getsEachChange, oweShiftNotice } from './shift-notices.ts';
 import { storeWatch } from './watch-rows.ts';
 
 /** The most announced shifts that a row remembers. Beyond it, the oldest announcements are forgotten. */
@@ -34,6 +39,7 @@ export function* reviewSchedule(tx: Transaction, review: ScheduleReview): Interr
     const why = `the schedule ${schedule} has changed since the review`;
     return tx.note({ kind: 'ignored', command: 'scheduleReview', subject: schedule, why });
   }
+  if (schedule === ALL_SCHEDULES) return yield* reviewChanges(tx, review, row);
   const announcer = new Announcer(tx, review, row);
   if (outlook === null) {
     const told = change === null ? [] : yield* announcer.announceChange(change);
@@ -216,9 +222,11 @@ class Announcer {
     const receiver = this.#receiverNamed(name);
     if (receiver === undefined) return;
     const [tx, about] = [this.#tx, { schedule: this.#schedule, shift }];
+    const isAboutChange = shift.kind !== 'upcoming' && shift.kind !== 'started';
     const expiresAt = tx.at + validUntil - this.#clock;
     for (const integration of quietIntegrations(receiver.integrations))
-      this.#notices.add(oweShiftNotice(tx, { receiver, integration }, about, expiresAt));
+      if (!isAboutChange || getsEachChange(tx, integration))
+        this.#notices.add(oweShiftNotice(tx, { receiver, integration }, about, expiresAt));
   }
 
   #receiverNamed(name: string) {

@@ -1,7 +1,8 @@
-/** Creates shift notices. */
+/** Creates shift notices, and says which channels get which kinds. */
 
-import { integrationKey } from '#commands/config/config.ts';
+import { integrationKey, type Integration } from '#commands/config/config.ts';
 import { labelsFrom } from '#commands/labels.ts';
+import { hasRule } from '#state/fold-rules.ts';
 import type { ShiftNotice } from '#state/tables/notifications.ts';
 import type { Transaction } from '#state/transaction.ts';
 import { oweNotice } from '../../notifications/notices.ts';
@@ -9,6 +10,14 @@ import type { Recipient } from '../directory.ts';
 
 /** The group key that receivers see in a shift notice. */
 const GROUP_TEXT = 'shift:{}';
+
+/**
+ * Whether a channel gets a notice for each override and for each edit of the running shift. Programs depend on these
+ * kinds. Any other channel is read by a person, and gets the kind `changed` instead.
+ */
+export function getsEachChange(tx: Transaction, { type }: Integration): boolean {
+  return type === 'webhook' || !hasRule(tx, 'changedShiftNotices');
+}
 
 /** Creates a shift notice that is not sent after the log time `expiresAt`. Returns the id of the notice. */
 export function oweShiftNotice(

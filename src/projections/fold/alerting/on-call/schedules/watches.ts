@@ -13,7 +13,7 @@ import {
   peopleOfOverride,
   withRenamedOverridePeople,
 } from '#commands/on-call/overrides.ts';
-import type { OnCallSchedule } from '#commands/on-call/schedules.ts';
+import { ALL_SCHEDULES, type OnCallSchedule } from '#commands/on-call/schedules.ts';
 import { hasRule } from '#state/fold-rules.ts';
 import { configOf } from '#state/match/routing.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
@@ -25,6 +25,7 @@ import { newName, type Pairing } from '../../reload/pairing.ts';
 import { hasPerson } from '../directory.ts';
 import { formerSchedules, withRenamedPeople } from './former-schedule.ts';
 import { continueGapAlert, endGapAlert, replaceGapAlert } from './gap-alert.ts';
+import { keepFormerConfig, renameFormerShifts } from './shift-changes.ts';
 import { absentPerson } from './stand-ins.ts';
 import { NEW_WATCH, removeWatch, storeWatch, wantsNotices } from './watch-rows.ts';
 
@@ -44,8 +45,9 @@ export function* reloadWatches(
     announcesEdits && before !== undefined ? yield* formerSchedules(before, config, pairing) : null;
   for (const [name, row] of tx.entries('scheduleWatches')) {
     yield;
-    if (!watched.has(name)) endWatch(tx, name, row);
+    if (!watched.has(name) && name !== ALL_SCHEDULES) endWatch(tx, name, row);
   }
+  if (before !== undefined) yield* keepFormerConfig(tx, before, pairing);
   for (const name of watched) {
     const row = tx.get('scheduleWatches', name) ?? NEW_WATCH;
     // After several edits without a review, people still go by the schedule from before the first edit.
@@ -127,6 +129,7 @@ export function noteIndirectChanges(tx: Transaction, schedules: readonly OnCallS
  * again, because two schedules may have swapped their names.
  */
 export function* renameWatches(tx: Transaction, pairing: Pairing): Interruptible<void> {
+  yield* renameFormerShifts(tx, pairing);
   const { receivers, schedules } = pairing;
   const rename = (person: string): string => newName(receivers, person);
   const moved: (readonly [names: readonly [string, string], row: ScheduleWatch])[] = [];

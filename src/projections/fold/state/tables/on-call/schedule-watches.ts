@@ -1,13 +1,15 @@
 /**
  * The table of watched schedules, keyed by the name of the schedule. A schedule has a row if it has the key `gaps` or
  * `announce`, or if any person has `shift_notice`. The row records which shifts were announced, and whether a gap is near.
+ * One further row, with the key `ALL_SCHEDULES`, exists while people have not been told how their shifts have changed.
  */
 
 import type { Config } from '#commands/config/config.ts';
 import type { OverridePeople } from '#commands/on-call/overrides.ts';
-import type { OnCallSchedule, Period } from '#commands/on-call/schedules.ts';
+import type { OnCallSchedule, Period, PersonalChanges } from '#commands/on-call/schedules.ts';
 import { entries, type Table } from '../../store/table.ts';
 import { keyed, section } from '../layout.ts';
+import type { Override } from './overrides.ts';
 
 export interface ScheduleWatch {
   /** Rises with every change of the row. The fold ignores a review that the leader made from an older version. */
@@ -26,6 +28,32 @@ export interface ScheduleWatch {
   readonly beforeEdit?: FormerSchedule;
   /** Who was on call at the last review. Before reducer version 12, present only for a schedule with `announce`. */
   readonly duty?: Duty;
+  /** Present only in the row with the key `ALL_SCHEDULES`. */
+  readonly untold?: UntoldChanges;
+}
+
+/** What the shifts were computed from before the first untold change. People and schedules have their latest names. */
+export interface UntoldChanges {
+  /** The log time of the first change. */
+  readonly since: number;
+  /** The log time until which the notices wait for further changes. A jump of log time only ends the wait early. */
+  readonly dueAt: number;
+  /** Absent while only overrides and absences have changed. */
+  readonly config?: FormerConfig;
+  /** The former rows of the table `overrides`. A row that has not changed is not listed. */
+  readonly overrides: readonly { readonly key: string; readonly list: readonly Override[] }[];
+  /** What the leader has found since the last change, in the first `compared` schedules. */
+  readonly comparison: {
+    readonly compared: number;
+    readonly isUrgent: boolean;
+    readonly people: readonly PersonalChanges[];
+  };
+}
+
+export interface FormerConfig extends Pick<Config, 'timeIntervals'> {
+  readonly schedules: readonly OnCallSchedule[];
+  /** The names of all people. */
+  readonly people: readonly string[];
 }
 
 interface Duty {
@@ -75,7 +103,7 @@ export const SCHEDULE_WATCHES = {
     'WATCHED SCHEDULES',
     (state: { readonly scheduleWatches: Table<ScheduleWatch> }) => entries(state.scheduleWatches),
     [
-      { title: 'SCHEDULE', cell: ([name]) => name },
+      { title: 'SCHEDULE', cell: ([name]) => name || '(untold changes)' },
       { title: 'NEXT-REVIEW', cell: ([, { reviewAt }], timeText) => timeText(reviewAt) },
       { title: 'ANNOUNCED', cell: ([, { announced }]) => String(announced.length) },
       { title: 'GAP', cell: ([, { gap }], timeText) => (gap ? timeText(gap.period.start.at) : '') },
