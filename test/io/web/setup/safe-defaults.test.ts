@@ -145,13 +145,3 @@ test('a new receiver with a chat hears the end of a silenced alert, and a stored
   );
   expect(contracts).toEqual(['always', undefined]);
 });
-
-test('a new chat gets a digest, and loses it for a channel that cannot have a digest', () => {
-  const edit = { before: {}, after: { slack_configs: [{}] }, stored: null };
-  const before = withUpdatedDefaults('receivers', edit, AROUND);
-  expect(before['digest']).toEqual({ limit: 5, per: '5m' });
-  for (const keys of [{ slack_configs: [{ update_message: true }] }, { pagerduty_configs: [{}] }]) {
-    const next = { before, after: { ...before, ...keys }, stored: null };
-    expect(withUpdatedDefaults('receivers', next, AROUND)['digest']).toBeUndefined();
-  }
-});

@@ -29,9 +29,6 @@ export function chatDefaults(key: string): Definition {
 /** The keys with which a receiver also hears the end of a silenced alert, as a person does by default. */
 export const CHAT_RECEIVER_DEFAULTS = { resolved_contract: 'always' } as const;
 
-/** The digest of a new chat. A few alerts and their ends are posted at once, and the rest of a storm follows in one message. */
-export const CHAT_DIGEST = { limit: 5, per: '5m' } as const;
-
 /** Returns a new definition with the defaults of the keys that it lacks. */
 export function withSafeDefaults(
   kind: FormKind,
@@ -112,16 +109,7 @@ function receiverDefaults(receiver: Definition): readonly Default[] {
     ),
   );
   const contract = ofChannels.length > 0 ? CHAT_RECEIVER_DEFAULTS.resolved_contract : undefined;
-  // The server refuses a digest for a channel that keeps one message or one incident for each group.
-  const takesDigest =
-    ofChannels.length > 0 &&
-    Object.entries(receiver)
-      .filter(([key]) => key.endsWith('_configs'))
-      .every(([key, list]) =>
-        listOf(list).every((each) => CHAT_KEYS.includes(key) && !valueAt(each, ['update_message'])),
-      );
-  const digest = takesDigest ? CHAT_DIGEST : undefined;
-  return [...ofChannels, [['resolved_contract'], contract], [['digest'], digest]];
+  return [...ofChannels, [['resolved_contract'], contract]];
 }
 
 function twilioDefaults(person: Definition, around: Surroundings): readonly Default[] {

@@ -13,11 +13,7 @@ import { submitWith } from '../../../components/submit.ts';
 import { useAction } from '../../../components/use-action.ts';
 import { linkTo } from '../../../core/router.ts';
 import { writeItem } from '../../definitions/editor/requests.ts';
-import {
-  CHAT_DIGEST,
-  CHAT_RECEIVER_DEFAULTS,
-  chatDefaults,
-} from '../../definitions/forms/safe-defaults.ts';
+import { CHAT_RECEIVER_DEFAULTS, chatDefaults } from '../../definitions/forms/safe-defaults.ts';
 import { named, unusedName } from '../../setup/names.ts';
 import { isQuietPolicy } from '../../setup/own.ts';
 import { joined } from '../names.tsx';
@@ -30,6 +26,12 @@ import {
   replaceChat,
 } from './chat-definitions.ts';
 import { editorLink, type TeamProps } from './parts.tsx';
+
+/**
+ * The digest of a team's new chat. A few alerts and their ends are posted at once, and the rest of a storm follows in one message.
+ * The form for receivers sets no digest, because such a receiver may be all that a critical alert notifies.
+ */
+const CHAT_DIGEST = { limit: 5, per: '5m' } as const;
 
 /** The services that need only a URL, each with the key of its channels and the key of that URL. */
 const SERVICES: Readonly<Record<string, readonly [string, string]>> = {
