@@ -179,18 +179,18 @@ it.skipIf(CHROMIUM === '')(
         .replace(/\n/g, ' | '),
     );
     expect(lines.join('\n')).toMatchInlineSnapshot(`
-      "Tocsin: [FIRING:1] CardErrors on team=pay | CardErrors on team=pay: Over 5% of payments fail | Escalation pay, step 1. <URL|Acknowledge> | runbook_url: URL | 
-      Tocsin: [ACKNOWLEDGED:1] CardErrors on team=pay | CardErrors on team=pay: Over 5% of payments fail | Acknowledged by dia. | 
-      Tocsin: [FIRING:1] CardErrors on team=pay | CardErrors on team=pay: Over 5% of payments fail | Escalation pay, step 1. <URL|Acknowledge> | runbook_url: URL | 
-      Tocsin: [FIRING:1] CardErrors on team=pay | CardErrors on team=pay: Over 5% of payments fail | fay has escalated this to you. | Escalation pay, step 1, round 2. <URL|Acknowledge> | runbook_url: URL | 
-      Tocsin: [RESOLVED] CardErrors on team=pay | CardErrors on team=pay is resolved. | The problem was: Over 5% of payments fail | 
-      Tocsin: [FIRING:1] Misspelt on team=pya | Misspelt on team=pya: Over 5% of payments fail | Escalation pay, step 1. <URL|Acknowledge> | runbook_url: URL | 
-      Tocsin: [FIRING:1] OfData on team=data | OfData on team=data: Over 5% of payments fail | fay has reassigned this to you. | Escalation pay, step 1. <URL|Acknowledge> | runbook_url: URL | 
-      Tocsin: [ACKNOWLEDGED:1] OfData on team=data | OfData on team=data: Over 5% of payments fail | Acknowledged by fay. | 
-      Tocsin: [RESOLVED] OfData on team=data | OfData on team=data is resolved. | The problem was: Over 5% of payments fail | 
-      Tocsin: [FIRING:1] Page from fay to pay | Page from fay to pay: Customers cannot pay | Escalation pay, step 1. <URL|Acknowledge> | 
-      Tocsin: [RESOLVED] Page from fay to pay | Page from fay to pay is resolved. | The problem was: Customers cannot pay | 
-      Tocsin: [FIRING:1] backup is late | backup is late: it was due at … Berlin time… | Escalation pay, step 1. <URL|Acknowledge> | last run: … Berlin time… | "
+      "Tocsin: [FIRING:1] CardErrors on team=pay | Over 5% of payments fail | <URL|Acknowledge> | Escalation pay, step 1. 
+      Tocsin: [ACKNOWLEDGED:1] CardErrors on team=pay | Acknowledged by dia. | Over 5% of payments fail | 
+      Tocsin: [FIRING:1] CardErrors on team=pay | Over 5% of payments fail | <URL|Acknowledge> | Escalation pay, step 1. 
+      Tocsin: [FIRING:1] CardErrors on team=pay | Over 5% of payments fail | fay has escalated this to you. | <URL|Acknowledge> | Escalation pay, step 1, round 2. 
+      Tocsin: [RESOLVED] CardErrors on team=pay | 1 alert is resolved. | The problem was: Over 5% of payments fail | 
+      Tocsin: [FIRING:1] Misspelt on team=pya | Over 5% of payments fail | <URL|Acknowledge> | Escalation pay, step 1. 
+      Tocsin: [FIRING:1] OfData on team=data | Over 5% of payments fail | fay has reassigned this to you. | <URL|Acknowledge> | Escalation pay, step 1. 
+      Tocsin: [ACKNOWLEDGED:1] OfData on team=data | Acknowledged by fay. | Over 5% of payments fail | 
+      Tocsin: [RESOLVED] OfData on team=data | 1 alert is resolved. | The problem was: Over 5% of payments fail | 
+      Tocsin: [FIRING:1] Page from fay to pay | Customers cannot pay | <URL|Acknowledge> | Escalation pay, step 1. 
+      Tocsin: [RESOLVED] Page from fay to pay | 1 alert is resolved. | The problem was: Customers cannot pay | 
+      Tocsin: [FIRING:1] backup is late | It was due at … Berlin time… | <URL|Acknowledge> | Last run: … Berlin time… | Escalation pay, step 1. "
     `);
 
     await daemon.post('/api/v2/silences', {

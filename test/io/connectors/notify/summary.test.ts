@@ -240,3 +240,29 @@ test('a time on another day has its date', () => {
     '2024-01-01 22:40 UTC (about 4 hours ago)',
   );
 });
+
+test('a mail has a button for the runbook, and no private key', () => {
+  const annotations = { runbook_url: 'https://wiki.example.com/?a=1&b=2', __orgId__: 'hidden' };
+  const one = firing({ host: 'a', __uid__: 'hidden' }, annotations);
+  const mail = texts([one])('email.default.html');
+  expect(mail).toMatch(/<a href="https:\/\/wiki.example.com\/\?a=1&amp;b=2"[^>]*>Runbook<\/a>/);
+  expect(mail).not.toContain('hidden');
+});
+
+test('a description that differs by host says which host it is about', () => {
+  const alerts = ['db-1', 'db-2'].map((host, i) =>
+    firing({ host }, { summary: 'full', description: `${i} GB are free` }),
+  );
+  expect(texts(alerts)('ntfy.default.message')).toBe(
+    'Disk on db-1, db-2: full\ndb-1: 0 GB are free',
+  );
+});
+
+test('without a title, the summary of 60 hosts still comes before the list of their names', () => {
+  const alerts = Array.from({ length: 60 }, (_, i) =>
+    firing({ host: `h${i}` }, { summary: 'full' }),
+  );
+  expect(texts(alerts)('telegram.default.message')).toMatch(
+    /^\[FIRING:60\] Disk on h0, h1, h2 and 57 more: full\nAffected: h0, .* h19 and 40 more\.$/,
+  );
+});
