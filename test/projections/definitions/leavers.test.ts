@@ -44,9 +44,9 @@ function siteOf(first = 'primary'): Site {
 }
 
 function plannedLeave(site: Site): readonly WantedChange[] {
-  const planned = runToCompletion(planSuccession(site.state, 'ana', 'cem'));
+  const planned = runToCompletion(planSuccession(site.state, 'ana', 'cem', 0));
   if ('declined' in planned) throw new Error(planned.declined);
-  return planned;
+  return planned.changes;
 }
 
 const leave = (site: Site): Site => change(site, ...plannedLeave(site));

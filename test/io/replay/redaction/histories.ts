@@ -172,8 +172,8 @@ function leave(company: Company): void {
   const { state } = company.scenario;
   const [leaver, successor] = [company.name('people'), company.name('people')];
   if (leaver === successor || !hasRule(state, 'leavers')) return;
-  const plan = runToCompletion(planSuccession(state, leaver, successor));
-  if (!('declined' in plan)) company.change(plan);
+  const plan = runToCompletion(planSuccession(state, leaver, successor, 0));
+  if (!('declined' in plan)) company.change(plan.changes);
 }
 
 function wait(company: Company): void {

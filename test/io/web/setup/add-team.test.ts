@@ -223,11 +223,15 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     expect(await policiesOf('severity=critical')).toEqual([name]);
     await button('Add ines').click();
     await look('team-single-step');
-    const policy = await api(`tocsin/v1/definitions/escalations/${name}`);
     await button('Save the rotation').click();
     await textOf(section('People')).toContain('ines');
-    // The policy keeps its version, so the audit trail reports no change of it.
-    expect(await api(`tocsin/v1/definitions/escalations/${name}`)).toEqual(policy);
+    // New turns leave the policy at its version, so the audit trail reports no change of the policy.
+    const policies = await api('tocsin/v1/definitions/escalations');
+    await link('Change the turns').click();
+    await button('Move ines up').click();
+    await button('Save the rotation').click();
+    await link('Change the turns').waitFor();
+    expect(await api('tocsin/v1/definitions/escalations')).toEqual(policies);
 
     await link('Add a heartbeat').click();
     await field('Name').fill('backup');
