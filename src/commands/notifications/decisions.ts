@@ -57,6 +57,11 @@ export function isNotice(reason: string): boolean {
   return reason === 'shift' || reason === ACK_ENDED || reason === REASSIGNED || isAckNotice(reason);
 }
 
+/** Whether the reason is one of the two with which a paged person is told who has taken an alert. */
+export function isTakenNotice(reason: string): boolean {
+  return reason === 'acknowledged' || reason === REASSIGNED;
+}
+
 /** The reason of the notice that says who has reassigned its alerts, and to which policy. */
 export const REASSIGNED = 'reassigned' satisfies Reason;
 

@@ -284,8 +284,11 @@ describe('a hold', () => {
           .push(H2)
           .at('9:00'),
       );
-    expect(told('a manager')).toEqual(['3:00 ana | covered | h1 h2']);
-    expect(told('ben')).toEqual(['3:00 ben | covered | h1 h2']);
+    expect(told('a manager')).toEqual([
+      '0:10 ana | acknowledged | h1',
+      '3:00 ana | covered | h1 h2',
+    ]);
+    expect(told('ben')).toEqual(['0:10 ana | acknowledged | h1', '3:00 ben | covered | h1 h2']);
   });
 
   it('keeps trying to announce to a failing integration', () => {
@@ -470,7 +473,10 @@ describe('a hold ends', () => {
   it('without a page for an alert that somebody has acknowledged by hand', () => {
     const scenario = ack(withHeld(), H2, 'ben').at('50:00');
     expect(ackOf(scenario, H2)).toMatchObject({ author: 'ben', expiresAt: 0 });
-    expect(messages(scenario)).toHaveLength(1);
+    expect(messages(scenario)).toEqual([
+      '3:00 ana | covered | h1 h2',
+      expect.stringContaining('ana | acknowledged | h2'),
+    ]);
   });
 });
 
@@ -502,7 +508,10 @@ describe('a take-over', () => {
 
   it('of an alert that nobody has is a plain acknowledgement', () => {
     const scenario = take(new Scenario({ config: holding() }).push(H1), H1, 'ben').at('50:00');
-    expect([ackOf(scenario, H1)?.author, ...messages(scenario)]).toEqual(['ben']);
+    expect([ackOf(scenario, H1)?.author, ...messages(scenario)]).toEqual([
+      'ben',
+      '0:10 ana | acknowledged | h1',
+    ]);
   });
 
   it('does not happen before reducer version 10', () => {

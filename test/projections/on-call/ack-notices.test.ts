@@ -82,7 +82,7 @@ describe('the notice of an acknowledgement', () => {
       A,
     );
     ack(unack(scenario.at('1:01'), A), A, 'ben');
-    expect(notices(scenario.at('10:00'))).toHaveLength(1);
+    expect(notices(scenario.at('10:00')).filter((line) => line.includes(' team '))).toHaveLength(1);
   });
 
   it('loses the alerts that resolve before its delivery', () => {

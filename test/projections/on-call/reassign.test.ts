@@ -129,6 +129,7 @@ describe('a reassigned alert', () => {
         "0:00 ana | escalation step | firing A",
         "2:00 gita | escalation step | firing A",
         "4:00 ivo | escalation step | firing A",
+        "4:10 gita | reassigned | firing A",
         "14:00 gita | all alerts resolved | resolved A",
         "15:00 ana | all alerts resolved | resolved A",
         "16:00 ivo | all alerts resolved | resolved A",

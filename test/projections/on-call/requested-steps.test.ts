@@ -55,6 +55,7 @@ describe('a request for the next step', () => {
     expect(toPeople(scenario.at('39:00'))).toEqual([
       '0:00 ana | escalation step | firing A',
       '10:00 ben | escalation step | firing A',
+      '11:10 ben | acknowledged | firing A',
       '30:00 cy | escalation step | firing A',
     ]);
   });
@@ -77,6 +78,7 @@ describe('a request for the next step', () => {
       route: { ...model.route, escalation: 'sre', groupBy: ['alertname'] },
     });
     expect(toPeople(escalate(scenario.at('12:00')).at('20:00')).slice(2)).toEqual([
+      '11:10 ben | acknowledged | firing A',
       '12:00 cy | escalation step | firing A',
     ]);
   });

@@ -9,6 +9,7 @@ import { SEED } from '../../support/seed.ts';
 import { thorough } from '../../support/thorough.ts';
 import { FIELD_LIVES } from './field-episodes.ts';
 import { lifeOf } from './generate.ts';
+import { noticeFailures } from './notices.ts';
 import { Oracle } from './oracle.ts';
 import { play } from './play.ts';
 import { failuresText } from './story.ts';
@@ -25,7 +26,8 @@ test.for(CASES)('a life with the episodes %s loses no page', async ([, episodes]
 
     const ledger = await play(life, REDUCERS_MAX);
 
-    const failures = new Oracle(life, ledger).failures();
+    const oracle = new Oracle(life, ledger);
+    const failures = [...oracle.failures(), ...noticeFailures(life, ledger, oracle)];
     if (failures.length > 0) expect.fail(failuresText(life, ledger, failures));
     // Without an acknowledgement, the product would have no reason to keep a page back.
     expect(ledger.answers).not.toEqual([]);

@@ -150,6 +150,8 @@ export interface Message {
   /** Whether the message has arrived and wakes its reader. */
   readonly isPage: boolean;
   readonly isRefused: boolean;
+  /** Present for a push message that makes no sound. */
+  readonly isSilent?: true;
 }
 
 /** What the people of a life have seen. Each list is in order of time. */

@@ -1,6 +1,7 @@
 /**
- * Generated lives of four teams lose no page. `oracle.ts` has the laws and their deadlines. A failure tells the story of
- * its life, and `TOCSIN_TEST_SEED=N` begins with the life of the seed N.
+ * Generated lives of four teams lose no page, and whoever was paged hears who took the alert. `oracle.ts` and `notices.ts`
+ * have the laws and their deadlines. A failure tells the story of its life, and `TOCSIN_TEST_SEED=N` begins with the life of
+ * the seed N.
  */
 
 import { expect, test } from 'vitest';
@@ -8,6 +9,7 @@ import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
 import { SEED } from '../../support/seed.ts';
 import { thorough } from '../../support/thorough.ts';
 import { lifeOf } from './generate.ts';
+import { noticeFailures } from './notices.ts';
 import { Oracle } from './oracle.ts';
 import { play } from './play.ts';
 import { Situations } from './situations.ts';
@@ -27,7 +29,7 @@ test('each urgent problem that nobody has answered reaches a person on call, and
     const ledger = await play(life, REDUCERS_MAX);
 
     const oracle = new Oracle(life, ledger);
-    const failures = oracle.failures();
+    const failures = [...oracle.failures(), ...noticeFailures(life, ledger, oracle)];
     if (failures.length > 0) expect.fail(failuresText(life, ledger, failures));
     situations.add(life, ledger, oracle);
   }

@@ -6,6 +6,7 @@ import { expect, test } from 'vitest';
 import { SEED } from '../../support/seed.ts';
 import { episodesOfRelease05, episodesOfRelease06, lifeOf } from './generate.ts';
 import { CATCH_ALL, HOUR, MINUTE } from './life.ts';
+import { noticeFailures } from './notices.ts';
 import { Oracle, type Cause } from './oracle.ts';
 import { play } from './play.ts';
 
@@ -50,6 +51,18 @@ test.for(RELEASES)(
     expect([...missing]).toEqual([]);
   },
 );
+
+test('the oracle finds that reducer version 12 does not tell a woken person who took the alert', async () => {
+  let causes = [];
+  for (let played = 0; played < LIVES_MAX && causes.length === 0; played++) {
+    const life = lifeOf(SEED + played);
+
+    const ledger = await play(life, 12);
+
+    causes = noticeFailures(life, ledger, new Oracle(life, ledger)).map(({ cause }) => cause);
+  }
+  expect(causes).toContain('a person who was paged was not told');
+});
 
 /**
  * An alert fires at 09:00, while lea's push messages and SMS are refused until `refusedUntil`. Returns the first failure if
@@ -117,6 +130,7 @@ test('the oracle and the generator import nothing from the product', () => {
     'field-episodes',
     'generate',
     'life',
+    'notices',
     'oracle',
     'reading',
     'rota',

@@ -54,13 +54,14 @@ export type Cause =
   | 'a team that nobody hears kept the alert'
   | 'a person who is away was paged'
   | 'the answer to a bundle covered a problem that it did not name'
+  | 'a person who was paged was not told'
   | 'unknown';
 
 export interface Failure {
   readonly at: number;
   readonly text: string;
   readonly cause: Cause;
-  /** The alert that was not paged in time. Undefined if the wrong person was paged. */
+  /** The alert that was not paged in time. Undefined for any other failure. */
   readonly alert?: Alert;
 }
 

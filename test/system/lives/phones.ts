@@ -20,6 +20,8 @@ export const RINGING = MINUTE;
 
 /** The lowest priority at which a push message of ntfy rings through. */
 const LOUD_PRIORITY = 4;
+/** The highest priority at which a push message of ntfy makes no sound. */
+const SILENT_PRIORITY = 2;
 
 /** Twilio's error codes for a phone that has sent STOP, and for a number that cannot be called. */
 const REFUSALS = { SMS: 21_610, call: 21_214 };
@@ -105,7 +107,13 @@ export class Phones {
       return undefined;
     }
     const { actions, message: text, priority, title, topic } = body as unknown as Push;
-    const message = this.#take(topic, 'push', `${title}\n${text}`, priority >= LOUD_PRIORITY);
+    const message = this.#take(
+      topic,
+      'push',
+      `${title}\n${text}`,
+      priority >= LOUD_PRIORITY,
+      priority <= SILENT_PRIORITY,
+    );
     this.buttons.set(message, actions?.[0]?.url);
     return message.isRefused ? { status: 403, body: { code: 40_301 } } : undefined;
   }
@@ -124,11 +132,11 @@ export class Phones {
     return undefined;
   }
 
-  #take(to: string, channel: Channel, text: string, isLoud: boolean): Message {
+  #take(to: string, channel: Channel, text: string, isLoud: boolean, isSilent = false): Message {
     const at = this.#now();
     const isRefused = !workingChannels(this.#life, to, at).includes(channel);
     const isPage = isLoud && !isRefused && !isUnheard(this.#life, to);
-    const message = { at, to, channel, text, isPage, isRefused };
+    const message = { at, to, channel, text, isPage, isRefused, ...(isSilent && { isSilent }) };
     this.messages.push(message);
     return message;
   }

@@ -1,6 +1,6 @@
 /** Reads the text of a message as a person would, to tell which problems it names. */
 
-import { isDuring, type Life, type Message, type Problem } from './life.ts';
+import { isDuring, type Alert, type Life, type Message, type Problem } from './life.ts';
 
 /** Matches the part of a page that lists answered or held alerts, such as `ben has acknowledged web-1` or `You have web-2`. */
 const ACKNOWLEDGED = / ha(?:s|ve) .*?(?:\.\s|\.$|$)/gm;
@@ -56,6 +56,23 @@ export function pagesFor(life: Life, message: Message, problem: Problem): boolea
     names(life, { ...message, text }, problem) ||
     namesOnlyMachine(life, text, problem)
   );
+}
+
+/** Whether a message wakes its reader for a problem, and names the machine of the alert. */
+export function pagesForMachine(life: Life, message: Message, alert: Alert): boolean {
+  if (!message.isPage) return false;
+  const text = message.text.replace(ACKNOWLEDGED, '');
+  return (
+    text.split(/[^\w-]+/).includes(alert.machine) &&
+    names(life, { ...message, text }, alert.problem)
+  );
+}
+
+export type NoticeKind = 'ACKNOWLEDGED' | 'REASSIGNED';
+
+/** Returns the first word of a notice that says who has taken an alert, or undefined for any other message. */
+export function noticeKindOf({ text }: Message): NoticeKind | undefined {
+  return /^\[?(ACKNOWLEDGED|REASSIGNED)\b/.exec(text)?.[1] as NoticeKind | undefined;
 }
 
 /**

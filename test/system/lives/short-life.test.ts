@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
 import { SEED } from '../../support/seed.ts';
 import { episodesOfRelease05, episodesOfRelease06, lifeOf } from './generate.ts';
+import { noticeFailures } from './notices.ts';
 import { Oracle } from './oracle.ts';
 import { play } from './play.ts';
 import { failuresText } from './story.ts';
@@ -16,7 +17,8 @@ test('a short life of four teams loses no page', async () => {
 
   const ledger = await play(life, REDUCERS_MAX);
 
-  const failures = new Oracle(life, ledger).failures();
+  const oracle = new Oracle(life, ledger);
+  const failures = [...oracle.failures(), ...noticeFailures(life, ledger, oracle)];
   if (failures.length > 0) expect.fail(failuresText(life, ledger, failures));
   expect(ledger.messages.filter(({ isPage }) => isPage)).not.toEqual([]);
 });

@@ -2,7 +2,7 @@
 
 import { eventsOf, TICK, type Ledger, type Life, type Team } from './life.ts';
 import { isFiring, type OpenAlert, type Oracle } from './oracle.ts';
-import { isBundle, names } from './reading.ts';
+import { isBundle, names, noticeKindOf } from './reading.ts';
 import { dutiesOf, type Reason } from './rota.ts';
 
 interface Context {
@@ -91,6 +91,10 @@ const OF_LEDGERS: Readonly<Record<string, (ledger: Ledger) => number>> = {
   'a code is sent': (ledger) => answersBy(ledger, 'SMS'),
   'a key is pressed': (ledger) => answersBy(ledger, 'call'),
   'a chat is notified': ({ messages }) => messages.filter((each) => each.channel === 'chat').length,
+  'a woken person is told of an answer': ({ messages }) =>
+    messages.filter((each) => noticeKindOf(each) === 'ACKNOWLEDGED').length,
+  'a woken person is told of a reassignment': ({ messages }) =>
+    messages.filter((each) => noticeKindOf(each) === 'REASSIGNED').length,
   'a message is refused': ({ messages }) => messages.filter((each) => each.isRefused).length,
   'the same problem on another machine is held': ({ messages }) =>
     messages.filter(({ text }) => text.startsWith('[COVERED')).length,

@@ -208,6 +208,7 @@ test("Pushover's siren stops when somebody else acknowledges", async () => {
     03:02:00 > ben presses Acknowledge in Slack, and reads: Acknowledged by ben.
     03:02:00 ana siren    stops
     03:02:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ben
+    03:02:10 ana Pushover -1 [ACKNOWLEDGED] ben has it: HostDown on node-1 | This message needs no answer.
     "
   `);
 });

@@ -26,6 +26,7 @@ test('Ben forgets an alert until ack_timeout: each channel says that he had it',
     03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:02:00 > ben presses Acknowledge in Slack, and reads: Acknowledged by ben.
     03:02:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ben
+    03:02:10 ana ntfy 2   [ACKNOWLEDGED] ben has it: HostDown on node-1 | This message needs no answer.
     03:20:00 > HostDown node-1 fires
     03:32:00 ana ntfy 5   [FIRING:1] HostDown on node-1 | No answer to ping | ben had it, but the acknowledgement ran out. | Escalation ops, step 1.
     03:32:00 ben ntfy 2   [FIRING:1] HostDown on node-1 | Your acknowledgement ran out. Pages go to whoever is on call. | No answer to ping

@@ -51,6 +51,7 @@ test('Zabbix opens a problem, raises its severity, acknowledges it and closes it
     03:07:00 > zabbix sends acknowledge 4711
     03:07:00 #ops edit 1  [FIRING:1] MySQL: Service is down (zabbix, warning, db-1) | Severity rose to critical; Acknowledged by Mia Chen (mia)
     03:07:00 #ops edit 2  [FIRING:1] MySQL: Service is down (zabbix, critical, db-1) | Acknowledged by Mia Chen (mia)
+    03:07:10 ana ntfy 2   [ACKNOWLEDGED] Mia Chen (mia) has it: MySQL: Service is down (zabbix, critical, db-1) | This message needs no answer.
     03:20:00 > zabbix sends close 4711
     03:20:00 ana ntfy 2   [RESOLVED] MySQL: Service is down (zabbix, critical, db-1) | 1 alert is resolved.
     03:20:00 #ops edit 1  [RESOLVED] MySQL: Service is down (zabbix, warning, db-1) | Resolved

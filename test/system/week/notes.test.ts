@@ -40,6 +40,7 @@ test('Ana reassigns one of two alerts: Dia reads the note, and the answer of Ana
     03:03:00 #ops edit 1  [FIRING:2] HostDown on node-1 | 1 of 2 alerts acknowledged by ana
     03:04:00 > dia replies with the code, and reads: Acknowledged by dia.
     03:04:00 #ops edit 1  [FIRING:2] HostDown on node-1, node-2 | Acknowledged by dia, ana
+    03:04:10 ana ntfy 2   [ACKNOWLEDGED] dia has it: HostDown on node-1 | This message needs no answer.
     03:30:00 > HostDown node-1 heals, and 1 more
     03:30:00 #ops edit 1  [RESOLVED] HostDown on node-1, node-2 | Resolved
     03:30:30 ana ntfy 2   [RESOLVED] HostDown on node-1, node-2 | 2 alerts are resolved. | The problem was: No answer to ping

@@ -29,6 +29,7 @@ test('Ben has host 1, and host 2 fails: the page names host 2 first, and says wh
     03:00:30 #ops post 1  [FIRING:1] HostDown on node-1 | No answer to ping | <LINK|More actions>
     03:02:00 > ben presses Acknowledge in Slack, and reads: Acknowledged by ben.
     03:02:00 #ops edit 1  [FIRING:1] HostDown on node-1 | Acknowledged by ben
+    03:02:10 ana ntfy 2   [ACKNOWLEDGED] ben has it: HostDown on node-1 | This message needs no answer.
     03:10:00 > HostDown node-2 fires
     03:10:30 ana ntfy 5   [FIRING:2] HostDown on node-2 | No answer to ping | ben has acknowledged node-1. | Escalation ops, step 1.
     03:10:30 ana SMS      FIRING (2) HostDown on node-2: No answer to ping. ben has acknowledged node-1. | Ack: LINK | Reply CODE to acknowledge

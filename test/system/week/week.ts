@@ -97,11 +97,16 @@ async function compareChangingLeaders(
   expect(ledgerOf(await Week.play(events, setup, true))).toBe(ledgerOf(usual));
 }
 
-/** Checks that people get the same SMS if they have no other channel. */
+/** Checks that people get the same SMS if they have no other channel. Only the notice of who has an alert moves to SMS. */
 async function compareOnlySms(events: Events, setup: Setup, usual: readonly Line[]): Promise<void> {
   const onlySms = await Week.play(events, { hasOnlySms: true, ...setup }, false);
-  const isSms = ({ channel }: Line): boolean => channel === 'SMS';
+  const isNotice = (line: Line): boolean =>
+    /ACKNOWLEDGED[\]:] .* has it: |REASSIGNED/.test(ledgerOf([line]));
+  const isSms = (line: Line): boolean => line.channel === 'SMS' && !isNotice(line);
+  const notices = (lines: readonly Line[]) =>
+    lines.filter(isNotice).map(({ at, to }) => `${at} ${to}`);
   expect(ledgerOf(onlySms.filter(isSms))).toBe(ledgerOf(usual.filter(isSms)));
+  expect(notices(onlySms)).toEqual(notices(usual));
 }
 
 function isLoud({ channel }: Line): boolean {

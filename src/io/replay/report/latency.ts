@@ -2,6 +2,7 @@
 
 import { countedWithCommas } from '#base/lib/text/counted.ts';
 import { spanText } from '#base/lib/time/time-text.ts';
+import { isNotice } from '#commands/notifications/decisions.ts';
 import type { Stories } from '#service/api/stories.ts';
 import { addToList } from '#state/store/collections.ts';
 import { latencyParts, roundedParts, totalMsOf, type LatencyPart } from '../story/latency-parts.ts';
@@ -46,6 +47,7 @@ function firstDelaysMs({ alerts, notifications, unreached }: Report['facts']): r
   const lost = new Set(unreached.all.map(({ fingerprint, from }) => `${fingerprint} ${from}`));
   const deliveries = new Map<string, ReportedNotification[]>();
   for (const each of notifications.all.filter(({ result }) => result === 'delivered')) {
+    if (isNotice(each.reason)) continue;
     for (const fingerprint of each.firing) addToList(deliveries, fingerprint, each);
   }
   return alerts.all.flatMap(({ fingerprint, firing, isCarried, pending }) =>

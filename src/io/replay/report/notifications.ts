@@ -5,7 +5,7 @@
  * While a receiver is down, its group makes a new decision at every tick. These decisions count as one waiting message.
  */
 
-import { BUNDLE } from '#commands/notifications/decisions.ts';
+import { BUNDLE, isTakenNotice } from '#commands/notifications/decisions.ts';
 import { isReceiverStatus } from '#commands/notifications/delivery.ts';
 import type { Unrecovered } from '#service/api/stories.ts';
 import { unrecoveredIn } from '#service/queries/wording/endings.ts';
@@ -165,6 +165,13 @@ export class Notifications {
   onGivenUp(event: EventOf<'replaced'>, state: AlertingState | null): void {
     const { at, cause, notification, replacedBy } = event;
     const message = this.#messageOf(event, state);
+    // Nobody has missed a notice that stopped being true before its first attempt.
+    if (
+      cause === 'notice outdated' &&
+      message.attempts.length === 0 &&
+      isTakenNotice(message.reason)
+    )
+      return this.#deliveries.drop(notification);
     const newer = replacedBy === null ? undefined : this.#deliveries.waiting(replacedBy);
     this.#deliveries.onGivenUp(notification, at);
     if (replacedBy === null || newer === undefined) {

@@ -397,6 +397,7 @@ export const GIVEN_UP = {
   'escalation ended': 'the escalation has ended',
   'escalation paused': 'the escalation has paused',
   'notice outdated': 'the notice is outdated',
+  'notice merged': 'a newer notice names its alerts too',
   'off call': 'the person is no longer on call',
   'alerts changed': 'its alerts were acknowledged or changed while it waited for a bundle',
   'bundle failed': 'the notifications of this bundle wait for a new bundle',

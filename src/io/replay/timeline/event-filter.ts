@@ -71,6 +71,7 @@ const CAUSES = Object.keys({
   'escalation paused': true,
   'off call': true,
   'notice outdated': true,
+  'notice merged': true,
   'alerts changed': true,
   'bundle failed': true,
   suspended: true,

@@ -34,6 +34,8 @@ export const FOLD_RULES = {
   holdsEndWithAcks: { since: 13 },
   /** After one round without an answer, the catch-all joins a team, and a reassigned alert goes back to its routes. */
   oneRound: { since: 13 },
+  /** Whoever was paged for an alert, or sent it by hand, gets a notice when somebody else acknowledges or reassigns it. */
+  takenNotices: { since: 13 },
   /** A quiet catch-all yields to a quiet policy that names only chats. A chat's digest also collects the steps of escalations. */
   teamChats: { since: 13 },
 

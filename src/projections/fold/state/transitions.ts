@@ -516,6 +516,8 @@ export type GivenUpCause =
   | 'off call'
   /** The notification was a notice that is no longer true, or that could not be delivered in time. */
   | 'notice outdated'
+  /** The notification was a waiting notice, and a newer notice names its alerts too. */
+  | 'notice merged'
   /** While the notification waited for a bundle, its alerts were acknowledged, resolved or fired again. */
   | 'alerts changed'
   /** The notification is a bundle whose attempt has failed. The notifications that it carried wait again. */

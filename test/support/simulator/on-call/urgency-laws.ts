@@ -70,11 +70,14 @@ export class UrgencyLaws {
     const facts = `${id} to ${row.integration} (${row.reason})`;
     const urgency = escalations?.[0]?.urgency ?? 'high';
     const maySubstitute = urgency === 'low' && this.#haveQuietChannelsFailed(row.receiver);
-    if ((integration.urgency ?? urgency) !== urgency && !maySubstitute)
+    // The notice that says who took an alert prefers a silent channel, whatever the urgency of that channel.
+    const saysWhoTook = row.reason === 'acknowledged' || row.reason === 'reassigned';
+    const isOnAnyChannel = saysWhoTook && integration.sendAcknowledged !== true;
+    if ((integration.urgency ?? urgency) !== urgency && !maySubstitute && !isOnAnyChannel)
       throw new LawBroken(OWN_URGENCY, facts);
 
     const isQuiet = !isUrgent(row) && integration.afterMs === undefined;
-    if ((row.reason === COVERED || row.reason === 'taken over') && !isQuiet)
+    if ((row.reason === COVERED || row.reason === 'taken over' || isOnAnyChannel) && !isQuiet)
       throw new LawBroken(NEWS_IS_QUIET, facts);
 
     const isStep = row.reason === 'escalation step';

@@ -36,13 +36,17 @@ export function takenSummaryOf(delivery: Summarized, story: Story): Summary {
       : `${oneLine(reassigned.author)} reassigned ${alerts} to ${oneLine(reassigned.to)}`;
   };
   const title = (): string => `[${word}] ${news(TITLE_ALERTS_MAX)}`;
+  // A phone may cut off the end of the title, where the new policy stands.
+  const belowTitle = `${reassigned ? `It is now with ${oneLine(reassigned.to)}. ` : ''}This message needs no answer.`;
   return {
     ...incidentLinksOf(delivery, [leading]),
     tag: `[${word}]`,
     title,
     subject: title,
-    lines: () => [
-      sentence(news(BODY_ALERTS_MAX)),
+    lines: ({ hasTitle }) => [
+      hasTitle && title().endsWith(news(BODY_ALERTS_MAX))
+        ? belowTitle
+        : sentence(news(BODY_ALERTS_MAX)),
       ...(comment !== '' && hasOneOwner ? [`Comment: ${comment}`] : []),
     ],
     details: () => [],

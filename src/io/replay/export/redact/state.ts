@@ -5,8 +5,8 @@
 
 import type { Config } from '#commands/config/config.ts';
 import { isNotice } from '#commands/notifications/decisions.ts';
-import { MANY_GROUPS_TEXT } from '#fold/alerting/notifications/ack-notices.ts';
 import { importedKey } from '#fold/alerting/notifications/imported.ts';
+import { MANY_GROUPS_TEXT } from '#fold/alerting/notifications/paced-notices.ts';
 import { digestTimer, integrationOfTimer } from '#fold/alerting/on-call/digest-windows.ts';
 import { likenessOf } from '#fold/alerting/on-call/held-alerts.ts';
 import { sizeOf } from '#fold/alerting/on-call/work/notes.ts';
@@ -266,7 +266,11 @@ const TABLES: Redactors<Tables, StateContext> = {
   followed: tableOf(keep, { receipt: omit }),
   allowances: (table, context) => {
     const named = namedProblemsOf(context.state);
-    return tableOf<Allowances>(integration, { pages: { named }, quiet: { named } })(table, context);
+    return tableOf<Allowances>(integration, {
+      pages: { named },
+      quiet: { named },
+      notices: { acknowledged: keep, reassigned: keep },
+    })(table, context);
   },
   digests: tableOf(integration, { groups: each(groupKey), owed: keep }),
   groups: tableOf(groupKey, GROUP),

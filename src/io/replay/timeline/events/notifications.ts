@@ -421,6 +421,7 @@ export const GIVEN_UP: Readonly<Record<GivenUpCause, string>> = {
   'escalation ended': 'its escalation has ended',
   'escalation paused': 'its escalation has paused',
   'notice outdated': 'the notice is outdated',
+  'notice merged': 'a newer notice names its alerts too',
   'off call': 'its person is no longer on call',
   'alerts changed': 'its alerts were acknowledged or changed while it waited for a bundle',
   'bundle failed': 'the notifications of this bundle wait for a new bundle',
@@ -434,8 +435,8 @@ export const replaced = defineEvent(
     ...UNRECOVERED_FIELD,
     cause: openEnum<GivenUpCause>(),
     /**
-     * The id of the notification that a newer decision has created in its place. Null if that decision withholds, and
-     * for every other cause.
+     * The id of the notification that a newer decision or notice has created in its place. Null if that decision
+     * withholds, and for every other cause.
      */
     replacedBy: z.string().nullable(),
   },

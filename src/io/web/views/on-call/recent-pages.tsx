@@ -1,5 +1,6 @@
 /** Lists what a person was notified of in the last 24 hours, and whether each message arrived. Earlier pages follow. */
 
+import { isTakenNotice } from '#commands/notifications/decisions.ts';
 import type { DefinitionItem } from '#service/api/definitions.ts';
 import type { NotificationAnswer } from '#service/api/notifications.ts';
 import { Problem } from '../../components/notices.tsx';
@@ -15,18 +16,21 @@ import { EarlierPages } from './earlier-pages.tsx';
 
 /** The number of notifications that are listed. The tab Deliveries has the older ones. */
 const LISTED_MAX = 10;
+/** More notifications are fetched than listed, because the notices that say who took an alert are left out. */
+const FETCHED_MAX = 5 * LISTED_MAX;
 
 export function RecentPages({ item: { definition, name } }: { readonly item: DefinitionItem }) {
-  const { problem, value } = useData(
+  const { problem, value: all } = useData(
     resource('/notifications', {
       query: {
         receiver: name,
         status: 'owed,trying,unconfirmed,delivered,rejected',
-        limit: LISTED_MAX,
+        limit: FETCHED_MAX,
       },
     }),
     ['notifications', 'config'],
   );
+  const value = all && all.filter(({ reason }) => !isTakenNotice(reason)).slice(0, LISTED_MAX);
   // A notification has only the labels of its group, which may lack the name of the alert.
   const fingerprint = [...new Set(value?.flatMap(({ firing }) => firing.slice(0, 1)))];
   const alerts = useData(

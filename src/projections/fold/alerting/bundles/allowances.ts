@@ -8,7 +8,7 @@
 
 import { channelTraits } from '#commands/config/channel-traits.ts';
 import type { Integration } from '#commands/config/config.ts';
-import { BUNDLE, type Reason } from '#commands/notifications/decisions.ts';
+import { BUNDLE, REASSIGNED, type Reason } from '#commands/notifications/decisions.ts';
 import { settingsOf } from '#state/config/settings.ts';
 import { hasRule } from '#state/fold-rules.ts';
 import { configOf } from '#state/match/routing.ts';
@@ -28,10 +28,10 @@ export const BUNDLE_AFTER_MS = 60_000;
 /** The longest time from a channel's last page to its next page without news. */
 const PAUSE_MS_MAX = 5 * 60_000;
 
-/** A digest has a limit of its own, and a shift notice is not about alerts. */
-const NEVER_BUNDLED: readonly Reason[] = ['digest', 'shift', BUNDLE];
+/** A digest and the notice of a reassignment have limits of their own, and a shift notice is not about alerts. */
+const NEVER_BUNDLED: readonly Reason[] = ['digest', 'shift', BUNDLE, REASSIGNED];
 
-export type AllowanceKind = Exclude<keyof Allowances, 'wakeAt'>;
+export type AllowanceKind = Exclude<keyof Allowances, 'notices' | 'wakeAt'>;
 
 type Content = Pick<
   Notification,
@@ -115,15 +115,24 @@ export function recordNamed(tx: Transaction, row: Notification): void {
   });
 }
 
-/** Writes the row directly, because the row may be new. */
 function store(tx: Transaction, key: string, kind: AllowanceKind, allowance: Allowance): void {
-  const before = tx.get('allowances', key);
   const forgottenAt = (allowance.named?.at(-1)?.at ?? -Infinity) + NAMED_KEEP_MS;
-  const wakeAt = Math.max(before?.wakeAt ?? 0, allowance.fullAt, forgottenAt);
+  keepInAllowances(tx, key, { [kind]: allowance }, Math.max(allowance.fullAt, forgottenAt));
+}
+
+/** Sets fields of an integration's row, and keeps the row at least until the log time `until`. The row may be new. */
+export function keepInAllowances(
+  tx: Transaction,
+  key: string,
+  fields: Omit<Allowances, 'wakeAt'>,
+  until: number,
+): void {
+  const before = tx.get('allowances', key);
+  const wakeAt = Math.max(before?.wakeAt ?? 0, until);
   if (before === undefined && wakeAt <= tx.at) return;
   if (before !== undefined) tx.clearTimer('foldTimers', `allowance:${key}`, before.wakeAt);
   tx.setTimer('foldTimers', `allowance:${key}`, wakeAt);
-  tx.put('allowances', key, { ...before, [kind]: allowance, wakeAt });
+  tx.put('allowances', key, { ...before, ...fields, wakeAt });
 }
 
 /** Returns the integration of a notification, or undefined if the notification is never bundled. */

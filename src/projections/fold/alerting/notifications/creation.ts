@@ -36,11 +36,13 @@ export interface EarlierAttempts {
   readonly replaced?: Notification | undefined;
   /** For a bundle: true if the integration may already have one of the notifications that the bundle carries. */
   readonly isCopy?: boolean;
+  /** For a paced notice: the log time of its first attempt. Such a notice uses no allowance: see `paced-notices.ts`. */
+  readonly dueAt?: number | undefined;
 }
 
 /**
- * Creates an owed notification. Its first attempt is due at once, unless it waits for a bundle, or repeats
- * content that got unreadable responses.
+ * Creates an owed notification. Its first attempt is due at once, unless it is a paced notice, waits for a bundle, or
+ * repeats content that got unreadable responses.
  */
 export function oweNotification(
   tx: Transaction,
@@ -52,7 +54,8 @@ export function oweNotification(
   const mayBeCopy = before.doubt?.isSuperseded !== true;
   const key = mayBeCopy ? inheritedKey(tx, content, before) : null;
   const unreadable = mayBeCopy ? inheritedUnreadable(tx, content, before) : null;
-  const waitsUntil = chargeAllowance(tx, content, before.replaced);
+  const waitsUntil =
+    before.dueAt === undefined ? chargeAllowance(tx, content, before.replaced) : undefined;
   const row: Notification = {
     status: 'owed',
     ...content,
@@ -63,7 +66,7 @@ export function oweNotification(
     uncertain: before.isCopy ?? before.doubt !== undefined,
     decidedAt: tx.at,
     tries: 0,
-    wakeAt: Math.max(tx.at, unreadable?.nextAt ?? 0, waitsUntil ?? 0),
+    wakeAt: Math.max(tx.at, unreadable?.nextAt ?? 0, waitsUntil ?? before.dueAt ?? 0),
     node: '',
     lastResult: '',
     lastAt: 0,

@@ -39,17 +39,22 @@ export function quietIntegrations(all: readonly Integration[]): readonly Integra
   return calm.length > 0 ? calm : usable;
 }
 
-/** Creates a notice for which no attempt starts after the log time `expiresAt`. Returns the id of the notice. */
+export type NoticeContent = Omit<NotificationContent, 'expiresAt' | 'group'>;
+
+/**
+ * Creates a notice, and returns its id. No attempt starts after the log time `expiresAt`, or before the log time `dueAt`.
+ */
 export function oweNotice(
   tx: Transaction,
-  content: Omit<NotificationContent, 'expiresAt' | 'group'>,
+  content: NoticeContent,
   expiresAt = Infinity,
+  dueAt?: number,
 ): string {
   const id = tx.newNotificationId();
   const { repeatIntervalMs } = configOf(tx).command.config.route;
   const end = Math.min(expiresAt, tx.at + NOTICE_LIFE_MS_MAX);
   const notice = { ...content, group: '', expiresAt: end };
-  oweNotification(tx, id, notice, { doubt: undefined, repeatIntervalMs });
+  oweNotification(tx, id, notice, { doubt: undefined, repeatIntervalMs, dueAt });
   return id;
 }
 

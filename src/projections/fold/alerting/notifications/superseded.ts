@@ -4,6 +4,8 @@ import { ACK_ENDED, BUNDLE, isAckNotice, isNotice } from '#commands/notification
 import type { Notification } from '#state/state.ts';
 import type { Transaction } from '#state/transaction.ts';
 import type { GivenUp } from '#state/transitions.ts';
+import { recordedKeys } from '../on-call/announced.ts';
+import { receiverOfKey } from '../on-call/directory.ts';
 
 export const NOTICE_OUTDATED: GivenUp = { cause: 'notice outdated', replacedBy: null };
 
@@ -37,22 +39,47 @@ export function isDetached({ group, reason }: Pick<Notification, 'group' | 'reas
  *
  * The notice of an acknowledgement loses each alert whose acknowledgement has ended. Otherwise a retry would say that
  * somebody has an alert that nobody has, or would show an alert as firing after its resolution. The notice of
- * an acknowledgement's end loses each alert that has since been acknowledged, has resolved or has returned.
+ * an acknowledgement's end loses each alert that has since been acknowledged, has resolved or has returned. The notice of a
+ * reassignment loses each alert that has resolved or has left the policy, or that the policy has sent to the same receiver.
  */
 export function withoutOutdated(tx: Transaction, row: Notification): Notification | null {
   if ((row.expiresAt ?? Infinity) <= tx.at) return null;
   if (row.reason === ACK_ENDED) return withUnchangedAlerts(tx, row);
+  const reassigned = row.onCall?.reassigned;
+  if (reassigned !== undefined)
+    return withFiringAlerts(row, (key) => isWithOthers(tx, key, reassigned.to, row.receiver));
   if (!isAckNotice(row.reason)) return row;
   // An acknowledgement that is newer than the notice has its own notice.
-  const isInForce = (key: string): boolean =>
-    (tx.get('acks', key)?.at ?? Infinity) <= row.decidedAt;
-  const firing = row.firing.filter(isInForce);
+  return withFiringAlerts(row, (key) => (tx.get('acks', key)?.at ?? Infinity) <= row.decidedAt);
+}
+
+/** Whether a firing alert is reassigned to `policy`, and that policy has not notified `receiver`. */
+function isWithOthers(tx: Transaction, key: string, policy: string, receiver: string): boolean {
+  const alert = tx.get('alerts', key);
+  if (alert?.reassigned?.to !== policy || alert.resolved) return false;
+  return !alert.groups.some((each) => {
+    const group = tx.get('groups', each);
+    return group?.isReassignment && recordedKeys(group).map(receiverOfKey).includes(receiver);
+  });
+}
+
+/** Returns a notice with only the firing alerts that `isKept` selects, or null if it selects none. */
+function withFiringAlerts(
+  row: Notification,
+  isKept: (key: string) => boolean,
+): Notification | null {
+  const firing = row.firing.filter(isKept);
   if (firing.length === row.firing.length) return row;
   if (firing.length === 0) return null;
   const kept = new Set(firing);
   const alerts = row.alerts.filter(({ fingerprint }) => kept.has(fingerprint));
-  const acknowledged = (row.onCall?.acknowledged ?? []).filter(([key]) => kept.has(key));
-  return { ...row, alerts, firing, onCall: { ...row.onCall, acknowledged } };
+  const acknowledged = row.onCall?.acknowledged?.filter(([key]) => kept.has(key));
+  return {
+    ...row,
+    alerts,
+    firing,
+    onCall: { ...row.onCall, ...(acknowledged && { acknowledged }) },
+  };
 }
 
 function withUnchangedAlerts(tx: Transaction, row: Notification): Notification | null {

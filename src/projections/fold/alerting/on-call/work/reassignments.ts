@@ -20,6 +20,7 @@ import type { Transaction } from '#state/transaction.ts';
 import type { ReassignmentEndCause } from '#state/transitions.ts';
 import { joinGroup } from '../../alerts/groups.ts';
 import { markEscalatedSirens } from '../../answers/messages.ts';
+import { announceReassignment } from '../../notifications/ack-notices.ts';
 import { leave } from '../../reload/leave-group.ts';
 import { endHoldsBegunBy } from '../ack-holds.ts';
 import { endAck, isOccurrenceBefore, subjectOf } from '../acks.ts';
@@ -50,6 +51,7 @@ export function* reassign(tx: Transaction, command: Reassign): Interruptible<voi
   const { actor, author, before, to } = command;
   const policy = tx.config && directoryOf(tx.config.command.config).policies.get(to);
   const [taken, freed] = [new Map<string, Alert>(), new Map<string, Alert>()];
+  const formerAuthors = new Map<string, string>();
   for (const fingerprint of policy ? new Set(command.alerts) : []) {
     yield;
     const alert = tx.get('alerts', fingerprint);
@@ -58,6 +60,8 @@ export function* reassign(tx: Transaction, command: Reassign): Interruptible<voi
     if (alert.reassigned?.to === to && tx.get('acks', fingerprint) === undefined) continue;
     const { labels } = alert;
     tx.note({ kind: 'reassigned', fingerprint, labels, policy: to, author, actor: actor ?? null });
+    const formerAuthor = tx.get('acks', fingerprint)?.author;
+    if (formerAuthor !== undefined) formerAuthors.set(fingerprint, formerAuthor);
     if (endAck(tx, fingerprint, 'reassigned', actor)) freed.set(fingerprint, alert);
     // An acknowledgement earlier in this entry must not count when the entry is reviewed.
     tx.acknowledgedAlerts.delete(fingerprint);
@@ -68,6 +72,9 @@ export function* reassign(tx: Transaction, command: Reassign): Interruptible<voi
     return tx.note({ kind: 'ignored', command: 'reassign', subject: command.alerts[0] ?? '', why });
   }
   yield* endHoldsBegunBy(tx, freed);
+  // This comes first, because the group of an earlier reassignment may be removed when its alerts leave.
+  if (hasRule(tx, 'takenNotices'))
+    yield* announceReassignment(tx, { author, to }, taken.keys(), formerAuthors);
   yield* leaveEscalations(tx, [...taken.keys()]);
   const at = yield* unusedTime(tx, to, taken);
   const reassigned = { to, author, at, index: tx.index, isUrgent: policy.urgency !== 'low' };

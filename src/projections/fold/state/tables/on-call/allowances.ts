@@ -1,4 +1,4 @@
-/** The table of the allowances that are not full or that remember a problem, keyed by the key of a person's integration. */
+/** The table of the allowances that are not full, or that remember a problem or a notice, keyed by the key of a person's integration. */
 
 import { entries, type Table } from '../../store/table.ts';
 import { keyed, section } from '../layout.ts';
@@ -26,6 +26,8 @@ export interface Allowances {
   readonly pages?: Allowance;
   /** The allowance for quiet messages about alerts, and for resolutions. */
   readonly quiet?: Allowance;
+  /** The id of the newest paced notice of each reason: see `notifications/paced-notices.ts`. */
+  readonly notices?: { readonly acknowledged?: string; readonly reassigned?: string };
   /** When the row is removed, which is also the time of its timer in `foldTimers`. */
   readonly wakeAt: number;
 }
