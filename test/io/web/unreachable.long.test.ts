@@ -60,9 +60,7 @@ schedules: [{name: primary, rotations: [{people: [ana, ben], start: '2020-01-01T
 
   await run('check', 'receiver', 'ana');
   const warning = bannerLine(page, 'cannot be reached');
-  await textOf(warning).toMatch(
-    /^ben cannot be reached by SMS\. Pages still go out by .* To fix it, /,
-  );
+  await textOf(warning).toMatch(/^ben cannot be reached by SMS\. Details$/);
 });
 
 it.skipIf(CHROMIUM === '')(

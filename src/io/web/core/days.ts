@@ -39,6 +39,11 @@ export function dayText(day: string): string {
   return dateText(Date.parse(day), 'day', localTime(Date.now()));
 }
 
+/** Formats a day for an axis, which has no room for the weekday and the year: `5 Jan`. */
+export function axisDayText(day: string): string {
+  return dayText(day).split(' ').slice(1, 3).join(' ');
+}
+
 /** Formats a time of day, such as `09:00`. */
 export function hourText(at: number): string {
   return inputText(at).slice(11);

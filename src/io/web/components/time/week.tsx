@@ -1,7 +1,7 @@
 /** Shows the shifts of one week as a time line, for the calendars that preview a change. */
 
 import type { ListedShift } from '#service/api/schedules.ts';
-import { dayOf, daysAfter, dayText, startOf } from '../../core/days.ts';
+import { axisDayText, dayOf, daysAfter, dayText, startOf } from '../../core/days.ts';
 import { momentText, now } from '../../core/time.ts';
 import './week.css';
 
@@ -38,11 +38,7 @@ export function Week({ monday, spans, toneOf }: WeekProps) {
       <div class="days" aria-hidden="true">
         {Array.from({ length: 7 }, (_, i) => daysAfter(monday, i)).map((day, i) => (
           <span key={day} class={day === today ? 'today' : undefined}>
-            {/* Seven whole dates do not fit: Monday is `4 Jan`, and the next day is `Tue 5`. */}
-            {dayText(day)
-              .split(' ')
-              .slice(...(i === 0 ? [1, 3] : [0, 2]))
-              .join(' ')}
+            {i === 0 ? axisDayText(day) : dayText(day).split(' ', 2).join(' ')}
           </span>
         ))}
       </div>

@@ -7,7 +7,7 @@ import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import type { ReviewPeriod } from '#service/api/review.ts';
 import { counted } from '../../../core/counted.ts';
-import { dayText } from '../../../core/days.ts';
+import { axisDayText, dayText } from '../../../core/days.ts';
 import { go } from '../../../core/router.ts';
 import { incidentsLink } from './links.ts';
 import { Section, type ReviewProps } from './parts.tsx';
@@ -54,8 +54,8 @@ export function Days({ review }: ReviewProps) {
                 ))}
               </div>
               <p class="axis">
-                <span>{dayText(days[0]?.day ?? '')}</span>
-                {days.length > 1 && <span>{dayText(days.at(-1)?.day ?? '')}</span>}
+                <span>{axisDayText(days[0]?.day ?? '')}</span>
+                {days.length > 1 && <span>{axisDayText(days.at(-1)?.day ?? '')}</span>}
               </p>
             </div>
           );
