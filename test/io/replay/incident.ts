@@ -38,7 +38,7 @@ export function configOf(source: string): Config {
 
 /** A scenario whose log has the text of its configuration, as the log of a node does. */
 export function scenarioWith(source = FILE, reducers = REDUCERS_MAX): Scenario {
-  const scenario = new Scenario({ config: null, reducers });
+  const scenario = new Scenario({ config: null, reducers, integrationTypes: ['webhook', 'ntfy'] });
   return scenario.append({
     kind: 'config',
     origin: 'tocsin.yml',

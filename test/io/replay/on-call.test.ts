@@ -27,7 +27,7 @@ import { runToCompletion } from '../../../src/projections/fold/state/store/inter
 import type { Scenario } from '../../support/scenario.ts';
 import { override } from '../../support/schedules.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
-import { ask, scenarioWith } from './incident.ts';
+import { ask, configOf, scenarioWith } from './incident.ts';
 
 const hook = (more = ''): string => `{url: 'http://127.0.0.1:1/'${more}}`;
 const PLAIN = `
@@ -512,6 +512,48 @@ describe('a chain of rotations, and overrides with several people or nobody', ()
       { person: name, people: [name, schedule?.rotations[0]?.people[1]] },
       { person: '', people: [] },
     ]);
+  });
+});
+
+describe('the notice of changed shifts', () => {
+  const WITH_PHONE = FILE.replace(
+    /\{name: cyrus,.*/,
+    "{name: cyrus, shift_notice: 1h, ntfy_configs: [{api_url: 'http://127.0.0.1:1', topic: his}]}",
+  );
+  /** At 1:00 a reload gives the turns of cyrus to benedict, and at 3:00 cyrus is told. */
+  function edited(): Scenario {
+    const source = WITH_PHONE.replace('[anabel, cyrus]', '[anabel, benedict]');
+    const reload = { origin: 'tocsin.yml', source, externalUrl: null, config: configOf(source) };
+    const scenario = scenarioWith(WITH_PHONE)
+      .at('1:00')
+      .append({ kind: 'config', ...reload });
+    return scenario.at('2:00').push({ alertname: 'Disk' }).at('5:00').push({ alertname: 'Late' });
+  }
+
+  test('is in the timeline, and a what-if counts it as a difference only if it changes', async () => {
+    const folder = await recorded(edited());
+    const shown = async (...flags: string[]) =>
+      (await ask(replayCommand, folder, ...flags, '-o', 'wide')).text;
+    expect(await shown()).toMatch(/00:03:00.000Z +notify +cyrus\/ntfy\[0\] +shift/);
+    expect(await shown('--set', 'route.repeat_interval=9h')).not.toMatch(/only [AB].*Your shifts/);
+    expect(await shown('--set', 'people.cyrus.shift_notice=null')).toMatch(/only A.*Your shifts/);
+  });
+
+  test.each(['00:01:30', '00:04:00'])('survives a redacted export from %s', async (clock) => {
+    const [own, out] = [await recorded(edited()), path.join(await temporaryFolder(), 'export')];
+    const from = `2026-01-05T${clock}Z`;
+    expect((await ask(exportCommand, own, '--from', from, '--redact', '--out', out)).code).toBe(0);
+    const opened = await openRecording(out);
+    if (!opened.ok) throw new Error(opened.message);
+    const states: string[] = [];
+    for (const at of [from, '2026-01-05T00:05:00Z'])
+      states.push(
+        JSON.stringify(
+          await stateAt(opened.recording, { kind: 'time', at: Date.parse(at) + 30_000 }),
+        ),
+      );
+    expect(states.join()).not.toMatch(/anabel|benedict|cyrus|frontline/);
+    expect(states[1]).toContain('"lost":28');
   });
 });
 

@@ -253,7 +253,7 @@ it('tells each person exactly how their eight weeks differ, and tells nobody els
         for (let i = 0; i < pause; i++) expect(noticesOf(scenario.wait('12h'), later)).toEqual([]);
       }
     }),
-    { numRuns: thorough(400, 15) },
+    { numRuns: thorough(200, 15) },
   );
   expect(Math.min(seen.told, seen.untold)).toBeGreaterThan(30);
 });

@@ -132,11 +132,13 @@ it('names the mistake in a request, and commits nothing', async () => {
 });
 
 it('creates a missing person, but not under a name with which somebody signs in', async () => {
-  const { status } = await openSite();
+  const { node, status } = await openSite();
   const create = (name: string) =>
     status(KEY, `POST people/${name}/invitation`, { createPerson: true });
   for (const name of ['Ben', 'ben@example.com', '%20']) expect(await create(name)).toBe(409);
   expect(await create('cem')).toBe(200);
+  const created = node.view().state.config?.command.config.receivers.at(-1);
+  expect(created).toMatchObject({ name: 'cem', shiftNoticeMs: 12 * 3_600_000 });
 });
 
 it('says that a link resets a password, and ends the sessions of single sign-on too', async () => {
