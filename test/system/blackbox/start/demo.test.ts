@@ -152,7 +152,7 @@ it('the demo, the file and the chaos run of the README work', { timeout: 300_000
   await writeFile(path.join(folder, 'readme.yml'), /```yaml\n(.*?)```/s.exec(README)?.[1] ?? '');
   expect(await run(folder, 'tocsin check config readme.yml')).toEqual({
     code: 0,
-    text: expect.stringMatching(/^readme.yml is good: 1 check, .*2 people.*\n$/),
+    text: expect.stringMatching(/^readme.yml is good: .*2 people.*1 check.*\n$/),
   });
 
   await expectAsShown(folder, USES[1], CHAOS_LOAD);
