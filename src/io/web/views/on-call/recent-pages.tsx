@@ -1,6 +1,5 @@
 /** Lists what a person was notified of in the last 24 hours, and whether each message arrived. Earlier pages follow. */
 
-import { isTakenNotice } from '#commands/notifications/decisions.ts';
 import type { DefinitionItem } from '#service/api/definitions.ts';
 import type { NotificationAnswer } from '#service/api/notifications.ts';
 import { Problem } from '../../components/notices.tsx';
@@ -16,7 +15,9 @@ import { EarlierPages } from './earlier-pages.tsx';
 
 /** The number of notifications that are listed. The tab Deliveries has the older ones. */
 const LISTED_MAX = 10;
-/** More notifications are fetched than listed, because the notices that say who took an alert are left out. */
+/** The reasons of the notices that say who has taken an alert. */
+const NOT_PAGES = ['acknowledged', 'reassigned'];
+/** More notifications are fetched than listed, because the list leaves out these notices. */
 const FETCHED_MAX = 5 * LISTED_MAX;
 
 export function RecentPages({ item: { definition, name } }: { readonly item: DefinitionItem }) {
@@ -30,7 +31,7 @@ export function RecentPages({ item: { definition, name } }: { readonly item: Def
     }),
     ['notifications', 'config'],
   );
-  const value = all && all.filter(({ reason }) => !isTakenNotice(reason)).slice(0, LISTED_MAX);
+  const value = all && all.filter(({ reason }) => !NOT_PAGES.includes(reason)).slice(0, LISTED_MAX);
   // A notification has only the labels of its group, which may lack the name of the alert.
   const fingerprint = [...new Set(value?.flatMap(({ firing }) => firing.slice(0, 1)))];
   const alerts = useData(
