@@ -213,6 +213,13 @@ describe('after a reassignment', () => {
 });
 
 describe('the channel of the notice', () => {
+  it('is not a channel that has begun to fail since it delivered the page', () => {
+    const { integrations } = receiver('ben', true, true);
+    const scenario = paged(company({ ...person('ben'), integrations }));
+    ack(scenario.answers('ben', 400).push(B).at('3:10'), A).at('4:00');
+    expect(toPeople(scenario)).toEqual(['3:20 ben/webhook[1] | acknowledged | firing A']);
+  });
+
   const channel = (type: string, more: Partial<Integration> = {}, settings = {}): Integration => ({
     ...(person('ben').integrations[0] as Integration),
     type,

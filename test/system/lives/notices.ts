@@ -59,6 +59,10 @@ function untold(
     // A notice that is no longer true is not sent.
     const isOvertaken = own.some((each) => each.kind === 'REASSIGNED' && isAfter(each, at, until));
     if (!openAt.has(at - TICK) || isOvertaken || until >= life.until) return [];
+    // If the new team's phones refuse its page, the alert may go back before the notice is due.
+    const isRefusedPage = (each: Message): boolean =>
+      each.isRefused && each.at === at && names(life, each, alert.problem);
+    if (kind === 'REASSIGNED' && messages.some(isRefusedPage)) return [];
     const pages = messages.filter(
       (page) =>
         isDuring({ from: at - HOUR, until: at }, page.at) &&
@@ -74,7 +78,7 @@ function untold(
         message.text.includes(author) &&
         (names(life, message, alert.problem) || /\d+ more/.test(message.text)));
     const told = messages.filter(
-      (each) => at <= each.at && each.at <= until && !each.isRefused && tells(each),
+      (each) => at <= each.at && each.at <= until && tells(each) && !isKnownToFail(messages, each),
     );
     return [...new Set(pages.map(({ to }) => to))]
       .filter((person) => !told.some(({ to }) => to === person))
@@ -108,6 +112,15 @@ function wrongNotice(
   return faults.flatMap((fault) =>
     fault ? { at, text: `the notice by ${channel} to ${to} ${fault}`, cause: 'unknown' } : [],
   );
+}
+
+/** Whether a message was refused, like the previous message on its channel. Tocsin cannot foresee a first refusal. */
+function isKnownToFail(messages: readonly Message[], message: Message): boolean {
+  const previous = messages.findLast(
+    ({ at, channel, to }) =>
+      to === message.to && channel === message.channel && at < message.at - 10 * SECOND,
+  );
+  return message.isRefused && previous?.isRefused === true;
 }
 
 function isAfter({ at }: Taking, from: number, until: number): boolean {

@@ -47,7 +47,7 @@ export function noticeChannelOf(
   const keyOf = (each: Integration): string => integrationKey(person.name, each);
   // Each test narrows the choice, unless no integration would be left. So the first test matters most.
   const preferences: readonly ((each: Integration) => boolean)[] = [
-    (each) => paged.has(keyOf(each)) || !countsAsFailing(tx.get('failures', keyOf(each))),
+    (each) => !countsAsFailing(tx.get('failures', keyOf(each))),
     // An SMS always makes a sound, and a webhook or SNS may lead to an SMS.
     ({ type }) => type !== 'twilio',
     ({ type }) => type !== 'webhook' && type !== 'sns',
