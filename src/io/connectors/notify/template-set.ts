@@ -11,7 +11,7 @@ import { DEFAULT_TEMPLATES } from '#base/template/default-texts.ts';
 import { DEFAULTS } from '#base/template/defaults.ts';
 import { TemplateError } from '#base/template/errors.ts';
 import { isBlank, type Definition } from '#base/template/parse/ast.ts';
-import { SUMMARY_TEMPLATES } from '#base/template/summary-texts.ts';
+import { summaryTemplates } from '#base/template/summary-texts.ts';
 import { callsIn } from '#base/template/survey.ts';
 import { Templates, templatesOfFile } from '#base/template/templates.ts';
 import type { TemplateFile } from '#commands/config/config.ts';
@@ -66,7 +66,8 @@ export function summaryTemplatesOf(files = NO_FILES): Templates {
   const known = withSummaryByFiles.get(files);
   if (known !== undefined) return known;
   const defaults = defaultDefinitions();
-  const usable = [...templatesOfFile(SUMMARY_TEMPLATES)].filter(([name, definition]) =>
+  const source = summaryTemplates((part) => isRedefined(files, part));
+  const usable = [...templatesOfFile(source)].filter(([name, definition]) =>
     partsOf(defaults.get(name))
       .filter((part) => isRedefined(files, part))
       .every((part) => partsOf(definition).includes(STAND_INS[part] ?? part)),

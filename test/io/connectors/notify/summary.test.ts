@@ -6,7 +6,7 @@ import { timeText } from '../../../../src/io/base/lib/text/reader-time.ts';
 import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
 import type { Delivery } from '../../../../src/io/base/ports/notifier.ts';
 import { WEB_LINKS } from '../../../../src/io/base/template/default-texts.ts';
-import { SUMMARY_TEMPLATES } from '../../../../src/io/base/template/summary-texts.ts';
+import { summaryTemplates } from '../../../../src/io/base/template/summary-texts.ts';
 import { parseTemplates } from '../../../../src/io/base/template/templates.ts';
 import { notificationTexts } from '../../../../src/io/connectors/notify/notification-texts.ts';
 import { summaryOf, usesSummary } from '../../../../src/io/connectors/notify/summary/summary.ts';
@@ -21,7 +21,7 @@ type Pairs = Readonly<Record<string, string>>;
 
 const clock = new HandClock(STARTED);
 const LINKS = ['__incidentURL', ...WEB_LINKS.split(/\s+/)];
-const NAMES = [...parseTemplates(SUMMARY_TEMPLATES).definitions.keys()].filter(
+const NAMES = [...parseTemplates(summaryTemplates(() => false)).definitions.keys()].filter(
   (name) => !LINKS.includes(name),
 );
 
@@ -216,6 +216,23 @@ describe("a user's template file", () => {
   ])('that redefines %s wins in %s, and changes no unrelated text', (defined, name) => {
     expect(withFile(defined)(name)).toContain('mine');
     expect(withFile(defined)('slack.default.text')).toBe('Disk on a');
+  });
+
+  test.each([
+    ['__on_call', 'ntfy.default.message'],
+    ['__on_call', 'telegram.default.message'],
+    ['__on_call', '__email_text'],
+    ['__on_call_markdown', 'discord.default.message'],
+    ['__on_call_markdown', 'msteamsv2.default.text'],
+  ])('that redefines %s has that part below the summary in %s', (defined, name) => {
+    const templates = [{ name: 'my.tmpl', text: `{{ define "${defined}" }}mine{{ end }}` }];
+    const text = texts(
+      [firing({ host: 'a' }, { summary: 'Full', impact: 'Orders fail' })],
+      { onCall: { escalation: 'ops', round: 1, step: 1 } },
+      { templates, ackUrl: 'http://t/ack/1' },
+    )(name);
+    expect(text).toMatch(/Disk on a: Full\n+mine[^]*Orders fail/);
+    expect(text).not.toMatch(/ack\/1|step 1/);
   });
 
   test('reads the end of a hold and the urgency', () => {
