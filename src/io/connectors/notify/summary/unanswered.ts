@@ -17,7 +17,7 @@ export interface Unanswered {
 
 /**
  * Returns the people to whom earlier steps have delivered a page, and who have not answered. Returns undefined if there
- * is nobody, if the message is no page of a later step, or if the state has too many notifications to search.
+ * is nobody, or if the message is no page of a later step.
  */
 export function* unansweredOf({
   notification,
@@ -31,7 +31,7 @@ export function* unansweredOf({
   if (state === undefined || reason !== 'escalation step' || round + step === 2) return undefined;
   const now = state();
   const { createdAt = 0, escalation } = get(now.groups, notification.group) ?? {};
-  if (escalation === undefined || now.notifications.size > SEARCHED_MAX) return undefined;
+  if (escalation === undefined) return undefined;
   const onCall = escalation.reached.filter(({ isOffCall }) => isOffCall !== true);
   const awaited = new Set(onCall.map(({ integration }) => receiverOfKey(integration)));
   // Whoever has pressed Escalate, or has acknowledged another alert of the message, has answered.
@@ -61,13 +61,19 @@ function sentAtOf({ attempts, lastAt }: Notification): number {
  * end of a round who has pressed Escalate.
  */
 function* earlierPages(
-  { notifications }: State,
+  { groups, notifications }: State,
   { group, onCall: { round = 1, step = 1 } = {} }: Notification,
   startedAt: number,
 ): Interruptible<readonly Notification[]> {
   const byRound = { same: [] as Notification[], previous: [] as Notification[] };
   const stepOf = ({ onCall }: Notification): number => onCall?.step ?? 0;
-  for (const { rows } of pagesOf(notifications)) {
+  // In a storm, a search would delay pages. The group knows the last message to each integration. That message may be an
+  // update of the page, so the sentence may give too short a time.
+  const lastMessages = Object.values(get(groups, group)?.told ?? {})
+    .flatMap((told) => get(notifications, told.notification) ?? [])
+    .filter(({ onCall }) => onCall?.round === round);
+  const isStorm = notifications.size > SEARCHED_MAX;
+  for (const { rows } of isStorm ? [{ rows: lastMessages }] : pagesOf(notifications)) {
     yield;
     for (const row of rows) {
       if (row.group !== group || row.decidedAt < startedAt || row.firing.length === 0) continue;
