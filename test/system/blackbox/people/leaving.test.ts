@@ -154,3 +154,38 @@ it('a reload warns of an own backup, --replace keeps the colleague, and a dry ru
     schedules: [{ overrides: [{ id: replaced.stdout.trim(), people: ['dan', 'ben'] }] }],
   });
 }, 240_000);
+
+it('without a successor, the next person in the turns is paged for the alert that the leaver has acknowledged', async () => {
+  const [folder, ben, cem] = [await scratch(), await Receiver.listen(), await Receiver.listen()];
+  const config = await configFile(folder, CONFIG);
+  const daemon = await start({ config, dataDir: `${folder}/data` });
+  await daemon.getWhenReady('/tocsin/v1/schedules');
+  const began = new Date(Date.now() - 86_400_000).toISOString().slice(0, 16);
+  const definitions = {
+    'people/ben': { webhook_configs: [{ url: ben.url }] },
+    'people/cem': { webhook_configs: [{ url: cem.url }] },
+    'schedules/primary': {
+      rotations: [{ people: ['ben', 'cem'], start: began, shift: '1w' }],
+    },
+    'escalations/ops': { ack_hold: '1h', steps: [{ notify: ['primary'] }] },
+    'subscriptions/all': { matchers: ['alertname="Down"'], escalation: 'ops' },
+  };
+  for (const [path, body] of Object.entries(definitions))
+    await daemon.define(`definitions/${path}`, body);
+  await send(daemon, 'POST', '/api/v2/alerts', [{ labels: { alertname: 'Down' } }]);
+  await until(() => ben.notifications.length > 0);
+  const ack = { filter: '{alertname="Down"}', author: 'ben' };
+  expect(await send(daemon, 'POST', '/tocsin/v1/acks', ack)).toBe(200);
+  const leave = (name: string) => tocsin('oncall', 'leave', name, '--url', daemon.url(''));
+
+  expect(await leave('ben')).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/No successor.*\nEnded: 1 acknowledgement/) as string,
+  });
+  await until(() => cem.notifications.length > 0);
+  expect(cem.notifications[0]).toMatchObject({ status: 'firing' });
+  expect(await leave('cem')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('name a successor') as string,
+  });
+}, 240_000);

@@ -24,6 +24,7 @@ import { directoryOf, hasPerson } from '#fold/alerting/on-call/directory.ts';
 import { storedIn } from '#fold/alerting/on-call/schedules/overrides.ts';
 import { listShifts } from '#fold/alerting/on-call/schedules/shifts.ts';
 import { configOf, routingOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { entries, get } from '#state/store/table.ts';
 import { isOfAccount } from '#state/tables/accounts.ts';
@@ -151,7 +152,7 @@ function* planLeaving(
 function* dutiesOf(leaver: string, { now, state, wallTime }: Situation): Interruptible<string[]> {
   const duties: string[] = [];
   const others = editedOverrides(storedIn(state), (list) =>
-    list.filter((each) => !isAloneIn(each, leaver)),
+    list.filter((each) => !isAloneIn(state, each, leaver)),
   );
   const rosterOf = rostersIn(configOf(state).command.config, others);
   for (const [schedule, { list }] of entries(state.overrides)) {
@@ -173,9 +174,12 @@ function* dutiesOf(leaver: string, { now, state, wallTime }: Situation): Interru
   return duties;
 }
 
-function isAloneIn(override: Override, person: string): boolean {
-  const [first, second] = peopleOfOverride(override);
-  return first === person && second === undefined;
+/** Whether an override names no other person who still exists. An override keeps the names of people who have left. */
+function isAloneIn(state: State, override: Override, person: string): boolean {
+  const people = peopleOfOverride(override);
+  return (
+    people.includes(person) && people.every((each) => each === person || !hasPerson(state, each))
+  );
 }
 
 /** Returns the commands that close the test pages to the leaver, which no successor takes. */
@@ -214,7 +218,10 @@ function* endingCommands(
   for (const [schedule, { list }] of entries(state.overrides)) {
     yield;
     for (const each of list)
-      if (each.endsAt > wallTime && (each.absence?.person === leaver || isAloneIn(each, leaver)))
+      if (
+        each.endsAt > wallTime &&
+        (each.absence?.person === leaver || isAloneIn(state, each, leaver))
+      )
         commands.push({ kind: 'cancelOverride', schedule, id: each.id, actor });
   }
   return commands;

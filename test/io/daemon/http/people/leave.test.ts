@@ -328,6 +328,17 @@ describe('a person who leaves without a successor', () => {
     ]);
   });
 
+  it('is refused if the other person of an override that fills a gap has left before', async () => {
+    const company = await Company.open();
+    await company.put('schedules/sparse', weekly('ana', []));
+    await company.override('sparse', ['ben', 'dan'], 8, 9);
+    await leaveAlone(company);
+    expect(await company.send('POST', 'people/dan/leave', {})).toEqual([
+      400,
+      expect.stringContaining('fills a gap of the schedule "sparse"'),
+    ]);
+  });
+
   it('is refused where nobody would be left, and the refusal names each place', async () => {
     const company = await Company.open();
     await company.put('schedules/alone', weekly('ben'));
