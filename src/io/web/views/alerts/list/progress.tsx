@@ -184,8 +184,7 @@ function Paging({ escalations }: { readonly escalations: readonly Escalation[] }
         'again'
       ) : (
         <>
-          {paging.length + quiet.length > 0 ? 'then' : 'escalates to'}{' '}
-          <bdi>{text(next) || 'nobody'}</bdi>
+          {paging.length + quiet.length > 0 ? 'then' : 'escalates to'} <bdi>{text(next)}</bdi>
         </>
       )}{' '}
       {isQuiet && (paging.length > 0 || quiet.length === 0) && 'quietly '}
