@@ -166,3 +166,10 @@ test('the list that ends a cut message has no private label', async () => {
   expect(rest).toMatch(/….*db-2/);
   expect(rest).not.toContain('hidden');
 });
+
+test('a long description does not push the link out of a message of Pushover', async () => {
+  const keys = `{api_url: ${URL}, user_key: a-planted-user, token: a-planted-secret}`;
+  const delivery = page({ description: 'long '.repeat(220) });
+  const { requests } = await sendThrough('pushover', keys, accept, delivery);
+  expect(decodeURIComponent(JSON.stringify(requests[0]))).toContain(LINK);
+});
