@@ -1,6 +1,10 @@
 /**
  * Words what a notification has to say: first the alerts that caused it, then who has the other alerts, and last the
  * alerts that are over. Every channel tells this same story, at its own length.
+ *
+ * Two inaccuracies are accepted. A later preview or an edited chat message may name the alerts in another order, and may
+ * no longer say who escalated or why an alert ended. If the two levels of a check have different policies, each policy
+ * reports the downgrade, so a channel that serves both policies hears of it twice.
  */
 
 import { counted } from '#base/lib/text/counted.ts';

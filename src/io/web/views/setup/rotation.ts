@@ -57,7 +57,8 @@ function rotated<T>(items: readonly T[], by: number): readonly T[] {
 
 /**
  * Returns the turns of a schedule at the instant `at`, or null if the setup's fields cannot express the schedule.
- * Rotations that have ended are ignored: the schedule's own form leaves one behind when it changes the people.
+ * Rotations that have ended are ignored: the schedule's own form leaves one behind when it changes the people. The
+ * fields cannot express a schedule while a rotation still waits to begin.
  */
 export function turnsOf(schedule: Definition, at: number): Turns | null {
   const { location = 'UTC', rotations } = schedule as {

@@ -7,6 +7,10 @@
  *
  * Only a group with an escalation policy, a fallback or a digest moves like this. For any other group, a new key means
  * a new group, as in Alertmanager.
+ *
+ * A move can repeat a message. A resolution can arrive twice if its alert leaves a route and comes back, or moves while it
+ * is acknowledged. A notification in flight can arrive twice if its group splits. If a reload ends a paused escalation,
+ * the alert pages from step 1 when it returns.
  */
 
 import type { Route } from '#commands/config/config.ts';

@@ -1,4 +1,9 @@
-/** Creates shift notices, and says which channels get which kinds. */
+/**
+ * Creates shift notices, and says which channels get which kinds.
+ *
+ * Two inaccuracies are accepted. A notice does not name an acknowledged alert that is in a dip. If an absence was entered
+ * twice, ending one entry tells the cover's webhooks of a cancellation, although the other entry still applies.
+ */
 
 import { integrationKey, type Integration } from '#commands/config/config.ts';
 import { labelsFrom } from '#commands/labels.ts';

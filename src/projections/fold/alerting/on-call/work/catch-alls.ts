@@ -7,6 +7,8 @@
  * groups too. An acknowledgement belongs to the alert, so one acknowledgement stops both escalations.
  *
  * The mark ends with a recovery that is no dip, or when an acknowledgement has run out and the team can wake somebody again.
+ *
+ * If an edit of a check changes the labels of a marked alert, the catch-all starts again at step 1.
  */
 
 import { fingerprint as fingerprintOf, type Labels } from '#commands/labels.ts';
