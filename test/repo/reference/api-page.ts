@@ -72,6 +72,26 @@ const SUMMARIES: Readonly<Record<string, string>> = {
 /** What the pages load; no program calls these. */
 const PAGE_FILES = /^GET \/(ui|assets)\b/;
 
+/** The operations that exist for the web interface or the command line. The page only names them, each with its scope. */
+const FOR_OWN_CLIENTS = new Set([
+  '/attention',
+  '/directory',
+  '/forms/{kind}',
+  '/history/output',
+  '/history/what-if',
+  '/invitations/check',
+  '/invitations/redeem',
+  '/me/channels/test',
+  '/me/channels/verify',
+  '/me/overview',
+  '/on-call-preview',
+  '/schedule-preview',
+  '/setup',
+  '/sign-in',
+  '/silences/preview',
+  '/subscription-preview',
+]);
+
 const SCOPE_NAMES: Readonly<Record<string, string>> = {
   public: 'none',
   any: 'any',
@@ -103,9 +123,16 @@ export function apiPage(): string {
     .map(([route, { scope }]) => routeRow(route.replaceAll(/:(\w+)/g, '{$1}'), scope));
   const isV2 = ([route = '']: readonly string[]) => route.includes('/api/v2/');
   const head = ['route', 'scope', 'meaning'];
+  const own = LISTED.filter(({ path }) => FOR_OWN_CLIENTS.has(path))
+    .map(operationRow)
+    .map(([route, scope]) => `${route} (${scope})`);
   return filledPage('reference/api.md', {
     alertmanager: table(head, routes.filter(isV2)),
-    operations: table(head, LISTED.map(operationRow)),
+    operations: table(
+      head,
+      LISTED.filter(({ path }) => !FOR_OWN_CLIENTS.has(path)).map(operationRow),
+    ),
+    'own clients': `These routes serve the web interface and the command line, and the OpenAPI document describes them: ${own.join(', ')}.`,
     'short paths': `For these kinds, \`/KIND\` and \`/KIND/{name}\` are short for the same paths below \`/definitions\`: ${codes(SHORT_KINDS)}.`,
     'other routes': table(
       head,

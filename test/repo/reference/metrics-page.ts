@@ -56,21 +56,18 @@ export async function metricsPage(): Promise<string> {
   const families = (registry.getMetricsAsArray() as unknown as Family[]).toSorted((a, b) =>
     a.name < b.name ? -1 : 1,
   );
-  const tableOf = (isOurs: boolean): string =>
-    table(
-      ['metric and labels', 'type', 'meaning'],
-      families
-        .filter(({ name }) => name.startsWith('tocsin_') === isOurs)
-        .map(({ help, labelNames, name, type }) => [
-          [code(name), labelNames.map((label) => labelText(name, label)).join(', ')]
-            .filter((part) => part !== '')
-            .join(': '),
-          type,
-          prose(help),
-        ]),
-    );
+  const nameOf = ({ labelNames, name }: Family): string =>
+    code(name) +
+    (labelNames.length === 0
+      ? ''
+      : `: ${labelNames.map((label) => labelText(name, label)).join(', ')}`);
+  const ours = families.filter(({ name }) => name.startsWith('tocsin_'));
+  const theirs = families.filter((family) => !ours.includes(family));
   return filledPage('reference/metrics.md', {
-    tocsin: tableOf(true),
-    alertmanager: tableOf(false),
+    tocsin: table(
+      ['metric and labels', 'type', 'meaning'],
+      ours.map((family) => [nameOf(family), family.type, prose(family.help)]),
+    ),
+    alertmanager: theirs.map((family) => `- ${nameOf(family)}`).join('\n'),
   });
 }
