@@ -117,6 +117,18 @@ describe('a warning of a team whose quiet policy names only its chat', () => {
     expect(counted(rejecting.at('11:00'), 'ana')).toHaveLength(40);
   });
 
+  it('goes to the catch-all if the chat rejects the digest, and then accepts the next warning', () => {
+    const site = fire(new Site(FILE), ...storm(warning)).at('1:00');
+    fire(site.answers('room', 400).at('6:00'), warning('X')).at('1:00:00');
+    expect(counted(site, 'ana').slice(0, 40)).toEqual(Array(40).fill('5:30 escalation step 1'));
+  });
+
+  it('goes to the catch-all if the chat is down for five minutes after the digest is due', () => {
+    const site = fire(new Site(FILE), ...storm(warning)).at('1:00');
+    site.answers('room', ...Array(500).fill(503)).at('20:00');
+    expect(counted(site, 'ana')).toEqual(Array(40).fill('10:30 escalation step 1'));
+  });
+
   it('follows the edits of the API, and goes to the catch-all when the chat loses its channel', () => {
     const site = new Site(
       edited(

@@ -1,6 +1,9 @@
 /** Applies the outcome of sending a digest to the groups in it. The digest counts as a notification of each group. */
 
 import type { Outcome } from '#commands/notifications/delivery.ts';
+import { isChat } from '#state/config/chats.ts';
+import { hasRule } from '#state/fold-rules.ts';
+import { configOf } from '#state/match/routing.ts';
 import type { Notification } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import type { DigestWindow } from '#state/tables/digests.ts';
@@ -9,6 +12,8 @@ import { markNotified, markUncertain } from '../alerts/groups.ts';
 import { asUnconfirmed } from '../notifications/followed.ts';
 import { announcedTo } from './announced.ts';
 import { openWindow, windowMs } from './digest-windows.ts';
+import { recipientOf } from './directory.ts';
+import { recordRejection } from './escalations.ts';
 import { expireDeadline } from './fallbacks.ts';
 
 /** Sets the alerts that a group holds back for the digest of `integration`. An empty list releases the group. */
@@ -37,6 +42,8 @@ export function* digestOutcome(
   const window = tx.get('digests', integration);
   if (window?.owed !== id || result === 'retry') return;
   const isSent = result === 'delivered' || result === 'accepted';
+  const receiver = recipientOf(configOf(tx).command.config, integration)?.receiver;
+  const mayHaveSteps = hasRule(tx, 'teamChats') && receiver !== undefined && isChat(receiver);
   for (const key of new Set(window.groups)) {
     yield;
     const group = tx.get('groups', key);
@@ -59,7 +66,11 @@ export function* digestOutcome(
     if (result === 'delivered') yield* markNotified(tx, key, integration, told);
     else if (isSent)
       yield* markNotified(tx, key, integration, asUnconfirmed(told, group.told[integration]));
-    else expireDeadline(tx, key, integration);
+    else {
+      // No tick repeats a step that a chat has rejected in a digest, so the catch-all must get the alerts now.
+      if (mayHaveSteps) recordRejection(tx, { group: key, integration });
+      expireDeadline(tx, key, integration);
+    }
   }
   if (result === 'unknown') return;
   const nextAt = tx.at + (isSent ? 1 : windowMs(tx, integration));
