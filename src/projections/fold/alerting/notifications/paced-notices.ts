@@ -23,7 +23,7 @@ export const MANY_GROUPS_TEXT = 'acknowledged:{}';
 const SETTLE_MS = 10_000;
 /**
  * A waiting notice with this many alerts is not replaced, and the next notice is sent beside it. Otherwise each answer
- * would copy a list that grows without bound.
+ * would copy a list that grows without bound. So a reassignment of thousands of alerts gives one notice for each of its commands.
  */
 const MERGED_ALERTS_MAX = 200;
 

@@ -175,7 +175,10 @@ export function* reviewChanges(
   for (const each of people) yield tell(tx, each, clock + tx.at - decidedAt);
 }
 
-/** Sends a person the notice of their changes. `clock` is the wall-clock time of the entry. */
+/**
+ * Sends a person the notice of their changes. `clock` is the wall-clock time of the entry. Each notice is retried on its
+ * own, so if a channel fails for minutes, two notices can arrive in the wrong order.
+ */
 function tell(tx: Transaction, { person, ...changes }: PersonalChanges, clock: number): void {
   const receiver = routingOf(configOf(tx).command.config).receivers.get(person);
   const [first] = changes.listed;
