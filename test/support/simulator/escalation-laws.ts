@@ -211,6 +211,7 @@ export class EscalationLaws {
         this.#requested.add(transition.fingerprint);
     } else if (transition.kind === 'resolved') {
       this.#resolved.add(transition.fingerprint);
+      if (transition.cause === 'page expired') this.#count('test page expired');
       if (!this.#acknowledged.delete(transition.fingerprint))
         this.#dipped.add(transition.fingerprint);
     } else if (transition.kind === 'acknowledged') {
@@ -430,7 +431,12 @@ export class EscalationLaws {
     if (row.status === 'rejected' && last?.index === decidedAt) running?.delivered.delete(settings);
     const isOnCall = running?.scheduled.has(settings) === true && running.undelivered.has(settings);
     const excuses = ['escalation paused', 'alerts changed', ...(isOnCall ? [] : ['off call'])];
-    const isExcused = excuses.includes(givenUp?.cause ?? '');
+    // A step that waits for a chat's digest stays in `undelivered` until that digest is delivered.
+    const { held } = (this.#state && get(this.#state.groups, row.group)) ?? {};
+    const receiver = recipientOf(this.#config, row.integration)?.receiver;
+    const isHeld =
+      held?.[row.integration] !== undefined && receiver !== undefined && isChat(receiver);
+    const isExcused = isHeld || excuses.includes(givenUp?.cause ?? '');
     const isDropped =
       row.reason === 'escalation step' && givenUp?.replacedBy === null && !isExcused;
     if (isDropped && row.decidedAt >= (running?.startedAt ?? Infinity))

@@ -19,14 +19,14 @@ const SEEDS = thorough(
     ...seedsFrom(301, 4),
     ...seedsFrom(403, 5),
   ],
-  [2, 93, 151, 204, 252, 301, 404],
+  [2, 93, 152, 204, 252, 301, 404],
 );
 
 /** The length of the phase with faults in the short form, by seed. Other seeds need the full length for their coverage. */
 const SHORT_FAULTY_MS: Readonly<Record<number, number>> = {
   2: 40_000,
   93: 20_000,
-  151: 20_000,
+  152: 20_000,
   301: 20_000,
 };
 
@@ -42,6 +42,7 @@ const RARE: Readonly<Record<number, readonly string[]>> = {
     'acknowledgement withdrawn in a dip',
   ],
   93: ['audited: redeemInvitation'],
+  152: ['changed shifts told'],
   204: [
     'alert escalated after its hold',
     'alert held',
@@ -59,7 +60,7 @@ const RARE: Readonly<Record<number, readonly string[]>> = {
     'start of a shift told to a receiver',
   ],
   301: ['alert held', 'delivered: digest'],
-  404: ['bundle accepted', 'bundle delivered'],
+  404: ['bundle accepted', 'bundle delivered', 'test page expired'],
 };
 
 beforeAll(() => freezeStates(false));

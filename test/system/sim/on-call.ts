@@ -9,7 +9,7 @@ import { receiver } from '../../support/scenario-config.ts';
 import { rotation } from '../../support/schedules.ts';
 import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import { ACCOUNT_HOLDER } from '../../support/simulator/on-call/account-users.ts';
-import { FOLLOWED_TYPE } from '../../support/simulator/receivers.ts';
+import { FOLLOWED_TYPE, UPDATED_TYPE } from '../../support/simulator/receivers.ts';
 import { ACTIONS, RECEIVER_ACTIONS } from '../../support/simulator/schedule.ts';
 import { simulate, type SimulationResult } from '../../support/simulator/simulation.ts';
 import { CONFIG } from './runs.ts';
@@ -132,9 +132,16 @@ const WITH_NOTICES: Config = {
   schedules: (ON_CALL.schedules ?? []).map((each) => ({ ...each, gapWarningMs: 60_000 })),
 };
 
-/** The same as `WITH_NOTICES`, but the first schedule has empty turns, a chain, and a rotation that fills the gaps. */
+/**
+ * The same as `WITH_NOTICES`, but the first schedule has empty turns, a chain, and a rotation that fills the gaps. Ben is on
+ * Slack, because a webhook gets no notice of changed shifts.
+ */
 const WITH_CHAIN: Config = {
   ...WITH_NOTICES,
+  receivers: WITH_NOTICES.receivers.map((each) => {
+    const integrations = each.integrations.map((webhook) => ({ ...webhook, type: UPDATED_TYPE }));
+    return each.name === 'ben' ? { ...each, integrations } : each;
+  }),
   schedules: (WITH_NOTICES.schedules ?? []).map((each) => {
     const rotations = [
       rotation({ people: ['ana', [], 'ben'], start: 0, shiftMs: 11_000 }),

@@ -92,13 +92,15 @@ export class Answers {
     });
   }
 
-  /** Pages the first policy, and closes the page a while later. */
+  /** Pages the first policy, and closes the page a while later. Some pages are test pages, which end by themselves. */
   #page(node: NodeHandle): void {
     const to = node.view().state.config?.command.config.escalations?.[0]?.name ?? '';
     const id = `page-${++this.#count}`;
     const labels = labelsFrom(Object.entries({ alertname: PAGE_ALERT_NAME, id, to }));
-    void node.propose([{ kind: 'page', labels, to, summary: 'help', author: 'cy' }]);
+    const test = this.#count % 3 === 0 && { isTest: true as const };
+    void node.propose([{ kind: 'page', labels, to, summary: 'help', author: 'cy', ...test }]);
     this.#cluster.time.after(1 + this.#random.next() * PAGE_MS_MAX, () => {
+      if (test) return;
       void this.#member()?.propose([{ kind: 'closePage', fingerprint: fingerprint(labels) }]);
     });
   }

@@ -23,6 +23,8 @@ export class NoticeLaws {
   #overrides = 0;
   /** The number of reloads and changed definitions. Each can move a running shift once. */
   #edits = 0;
+  /** The log index of the last edit. */
+  #editedIndex = 0;
 
   readonly #count: (condition: string) => void;
 
@@ -46,7 +48,10 @@ export class NoticeLaws {
         this.#reassigned.delete(transition.fingerprint);
       else if (transition.kind === 'overridden' || transition.kind === 'overrideCancelled')
         this.#overrides++;
-      else if (transition.kind === 'config' || transition.kind === 'definition') this.#edits++;
+      else if (transition.kind === 'config' || transition.kind === 'definition') {
+        this.#edits++;
+        this.#editedIndex = index;
+      }
       if (transition.kind !== 'notification' || !isNotice(transition.row.reason)) continue;
       const { id, row } = transition;
       if (row.reason === ACK_ENDED) {
@@ -69,9 +74,12 @@ export class NoticeLaws {
       if (isPaced && sendAcknowledged !== true) {
         this.#count('paged person told who took the alert');
         const authors = row.onCall?.acknowledged?.map(([, author]) => author) ?? [];
-        if ([...authors, row.onCall?.reassigned?.author].includes(row.receiver))
+        // An edit after the answer may have renamed the receiver to the name that the author has typed.
+        const isUnedited = row.firing.every((each) => (inForce.get(each) ?? 0) > this.#editedIndex);
+        if (isUnedited && [...authors, row.onCall?.reassigned?.author].includes(row.receiver))
           throw new LawBroken(OTHERS, `${id} at ${index}`);
       }
+      if (row.onCall?.shift?.kind === 'changed') this.#count('changed shifts told');
       if (row.onCall?.shift?.kind === 'started')
         this.#count(
           `start of a shift told to a ${row.onCall.person === undefined ? 'receiver' : 'person'}`,
