@@ -27,7 +27,7 @@ export const VIEWS = [
   { address: '#/incidents', shows: 'DatabaseDown' },
   { address: '#/incidents?show=review', shows: 'The load of each person' },
   { address: '#/cluster', shows: 'works alone' },
-  { address: '#/manual/on-call-reference?section=keys', shows: 'Each person needs a channel' },
+  { address: '#/manual/on-call-reference?section=keys', shows: 'a person needs a channel without' },
 ] as const;
 
 /**
