@@ -189,16 +189,25 @@ describe("the digest of a team's chat", () => {
     ]);
   });
 
-  it('turns 45 problems into six messages, and delays no page', () => {
+  it('turns 45 problems into eleven messages, and delays no page', () => {
     const site = fire(new Site(FILE), ...storm(urgent)).at('20:00');
-    expect(counted(site, 'room')).toEqual([...FIRST_FIVE, '5:30 digest 40']);
+    expect(counted(site, 'room')).toEqual([...FIRST_FIVE, ...FIRST_FIVE, '5:30 digest 35']);
     expect(counted(site, 'gita')).toEqual(Array(45).fill('0:30 escalation step 1'));
+  });
+
+  it('delays no urgent alert that follows a storm of warnings', () => {
+    const site = fire(new Site(FILE), ...storm(warning)).at('2:00');
+    expect(counted(fire(site, urgent('A')).at('20:00'), 'room')).toEqual([
+      ...FIRST_FIVE,
+      '2:30 escalation step 1',
+      '5:30 digest 40',
+    ]);
   });
 
   it('lists the problems that were acknowledged meanwhile, and later their ends', () => {
     const site = fire(new Site(FILE), ...storm(urgent)).at('1:00');
     for (const labels of storm(urgent)) site.acknowledge(labels, 'gita');
-    expect(counted(site.at('12:00'), 'room').at(-1)).toBe('5:30 digest 40');
+    expect(counted(site.at('12:00'), 'room').at(-1)).toBe('5:30 digest 35');
     for (const labels of storm(urgent)) site.resolve(labels);
     expect(counted(site.at('40:00'), 'room').at(-1)).toBe('20:30 digest 40');
   });

@@ -86,7 +86,10 @@ export class DigestCounts {
     // A digest may be urgent, so it cannot stand in for the announcement of a held alert.
     const isStep = reason === 'escalation step' || reason === 'hand-over';
     const isExempt = reason === COVERED || (isStep && !this.#isListeningChat(verdict, group, all));
-    if (!isExempt && (count + added >= limit || group.held?.[integration] !== undefined))
+    // Urgent steps may use a second `limit`, so that warnings and resolutions cannot use up the messages that they need.
+    const isUrgentStep = isStep && policyOfGroup(this.#state, group)?.urgency !== 'low';
+    const allowed = isUrgentStep ? 2 * limit : limit;
+    if (!isExempt && (count + added >= allowed || group.held?.[integration] !== undefined))
       return { ...verdict, notify: false, reason: HELD };
     this.#added.set(integration, added + 1);
     return { ...verdict, isCounted: true };
