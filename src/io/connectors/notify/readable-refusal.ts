@@ -1,4 +1,4 @@
-/** Turns the JSON with which a service refuses a request into a text for people. */
+/** Turns the JSON or the HTML page with which a service refuses a request into a text for people. */
 
 import { printable } from '#base/http-client/redaction.ts';
 import { jsonObject } from '#base/lib/text/json-values.ts';
@@ -11,11 +11,23 @@ const CUT_MESSAGE = new RegExp(
   String.raw`^(\{.*?"(?:${MESSAGE_KEYS.join('|')})"\s*:\s*\[?\s*)"((?:[^"\\]|\\.)+)"?(.*)`,
 );
 
+/** Matches the start of an HTML page, such as the error page of a proxy. */
+const PAGE_START = /^(?:<[?!][^>]*>\s*)*<(?:!doctype html|html|head|title|body)\b/i;
+/** Matches the parts of a page that are no text. The page may be cut off in the middle of such a part. */
+const MARKUP = /<(style|script)\b.*?(?:<\/\1>|$)|<!--.*?(?:-->|$)|<[^>]*>?/gis;
+const ENTITIES: Readonly<Record<string, string>> = {
+  '&amp;': '&',
+  '&quot;': '"',
+  '&#39;': "'",
+  '&nbsp;': ' ',
+};
+
 type Field = readonly [path: string, text: string];
 
 /**
- * Returns the service's error message, then the `remedy`, and then the other fields of the response in brackets. A
- * response without an error message in JSON stays as it is. `detail` is the start of the response, without secrets.
+ * Returns the service's error message, then the `remedy`, and then the other fields of the response in brackets. The
+ * message of an HTML page is its title, or else its text. Any other response without an error message in JSON stays
+ * as it is. `detail` is the start of the response, without secrets.
  */
 export function readableRefusal(detail: string, remedy?: string): string {
   const [message, others] = partsOf(detail) ?? [detail, ''];
@@ -25,6 +37,7 @@ export function readableRefusal(detail: string, remedy?: string): string {
 }
 
 function partsOf(detail: string): readonly [message: string, others: string] | undefined {
+  if (PAGE_START.test(detail)) return [pageText(detail), ''];
   if (!detail.startsWith('{')) return undefined;
   const fields = fieldsOf(jsonObject(detail) ?? {}, '');
   if (fields.length === 0) {
@@ -36,6 +49,12 @@ function partsOf(detail: string): readonly [message: string, others: string] | u
   );
   const others = fields.filter((each) => each !== message).map((each) => each.join(': '));
   return message && [message[1], others.join(', ')];
+}
+
+function pageText(html: string): string {
+  const title = /<title\b[^>]*>([^<]*)/i.exec(html)?.[1]?.trim();
+  const text = title || html.replace(MARKUP, ' ').trim() || 'an HTML page';
+  return text.replace(/&#?\w+;/g, (entity) => ENTITIES[entity] ?? entity);
 }
 
 /** Lists the values in the JSON `value`, each with a path such as `error.code`. A list of texts is one value. */

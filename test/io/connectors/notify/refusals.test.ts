@@ -37,6 +37,21 @@ describe('a refusal in JSON', () => {
 });
 
 test.each([
+  [
+    '<html>\r\n<head><title>502 Bad Gateway</title></head><body><hr>nginx</body></html>',
+    '502 Bad Gateway',
+  ],
+  [
+    '<html><body><h1>503 Service Unavailable</h1>No server &amp; no queue</body></html>',
+    '503 Service Unavailable No server & no queue',
+  ],
+  [`<!DOCTYPE html><html><head><style>${'p { margin: 0 } '.repeat(99)}</style>`, 'an HTML page'],
+  ['<html><title>No route for T0K3N-0123</title>', 'No route for **********'],
+])("a proxy's error page is shown as its title or its text (%#)", async (body, detail) => {
+  expect(await resultOf('webhook', HOOK, 502, body)).toMatchObject({ result: 'retry', detail });
+});
+
+test.each([
   ['sms', 572_006, 'Trial accounts can only use predefined SMS templates'],
   ['call', 0, 'Invalid or disallowed parameters provided - trial accounts have limited access'],
 ])("Twilio's refusal of a trial account's %s has the remedy", async (type, code, message) => {
