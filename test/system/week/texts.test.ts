@@ -442,6 +442,6 @@ test.each([
       },
       { sections: 'delivery_failures: {receiver: team}', hasOnlySms: true },
     );
-    expect(ledger).toContain(`Tocsin could not reach ana/twilio[0]: ${cause}`);
+    expect(ledger).toContain(`Tocsin could not reach ana's SMS: ${cause}`);
   },
 );

@@ -131,7 +131,10 @@ export async function status(
   if (node.leader === null)
     await diagnostics.lines(leaderlessLines(node, [...answers, ...closed], format === 'table'));
   if (format === 'table') {
-    await out.lines([...troubleLines(answers.toSorted(byName)), ...attentionLines(seen, answers)]);
+    await out.lines([
+      ...troubleLines(answers.toSorted(byName)),
+      ...(await attentionLines(seen, answers, flags)),
+    ]);
     if ((node.active?.alerts ?? 0) > 0) await out.lines(await urgentAlertLines(flags));
   }
   await diagnostics.lines([
@@ -194,14 +197,18 @@ export async function status(
  * Returns the paragraphs about alerts that reach nobody, policies in which nobody is on call, failing integrations and
  * failed reloads. Each paragraph ends with an empty line.
  */
-function attentionLines(seen: NodeAnswer, answers: readonly NodeAnswer[]): readonly string[] {
+async function attentionLines(
+  seen: NodeAnswer,
+  answers: readonly NodeAnswer[],
+  flags: NodeFlags,
+): Promise<readonly string[]> {
   const failing = (seen.deliveries ?? []).filter(({ failingSince }) => failingSince !== null);
   return [
     ...unstaffedLines(seen),
     ...reachLines(seen),
     ...expiredLines(seen),
     ...fullIntakeLines(seen),
-    ...unreachableLines(seen.attention?.unreachable?.first ?? []),
+    ...(await unreachableLines(seen.attention?.unreachable?.first ?? [], flags)),
     ...failingLines(
       'CANNOT NOTIFY',
       failing.filter(({ owed }) => owed > 0),

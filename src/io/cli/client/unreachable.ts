@@ -1,5 +1,6 @@
 /** Words what the commands say about a person or receiver that has a channel through which no message can get. */
 
+import { fullChannelName } from '#base/lib/text/channel-names.ts';
 import {
   affectedText,
   byOtherChannels,
@@ -7,7 +8,9 @@ import {
   isOnCall,
   type SharedCause,
 } from '#base/lib/text/shared-causes.ts';
+import { DEFINITION_OPERATIONS } from '#service/api/definitions.ts';
 import type { Unreachable } from '#service/api/unreachable.ts';
+import { ask, type NodeFlags } from '../shared/ask-node.ts';
 import { cellText } from '../shared/render-table.ts';
 
 /** Returns a short summary for a table cell. */
@@ -16,14 +19,26 @@ export function unreachableText({ channels, otherChannels }: Unreachable): strin
   return [...problems, othersText(otherChannels)].join('; ');
 }
 
-function othersText(keys: readonly string[]): string {
-  return keys.length === 0 ? 'no other channel works' : `pages still go to ${keys.join(', ')}`;
+function othersText(channels: readonly string[]): string {
+  return channels.length === 0
+    ? 'no other channel works'
+    : `pages still go to ${channels.join(', ')}`;
 }
 
 /** Returns the paragraphs of `tocsin status`, one for each cause. Each paragraph ends with an empty line. */
-export function unreachableLines(entries: readonly Unreachable[]): readonly string[] {
+export async function unreachableLines(
+  entries: readonly Unreachable[],
+  flags: NodeFlags,
+): Promise<readonly string[]> {
+  if (entries.length === 0) return [];
+  const directory = await ask(DEFINITION_OPERATIONS.directory, {}, flags);
+  const nameOf = (key: string): string =>
+    fullChannelName(key, directory.ok ? directory.value.calls.includes(key) : undefined);
   const { shared, single } = causesOf(entries);
-  return [...shared.flatMap(sharedCauseLines), ...single.flatMap(ownCauseLines)];
+  return [
+    ...shared.flatMap(sharedCauseLines),
+    ...single.flatMap((each) => ownCauseLines(each, nameOf)),
+  ];
 }
 
 function sharedCauseLines(cause: SharedCause<Unreachable>): readonly string[] {
@@ -44,18 +59,16 @@ function sharedCauseLines(cause: SharedCause<Unreachable>): readonly string[] {
   ];
 }
 
-function ownCauseLines({
-  channels,
-  name,
-  otherChannels,
-  schedules,
-}: Unreachable): readonly string[] {
+function ownCauseLines(
+  { channels, name, otherChannels, schedules }: Unreachable,
+  nameOf: (key: string) => string,
+): readonly string[] {
   const extent =
     otherChannels.length === 0 ? 'cannot be reached' : 'has a channel that cannot be reached';
   return [
-    `${cellText(name)} ${extent}: ${cellText(othersText(otherChannels))}`,
+    `${cellText(name)} ${extent}: ${cellText(othersText(otherChannels.map(nameOf)))}`,
     ...channels.flatMap(({ fix, integration, problem, since }) => [
-      `  ${cellText(integration)}, since ${since ?? '?'}: ${problem}`,
+      `  ${cellText(nameOf(integration))}, since ${since ?? '?'}: ${problem}`,
       `    to fix it, ${cellText(fix)}`,
     ]),
     ...schedules.map(

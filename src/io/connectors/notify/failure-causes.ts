@@ -3,10 +3,13 @@
  * from the state when a message is sent.
  */
 
+import { fullChannelName } from '#base/lib/text/channel-names.ts';
 import { oneLine } from '#base/lib/text/message-words.ts';
 import { firstObstacleWords } from '#base/lib/text/obstacle-text.ts';
-import { annotationsFrom, labelPairs, labelValue } from '#commands/labels.ts';
+import { annotationsFrom, labelPairs, labelValue, type Labels } from '#commands/labels.ts';
 import { countsAsFailing } from '#fold/alerting/notifications/deliveries.ts';
+import { recipientOf } from '#fold/alerting/on-call/directory.ts';
+import { isCall } from '#fold/alerting/on-call/urgency.ts';
 import type { NotifiedAlert, State } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
 import { FAILURES_ALERT_NAME, integrationOfSeries } from '#state/tables/failures.ts';
@@ -25,6 +28,17 @@ export function withFailureCause(alert: NotifiedAlert, state: State): NotifiedAl
   const summary = `${labelValue(annotations, 'summary')}: ${cause.replaceAll(/\{(?=\{)/g, '{ ')}`;
   const pairs = new Map(labelPairs(annotations)).set('summary', summary);
   return { ...alert, annotations: annotationsFrom(pairs) };
+}
+
+/** If an alert with these labels reports a failing channel, returns the key of the channel and its name for people. */
+export function failingChannelOf(
+  labels: Labels,
+  state: State | undefined,
+): { readonly key: string; readonly name: string } | undefined {
+  const key = integrationOfSeries(labelValue(labels, 'series'));
+  if (key === null || !state?.config) return undefined;
+  const recipient = recipientOf(state.config.command.config, key);
+  return { key, name: fullChannelName(key, recipient && isCall(recipient.integration)) };
 }
 
 function causeOf(state: State, integration: string): string | undefined {

@@ -1,6 +1,7 @@
 /** Names integrations for a person. The key of an integration, such as `team/webhook[0]`, counts from zero. */
 
 import { signal } from '@preact/signals';
+import { shortChannelName } from '#base/lib/text/channel-names.ts';
 import type { DirectoryAnswer } from '#service/api/definitions.ts';
 
 /**
@@ -14,14 +15,12 @@ export const directory = signal<DirectoryAnswer | null>(null);
  * `team/SMS` or `team/Call`, if it is known which it is.
  */
 export function integrationName(key: string): string {
-  const calls = /\/twilio\[\d+\]$/.test(key) ? directory.value?.calls : undefined;
-  if (calls !== undefined) return key.replace(/[^/]+$/, calls.includes(key) ? 'Call' : 'SMS');
-  return key.replace(/\[(\d+)\]$/, (_, i: string) => (i === '0' ? '' : ` ${Number(i) + 1}`));
+  return key.slice(0, key.lastIndexOf('/') + 1) + channelName(key);
 }
 
 /** Like {@link integrationName}, but without the receiver: `webhook` or `webhook 2`. */
 export function channelName(key: string): string {
-  return integrationName(key).replace(/^.*\//s, '');
+  return shortChannelName(key, directory.value?.calls?.includes(key));
 }
 
 /** Names a receiver. A subscription without a receiver has the placeholder `(subscription NAME)`. */

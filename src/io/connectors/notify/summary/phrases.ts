@@ -21,10 +21,11 @@ import { PROBLEM_MAX, problemOf, type Problem } from '#base/lib/text/problem-tex
 import { readerZone } from '#base/lib/text/reader-time.ts';
 import { isPrivateKey } from '#base/template/private-keys.ts';
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '#commands/input/intakes.ts';
-import { labelPairs, labelValue, type Labels } from '#commands/labels.ts';
+import { labelPairs, labelsFrom, labelValue, type Labels } from '#commands/labels.ts';
 import { PAGE_ALERT_NAME } from '#commands/on-call/pages.ts';
 import type { NotifiedAlert } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
+import { failingChannelOf } from '../failure-causes.ts';
 import type { Summarized } from './sections.ts';
 import { severityOf } from './severity.ts';
 
@@ -349,14 +350,20 @@ export class Phrases {
     // In a list, the last place takes hardly more space than the words "and 1 more".
     const shown = max > 2 && count === max + 1 ? first : first.slice(0, max);
     const places = placeTexts(
-      shown.map(({ labels }) => labels),
+      shown.map(({ labels }) => this.#withChannelName(labels)),
       this.#placeLabels.get(nameOf(first[0].labels)) ?? [],
     );
     return places.length === 0 ? '' : listText(places, count);
   }
 
   #placeOf({ labels }: NotifiedAlert): string {
-    return placeText(labels, this.#placeLabels.get(nameOf(labels)) ?? []);
+    return placeText(this.#withChannelName(labels), this.#placeLabels.get(nameOf(labels)) ?? []);
+  }
+
+  /** If the labels are about a failing channel, returns them with the name of that channel in place of its series. */
+  #withChannelName(labels: Labels): Labels {
+    const channel = failingChannelOf(labels, this.#delivery.state?.());
+    return channel ? labelsFrom(new Map(labelPairs(labels)).set('series', channel.name)) : labels;
   }
 
   #withPlace(alert: NotifiedAlert, text: string): string {
@@ -375,8 +382,12 @@ export class Phrases {
 
   #problemOf(alert: NotifiedAlert): Problem {
     const { notification, state } = this.#delivery;
-    const problem =
-      this.#problems.get(alert) ?? problemOf(alert, state?.(), notification.decidedAt, this.zone);
+    let problem = this.#problems.get(alert);
+    if (problem !== undefined) return problem;
+    problem = problemOf(alert, state?.(), notification.decidedAt, this.zone);
+    const channel = failingChannelOf(alert.labels, state?.());
+    if (channel)
+      problem = { ...problem, text: problem.text.replace(channel.key, () => channel.name) };
     this.#problems.set(alert, problem);
     return problem;
   }

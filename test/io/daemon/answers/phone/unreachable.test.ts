@@ -2,6 +2,7 @@
 
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { localTimeIn } from '../../../../../src/io/base/lib/time/zone.ts';
+import { unreachableLines } from '../../../../../src/io/cli/client/unreachable.ts';
 import { sendTest } from '../../../../../src/io/connectors/notify/test-notification.ts';
 import { reportTest } from '../../../../../src/io/daemon/answers/obstacle-reports.ts';
 import { runAnswers } from '../../../../../src/io/daemon/answers/run-answers.ts';
@@ -82,6 +83,11 @@ describe('STOP', () => {
       schedules: [{ name: 'primary', when: 'next' }],
     };
     expect(await listed()).toMatchObject([ana]);
+    const status = await unreachableLines(await listed(), {
+      url: phone.harness.url,
+      timeout: 30_000,
+    });
+    expect(status[1]).toMatch(/^ {2}ana's SMS, since /);
     const get = async (path: string) => (await phone.harness.get(`/tocsin/v1/${path}`)).json();
     expect(await get('schedules')).toMatchObject([{ person: 'ben', unreachable: [ana] }]);
     expect(await get('definitions/people/ana')).toMatchObject({ status: { unreachable: ana } });
