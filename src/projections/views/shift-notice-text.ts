@@ -1,26 +1,44 @@
-/** Words a shift notice. Messages, the history and the web interface all show the same words. */
+/** Words a shift notice. Messages, the history and the web interface all take their words from here. */
 
 import { peopleOfOverride } from '#commands/on-call/overrides.ts';
 import { namesText } from '#fold/alerting/on-call/schedules/names-text.ts';
-import { periodText, periodTextWithoutZone } from '#fold/alerting/on-call/schedules/period-text.ts';
+import {
+  localText,
+  periodText,
+  periodTextWithoutZone,
+} from '#fold/alerting/on-call/schedules/period-text.ts';
 import type { ShiftNotice } from '#state/tables/notifications.ts';
 
 /** The most changes that a brief notice lists, so that an SMS has at most two segments. */
 const BRIEF_CHANGES_MAX = 2;
 
-/** Returns the text of a notice to `person` about `schedule`. Only the kind `changed` can have several lines. */
+/** What is known about the person who reads a notice as a message. */
+export interface ShiftReader {
+  /** The time of the notice. */
+  readonly now: number;
+  /** Whether the channel wants a short text, which lists fewer changes. */
+  readonly isBrief: boolean;
+  readonly isOnCallAt: (schedule: string, at: number) => boolean;
+}
+
+type Changes = NonNullable<ShiftNotice['changes']>;
+
+/**
+ * Returns the text of a notice to `person` about `schedule`. Only the kind `changed` can have several lines. Without a
+ * `reader`, the other kinds have the text that webhooks get.
+ */
 export function noticeText(
   shift: ShiftNotice,
   person = '',
   schedule = '',
-  isBrief = false,
+  reader?: ShiftReader,
 ): string {
-  const when = `in ${schedule} ${periodText(shift.period)}`;
+  const when = `in ${schedule} ${periodText(shift.period, reader ? 'screen' : 'iso')}`;
   const substitutes = shift.override === undefined ? [] : peopleOfOverride(shift.override);
   const takesOver = substitutes.length === 1 ? 'takes over' : 'take over';
   switch (shift.kind) {
     case 'changed':
-      return shift.changes === undefined ? '' : changesText(shift.changes, isBrief);
+      return shift.changes === undefined ? '' : changesText(shift.changes, reader);
     case 'upcoming':
       return `Upcoming shift: ${person} is on call ${when}.`;
     case 'started': {
@@ -50,19 +68,37 @@ export function noticeText(
   }
 }
 
-function changesText(
-  { gained, listed, lost }: NonNullable<ShiftNotice['changes']>,
-  isBrief: boolean,
-): string {
+/** A change that puts the reader on call now comes first, and then a change that takes the reader off call now. */
+function changesText({ gained, listed, lost }: Changes, reader: ShiftReader | undefined): string {
+  const { isBrief = false, now = -Infinity } = reader ?? {};
   const isSingle = gained + lost === 1;
-  const shown = isBrief ? listed.slice(0, BRIEF_CHANGES_MAX) : listed;
+  const running = listed
+    .filter(({ period: { end, start } }) => start.at <= now && now < (end?.at ?? Infinity))
+    .sort((a, b) => Number(b.isGained) - Number(a.isGained));
+  const shown = [...new Set([...running, ...listed])].slice(
+    0,
+    isBrief ? BRIEF_CHANGES_MAX : undefined,
+  );
   const hasOneZone = new Set(shown.map(({ period }) => period.zone)).size === 1;
   const lines = shown.map(({ isGained, other, period, schedule }, i) => {
-    const when = `${schedule} ${i > 0 && hasOneZone ? periodTextWithoutZone(period) : periodText(period)}`;
+    const zone = i > 0 && hasOneZone ? '' : ` (${period.zone})`;
+    const when = `${schedule} ${periodTextWithoutZone(period, 'screen')}${zone}`;
     const hasOther = other !== null && (isSingle || !isBrief);
+    const inPlaceOf = hasOther ? `, in place of ${other}` : '';
+    const takesOver = hasOther ? `; ${other} takes over` : '';
+    if (i < running.length) {
+      const { end } = period;
+      const until =
+        end === null ? 'until further notice' : `until ${localText(end, 'screen')}${zone}`;
+      if (!isGained)
+        return `You are no longer on call in ${schedule}, from now ${until}${takesOver}.`;
+      // The new time on call may lead straight into a shift that the reader already had.
+      const goesOn = end !== null && reader?.isOnCallAt(schedule, end.at) === true;
+      return `You are on call now in ${schedule}, ${goesOn ? 'at least ' : ''}${until}${inPlaceOf}.`;
+    }
     if (isGained)
-      return `${isSingle ? 'New shift: you are on call in' : 'New:'} ${when}${hasOther ? `, in place of ${other}` : ''}.`;
-    return `${isSingle ? 'You are no longer on call in' : 'No longer yours:'} ${when}${hasOther ? `; ${other} takes over` : ''}.`;
+      return `${isSingle ? 'New shift: you are on call in' : 'New:'} ${when}${inPlaceOf}.`;
+    return `${isSingle ? 'You are no longer on call in' : 'No longer yours:'} ${when}${takesOver}.`;
   });
   if (isSingle) return lines.join('');
   const counts = [
@@ -71,5 +107,6 @@ function changesText(
   ];
   const unlisted = gained + lost - shown.length;
   const rest = unlisted > 0 ? [`And ${unlisted} more: see your calendar.`] : [];
-  return [`Your shifts have changed: ${counts.join(', ')}.`, ...lines, ...rest].join('\n');
+  const total = `Your shifts have changed: ${counts.join(', ')}.`;
+  return [...lines.toSpliced(running.length, 0, total), ...rest].join('\n');
 }

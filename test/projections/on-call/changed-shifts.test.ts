@@ -31,14 +31,14 @@ const cancel = (id: string) => ({ kind: 'cancelOverride', schedule: 'primary', i
 const told = (scenario: Scenario, isBrief = false) =>
   noticesOf(scenario).map(
     ({ at, person, schedule: name, shift }) =>
-      `${(at - START) / 1_000} ${person}: ${noticeText(shift, person, name, isBrief).replaceAll('2026-', '')}`,
+      `${(at - START) / 1_000} ${person}: ${noticeText(shift, person, name, { now: at, isBrief, isOnCallAt: () => false })}`,
   );
 const firstLines = (scenario: Scenario) => told(scenario).map((text) => text.split('\n')[0]);
 
 it('tells a single change in one sentence, after two minutes without a further change', () => {
   expect(told(scenarioWithPhones(team()).append(onDay(2)).wait('1h'))).toEqual([
-    '120 cy: New shift: you are on call in primary from Wed 01-07 00:00 until Thu 01-08 00:00 (UTC), in place of ana.',
-    '120 ana: You are no longer on call in primary from Wed 01-07 00:00 until Thu 01-08 00:00 (UTC); cy takes over.',
+    '120 cy: New shift: you are on call in primary from Wed 7 Jan 00:00 until Thu 8 Jan 00:00 (UTC), in place of ana.',
+    '120 ana: You are no longer on call in primary from Wed 7 Jan 00:00 until Thu 8 Jan 00:00 (UTC); cy takes over.',
   ]);
 });
 
@@ -57,12 +57,12 @@ it('waits at most ten minutes for somebody who keeps editing', () => {
     '600 ana: Your shifts have changed: 11 no longer yours.',
   ]);
   expect(told(scenario)[0]?.split('\n').slice(10)).toEqual([
-    'New: primary from Tue 05-12 00:00 until Wed 05-13 00:00, in place of ana.',
+    'New: primary from Tue 12 May 00:00 until Wed 13 May 00:00, in place of ana.',
     'And 1 more: see your calendar.',
   ]);
   expect(told(scenario, true)[0]?.split('\n').slice(1)).toEqual([
-    'New: primary from Tue 01-06 00:00 until Wed 01-07 00:00 (UTC).',
-    'New: primary from Tue 01-20 00:00 until Wed 01-21 00:00.',
+    'New: primary from Tue 6 Jan 00:00 until Wed 7 Jan 00:00 (UTC).',
+    'New: primary from Tue 20 Jan 00:00 until Wed 21 Jan 00:00.',
     'And 9 more: see your calendar.',
   ]);
 });
@@ -98,7 +98,7 @@ it('tells of a changed time interval, in the time zone of the schedule', () => {
     return { ...company(PEOPLE, [{ ...turns, zone: 'Europe/Berlin' }]), timeIntervals };
   };
   expect(told(scenarioWithPhones(until(600)).config(until(660)).wait('1h'))).toEqual([
-    '120 ana: New shift: you are on call in primary from Mon 01-05 11:00 until Mon 01-05 12:00 (Europe/Berlin).',
+    '120 ana: New shift: you are on call in primary from Mon 5 Jan 11:00 until Mon 5 Jan 12:00 (Europe/Berlin).',
   ]);
 });
 
@@ -110,8 +110,8 @@ it('gives each person one notice for a setup that creates schedules one after th
   ])
     scenario.append({ ...define(put(schedule({ people }, name))), request: `${name}` }).wait('30s');
   expect(firstLines(scenario.wait('1h'))).toEqual([
-    '150 ana: Your shifts have changed: 9 new.',
-    '150 ben: Your shifts have changed: 9 new.',
+    '150 ana: You are on call now in primary, until Mon 12 Jan 00:00 (UTC).',
+    '150 ben: You are on call now in backup, until Mon 12 Jan 00:00 (UTC).',
   ]);
 });
 
@@ -127,7 +127,7 @@ it('tells the successor of a leaver of the overrides that the successor takes', 
   } as const;
   scenario.append({ ...define(leaves), request: 'leave' });
   expect(told(scenario.wait('1h')).slice(2)).toEqual([
-    '720 cy: New shift: you are on call in primary from Wed 01-07 00:00 until Thu 01-08 00:00 (UTC), in place of dan.',
+    '720 cy: New shift: you are on call in primary from Wed 7 Jan 00:00 until Thu 8 Jan 00:00 (UTC), in place of dan.',
   ]);
 });
 

@@ -26,8 +26,8 @@ test('Ana acknowledges an alert in staging: the same alert in production still p
   expect(woken).toEqual(['03:00 ana', '03:10 ana', '03:15 ana call']);
   expect(ledger).toMatchInlineSnapshot(`
     "
-    02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
-    02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
+    02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 6 Mar 09:00 until Wed 13 Mar 09:00 (UTC).
+    02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 6 Mar 09:00 until Wed 13 Mar 09:00 (UTC).
     03:00:00 > HostDown db-1 critical staging fires
     03:00:05 ana ntfy 5   [FIRING:1] HostDown on db-1 (critical, staging) | Something is wrong | Escalation on-call, step 1.
     03:00:05 ana SMS      FIRING HostDown on db-1 (critical, staging): Something is wrong | Ack: LINK | Reply CODE to acknowledge
@@ -52,8 +52,8 @@ test('staging and production fail in the same minute: the page names both', asyn
   );
   expect(ledger).toMatchInlineSnapshot(`
     "
-    02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
-    02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
+    02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 6 Mar 09:00 until Wed 13 Mar 09:00 (UTC).
+    02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 6 Mar 09:00 until Wed 13 Mar 09:00 (UTC).
     03:00:00 > HostDown db-1 critical staging fires, and 1 more
     03:00:05 ana ntfy 5   [FIRING:2] HostDown on db-1 env=production, db-1 env=staging (critical) | Something is wrong | Escalation on-call, step 1.
     03:00:05 ana SMS      FIRING (2) HostDown on db-1 env=production, db-1 env=staging (critical): Something is wrong | Ack: LINK | Reply CODE to acknowledge
@@ -73,8 +73,8 @@ test('Ana acknowledges and dozes off: she is paged again after four hours, and t
   expect(woken).toEqual(['03:00 ana', '07:02 ana', '07:17 ben']);
   expect(ledger).toMatchInlineSnapshot(`
     "
-    02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
-    02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
+    02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 6 Mar 09:00 until Wed 13 Mar 09:00 (UTC).
+    02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 6 Mar 09:00 until Wed 13 Mar 09:00 (UTC).
     03:00:00 > DiskFull db-1 critical fires
     03:00:05 ana ntfy 5   [FIRING:1] DiskFull on db-1 (critical) | Disk is over 95% full | Escalation on-call, step 1.
     03:02:00 > ana uses the link, and gets the status 200
@@ -98,8 +98,8 @@ test('error, an unknown severity and a missing severity page', async () => {
   expect(woken).toEqual(['03:00 ana', '03:01 ana', '03:02 ana', '03:03 ana']);
   expect(ledger).toMatchInlineSnapshot(`
     "
-    02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
-    02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
+    02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 6 Mar 09:00 until Wed 13 Mar 09:00 (UTC).
+    02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 6 Mar 09:00 until Wed 13 Mar 09:00 (UTC).
     03:00:00 > Errors db-1 error fires
     03:00:05 ana ntfy 5   [FIRING:1] Errors on db-1 (error) | Something is wrong | Escalation on-call, step 1.
     03:01:00 > Unknown db-1 wake-me fires
@@ -127,8 +127,8 @@ test('warnings let Ana sleep, and Watchdog and info do not reach her', async () 
   expect(ledger).not.toMatch(/ana (?:SMS|call)/);
   expect(ledger).toMatchInlineSnapshot(`
     "
-    02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
-    02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
+    02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 6 Mar 09:00 until Wed 13 Mar 09:00 (UTC).
+    02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 6 Mar 09:00 until Wed 13 Mar 09:00 (UTC).
     03:00:00 > DiskFull db-1 warning fires
     03:00:05 ana ntfy 2   [FIRING:1] DiskFull on db-1 (warning) | Disk is over 80% full | Escalation can-wait, step 1.
     03:01:00 > Shouted db-1 WARN fires
@@ -150,8 +150,8 @@ schedules: [{name: office, gaps: {warn_before: 2d}, rotations: [${rotation}]}]`;
   expect(ledger).toMatch(/ben ntfy 2 .*Nobody is on call in the schedule office/);
   expect(ledger).toMatchInlineSnapshot(`
     "
-    02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
-    02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
+    02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 6 Mar 09:00 until Wed 13 Mar 09:00 (UTC).
+    02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 6 Mar 09:00 until Wed 13 Mar 09:00 (UTC).
     09:00:05 ben ntfy 2   [FIRING:1] TocsinScheduleGap on schedule=office | Nobody is on call in the schedule office from Fri 2024-03-08 09:00 on (UTC) | To fill the gap, add a rotation, or run \`tocsin oncall override\`. | Escalation can-wait, step 1.
     "
   `);
@@ -179,14 +179,14 @@ test('Ben comes on call, and hears of the alert that Ana has acknowledged', asyn
   expect(ledger).toMatch(/09:00:00 ben ntfy 2 .*Acknowledged and still firing: DiskFull on db-1/);
   expect(ledger).toMatchInlineSnapshot(`
     "
-    02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
-    02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
+    02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 6 Mar 09:00 until Wed 13 Mar 09:00 (UTC).
+    02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 6 Mar 09:00 until Wed 13 Mar 09:00 (UTC).
     07:00:00 > DiskFull db-1 critical fires
     07:00:05 ana ntfy 5   [FIRING:1] DiskFull on db-1 (critical) | Disk is over 95% full | Escalation on-call, step 1.
     07:00:05 ana SMS      FIRING DiskFull on db-1 (critical): Disk is over 95% full | Ack: LINK | Reply CODE to acknowledge
     07:02:00 > ana replies with the code, and reads: Acknowledged by ana.
-    09:00:00 ben ntfy 2   [SHIFT] ben in primary | Shift started: ben is on call in primary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC). Acknowledged and still firing: DiskFull on db-1 (critical).
-    09:00:00 cem ntfy 2   [SHIFT] cem in secondary | Shift started: cem is on call in secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC). Acknowledged and still firing: DiskFull on db-1 (critical).
+    09:00:00 ben ntfy 2   [SHIFT] ben in primary | Shift started: ben is on call in primary from Wed 6 Mar 09:00 until Wed 13 Mar 09:00 (UTC). Acknowledged and still firing: DiskFull on db-1 (critical).
+    09:00:00 cem ntfy 2   [SHIFT] cem in secondary | Shift started: cem is on call in secondary from Wed 6 Mar 09:00 until Wed 13 Mar 09:00 (UTC). Acknowledged and still firing: DiskFull on db-1 (critical).
     11:02:00 ben ntfy 5   [FIRING:1] DiskFull on db-1 (critical) | Disk is over 95% full | ana had it, but the acknowledgement ran out. | Escalation on-call, step 1.
     11:02:00 ana ntfy 2   [FIRING:1] DiskFull on db-1 (critical) | Your acknowledgement ran out. Pages go to whoever is on call. | Disk is over 95% full
     11:02:00 ben SMS      FIRING DiskFull on db-1 (critical): Disk is over 95% full. ana had it, but the acknowledgement ran out. | Ack: LINK | Reply CODE to acknowledge
@@ -210,13 +210,13 @@ test('Twilio refuses the token: the push message pages, and Ana is told of the f
   );
   expect(ledger).toMatchInlineSnapshot(`
     "
-    02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
-    02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 2024-03-06 09:00 until Wed 2024-03-13 09:00 (UTC).
+    02:00:00 ben ntfy 2   [SHIFT] ben in primary | Upcoming shift: ben is on call in primary from Wed 6 Mar 09:00 until Wed 13 Mar 09:00 (UTC).
+    02:00:00 cem ntfy 2   [SHIFT] cem in secondary | Upcoming shift: cem is on call in secondary from Wed 6 Mar 09:00 until Wed 13 Mar 09:00 (UTC).
     02:55:00 > Twilio answers every request with 401
     03:00:00 > DiskFull db-1 critical fires
     03:00:05 ana ntfy 5   [FIRING:1] DiskFull on db-1 (critical) | Disk is over 95% full | Escalation on-call, step 1.
     03:02:00 > ana uses the link, and gets the status 200
-    03:05:10 ana ntfy 2   [FIRING:10] TocsinDeliveryFailing on ana/twilio[0], ana/twilio[1], ben/twilio[0] and 7 more (warning) | Tocsin could not reach ana/twilio[0]: Twilio refuses the credentials as wrong or revoked. To fix it, replace the auth_t… | The last attempt failed, or the channel refuses messages, as after STOP. \`tocsin status\` and the web interface say why. A message or a test that gets through ends this alert. | Escalation can-wait, step 1.
+    03:05:10 ana ntfy 2   [FIRING:10] TocsinDeliveryFailing on ana's SMS, ana's Call, ben's SMS and 7 more (warning) | Tocsin could not reach ana's SMS: Twilio refuses the credentials as wrong or revoked. To fix it, replace the auth_token… | The last attempt failed, or the channel refuses messages, as after STOP. \`tocsin status\` and the web interface say why. A message or a test that gets through ends this alert. | Escalation can-wait, step 1.
     "
   `);
 });

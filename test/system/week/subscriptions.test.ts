@@ -60,7 +60,7 @@ test("the catch-all reads why it is woken for another team's alert, and one repl
     },
   );
   expect(woken).toEqual(['03:00 ana']);
-  expect(ledger).toMatch(/ana SMS .*You get this because its own team could not be reached/);
+  expect(ledger).toMatch(/ana SMS .*You get this because payments could not be reached/);
 });
 
 test('a warning goes only to the chat, and the same problem pages when it becomes critical', async () => {
@@ -88,4 +88,30 @@ test('a warning goes only to the chat, and the same problem pages when it become
   const ofWarning = ledger.split('\n').filter((line) => /^03:\S+ [^>]/.test(line));
   expect(ofWarning).toEqual([expect.stringMatching(/^03:00:30 #ops post 1 .*DiskFull on db-1/)]);
   expect(woken).toEqual(['04:00 ana']);
+});
+
+test.each([
+  ['steps: [{notify: [cem], wait: 1m}]', 'payments has not answered'],
+  [
+    'urgency: low, steps: [{notify: [team], wait: 4h}]',
+    'the chat of payments could not be reached',
+  ],
+])('the catch-all of a policy with %s reads that %s', async (keys, reason) => {
+  const { ledger } = await play(
+    {
+      '02:50': removePolicyOfRoute,
+      '02:55': (week) => week.slackGoesDown(),
+      '03:00': (week) => week.fires(disk('critical')),
+      '03:12': null,
+    },
+    {
+      policy: `
+  - {name: payments, ${keys}}
+  - {name: rest, ${keys.includes('low') ? 'urgency: low, ' : ''}steps: [{notify: [ana], wait: 4h}]}`,
+      sections: `subscriptions:
+  - {name: rest, matchers: [severity=critical], escalation: rest, otherwise: true}
+  - {name: payments, matchers: [alertname=DiskFull], escalation: payments}`,
+    },
+  );
+  expect(ledger).toMatch(new RegExp(`ana ntfy .*You get this because ${reason}\\.`));
 });

@@ -5,11 +5,14 @@
 
 /** The condition that a message is a notice that says who has acknowledged its alerts. It has a single author. */
 export const IS_ACK = '(eq .NotificationReason "acknowledged" "taken over")';
+/** The condition that a message is a digest with firing alerts, and all of these alerts are acknowledged. */
+export const IS_ACKNOWLEDGED_DIGEST =
+  '(and .Tocsin.Digest.Firing (eq .Tocsin.Digest.Firing (len .Tocsin.Acknowledged)))';
 /** The condition that a message only informs, and is no page. */
-export const IS_NOTICE = `(or .Tocsin.Shift.Kind ${IS_ACK} (eq .NotificationReason "acknowledgement ended" "reassigned"))`;
+export const IS_NOTICE = `(or .Tocsin.Shift.Kind ${IS_ACK} ${IS_ACKNOWLEDGED_DIGEST} (eq .NotificationReason "acknowledgement ended" "reassigned"))`;
 /**
  * The condition that `__why` adds something to the summary of a message. A step matters only while the message asks for
- * an answer, but a digest and a fallback always say what they are.
+ * an answer, but a digest and a fallback also say what they are when their alerts have resolved.
  */
 export const NEEDS_WHY = `and (not (or .Tocsin.HeldUntil ${IS_NOTICE})) (or .Alerts.Firing .Tocsin.FallbackFor .Tocsin.Digest.Groups)`;
 /** Blue for a notice, red for a page, and green for a resolution. */

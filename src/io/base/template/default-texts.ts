@@ -12,7 +12,7 @@
  */
 
 import { PAGE_ALERT_NAME } from '#commands/on-call/pages.ts';
-import { DEFAULT_EMAIL, IS_ACK, IS_NOTICE } from './default-email.ts';
+import { DEFAULT_EMAIL, IS_ACK, IS_ACKNOWLEDGED_DIGEST, IS_NOTICE } from './default-email.ts';
 import type { Source } from './parse/ast.ts';
 
 /** The condition that a message is about a page by hand. Its annotations are its summary and its author. */
@@ -202,7 +202,7 @@ const ON_CALL = String.raw`
   {{- if not ${IS_ACK} }}{{ template "__on_call" . }}{{ end }}
 {{- end }}
 {{- define "ntfy.default.priority" }}{{ if ${IS_NOTICE} }}2{{ else if and .Tocsin.Person (or (ne .Status "firing") (eq .NotificationReason "some alerts resolved")) }}2{{ else if ne .Status "firing" }}3{{ else if or .Tocsin.Step (eq .NotificationReason "bundle") }}5{{ else }}4{{ end }}{{ end }}
-{{- define "ntfy.default.tags" }}{{ if .Tocsin.Shift.Kind }}calendar{{ else if or .Tocsin.HeldUntil .Tocsin.ReassignedTo ${IS_ACK} }}eyes{{ else if and .Tocsin.Urgency (eq .Status "firing") }}warning{{ else if eq .Status "firing" }}rotating_light{{ else }}white_check_mark{{ end }}{{ end }}
+{{- define "ntfy.default.tags" }}{{ if .Tocsin.Shift.Kind }}calendar{{ else if or .Tocsin.HeldUntil .Tocsin.ReassignedTo ${IS_ACK} ${IS_ACKNOWLEDGED_DIGEST} }}eyes{{ else if and .Tocsin.Urgency (eq .Status "firing") }}warning{{ else if eq .Status "firing" }}rotating_light{{ else }}white_check_mark{{ end }}{{ end }}
 {{- define "ntfy.default.click" }}{{ with .Tocsin.AckURL }}{{ . }}{{ else }}{{ template "__alertmanagerURL" . }}{{ end }}{{ end }}
 `;
 

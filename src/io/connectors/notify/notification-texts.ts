@@ -26,6 +26,7 @@ import { runToCompletion } from '#state/store/interruptible.ts';
 import { labelsObject } from '#views/views.ts';
 import { byPriority } from './alert-priority.ts';
 import { shownAlerts } from './shown-alerts.ts';
+import { isAcknowledgedDigest } from './summary/digest.ts';
 import {
   onCallData,
   templateData,
@@ -240,7 +241,8 @@ export function notificationTexts(
     isUrgent: isUrgent(notification),
     isSilent: isSilent(notification),
     keepsPriority: keepsPriority(notification),
-    look: isNotice(notification.reason) ? 'notice' : data.Status,
+    look:
+      isNotice(notification.reason) || isAcknowledgedDigest(notification) ? 'notice' : data.Status,
   };
 }
 

@@ -27,7 +27,8 @@ import { isOfHostedGraphite, withCurrentText, withUsersNames } from './hosted-gr
 import type { Integration, IntegrationContext, IntegrationSchema } from './integration.ts';
 import { preparedTexts, type NotificationTexts } from './notification-texts.ts';
 import { INTEGRATIONS } from './registry.ts';
-import { acknowledgedAlertsText } from './summary/hand-over.ts';
+import { withDigestAuthors } from './summary/digest.ts';
+import { acknowledgedAlertsText, shiftReaderOf } from './summary/hand-over.ts';
 import { remarksOf } from './summary/remarks.ts';
 import { summaryOf, usesSummary } from './summary/summary.ts';
 import { withBreaches, withSortedAlerts, withShiftPostscript } from './template-data.ts';
@@ -227,16 +228,21 @@ async function textsOf(
 ): Promise<NotificationTexts> {
   if (delivery.notification.onCall?.shift !== undefined) {
     const postscript = await runInSlices(acknowledgedAlertsText(delivery));
-    const notification = withShiftPostscript(delivery.notification, postscript, type === 'twilio');
+    const notification = withShiftPostscript(
+      delivery.notification,
+      postscript,
+      shiftReaderOf(type, delivery),
+    );
     return preparedTexts({ ...delivery, notification }, context);
   }
   const remarks = remarksOf(delivery);
   if (!usesSummary(type, delivery.notification, delivery.state?.(), delivery.test))
     return preparedTexts(remarks ? { ...delivery, remarks } : delivery, context);
-  const summary = await runInSlices(summaryOf(delivery));
+  const notification = await runInSlices(withDigestAuthors(delivery));
+  const summary = await runInSlices(summaryOf({ ...delivery, notification }));
   // A template file may redefine the default texts for one group. It could not name what the code of a bundle answers.
   const templates = delivery.notification.reason === BUNDLE ? undefined : delivery.templates;
-  return preparedTexts({ ...delivery, remarks, summary, templates }, context);
+  return preparedTexts({ ...delivery, notification, remarks, summary, templates }, context);
 }
 
 /** Wraps the way back from a service, so that it takes the settings as the JSON string that the log stores. */

@@ -43,7 +43,7 @@ import type { ShiftNotice } from '#state/tables/notifications.ts';
 import { byAlertLabels } from '#views/alert-order.ts';
 import { NoDataFinder } from '#views/census/no-data.ts';
 import { silentMembersOf, type SilentMembers } from '#views/census/silent-members.ts';
-import { noticeText } from '#views/shift-notice-text.ts';
+import { noticeText, type ShiftReader } from '#views/shift-notice-text.ts';
 import { labelsObject } from '#views/views.ts';
 import { withFailureCause } from './failure-causes.ts';
 
@@ -118,26 +118,26 @@ function silentMembersText(
   return `No data from ${listText(shown, count)} since ${timeText(since, now, zone)}`;
 }
 
-/** Returns a shift notice whose text ends with `postscript`, unless that sentence is empty. A brief notice lists fewer changes. */
+/** Returns a shift notice whose text ends with `postscript`, unless that sentence is empty. It is worded for `reader`. */
 export function withShiftPostscript(
   notification: Notification,
   postscript: string,
-  isBrief: boolean,
+  reader: ShiftReader | undefined,
 ): Notification {
   const { onCall } = notification;
   if (onCall?.shift === undefined) return notification;
-  const shift: WordedShiftNotice = { ...onCall.shift, postscript, isBrief };
+  const shift: WordedShiftNotice = { ...onCall.shift, postscript, reader };
   return { ...notification, onCall: { ...onCall, shift } };
 }
 
 /** A shift notice as it is sent. The state never has the postscript. */
 interface WordedShiftNotice extends ShiftNotice {
   readonly postscript?: string;
-  readonly isBrief?: boolean;
+  readonly reader?: ShiftReader | undefined;
 }
 
 function shiftText(shift: WordedShiftNotice, person?: string, schedule?: string): string {
-  const text = noticeText(shift, person, schedule, shift.isBrief);
+  const text = noticeText(shift, person, schedule, shift.reader);
   return shift.postscript ? `${text}${text.includes('\n') ? '\n' : ' '}${shift.postscript}` : text;
 }
 

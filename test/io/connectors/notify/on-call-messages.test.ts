@@ -169,6 +169,20 @@ describe('the link', () => {
   });
 });
 
+test.each([
+  [1, 'notice', '#2F6FD0'],
+  [2, 'firing', 'danger'],
+])('a digest of %i firing alerts with one acknowledgement looks like %s', (count, look, color) => {
+  const firing = ['a', 'b'].slice(0, count);
+  const digest = { groups: count, firing: count, resolved: 0 };
+  const onCall = { digest, acknowledged: [['a', 'ana']] } as const;
+  const texts = textsOf({ notification: notification({ firing, onCall }) });
+  expect([texts.look, texts.exact('{{ template "slack.default.color" . }}')]).toEqual([
+    look,
+    color,
+  ]);
+});
+
 test.each<[string, string, Partial<Notification>]>([
   ['[HAND-OVER]', 'Hand-over: you are now', { reason: 'hand-over', onCall: STEP }],
   ['[FALLBACK]', 'Fallback: a/b[0] has not', { onCall: { fallbackFor: 'a/b[0]' } }],
@@ -209,8 +223,14 @@ describe('a notice', () => {
     expect(acknowledged).toMatch(/acknowledged by `?benedict/i);
     expect(acknowledged).not.toMatch(LIKE_AN_ALERT);
     const upcoming = await sent(type, item, reminder);
-    expect(upcoming).toContain('ana is on call in primary from Mon 2027-01-04 09:00');
+    expect(upcoming).toContain('ana is on call in primary from Mon 4 Jan 09:00');
     expect(upcoming).not.toMatch(LIKE_AN_ALERT);
+  });
+
+  test('of a shift keeps its ISO dates for a webhook', async () => {
+    expect(await sent('webhook', HOOK.replace('webhook_url', 'url'), reminder)).toContain(
+      'ana is on call in primary from Mon 2027-01-04 09:00',
+    );
   });
 
   test('by e-mail says who has the alert', () => {

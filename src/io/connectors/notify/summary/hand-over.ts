@@ -1,10 +1,14 @@
-/** Words the sentence of a shift notice that tells the incoming person which alerts somebody has acknowledged. */
+/** Reads from the state what a shift notice needs: which alerts somebody has acknowledged, and when its reader is on call. */
 
-import { escalatesTo } from '#fold/alerting/on-call/directory.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
+import { directoryOf, escalatesTo } from '#fold/alerting/on-call/directory.ts';
+import { storedIn } from '#fold/alerting/on-call/schedules/overrides.ts';
+import { peopleAt, rosterOf } from '#fold/alerting/on-call/schedules/shifts.ts';
 import type { NotifiedAlert } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { entries, get } from '#state/store/table.ts';
 import type { ShiftNotice } from '#state/tables/notifications.ts';
+import type { ShiftReader } from '#views/shift-notice-text.ts';
 import { listingOf, Phrases } from './phrases.ts';
 import { inReadingOrder, type Summarized } from './sections.ts';
 
@@ -52,4 +56,19 @@ export function* acknowledgedAlertsText(delivery: Summarized): Interruptible<str
   ];
   yield* phrases.prepare([listing]);
   return `Acknowledged and still firing: ${phrases.names(listing, ALERTS_MAX).replace(MARKUP, ' ')}.`;
+}
+
+/** Describes the reader of a shift notice on a channel of this type. A webhook has no reader, and keeps its released text. */
+export function shiftReaderOf(
+  type: string,
+  { config, notification, state }: Summarized,
+): ShiftReader | undefined {
+  if (type === 'webhook') return undefined;
+  const isOnCallAt = (name: string, at: number): boolean => {
+    const schedule = config && directoryOf(config).schedules.get(name);
+    if (!schedule || !state) return false;
+    const roster = rosterOf(config, schedule, storedIn(state()), localTimeIn);
+    return peopleAt(roster, at).includes(notification.receiver);
+  };
+  return { now: notification.decidedAt, isBrief: type === 'twilio', isOnCallAt };
 }

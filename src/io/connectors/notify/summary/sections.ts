@@ -70,6 +70,12 @@ export function* sectionsOf(
     { news: [], known: [] },
   ];
   const covered: NotifiedAlert[] = [];
+  let firstAuthor: string | undefined;
+  // Among acknowledged alerts, a digest begins with the alerts of one author, so that it can say who has which alerts.
+  const comesFirst = (alert: NotifiedAlert): boolean => {
+    const author = reason === 'digest' ? authors.get(alert.fingerprint) : undefined;
+    return author === undefined ? isNew(alert) : author === (firstAuthor ??= author);
+  };
   const ended = new Map<Ending, NotifiedAlert[]>();
   const isRepeatedEnd = repeatedEndTest(delivery);
   for (const alert of alerts) {
@@ -78,7 +84,8 @@ export function* sectionsOf(
     if (downgraded.has(alert) || continued.has(fingerprint) || isRepeatedEnd(alert)) continue;
     if (alert.resolved) addToList(ended, endingIn(delivery, fingerprint), alert);
     else if (held.has(fingerprint) && authors.has(fingerprint)) covered.push(alert);
-    else (authors.has(fingerprint) ? owned : open)[isNew(alert) ? 'news' : 'known'].push(alert);
+    else
+      (authors.has(fingerprint) ? owned : open)[comesFirst(alert) ? 'news' : 'known'].push(alert);
   }
   const { known, news } = open.news.length + open.known.length > 0 ? open : owned;
   const isAboutResolved = reason === 'some alerts resolved' && ended.size > 0;

@@ -14,11 +14,11 @@ import { COMMENT_MAX, listText, oneLine } from '#base/lib/text/message-words.ts'
 import type { DescribedAlert } from '#base/lib/text/problem-text.ts';
 import { timeText } from '#base/lib/text/reader-time.ts';
 import { ACK_ENDED, isAckNotice, isNotice } from '#commands/notifications/decisions.ts';
-import { configOf, routeOfGroup, routingOf } from '#state/match/routing.ts';
 import type { Notification, NotifiedAlert } from '#state/state.ts';
 import { groupByInterruptibly } from '#state/store/collections.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { get } from '#state/store/table.ts';
+import { catchAllReasonOf } from './catch-all.ts';
 import { noteLinesOf, type NoteLines } from './notes.ts';
 import { listingOf, Phrases, type Extent, type Listing } from './phrases.ts';
 import { sectionsOf, type Downgrade, type Sections, type Summarized } from './sections.ts';
@@ -59,8 +59,8 @@ export interface Story {
   readonly requester: string;
   /** Who has reassigned the alerts to the policy that sends the message. Empty if nobody has. */
   readonly reassigner: string;
-  /** Whether a step of a catch-all sends the message, and only because the team of its alerts could not be reached. */
-  readonly isForOtherTeam: boolean;
+  /** Why a catch-all gets the alerts of another team. Empty for any other message. */
+  readonly catchAllReason: string;
   /** Absent unless a later step sends the message, and people who were paged before have not answered. */
   readonly unanswered: Unanswered | undefined;
   readonly note: NoteLines;
@@ -138,7 +138,7 @@ export function* storyOf(delivery: Summarized): Interruptible<Story> {
     noDataSince: stopped.reduce((latest, { noDataSince = 0 }) => Math.max(latest, noDataSince), 0),
     requester: requesterOf(delivery),
     reassigner: reassignerOf(delivery),
-    isForOtherTeam: isForOtherTeam(delivery),
+    catchAllReason: catchAllReasonOf(delivery),
     unanswered: yield* unansweredOf(delivery),
     note: yield* noteLinesOf(delivery, firing, phrases),
     expiredAcks: yield* expiredAcksOf(delivery, firing, leading.count || fallen.length, authors),
@@ -243,13 +243,6 @@ export function reassignerOf({
     : '';
 }
 
-function isForOtherTeam({ notification: { firing, group, reason }, state }: Summarized): boolean {
-  if (reason !== 'escalation step' || !state || firing.length === 0) return false;
-  const [now, row] = [state(), get(state().groups, group)];
-  if (!row || !firing.every((key) => get(now.alerts, key)?.isWithCatchAll)) return false;
-  return routingOf(configOf(now).command.config).yielding.isOtherwise(routeOfGroup(now, row));
-}
-
 type Authors = ReadonlyMap<string, string>;
 
 /** Returns the alerts by their author. The alerts that nobody has acknowledged are under the empty name. */
@@ -330,14 +323,14 @@ export function ownerLines(story: Story): readonly string[] {
     return [`Your acknowledgement ran out.${pages}`];
   }
   if (owners === '' && requester !== '') return [`${requester} has escalated this to you.`];
-  if (owners === '' && story.isForOtherTeam)
-    return ['You get this because its own team could not be reached.'];
+  if (owners === '' && story.catchAllReason !== '')
+    return [`You get this because ${story.catchAllReason}.`];
   if (owners === '') return reassigner === '' ? [] : [`${reassigner} has reassigned this to you.`];
   if (reason === 'taken over')
     return [`${owners} has taken over from you. Later pages still go to whoever is on call.`];
   if (reason === 'acknowledged') return [`Acknowledged by ${owners}.`];
   // These words are also true of a held alert, which its owner may not have seen yet.
-  const hasIt = `${whoHas(owners, notification)} it.`;
+  const hasIt = `${whoHas(owners, notification)} ${reason === 'digest' && story.leading.count > 1 ? 'them' : 'it'}.`;
   if (onCall?.heldUntil === undefined) return [hasIt];
   const until = timeText(onCall.heldUntil, decidedAt, story.phrases.zone);
   return [`${hasIt} It is held until ${until} at most.`];

@@ -17,6 +17,7 @@ import { FAILURES_ALERT_NAME } from '#state/tables/failures.ts';
 import type { Summary } from '../template-data.ts';
 import { codeLine, fitsShortSms } from '../twilio/sms.ts';
 import { bundleSummaryOf } from './bundle.ts';
+import { isAcknowledgedDigest } from './digest.ts';
 import { incidentLinksOf } from './incident-links.ts';
 import { NOTE_MIN, withLongestNote } from './notes.ts';
 import { openingOf } from './opening.ts';
@@ -92,8 +93,9 @@ export function* summaryOf(delivery: Summarized): Interruptible<Summary> {
   const story = yield* storyOf(delivery);
   if (saysWhoTook(delivery.notification)) return takenSummaryOf(delivery, story);
   const { firing, leading, notification, phrases, topic } = story;
-  const word = (story.owners && OWNED_TAGS[notification.reason]) || topic.toUpperCase();
-  const tag = topic === 'firing' ? `[${word}:${firing.length}]` : `[${word}]`;
+  const reason = isAcknowledgedDigest(notification) ? 'acknowledged' : notification.reason;
+  const word = (story.owners && OWNED_TAGS[reason]) || topic.toUpperCase();
+  const tag = topic === 'firing' ? `[${word}:${taggedCount(story)}]` : `[${word}]`;
   const [first] = isNotice(notification.reason) ? [] : leading.kinds;
   const ended = [...story.unrecovered.map(({ alerts }) => alerts), story.resolved];
   const help = () => (first === undefined ? { runbook: '', dashboard: '' } : phrases.help(first));
@@ -115,6 +117,13 @@ export function* summaryOf(delivery: Summarized): Interruptible<Summary> {
       ? notification.alerts
       : firing,
   };
+}
+
+/** Returns the number that follows the status. Like a bundle, a digest does not count acknowledged alerts as firing. */
+function taggedCount({ firing, leading, notification, open, owners }: Story): number {
+  return notification.reason === 'digest' && owners === ''
+    ? leading.count + open.count
+    : firing.length;
 }
 
 /** Words the message that tests a channel, so that nobody takes it for a real page. */
@@ -211,7 +220,7 @@ function smsText(story: Story, word: string, delivery: Summarized): string {
   const { ackUrl, interaction } = delivery;
   const { firing, notification, owners, topic } = story;
   const isAck = notification.reason === 'acknowledged';
-  const count = topic === 'firing' && firing.length > 1 ? ` (${firing.length})` : '';
+  const count = topic === 'firing' && firing.length > 1 ? ` (${taggedCount(story)})` : '';
   const start = isAck ? `${word} by ${owners}:` : word + count;
   const textOf = (extent: Extent): string =>
     inSentences([

@@ -143,7 +143,8 @@ export function AlertDetail({ row, details }: AlertDetailProps) {
           )}
           {details?.isWithCatchAll && details.reassigned === undefined && (
             <Fact name="catch-all">
-              The catch-all has this alert too, because the alert's team could not be reached.
+              The catch-all has this alert too, because the alert's team did not answer or could not
+              be reached.
             </Fact>
           )}
           {details?.escalation?.notifying !== undefined && (

@@ -8,29 +8,38 @@ import type { LocalInstant, Period } from '#commands/on-call/schedules.ts';
 const DAY_MS = 86_400_000;
 /** The names of the weekdays, from the weekday of 1 January 1970 on. */
 const WEEKDAYS = ['Thu', 'Fri', 'Sat', 'Sun', 'Mon', 'Tue', 'Wed'];
+const MONTHS = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ');
+
+/** `iso` writes a date as `2027-01-04`, which stored alerts and webhooks rely on. `screen` writes it as `4 Jan`. */
+type DateStyle = 'iso' | 'screen';
 
 /** Returns for example `from Mon 2027-01-04 09:00 until Mon 2027-01-11 09:00 (Europe/Berlin)`. */
-export function periodText(period: Period): string {
-  return `${periodTextWithoutZone(period)} (${period.zone})`;
+export function periodText(period: Period, style: DateStyle = 'iso'): string {
+  return `${periodTextWithoutZone(period, style)} (${period.zone})`;
 }
 
-export function periodTextWithoutZone({ end, start }: Period): string {
-  return `from ${localText(start)} ${end === null ? 'on' : `until ${localText(end)}`}`;
+export function periodTextWithoutZone({ end, start }: Period, style: DateStyle): string {
+  return `from ${localText(start, style)} ${end === null ? 'on' : `until ${localText(end, style)}`}`;
 }
 
-function localText({ at, offsetMs }: LocalInstant): string {
+export function localText({ at, offsetMs }: LocalInstant, style: DateStyle): string {
   const days = Math.floor((at + offsetMs) / DAY_MS);
   const seconds = Math.floor((at + offsetMs - days * DAY_MS) / 1_000);
   const clock = [Math.floor(seconds / 3_600), Math.floor(seconds / 60) % 60];
   if (seconds % 60 !== 0) clock.push(seconds % 60);
-  return `${WEEKDAYS.at(days % 7) ?? ''} ${dateOf(days).map(twoDigits).join('-')} ${clock.map(twoDigits).join(':')}`;
+  const [year, month, day] = dateOf(days);
+  const date =
+    style === 'iso'
+      ? [year, month, day].map(twoDigits).join('-')
+      : `${day} ${MONTHS[month - 1] ?? ''}`;
+  return `${WEEKDAYS.at(days % 7) ?? ''} ${date} ${clock.map(twoDigits).join(':')}`;
 }
 
 /**
  * Converts days since 1970-01-01 to a year, a month and a day. The formula starts each year in March, so that a leap
  * day is the last day of its year. The calendar repeats after 400 years, which have 146,097 days.
  */
-function dateOf(daysSinceEpoch: number): readonly number[] {
+function dateOf(daysSinceEpoch: number): readonly [year: number, month: number, day: number] {
   const days = daysSinceEpoch + 719_468;
   const dayOfCycle = days % 146_097;
   const leapDays =
