@@ -124,14 +124,14 @@ const STRICTEST = {
   'templates-are-pure': ['io/base/template/', 'commands/', 'projections/'],
   'api-is-schemas': [
     'io/service/api/',
-    'io/base/(ports/forms|lib/time/durations|lib/text/(capitalized|characters|counted|markdown|password-length|request-path)).ts',
+    'io/base/(ports/forms|lib/time/durations|lib/text/(capitalized|channel-names|characters|counted|markdown|password-length|request-path)).ts',
     'commands/(cluster/(accounts|audit-actions|roles)|config/definitions|on-call/channel-codes).ts',
   ],
   'web-runs-in-a-browser': [
     'io/web/',
     'io/service/api/',
     'io/base/lib/graph/(?!markup.ts)',
-    'io/base/lib/text/(alert-title|alike-runs|author-text|capitalized|curl-line|date-text|failure-text|failure-tolerance|form-messages|incident-id|json-values|message-words|morning|password-length|quote-meta|request-path|responder-summary|shared-causes|status-tag|test-page|unknown-consequences|yaml-losses).ts',
+    'io/base/lib/text/(alert-title|alike-runs|author-text|capitalized|channel-names|curl-line|date-text|failure-text|failure-tolerance|form-messages|incident-id|json-values|message-words|morning|password-length|quote-meta|request-path|responder-summary|shared-causes|status-tag|test-page|unknown-consequences|yaml-losses).ts',
     'commands/(labels|limits|config/(channel-traits|kinds)|on-call/shift-notice).ts',
   ],
 };
