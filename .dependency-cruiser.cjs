@@ -124,7 +124,7 @@ const STRICTEST = {
   'templates-are-pure': ['io/base/template/', 'commands/', 'projections/'],
   'api-is-schemas': [
     'io/service/api/',
-    'io/base/(ports/forms|lib/time/durations|lib/text/(capitalized|channel-names|characters|counted|markdown|password-length|request-path)).ts',
+    'io/base/(ports/forms|lib/time/durations|lib/text/(capitalized|characters|counted|markdown|password-length|request-path)).ts',
     'commands/(cluster/(accounts|audit-actions|roles)|config/definitions|on-call/channel-codes).ts',
   ],
   'web-runs-in-a-browser': [
