@@ -11,6 +11,13 @@ it.each([
     'no power',
     '{alertname="Down"}, with the comment "no power"',
   ],
+  ['acknowledge', '{alertname="TocsinPage", id="2d6a", to="ops"}', '', 'the page for ops'],
+  [
+    'reassign',
+    '2 alerts, such as {alertname="TocsinPage", id="2d6a", incident="x", to="ops"}',
+    'db',
+    '2 alerts, such as the page for ops to db',
+  ],
   ['invite', 'ben', 'editor', 'ben, with the role editor'],
   ['changeRole', 'ben', 'admin', 'ben to admin'],
   ['createToken', 'ci', 'push', 'ci, which may push'],

@@ -4,8 +4,12 @@ import type { AuditAnswer } from '#service/api/administration.ts';
 
 type Event = Pick<AuditAnswer['events'][number], 'action' | 'detail' | 'subject'>;
 
+/** Matches the labels of a page by hand in a subject, and captures the paged name. */
+const PAGE_LABELS = /\{alertname="TocsinPage", .*\bto="([^"\\]*)"\}$/;
+
 /** Returns the text that follows the verb, such as the alert after "acknowledged". */
-export function objectText({ action, detail, subject }: Event): string {
+export function objectText({ action, detail, subject: stored }: Event): string {
+  const subject = stored.replace(PAGE_LABELS, 'the page for $1');
   switch (action) {
     case 'acknowledge':
       return detail === '' ? subject : `${subject}, with the comment "${detail}"`;

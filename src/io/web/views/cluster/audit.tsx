@@ -8,6 +8,7 @@ import { watchedLink } from '../../core/attention.ts';
 import { useData } from '../../core/data.ts';
 import { nounOf } from '../../core/nouns.ts';
 import { linkTo } from '../../core/router.ts';
+import { momentText } from '../../core/time.ts';
 import { objectText } from './audit-text.ts';
 
 const WORDS: Readonly<Record<AuditAction, string>> = {
@@ -88,18 +89,58 @@ function DefinitionSubject({
   );
 }
 
+/** An event of the timeline that has the details of an audited action. */
+interface Recorded {
+  readonly index: number;
+  readonly what: string;
+  readonly subject?: string;
+  readonly shortText?: string;
+  readonly actor?: unknown;
+  readonly changes?: readonly string[] | null;
+  readonly id?: string;
+  readonly startsAt?: string | null;
+  readonly endsAt?: string | null;
+}
+
+/** Returns the request for the recorded details of the listed edits and overrides, or null if none is listed. */
+function historyPath(events: AuditAnswer['events']) {
+  const indexes = events
+    .filter(({ action }) => /^(?:updateDefinition|applyConfig)$|Override$/.test(action))
+    .map(({ index }) => index);
+  if (indexes.length === 0) return null;
+  const range = { from: String(Math.min(...indexes)), to: String(Math.max(...indexes)) };
+  const what = 'config,definition,override,cancel';
+  return resource('/history/timeline', {
+    query: { ...range, what, newest: 'true', texts: 'true', quick: 'true' },
+  });
+}
+
+/** Returns what an edit has changed, or the dates of an override. Returns the empty string if the history does not say. */
+function recordedText(index: number, subject: string, history: readonly Recorded[]): string {
+  const found = history.find(
+    (each) =>
+      each.index === index && (each.what === 'config' || (each.id ?? each.subject) === subject),
+  );
+  const { actor, changes, endsAt, shortText = '', startsAt } = found ?? {};
+  if (startsAt && endsAt) return ` (${momentText(startsAt)} until ${momentText(endsAt)})`;
+  if (!changes || shortText === '') return '';
+  // The sentence ends with whoever has acted, and the line already begins with that name.
+  return `: ${actor ? shortText.slice(0, shortText.lastIndexOf(', by ')) : shortText}`;
+}
+
 /** Renders nothing unless the user has the `admin` scope. */
 export function Audit() {
   const path = access.value?.scopes.includes('admin')
     ? resource('/audit', { query: { limit: 20 } })
     : null;
   const { value } = useData(path, ['silences', 'acks', 'overrides', 'members', 'config']);
+  const history: readonly Recorded[] = useData(historyPath(value?.events ?? [])).value ?? [];
   if (value === null || value.events.length === 0) return null;
   return (
     <section class="card">
       <h2>What people did</h2>
       <ol class="audit">
-        {value.events.map(({ action, actor, at, createdBy, detail, id, subject }) => (
+        {value.events.map(({ action, actor, at, createdBy, detail, id, index, subject }) => (
           <li key={id}>
             <Time at={at} />
             <span>
@@ -116,6 +157,7 @@ export function Audit() {
                 ) : (
                   <bdi>{objectText({ action, detail, subject })}</bdi>
                 )}
+                <bdi>{recordedText(index, subject, history)}</bdi>
                 {originText({ actor, createdBy })}
               </span>
             </span>
