@@ -49,7 +49,7 @@ it.skipIf(CHROMIUM === '')(
     for (const name of ['Signed in as bob', 'My teams', 'Acknowledge 1 alert paging you'])
       await page.getByRole('button', { name }).waitFor();
     // The warnings come last.
-    await page.getByText('failed to deliver').waitFor();
+    await page.getByText('Correct the channel').waitFor();
 
     // A browser without a window does not request the icon.
     urls.add(await page.evaluate<string>('document.querySelector("link[rel=icon]").href'));

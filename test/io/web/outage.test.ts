@@ -73,7 +73,7 @@ describe.skipIf(CHROMIUM === '')('the outage of a receiver, in a browser', () =>
     );
     await textOf(row('Errors')).toContain('then ben in ');
     await textOf(page.locator('.banner')).toMatch(
-      /db-pager's webhook failed to deliver.*1 check matches nothing/,
+      /db-pager's webhook has failed for [^']* \(503\)\.[^']*1 check matches nothing/,
     );
     await show(page, PHONE);
     await row('HighCpu').locator('.label').first().waitFor();

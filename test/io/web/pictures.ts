@@ -22,7 +22,7 @@ interface Picture {
 
 /** The banners and the status of each row arrive after the rows. */
 async function waitForStatuses(page: Page): Promise<void> {
-  for (const text of ['then jonas', 'alerts reach nobody', 'failed to deliver', 'reaches nobody'])
+  for (const text of ['then jonas', 'alerts reach nobody', 'has failed for', 'reaches nobody'])
     await page.getByText(text).first().waitFor();
   await page.waitForTimeout(3_000);
 }

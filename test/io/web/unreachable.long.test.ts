@@ -86,6 +86,6 @@ it.skipIf(CHROMIUM === '')(
       matchers: ['severity="critical"'],
       receiver: 'chat',
     });
-    await textOf(bannerLine(page, 'failed to deliver')).toMatch(/^chat's webhook [^']*$/);
+    await textOf(bannerLine(page, "chat's webhook")).toMatch(/^chat's webhook [^']*$/);
   },
 );

@@ -23,29 +23,23 @@ export function warningLines(): readonly BannerLine[] {
 function failingLines(): readonly BannerLine[] {
   const failing = failingIntegrations.value?.withoutObstacle ?? failingIntegrations.value;
   if (failing === undefined || failing.count === 0) return [];
-  const named = failing.first.slice(0, NAMED_MAX);
-  const [first] = named;
-  const subject =
-    failing.count === 1 && first
-      ? `${first.receiver}'s ${channelName(first.integration)}`
-      : counted(failing.count, 'channel');
+  const links = failing.first
+    .slice(0, NAMED_MAX)
+    .map(({ failingSince, integration, isIdle, reason, receiver }) => (
+      <a key={integration} href={linkTo(['notifications'], { integration })}>
+        <bdi>{receiver}</bdi>'s {channelName(integration)} {failedText(failingSince, isIdle)} (
+        <bdi>{reason}</bdi>)
+      </a>
+    ));
+  const isOne = failing.count === 1;
+  const text = isOne ? <>{links}.</> : `${failing.count} channels failed to deliver.`;
   const details = (
     <>
-      {named.map(({ failingSince, integration, isIdle, reason, receiver }) => (
-        <a key={integration} href={linkTo(['notifications'], { integration })}>
-          <bdi>{receiver}</bdi>'s {channelName(integration)} {failedText(failingSince, isIdle)} (
-          <bdi>{reason}</bdi>)
-        </a>
-      ))}
-      {failing.count > named.length && (
-        <a href={linkTo(['notifications'])}>and {failing.count - named.length} more</a>
+      {!isOne && links}
+      {failing.count > links.length && (
+        <a href={linkTo(['notifications'])}>and {failing.count - links.length} more</a>
       )}
       <p>Messages may not arrive. Correct the channel, and send a test.</p>
-    </>
-  );
-  const text = (
-    <>
-      <bdi>{subject}</bdi> failed to deliver.
     </>
   );
   return [{ key: 'failing', tone: 'bad', text, details }];
