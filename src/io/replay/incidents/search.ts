@@ -60,6 +60,7 @@ export async function searchIncidents(
   const reader = await readIncidents(recording, {
     ...question,
     alerts,
+    wantsNotified: !terms.isUrgent,
     onIncident(incident) {
       const { end, firings, first } = incident;
       const { fingerprint, startedAt } = first;

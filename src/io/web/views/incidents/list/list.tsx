@@ -1,12 +1,14 @@
 /** The tab List of Incidents. Its address has the parameters of `GET /history/incidents`, so other views can link to it. */
 
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
+import { isTestSummary } from '#base/lib/text/test-page.ts';
 import type { FoundIncidents, ListedIncident } from '#service/api/incidents.ts';
 import { Button } from '../../../components/button.tsx';
 import { DownloadLink } from '../../../components/download.tsx';
 import { Icon } from '../../../components/icon.tsx';
 import { Mark } from '../../../components/mark.tsx';
 import { Empty, Loading, Outages, Problem } from '../../../components/notices.tsx';
+import { isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { afterText, endingText } from '../../../components/notifications/ending-text.ts';
 import { incidentLink } from '../../../components/notifications/incident-link.ts';
 import { PastNotes } from '../../../components/notifications/past-notes.tsx';
@@ -258,7 +260,13 @@ function Incident(incident: ListedIncident) {
 /** Says who was paged, who answered, and how the incident ended. */
 function sentencesOf(incident: ListedIncident): readonly string[] {
   const { acknowledged, answer, endedAt, ending, isCarried, lastOwner, pages } = incident;
-  const { alertCount = 1, firingCount = 1 + incident.dips, startedAt } = incident;
+  const { alertCount = 1, firingCount = 1 + incident.dips, notified, startedAt } = incident;
+  const isTest = isPageByHand(incident.labels) && isTestSummary(incident.summary);
+  // An urgent incident needs a page, so a message to a chat is not enough.
+  const unpaged =
+    notified && !incident.isUrgent
+      ? `Notified ${namesText(notified)}, without a page.`
+      : 'No page reached anybody.';
   const reached = pages.filter(({ result }) => result === 'delivered').map(({ person }) => person);
   const paged = pages.map(({ person }) =>
     reached.includes(person) ? person : `${person} (unconfirmed)`,
@@ -268,9 +276,7 @@ function sentencesOf(incident: ListedIncident): readonly string[] {
     isCarried && 'Began earlier, so its first pages and notes may be missing.',
     firingCount > alertCount &&
       `${alertCount === 1 ? 'Fired' : `${counted(alertCount, 'alert')} fired`} ${counted(firingCount, 'time')}.`,
-    paged.length > 0
-      ? `Paged ${namesText([...new Set(paged)])}.`
-      : !isCarried && 'No page reached anybody.',
+    paged.length > 0 ? `Paged ${namesText([...new Set(paged)])}.` : !isCarried && unpaged,
     answer === 'held' &&
       `Held under the acknowledgement of ${acknowledged ? 'an alike alert' : lastOwner}.`,
     acknowledged !== null &&
@@ -278,7 +284,7 @@ function sentencesOf(incident: ListedIncident): readonly string[] {
     answer === 'unanswered' && paged.length > 0 && 'Nobody acknowledged.',
     lastOwner !== firstOwner && `${lastOwner} had it last.`,
     endedAt !== null && endingText(ending, startedAt, endedAt),
-    ending === 'expired' && 'The problem may remain.',
+    ending === 'expired' && !isTest && 'The problem may remain.',
     ending === 'unknown' && 'Its end is not known.',
   ].filter((sentence) => sentence !== false);
 }
