@@ -3,7 +3,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
+import { endingOf } from '../../../src/io/base/lib/text/endings.ts';
 import { lacksLinkKey } from '../../../src/projections/fold/alerting/on-call/acks.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { longIt } from '../../support/long.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
 import type { Scenario } from '../../support/scenario.ts';
@@ -134,6 +136,14 @@ describe('a page by hand', () => {
       '24:00:00 resolved TocsinPage(1,ben): page expired',
     ]);
     expect(sent(scenario).at(-1)).toMatch(/^24:0[01]:00 ben \| all alerts resolved/);
+  });
+
+  it('counts as expired after its day, and as resolved if it was closed in time', () => {
+    const endingIn = ({ state }: Scenario) =>
+      endingOf(get(state.alerts, fingerprintOf(labelsOf('ben'))));
+    const acknowledged = () => ack(page(scenarioOf(), 'ben'), labelsOf('ben'));
+    expect(endingIn(acknowledged().at('24:00:01'))).toBe('page expired');
+    expect(endingIn(close(acknowledged().at('5:00'), 'ben'))).toBe('resolved');
   });
 
   it('is withheld during a silence, and goes out afterwards', () => {

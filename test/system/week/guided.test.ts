@@ -1,6 +1,7 @@
 /** A week on call with nothing but the defaults of `tocsin init` and the guided setup. `week.ts` describes the ledgers. */
 
 import { expect, test } from 'vitest';
+import { TEST_PAGE_SUMMARY } from '../../../src/io/base/lib/text/test-page.ts';
 import { disk, play, type Alert } from './week.ts';
 
 const GUIDED = { isGuided: true };
@@ -164,6 +165,18 @@ test('the test page of the setup goes only to its person, although it has no sev
     GUIDED,
   );
   expect(woken).toEqual(['03:00 cem']);
+});
+
+test('nobody answers a test page: the last message says that the test has ended', async () => {
+  const page = { to: 'cem', summary: TEST_PAGE_SUMMARY, author: 'ana' };
+  const { ledger } = await play(
+    { '03:00': (week) => week.posts('/tocsin/v1/pages', page), '03:20': null },
+    ONLY_PUSH,
+  );
+  expect(ledger).toContain(
+    '[EXPIRED] Page from ana to cem was a test, and has ended without an answer. | This message needs no answer.\n',
+  );
+  expect(ledger).not.toMatch(/resolved|problem/i);
 });
 
 test('Ben comes on call, and hears of the alert that Ana has acknowledged', async () => {

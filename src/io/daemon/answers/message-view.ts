@@ -47,6 +47,8 @@ const ENDED_STATUSES: readonly (readonly [ending: Ending, all: string, some?: st
   ['resolved', 'Resolved'],
   ['unknown', 'No longer firing'],
   ['expired', 'No longer reported by the sender'],
+  ['page expired', 'Expired, not closed within a day'],
+  ['test expired', 'Test ended without an answer'],
   ['edited', 'Ended by a change of the configuration'],
   ['forgotten', 'Series forgotten', 'ended, series forgotten'],
   ['closed', 'Closed'],

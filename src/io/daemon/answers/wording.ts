@@ -29,6 +29,8 @@ export const HELD_RETURN =
 const ENDING_TEXTS = {
   resolved: 'The alerts of this message have resolved.',
   expired: 'An alert of this message is no longer reported by its sender. The problem may remain.',
+  'page expired': 'Nobody closed this page within a day. The problem may remain.',
+  'test expired': 'This test has ended without an answer.',
   edited:
     'A change of the configuration has ended an alert of this message. The problem may remain.',
   forgotten:

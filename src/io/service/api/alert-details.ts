@@ -84,6 +84,11 @@ export const alertDetailsSchema = z.lazy(() =>
         next: stringList.describe(
           'The people and receivers that the next step will notify, if there are any.',
         ),
+        endsAt: time
+          .optional()
+          .describe(
+            'Present if a page by hand expires before the next step. `next` is then empty.',
+          ),
       })
       .nullable()
       .describe('The running escalation of the alert. Of several, the escalation that steps next.'),

@@ -1,17 +1,30 @@
 /** Classifies how an alert has ended, and has the words for each ending. All messages, views and tools use this file. */
 
+import { PAGE_LASTS_MS } from '#commands/on-call/pages.ts';
 import type { Alert } from '#state/state.ts';
 import type { ResolvedCause } from '#state/transitions.ts';
 
 /** `resolved` means that the alert has recovered. `unknown` means that the state no longer has the alert. */
-export type Ending = 'resolved' | 'unknown' | NonNullable<Alert['unrecovered']>;
+export type Ending = 'resolved' | 'unknown' | (typeof UNRECOVERED_ENDINGS)[number];
 
 /** The endings after which the problem may remain. A message with several of these endings is tagged with the first. */
-export const UNRECOVERED_ENDINGS = ['expired', 'edited', 'forgotten', 'closed'] as const;
+export const UNRECOVERED_ENDINGS = [
+  'expired',
+  'page expired',
+  'test expired',
+  'edited',
+  'forgotten',
+  'closed',
+] as const;
 
 /** Returns how a resolved alert has ended. Pass undefined if the state no longer has the alert. */
 export function endingOf(alert: Alert | undefined): Ending {
-  return alert === undefined ? 'unknown' : (alert.unrecovered ?? 'resolved');
+  if (alert === undefined) return 'unknown';
+  const { endsAt, page, resolved, startsAt, unrecovered } = alert;
+  if (page === undefined || !resolved) return unrecovered ?? 'resolved';
+  if (page.isTest) return unrecovered === undefined ? 'resolved' : 'test expired';
+  // The row of an ordinary page by hand has no mark, so only its duration shows that nobody has closed it.
+  return endsAt - startsAt >= PAGE_LASTS_MS ? 'page expired' : 'resolved';
 }
 
 /** Returns the person who has closed an alert or has forgotten its series, if anybody has. */
@@ -36,6 +49,8 @@ export const ENDING_WORDS = {
   resolved: 'resolved',
   unknown: 'ended',
   expired: 'expired',
+  'page expired': 'expired',
+  'test expired': 'expired',
   edited: 'ended',
   forgotten: 'ended',
   closed: 'closed',

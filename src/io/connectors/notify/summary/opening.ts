@@ -34,6 +34,8 @@ export function openingOf(story: Story, extent: Extent, hasTitle: boolean): Open
 
 function endingOf(story: Story, extent: Extent, hasTitle: boolean): Opening {
   const { phrases, resolved, topic, unrecovered } = story;
+  if (unrecovered[0]?.ending === 'test expired')
+    return { problems: ['This message needs no answer.'], places: [] };
   const alerts = unrecovered[0]?.alerts ?? resolved;
   const [kind, ...others] = alerts.kinds;
   const problem = kind && others.length === 0 ? phrases.problemSuffix(kind, extent) : '';

@@ -293,8 +293,11 @@ function unrecoveredLines({ phrases, unrecovered }: Story, max: number): readonl
   return unrecovered.map(({ alerts, authors, ending }) => {
     const [is, was, its] =
       alerts.kinds.length === 1 ? ['is', 'was', 'its'] : ['are', 'were', 'their'];
+    if (ending === 'test expired')
+      return `${phrases.names(alerts, max)} was a test, and has ended without an answer.`;
     const words = {
       expired: `${is} no longer reported by ${its} sender`,
+      'page expired': `${was} not closed within a day`,
       edited: `${was} ended by a change of the configuration`,
       forgotten: `${was} ended by ${authors}, who told Tocsin to forget ${its} series`,
       closed: `${was} closed by ${authors}`,

@@ -264,7 +264,8 @@ class DetailsFinder {
         acknowledgedBy === null;
       if (acknowledgedBy === null && escalatesIn(alert, group))
         unstaffed ??= this.#staffing.unstaffedPolicyOf(group);
-      if (isOpen && details.escalation !== null) escalations.push(details.escalation);
+      if (isOpen && details.escalation !== null)
+        escalations.push(withinLifetime(details.escalation, alert));
     }
     if (unstaffed !== null && this.#staffing.hasStaffedCatchAll(alert)) unstaffed = null;
     const breach = breachOfAlert(state, alert);
@@ -406,6 +407,12 @@ function escalationDetails(
   return policy?.urgency === 'low'
     ? { ...common, paging: [], notifying: named, urgency: 'low' }
     : { ...common, paging: named };
+}
+
+/** Replaces the next step with the end of a page by hand, if the page expires before that step. */
+function withinLifetime(escalation: EscalationDetails, { endsAt, page }: Alert): EscalationDetails {
+  if (page === undefined || endsAt > Date.parse(escalation.nextAt)) return escalation;
+  return { ...escalation, next: [], endsAt: timeText(endsAt) };
 }
 
 /** Returns the people and receivers that an escalation has named so far, and that are still on call. */

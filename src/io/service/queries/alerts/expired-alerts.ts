@@ -17,8 +17,8 @@ const NAMES_MAX = 10;
 type ExpiredAlerts = NonNullable<NonNullable<NodeStatusAnswer['attention']>['expiredAlerts']>;
 
 /** The alert of an intake does not count, because `close_after` is the normal end for a tool that reports no recovery. */
-function isNoLongerReported({ origin, resolved, unrecovered }: Alert): boolean {
-  return resolved && unrecovered === 'expired' && origin?.kind !== 'intake';
+function isNoLongerReported({ origin, page, resolved, unrecovered }: Alert): boolean {
+  return resolved && unrecovered === 'expired' && origin?.kind !== 'intake' && page === undefined;
 }
 
 /** Counts and names the alerts that are no longer reported. Returns null if there are none. */

@@ -15,12 +15,14 @@ export function unrecoveredIn(
   return ending === 'resolved' || ending === 'unknown' ? undefined : ENDING_WORDS[ending];
 }
 
-/** Returns the alerts among `resolved` that have ended without a recovery. */
+/** Returns the alerts among `resolved` whose rows are marked `unrecovered`. Journals store the result, so it must not change. */
 export function unrecoveredAmong(
   state: AlertingState | null,
   resolved: readonly string[],
 ): readonly string[] {
-  return resolved.filter((each) => unrecoveredIn(state, each) !== undefined);
+  return resolved.filter(
+    (each) => state !== null && get(state.alerts, each)?.unrecovered !== undefined,
+  );
 }
 
 /**

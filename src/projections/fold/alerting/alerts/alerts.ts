@@ -338,10 +338,12 @@ export function alertDue(tx: Transaction, key: string): void {
     const cause = alert.page === undefined ? 'expired' : 'page expired';
     const ended = { ...alert, endsAt, resolved: true, updatedAt: tx.at };
     // A resolution also ends here if the clock of its sender is slightly ahead.
-    const isMarked =
+    const isUnreported =
       cause === 'expired' &&
       hasRule(tx, 'expiryMarks') &&
       !isNearEnd(tx, expiresAt, alert.updatedAt);
+    const isUnansweredTest = alert.page?.isTest === true && tx.get('acks', key) === undefined;
+    const isMarked = isUnreported || isUnansweredTest;
     resolveAlert(tx, key, isMarked ? { ...ended, unrecovered: 'expired' } : ended, cause);
   } else if (!alert.resolved && expiresAt > logTimeOf(alert.endsAt, alert)) {
     // Gaps in which no node listened have extended the alert. Store the later `endsAt`, and reset `updatedAt` so that

@@ -156,7 +156,7 @@ type Escalation = NonNullable<AlertDetails['escalation']>;
 
 /** Names everybody whom the escalations page or notify quietly, and the step that comes soonest. */
 function Paging({ escalations }: { readonly escalations: readonly Escalation[] }) {
-  const { name, next, nextAt, step, urgency } = escalations.reduce((a, b) =>
+  const { endsAt, name, next, nextAt, step, urgency } = escalations.reduce((a, b) =>
     b.nextAt < a.nextAt ? b : a,
   );
   const user = knownAuthor();
@@ -180,15 +180,17 @@ function Paging({ escalations }: { readonly escalations: readonly Escalation[] }
         </>
       )}{' '}
       {onlyQuiet.length > 0 && <bdi>quiet message to {text(onlyQuiet)}, </bdi>}
-      {isRepeat ? (
+      {endsAt !== undefined ? (
+        'ends'
+      ) : isRepeat ? (
         'again'
       ) : (
         <>
           {paging.length + quiet.length > 0 ? 'then' : 'escalates to'} <bdi>{text(next)}</bdi>
         </>
       )}{' '}
-      {isQuiet && (paging.length > 0 || quiet.length === 0) && 'quietly '}
-      <Time at={nextAt} />{' '}
+      {isQuiet && !endsAt && (paging.length > 0 || quiet.length === 0) && 'quietly '}
+      <Time at={endsAt ?? nextAt} />{' '}
     </span>
   );
 }

@@ -6,6 +6,7 @@ import type { IncidentDocument } from '#service/api/incident.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
 import { Icon, type IconName } from '../../../components/icon.tsx';
 import type { Tone } from '../../../components/mark.tsx';
+import { isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { afterText, endingText } from '../../../components/notifications/ending-text.ts';
 import { Time } from '../../../components/time/time.tsx';
 import { counted } from '../../../core/counted.ts';
@@ -206,7 +207,9 @@ function Ended(incident: IncidentDocument) {
       {alertCount > 1 &&
         unrecovered > 0 &&
         `${counted(unrecovered, 'alert')} ended without a recovery. `}
-      {ending === 'expired' && 'A source stopped reporting, so the problem may have remained. '}
+      {ending === 'expired' &&
+        !isPageByHand(incident.labels) &&
+        'A source stopped reporting, so the problem may have remained. '}
       {acknowledged === null ? (
         people.length > 0 && 'Nobody acknowledged.'
       ) : (
