@@ -126,7 +126,8 @@ it.runIf(CHROMIUM !== '')(
     expect((await ask(c, 'alert', 'ls')).stderr).toContain(removal);
     expect((await fetch(c.url('/-/healthy'))).status).toBe(503);
     const page = await pageOf(c, '/#/cluster');
-    await page.getByRole('alert').getByText('This member was removed').waitFor();
+    await page.getByRole('alert').getByText(removal).waitFor();
+    expect((await page.getByRole('alert').innerText()).match(/was removed/g)).toHaveLength(1);
     // when
     const d = await member('d', '--join', a.addresses.peer);
     await expect.poll(() => status(a), PATIENT).toContain('3 of 3 voting members are up');
@@ -146,7 +147,7 @@ it.runIf(CHROMIUM !== '')(
     expect((await ask(a, 'snapshot', 'show', 'now')).code).toBe(0);
     expect((await fetch(a.url('/-/healthy'))).status).toBe(200);
     await page.goto(a.url('/'));
-    await page.getByRole('alert').getByText('This member has no leader').waitFor();
+    await page.getByRole('alert').getByText('a has no leader').waitFor();
     expect(await page.locator('.banner [role=alert]').count()).toBe(1);
     await until(() => /error.*this node has no leader/.test(a.log.join('\n')));
   },

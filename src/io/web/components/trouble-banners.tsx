@@ -10,10 +10,13 @@ import { linkTo } from '../core/router.ts';
 import type { BannerLine } from './banner-lines.tsx';
 import { manualLink } from './help.tsx';
 
-/** For each kind of trouble, the sentence of its line, and its section in the runbooks. */
-const KINDS: Readonly<Record<string, readonly [sentence: string, section: string]>> = {
-  'no-leader': ['This member has no leader, so pages may not go out.', 'a-member-has-no-leader'],
-  removed: ['This member was removed, so what you see is old.', 'a-member-was-removed'],
+/**
+ * For each kind of trouble, the sentence of its line, and its section in the runbooks. The sentence is null if it would
+ * only repeat the server's description of the problem, which then takes its place.
+ */
+const KINDS: Readonly<Record<string, readonly [sentence: string | null, section: string]>> = {
+  'no-leader': [null, 'a-member-has-no-leader'],
+  removed: [null, 'a-member-was-removed'],
   'etcd-unreachable': ['New members may not find this cluster.', 'etcd-is-unreachable'],
   'etcd-other-cluster': ['New members may not join this cluster.', 'etcd-names-another-cluster'],
   'refused-sender': ['A sender is refused, so alerts may be missing.', 'a-sender-is-refused'],
@@ -33,11 +36,12 @@ export function ownTroubleLines(): readonly BannerLine[] {
   const others = troubles.filter((trouble) => !isAboutCluster(trouble));
   return [...troubles.filter(isAboutCluster), ...others].map((trouble) => {
     const { consequence, kind, problem, remedy } = trouble;
-    const [text, section] = KINDS[kind] ?? [problem];
+    const [sentence, section] = KINDS[kind] ?? [null];
+    const text = sentence ?? <bdi>{problem}</bdi>;
     const details = (
       <>
         <p>
-          <bdi>{problem}</bdi> {consequence} {remedy}
+          {sentence !== null && <bdi>{problem}</bdi>} {consequence} {remedy}
         </p>
         <p class="bar">
           {isAboutCluster(trouble) && <a href={linkTo(['cluster'])}>Show the members</a>}
