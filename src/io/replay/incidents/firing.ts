@@ -57,8 +57,6 @@ export interface Firing {
   lastOwner: string | null;
   /** The pages that listed the alert and were not rejected, oldest first. Several firings may share a page. */
   pages: SentPage[];
-  /** The receivers and people that got a message that was no page. Only a reading with `wantsNotified` sets it. */
-  notified?: Set<string>;
   /** The notes and the comments of answers, oldest first. */
   notes: FiringNote[];
   /** The reassignments, oldest first. */

@@ -7,12 +7,11 @@ import { DAY_MS } from '#base/lib/time/durations.ts';
 import type { Config } from '#commands/config/config.ts';
 import { labelValue } from '#commands/labels.ts';
 import { DIP_MS_MAX, dipEndOf } from '#fold/alerting/on-call/dips.ts';
-import { escalatingRoutesOf, receiverOfKey } from '#fold/alerting/on-call/directory.ts';
+import { escalatingRoutesOf } from '#fold/alerting/on-call/directory.ts';
 import type { Alert, AlertingState } from '#state/state.ts';
 import { entries, get } from '#state/store/table.ts';
 import { hasTemplates } from '#state/tables/alerts.ts';
 import type { Annex } from '../journal/annexes.ts';
-import { resultOfPage } from '../messages/pages.ts';
 import type { AlertFilter } from '../timeline/alert-filter.ts';
 import { joinsCatchAll } from '../timeline/events/on-call.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
@@ -38,8 +37,6 @@ export interface Listeners {
   readonly wantsCarried?: boolean;
   /** Whether each firing of a check gets its `origin`, which keeps the configuration of its time in memory. */
   readonly wantsOrigins?: boolean;
-  /** Whether each firing gets its `notified`, for which the results of all messages are read, and not only the pages. */
-  readonly wantsNotified?: boolean;
   /** Called once with each firing of the range, when it is complete. The firings come in no particular order. */
   readonly onFiring?: (firing: Firing) => void;
   /**
@@ -187,7 +184,7 @@ export class IncidentFollower {
         return this.#onEscalation(event);
       case 'accepted':
       case 'outcome':
-        return annex?.page ? this.#onPage(event, annex.page) : this.#onMessage(event);
+        return annex?.page && this.#onPage(event, annex.page);
       default:
         if (isUnknownPart(event)) this.#lostAt ??= event.at;
     }
@@ -301,12 +298,6 @@ export class IncidentFollower {
       const { pages } = firing;
       if (pages.length < LIMITS.pages && pages.lastIndexOf(page) < 0) pages.push(page);
     }
-  }
-
-  #onMessage(event: EventOf<'accepted' | 'outcome'>): void {
-    if (!this.#listeners.wantsNotified || resultOfPage(event) !== 'delivered') return;
-    for (const { firing } of this.#followedAmong(event.firing))
-      (firing.notified ??= new Set()).add(receiverOfKey(event.integration));
   }
 
   #followedAmong(fingerprints: readonly string[]): readonly Followed[] {

@@ -64,8 +64,7 @@ export async function readFirings(
   const { alertFilter, isGroupingOnly, isQuick, onEvent, onFiring, onIncident } = question;
   const { needsOnlyIncidents, onEntry, onProgress, onStart, range } = question;
   const journal = question.journal ?? (await journalOf(recording));
-  const sections = new Set(isGroupingOnly ? GROUPING_SECTIONS : SECTIONS);
-  if (question.wantsNotified) sections.add('events.outcome');
+  const sections = isGroupingOnly ? GROUPING_SECTIONS : SECTIONS;
   const tables = onIncident === undefined ? [] : (['config'] as const);
   const leadIn = onIncident === undefined ? null : await leadInBefore(recording, question);
   /** The reader whose range begins first. */

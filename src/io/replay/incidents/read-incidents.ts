@@ -25,7 +25,6 @@ export interface IncidentsQuestion extends Reading, Pick<Question, 'range'> {
   /** Selects the incidents of which this query selects a member. Null selects all incidents. */
   readonly alerts: AlertQuery | null;
   readonly wantsCarried: boolean;
-  readonly wantsNotified?: boolean;
   /** Called once with each incident of which an alert has fired in the range. The incidents come in no particular order. */
   readonly onIncident: (incident: Incident) => void;
 }

@@ -9,21 +9,18 @@ import { addressOf, idOf, type Incident } from './incident.ts';
 import { Members } from './members.ts';
 import { incidentTitle } from './title.ts';
 
-/** The most pages, notes and notified names of one row. */
-const LISTED = { pages: 100, notes: 20, notified: 20 } as const;
+/** The most pages and notes of one row. */
+const LISTED = { pages: 100, notes: 20 } as const;
 
 export function incidentRow(incident: Incident): IncidentRow {
   const combined = combinedFiring(incident);
   const members = new Members(incident);
-  const notified = new Set(incident.firings.flatMap((each) => [...(each.notified ?? [])]));
   return {
     id: idOf(incident),
     address: addressOf(incident),
     ...firingRow(combined),
     labels: Object.fromEntries(labelPairs(commonLabels(incident))),
     title: incidentTitle(incident, members),
-    ...(combined.pages.length === 0 &&
-      notified.size > 0 && { notified: [...notified].slice(0, LISTED.notified) }),
     alertCount: members.all.length,
     firingCount: incident.firingCount + combined.dips,
   };

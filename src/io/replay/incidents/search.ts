@@ -60,7 +60,6 @@ export async function searchIncidents(
   const reader = await readIncidents(recording, {
     ...question,
     alerts,
-    wantsNotified: !terms.isUrgent,
     onIncident(incident) {
       const { end, firings, first } = incident;
       const { fingerprint, startedAt } = first;

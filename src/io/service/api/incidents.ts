@@ -93,11 +93,6 @@ export const incidentRowSchema = z.lazy(() =>
       fingerprint: z.string().describe('The alert that began the incident.'),
       labels: labels.describe('The labels that all alerts have.'),
       isUrgent: z.boolean().describe('Whether one of the firings was urgent.'),
-      notified: stringList
-        .optional()
-        .describe(
-          'Only for an incident without a page: the first 20 receivers and people that got a message. Absent if none is known.',
-        ),
       alertCount: z.number(),
       firingCount: z
         .number()

@@ -81,7 +81,7 @@ describe.skipIf(CHROMIUM === '')('what has happened, in a browser', () => {
     await textOf(page.locator('.alert-table')).toMatch(/paging ana, ends in \d/);
   });
 
-  it('names the chat that got a warning, and warns of an incident that reached nobody', async () => {
+  it('warns of an incident that reached nobody, but not of a warning that went to a chat', async () => {
     const alerts = [{ alertname: 'Slow', severity: 'warning' }, { alertname: 'Lost' }];
     await send(
       'POST',
@@ -91,11 +91,11 @@ describe.skipIf(CHROMIUM === '')('what has happened, in a browser', () => {
     await expect.poll(() => channel.ledger).toContain('/broken firing Lost');
     await expect
       .poll(async () => (await fetch(`${node.url}/tocsin/v1/history/incidents?by=incident`)).text())
-      .toContain('"notified"');
+      .toMatch(/"policies":\["/);
 
     await open('incidents');
     const row = (name: string) => page.locator('.incidents > li', { hasText: name });
-    await textOf(row('Slow')).toMatch(/Notified chat, without a page\.$/);
+    await textOf(row('Slow')).toMatch(/Nobody was paged\.$/);
     await textOf(row('Lost')).toContain('No page reached anybody.');
   });
 });

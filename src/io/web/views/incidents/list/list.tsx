@@ -260,13 +260,17 @@ function Incident(incident: ListedIncident) {
 /** Says who was paged, who answered, and how the incident ended. */
 function sentencesOf(incident: ListedIncident): readonly string[] {
   const { acknowledged, answer, endedAt, ending, isCarried, lastOwner, pages } = incident;
-  const { alertCount = 1, firingCount = 1 + incident.dips, notified, startedAt } = incident;
+  const {
+    alertCount = 1,
+    firingCount = 1 + incident.dips,
+    isUrgent,
+    policies,
+    startedAt,
+  } = incident;
   const isTest = isPageByHand(incident.labels) && isTestSummary(incident.summary);
-  // An urgent incident needs a page, so a message to a chat is not enough.
+  // A quiet policy pages nobody on purpose, so its sentence must not read like a failure.
   const unpaged =
-    notified && !incident.isUrgent
-      ? `Notified ${namesText(notified)}, without a page.`
-      : 'No page reached anybody.';
+    !isUrgent && policies.length > 0 ? 'Nobody was paged.' : 'No page reached anybody.';
   const reached = pages.filter(({ result }) => result === 'delivered').map(({ person }) => person);
   const paged = pages.map(({ person }) =>
     reached.includes(person) ? person : `${person} (unconfirmed)`,
