@@ -7,7 +7,6 @@
 import { annotationsFrom, fingerprint } from '#commands/labels.ts';
 import { PAGE_LASTS_MS, type ClosePage, type OpenPage } from '#commands/on-call/pages.ts';
 import { audit } from '#state/audit.ts';
-import { configOf } from '#state/match/routing.ts';
 import type { Alert } from '#state/state.ts';
 import type { Transaction } from '#state/transaction.ts';
 import { closeByHand } from '../../sources/intakes/events.ts';
@@ -46,7 +45,8 @@ export function openPage(tx: Transaction, command: OpenPage): void {
 
 /** Returns how long it takes until a page to `to` has passed all its steps, and would begin again with the first step. */
 function roundMs(tx: Transaction, to: string): number {
-  const { config } = configOf(tx).command;
+  if (tx.config === null) return PAGE_LASTS_MS;
+  const { config } = tx.config.command;
   const waits = policyOf(config, to)?.steps.map(
     ({ waitMs }) => waitMs ?? config.route.repeatIntervalMs,
   );
