@@ -28,7 +28,7 @@ export const PART_CHANGES: Readonly<Record<string, (before: never, after: never)
     keyChanges(settingsOf({ settings: before }), settingsOf({ settings: after }), 'the setting '),
   annotations: (before?: Labels, after?: Labels) =>
     keyChanges(fieldsOf(before), fieldsOf(after), 'the annotation '),
-  params: () => ['new parameters'],
+  params: () => ['new params'],
   parts: () => ['new times'],
   text: () => ['new text'],
   key: () => ['new key'],
