@@ -8,6 +8,7 @@ import { HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
 import { localTimeIn } from '#base/lib/time/zone.ts';
 import type { Command } from '#commands/command.ts';
 import { labelPairs, labelValue } from '#commands/labels.ts';
+import { isNotice } from '#commands/notifications/decisions.ts';
 import { isQuiet } from '#fold/alerting/on-call/urgency.ts';
 import type { ModelledAttempt, ModelledOutcome } from '#replay/what-if/outcome-models.ts';
 import { VirtualLeader, type VirtualLog } from '#replay/what-if/virtual-leader.ts';
@@ -191,7 +192,7 @@ export class Stage implements VirtualLog {
       return { result: 'rejected', status: 400, detail: 'Bad Request', tookMs };
     if (chance < RETRIED || this.broken.has(notification.receiver))
       return { result: 'retry', status: 503, detail: 'Service Unavailable', tookMs };
-    if (person !== undefined && !isQuiet(notification)) {
+    if (person !== undefined && !isQuiet(notification) && !isNotice(notification.reason)) {
       for (const { fingerprint, pages } of this.watched)
         if (notification.firing.includes(fingerprint)) pages.push({ person, at: at + tookMs });
     }
