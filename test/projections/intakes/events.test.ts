@@ -42,7 +42,7 @@ describe.each(['file', 'API'] as const)('an intake of the %s', (owner) => {
     const site = new Tools(owner).sends('trigger', 'disk', { annotations: { summary: '90 %' } });
     site.at('1:00').sends('acknowledge', 'disk', { user: 'ben' }).at('2:00');
     site.sends('trigger', 'disk', { ...warning, annotations: { summary: '95 %' } }).at('50:00');
-    expect(site.got('ana')).toEqual(['0:00 ana-push: disk']);
+    expect(site.got('ana')).toEqual(['0:00 ana-push: disk', '1:10 ana-push: disk (acknowledged)']);
     expect(site.firing().map(({ annotations }) => annotations)).toEqual([['summary', '95 %']]);
     expect([...entries(site.state.acks)].map(([, { author }]) => author)).toEqual(['ben']);
   });
@@ -54,6 +54,7 @@ describe.each(['file', 'API'] as const)('an intake of the %s', (owner) => {
     expect(site.got()).toEqual([
       '0:00 ana-push: disk(warning)',
       '0:00 chat-room: disk(warning)',
+      ...(acks ? ['1:10 ana-push: disk(warning) (acknowledged)'] : []),
       '2:00 ana-push: disk',
       '2:00 chat-room: disk',
     ]);
@@ -79,6 +80,7 @@ describe.each(['file', 'API'] as const)('an intake of the %s', (owner) => {
     site.at('1:00').sends('close', 'disk').at('1:30').sends('trigger', 'disk').at('2:00');
     expect(site.got('ana')).toEqual([
       '0:00 ana-push: disk',
+      '0:40 ana-push: disk (acknowledged)',
       '1:00 ana-push: -disk',
       '1:30 ana-push: disk',
     ]);
@@ -96,7 +98,11 @@ describe.each(['file', 'API'] as const)('an intake of the %s', (owner) => {
     const site = new Tools(owner).sends('trigger', 'disk').at('1:00').sends('acknowledge', 'disk');
     expect([...entries(site.state.acks)].map(([, { author }]) => author)).toEqual(['zabbix']);
     site.at('2:00').sends('unacknowledge', 'disk').at('2:30');
-    expect(site.got('ana')).toEqual(['0:00 ana-push: disk', '2:00 ana-push: disk']);
+    expect(site.got('ana')).toEqual([
+      '0:00 ana-push: disk',
+      '1:10 ana-push: disk (acknowledged)',
+      '2:00 ana-push: disk',
+    ]);
   });
 
   it.each(['close', 'acknowledge', 'unacknowledge', 'update'] as const)(

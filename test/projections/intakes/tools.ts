@@ -90,18 +90,22 @@ export class Tools extends Site {
     return [...entries(this.state.alerts)].flatMap(([, alert]) => (alert.resolved ? [] : [alert]));
   }
 
-  /** `10:00 ben-push: disk -cpu`, where cpu has resolved. A severity other than critical is in brackets. */
+  /**
+   * `10:00 ben-push: disk -cpu`, where cpu has resolved. A severity other than critical is in brackets, and so is the
+   * reason of a notice that says who has acknowledged.
+   */
   got(to = ''): readonly string[] {
     return this.messages
       .filter((message) => message.to.startsWith(to))
       .toSorted((a, b) => a.at - b.at || (a.to < b.to ? -1 : 1))
-      .map(({ alerts, at, to: whom }) => {
+      .map(({ alerts, at, reason, to: whom }) => {
         const names = alerts.map(({ labels, resolved }) => {
           const severity = labelValue(labels, 'severity');
           const id = labelValue(labels, 'host') || labelValue(labels, 'intake_id');
           return `${resolved ? '-' : ''}${id}${severity === 'critical' ? '' : `(${severity})`}`;
         });
-        return `${this.clock(at - (at % 1_000))} ${whom}: ${names.toSorted().join(' ')}`;
+        const notice = reason === 'acknowledged' ? ` (${reason})` : '';
+        return `${this.clock(at - (at % 1_000))} ${whom}: ${names.toSorted().join(' ')}${notice}`;
       });
   }
 }
