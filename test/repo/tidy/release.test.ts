@@ -1,5 +1,6 @@
 /** What others need to test and release the project on their own machines. */
 
+import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
@@ -43,6 +44,13 @@ it('packaging warns of a Node.js that is older than the newest security release'
   expect(vulnerabilityWarning(`${major}.0.0`)).toContain(`which ${SECURITY_RELEASE} fixes`);
   expect(vulnerabilityWarning(SECURITY_RELEASE)).toBeNull();
   expect(vulnerabilityWarning(`${major}.100.0`)).toBeNull();
+});
+
+// Every member of a cluster has edited this file. If a package changes it too, even in a comment, dpkg stops the upgrade
+// with a question, and the answer Y deletes the member's flags. Describe a new variable in the manual instead.
+it('/etc/default/tocsin is the same as in release 0.6.0', () => {
+  const hash = createHash('sha256').update(read('packaging/debian/default')).digest('hex');
+  expect(hash.slice(0, 16)).toBe('2fa46108b8bc2593');
 });
 
 it('the changelog begins with the version of the package', () => {

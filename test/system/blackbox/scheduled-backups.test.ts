@@ -57,7 +57,7 @@ test(
     await chmod(site.folder, 0o755);
     await chmod(site.config, 0o644);
     const execStart = await lineOf('packaging/debian/tocsin.service', /^ExecStart=(.*)/m);
-    const backupDir = await lineOf('packaging/debian/default', /^#TOCSIN_BACKUP_DIR=(.*)/m);
+    const backupDir = await lineOf('docs/guides/storage.md', /`TOCSIN_BACKUP_DIR=(.*?)`/);
     expect(await lineOf('packaging/debian/tocsin.service', /^ReadWritePaths=-(.*)/m)).toBe(
       backupDir,
     );
