@@ -265,6 +265,21 @@ describe.skipIf(CHROMIUM === '')('what is watched, in a browser', () => {
       await expect.poll(() => node.pages.join()).toContain(name);
     });
 
+    it('keeps a typed threshold that equals the default of the form', async () => {
+      await open('#/checks?edit=checks');
+      await field('Threshold above').clear();
+      await field('Threshold above').fill('90');
+      await page.getByRole('combobox', { name: 'Series' }).fill('servers.*.load');
+      await page.locator('.outcome[aria-busy=false]', { hasText: 'fired' }).waitFor();
+      await page.getByRole('slider').waitFor();
+      await field('Name').fill('TypedThreshold');
+      await button('Save').click();
+      await page.getByText('Definition', { exact: true }).waitFor();
+      const saved = await stored('checks/TypedThreshold');
+      await fetch(`${node.url}/tocsin/v1/checks/TypedThreshold`, { method: 'DELETE' });
+      expect(saved).toMatchObject({ above: 90 });
+    });
+
     it('warns of a rate of statsd and of a short poll before saving, even without series', async () => {
       const graphite = { url: node.url, targets: ['stats_counts.*'], from: '-10min' };
       await put('monitors/stats', { graphite });

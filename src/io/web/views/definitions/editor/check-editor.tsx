@@ -49,7 +49,10 @@ export function CheckEditor(subject: Subject) {
     JSON.stringify([check['series'], check['value'], hours]),
     matched.isBusy || preview.isBusy || recorded.readings.isBusy,
   );
-  const isSuggesting = isNew && !subject.isCopy && hasUnitOfReadings(check);
+  // The value alone does not show who chose a threshold: the user may type 90, which is also the form's default.
+  const [typedCondition, setTypedCondition] = useState<string | null>(null);
+  const isTyped = typedCondition === conditionOf(check);
+  const isSuggesting = isNew && !subject.isCopy && !isTyped && hasUnitOfReadings(check);
   useSuggestedThreshold(isSuggesting ? extent : null, subject.first, editing.change);
 
   const previewed = problemsOfRefusal(preview.error);
@@ -88,7 +91,11 @@ export function CheckEditor(subject: Subject) {
             onChange={(text) => form.change((before) => withPattern(before, input, text))}
           />
         ))}
-        <ConditionFields form={form} extent={extent} />
+        <ConditionFields
+          form={form}
+          extent={extent}
+          onTyped={() => setTypedCondition(conditionOf(check))}
+        />
         <Preview
           {...{ form, hours, recorded }}
           isRefused={named.length > 0}
@@ -179,9 +186,12 @@ function useSuggestedThreshold(
 function ConditionFields({
   extent,
   form,
+  onTyped,
 }: {
   readonly form: Form;
   readonly extent: Extent | null;
+  /** Called when the user types a threshold. */
+  readonly onTyped: () => void;
 }) {
   const id = useId();
   const condition = conditionOf(form.check);
@@ -215,7 +225,10 @@ function ConditionFields({
             title={boundName(bound)}
             value={bound.value}
             faultsId={faults.length > 0 ? id : undefined}
-            onChange={(value) => form.change((check) => withBound(check, bound, value))}
+            onChange={(value) => {
+              onTyped();
+              form.change((check) => withBound(check, bound, value));
+            }}
           />
         ))}
         {condition === 'missing' && (
