@@ -238,7 +238,7 @@ export class Node implements NodeHandle, PeerReceiver {
         nodeId,
         name: this.#options.name,
         ...this.#options.addresses(),
-        contactOf: (node) => this.#parts.health.contactOf(node),
+        contactOf: (node) => this.#parts.health.shownContactOf(node),
         absenceOf: (node) => this.#parts.silent.absenceOf(node),
         clockOffsetMs: (node) => this.#parts.peers.clockOffsetMs(node),
         fitness: { ...this.#parts.fitness.own(), ageMs: 0 },

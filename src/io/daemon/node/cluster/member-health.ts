@@ -84,6 +84,21 @@ export class MemberHealth {
     return { health: isUp ? 'up' : 'unknown', lag, silentMs };
   }
 
+  /**
+   * Returns {@link contactOf} for the status, where a member whose connection has just closed is `unknown`, and not `up`.
+   * The leader needs two seconds to notice the silence. An operator who stops a member, and asks at once, would otherwise
+   * be told that one more member may fail. If the connection stays closed, the leader's report counts again, because
+   * only the link between two followers may be cut.
+   */
+  shownContactOf(node: NodeId): Contact {
+    const { framesLevel, heardAtMs, raft } = this.#modules;
+    const contact = this.contactOf(node);
+    if (contact.health !== 'up' || node === raft().id || framesLevel(node) !== null) return contact;
+    const hasJustClosed =
+      this.#sinceMs(heardAtMs(node) ?? -Infinity) <= DOWN_UNREPORTED_TICKS * this.#tickMs;
+    return hasJustClosed ? { ...contact, health: 'unknown' } : contact;
+  }
+
   /** Returns for how long `node` is known to have been silent. During an election, that is what this node knew before. */
   silenceMs(node: NodeId): number {
     if (node === this.#modules.raft().id) return 0;

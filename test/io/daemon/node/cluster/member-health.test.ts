@@ -20,6 +20,7 @@ function cluster(level = FRAMES_LEVEL) {
     c: { match: 7, ticksSinceContact: 0 },
     heardOfCAtMs: 0,
     isCutOff: false,
+    isCConnected: true,
     sent: 0,
   };
   const peer = (known: typeof world.c): PeerStatus => known as PeerStatus;
@@ -33,7 +34,7 @@ function cluster(level = FRAMES_LEVEL) {
         peers: id === 'a' ? { b: peer({ match: 10, ticksSinceContact: 0 }), c: peer(world.c) } : {},
       }),
       heardAtMs: (node) => (node === 'c' ? world.heardOfCAtMs : world.nowMs),
-      framesLevel: () => level,
+      framesLevel: (node) => (node === 'c' && !world.isCConnected ? null : level),
       send: (to, sent) => {
         world.sent++;
         if (to !== 'b' || world.isCutOff) return;
@@ -69,6 +70,30 @@ it('a follower shows what the leader knows of a member that stops answering', ()
     { health: 'down', lag: 3, silentMs: 6_000 },
   ]);
   expect(['a', 'b'].map((node) => b.contactOf(node).health)).toEqual(['up', 'up']);
+});
+
+it('the status does not show a member as up once its connection has closed', () => {
+  const { world, a, b, pass } = cluster();
+  pass(1_000);
+  const shown = () => [a, b].map((member) => member.shownContactOf('c').health);
+  expect(shown()).toEqual(['up', 'up']);
+
+  world.isCConnected = false;
+
+  expect(shown()).toEqual(['unknown', 'unknown']);
+  pass(5_000);
+  expect(shown()).toEqual(['down', 'down']);
+});
+
+it('a follower that has long had no connection to a member shows what the leader reports', () => {
+  const { world, b, pass } = cluster();
+  world.isCConnected = false;
+  pass(60_000);
+
+  world.c.ticksSinceContact = 0;
+  pass(1_000);
+
+  expect(b.shownContactOf('c').health).toBe('up');
 });
 
 it('a member that was down before an election is down after it', () => {
