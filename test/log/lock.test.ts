@@ -3,7 +3,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -56,6 +56,22 @@ test.runIf(existsSync('/proc/self'))(
     const refused = await lockDataDirectory('/proc/tocsin/data');
     expect(refused).toMatchObject({ ok: false, code: 'unusable' });
     expect(!refused.ok && refused.message).toContain('--data-dir');
+  },
+);
+
+test.runIf(existsSync('/dev/full'))(
+  'on a full disk, the refusal says to free some space, and does not blame the lock',
+  async () => {
+    const directory = path.join(folder, 'd');
+    await mkdir(path.join(directory, 'lock'), { recursive: true });
+    // LevelDB writes this file first, and each write to /dev/full fails as on a full disk.
+    await symlink('/dev/full', path.join(directory, 'lock', 'MANIFEST-000001'));
+
+    const refused = await lockDataDirectory(directory);
+
+    expect(!refused.ok && refused.message).toMatch(
+      /No space left on device\. Free some space on that disk, and try again\.$/,
+    );
   },
 );
 

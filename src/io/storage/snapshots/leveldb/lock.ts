@@ -23,6 +23,9 @@ export type LockResult =
   | { readonly ok: true; readonly lock: DirectoryLock }
   | { readonly ok: false; readonly code: 'in-use' | 'unusable'; readonly message: string };
 
+/** Matches LevelDB's errors for a full disk, which have no error code of their own. */
+const DISK_FULL = /no space left on device|quota exceeded/i;
+
 /** Takes the lock of a data directory, and creates the directory if it is missing. */
 export async function lockDataDirectory(dataDirectory: string): Promise<LockResult> {
   const folder = path.join(path.resolve(dataDirectory), 'lock');
@@ -43,9 +46,10 @@ export async function lockDataDirectory(dataDirectory: string): Promise<LockResu
   if (opened.code === 'locked') {
     return { ok: false, code: 'in-use', message: await inUse(dataDirectory, holder) };
   }
-  const message =
-    `${dataDirectory} cannot be locked: ${opened.message}. The directory ${folder} contains nothing ` +
-    'but the lock: if no daemon is running here, remove it and start again.';
+  const remedy = DISK_FULL.test(opened.message)
+    ? 'Free some space on that disk, and try again.'
+    : `The directory ${folder} contains nothing but the lock: if no daemon is running here, remove it and start again.`;
+  const message = `${dataDirectory} cannot be locked: ${opened.message}. ${remedy}`;
   return { ok: false, code: 'unusable', message };
 }
 
