@@ -285,7 +285,7 @@ it.runIf(hasTool('python3'))(
     expect(await deliver('b')).toBe(0);
     expect(await recipe.summaries()).toEqual(['USV läuft', 'USV läuft']);
 
-    await recipe.node.stop();
+    await recipe.node.kill('SIGTERM');
     expect(await deliver('c')).toBe(75);
   },
 );

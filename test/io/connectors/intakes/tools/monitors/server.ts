@@ -11,6 +11,9 @@ export const UNPACKED = path.resolve(
   '../../../../../../node_modules/.cache/debian-tools/monitors',
 );
 
+/** How long a server may take to stop before it is killed. On a busy machine, Icinga sometimes never obeys SIGTERM. */
+const STOP_MS = 30_000;
+
 export interface Server {
   /** Returns what the server has printed so far. Throws if the server has ended. */
   output(): string;
@@ -31,10 +34,15 @@ export function startServer(
   for (const stream of [child.stdout, child.stderr])
     stream?.setEncoding('utf8').on('data', (text: string) => (printed += text));
   const hasEnded = (): boolean => (child.exitCode ?? child.signalCode) !== null;
+  const send = (signal: NodeJS.Signals): void => {
+    if (!hasEnded() && child.pid !== undefined) process.kill(-child.pid, signal);
+  };
   const stop = async (): Promise<void> => {
     // After SIGKILL, PostgreSQL and Zabbix would leave their shared memory behind.
-    if (!hasEnded() && child.pid !== undefined) process.kill(-child.pid, 'SIGTERM');
+    send('SIGTERM');
+    const lastResort = setTimeout(() => send('SIGKILL'), STOP_MS);
     await exit;
+    clearTimeout(lastResort);
   };
   onTestFinished(stop);
   onTestFailed(() => console.error(`${program}\n${printed.slice(-4_000)}`));
