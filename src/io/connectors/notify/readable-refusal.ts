@@ -1,6 +1,7 @@
 /** Turns the JSON or the HTML page with which a service refuses a request into a text for people. */
 
 import { printable } from '#base/http-client/redaction.ts';
+import { withoutEntities } from '#base/lib/text/html-entities.ts';
 import { jsonObject } from '#base/lib/text/json-values.ts';
 
 /** The keys under which services put their error message. If a response has several of them, the first one counts. */
@@ -15,12 +16,6 @@ const CUT_MESSAGE = new RegExp(
 const PAGE_START = /^(?:<[?!][^>]*>\s*)*<(?:!doctype html|html|head|title|body)\b/i;
 /** Matches the parts of a page that are no text. The page may be cut off in the middle of such a part. */
 const MARKUP = /<(style|script)\b.*?(?:<\/\1>|$)|<!--.*?(?:-->|$)|<[^>]*>?/gis;
-const ENTITIES: Readonly<Record<string, string>> = {
-  '&amp;': '&',
-  '&quot;': '"',
-  '&#39;': "'",
-  '&nbsp;': ' ',
-};
 
 type Field = readonly [path: string, text: string];
 
@@ -54,7 +49,7 @@ function partsOf(detail: string): readonly [message: string, others: string] | u
 function pageText(html: string): string {
   const title = /<title\b[^>]*>([^<]*)/i.exec(html)?.[1]?.trim();
   const text = title || html.replace(MARKUP, ' ').trim() || 'an HTML page';
-  return text.replace(/&#?\w+;/g, (entity) => ENTITIES[entity] ?? entity);
+  return withoutEntities(text);
 }
 
 /** Lists the values in the JSON `value`, each with a path such as `error.code`. A list of texts is one value. */

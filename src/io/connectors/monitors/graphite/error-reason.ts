@@ -1,21 +1,13 @@
 /** Finds the reason in an error response of Graphite, which is a line of text, an HTML page or a Python traceback. */
 
 import { blankOutCut, printable } from '#base/http-client/redaction.ts';
+import { withoutEntities } from '#base/lib/text/html-entities.ts';
 
 /** How much of a body is searched. A traceback has a few kilobytes. */
 const SEARCHED_BYTES_MAX = 64 * 1024;
 /** How much of the reason is searched for secrets, and how much of it is quoted. */
 const REDACTED_LENGTH_MAX = 2_048;
 const QUOTED_LENGTH_MAX = 240;
-
-const ENTITIES: Readonly<Record<string, string>> = {
-  '&quot;': '"',
-  '&#x27;': "'",
-  '&#39;': "'",
-  '&lt;': '<',
-  '&gt;': '>',
-  '&amp;': '&',
-};
 
 /** Returns the start of the reason, on one line and without `secrets`. Returns '' if the body has no text. */
 export function reasonIn(body: Buffer, secrets: readonly string[]): string {
@@ -28,10 +20,8 @@ export function reasonIn(body: Buffer, secrets: readonly string[]): string {
 
 /** Returns the text of an HTML page. If the page has a traceback, returns only its last line, which names the error. */
 function textOfPage(html: string): string {
-  const text = html
-    .replaceAll(/<(style|script)\b[^]*?(?:<\/\1>|$)|<[^<>]*>/gi, ' ')
-    .replaceAll(/&#?\w{2,4};/g, (entity) => ENTITIES[entity] ?? entity)
-    .trim();
+  const withoutTags = html.replaceAll(/<(style|script)\b[^]*?(?:<\/\1>|$)|<[^<>]*>/gi, ' ');
+  const text = withoutEntities(withoutTags).trim();
   const hasTraceback = text.includes('Traceback (most recent call last):');
   return hasTraceback ? text.slice(text.lastIndexOf('\n') + 1) : text;
 }
