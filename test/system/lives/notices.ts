@@ -99,11 +99,15 @@ function wrongNotice(
   const kind = noticeKindOf(notice);
   if (kind === undefined) return [];
   const earlier = messages.slice(0, messages.indexOf(notice)).filter((each) => each.to === to);
-  const previousAt = earlier.findLast((each) => noticeKindOf(each) === kind)?.at ?? -Infinity;
+  const times = earlier.filter((each) => noticeKindOf(each) === kind).map((each) => each.at);
+  const previousAt = times.at(-1) ?? -Infinity;
   const hasRefusedPush = earlier.some((each) => each.channel === 'push' && each.isRefused);
-  const hasCause = takings.some(
-    (each) => each.kind === kind && each.author !== to && isAfter(each, previousAt, at),
+  // Reassignments to different teams have a notice each, and these notices can be sent in the same moment.
+  const since = times.findLast((time) => time < at) ?? -Infinity;
+  const causes = takings.filter(
+    (each) => each.kind === kind && each.author !== to && isAfter(each, since, at),
   );
+  const hasCause = causes.length > times.filter((time) => time === at).length;
   const faults = [
     channel === 'SMS' && hasRefusedPush ? false : !isSilent && 'makes a sound',
     !hasCause && 'has no news',

@@ -177,9 +177,13 @@ class Player {
   }
 
   async #answer(at: number, { channel, problem }: Answer): Promise<void> {
+    // A call ends with its answer, so nobody can press a key in it again.
+    const hasEnded = (each: Message): boolean =>
+      each.channel === 'call' && this.#answers.some(({ page }) => page === each);
     const pages = this.#phones.messages.filter(
       (each) =>
         each.isPage &&
+        !hasEnded(each) &&
         at - each.at < (each.channel === 'call' ? RINGING : READ_WITHIN) &&
         names(this.#life, each, problem),
     );
