@@ -149,7 +149,11 @@ test.each(TOOLS)('what $program reads has the same value here', (tool) => {
   const differing = sources.flatMap((source, i) => {
     const { faults, root } = parseYaml(source, { ignoresLater: () => true });
     // Both tools refuse a list or a map as a key too, but may first complain about the value.
-    if (faults[0]?.message === 'a key must be plain text' && i >= FORMS.length) return [];
+    // If a line separator follows the `?` of such a key, Tocsin refuses the file with another message.
+    const hasNestedKey =
+      faults[0]?.message === 'a key must be plain text' ||
+      (faults.length > 0 && /\?\u2028[-[{]/.test(source));
+    if (hasNestedKey && i >= FORMS.length) return [];
     const ours = textAt(root, tool.path);
     return theirs[i] === '' || theirs[i] === ours
       ? []
