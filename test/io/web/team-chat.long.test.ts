@@ -153,7 +153,7 @@ it.skipIf(CHROMIUM === '')(
     await act('escalations/next', { filter: '{alertname="CardErrors"}' });
     await expect.poll(() => daemon.get('/tocsin/v1/escalations')).toMatchObject([{ step: 2 }]);
     await heard(() => act('escalations/next', { filter: '{alertname="CardErrors"}' }));
-    await act('alerts/reassign', { filter: '{alertname="CardErrors"}', to: 'data' });
+    await heard(() => act('alerts/reassign', { filter: '{alertname="CardErrors"}', to: 'data' }));
     await heard(() => push('CardErrors', 'pay', new Date()));
     await heard(() => push('Misspelt', 'pya'));
     await push('OfData', 'data');
@@ -183,6 +183,7 @@ it.skipIf(CHROMIUM === '')(
       Tocsin: [ACKNOWLEDGED:1] CardErrors on team=pay | Acknowledged by dia. | Over 5% of payments fail | 
       Tocsin: [FIRING:1] CardErrors on team=pay | Over 5% of payments fail | <URL|Acknowledge> | Escalation pay, step 1. 
       Tocsin: [FIRING:1] CardErrors on team=pay | Over 5% of payments fail | fay has escalated this to you. | <URL|Acknowledge> | Escalation pay, step 1, round 2. 
+      Tocsin: [REASSIGNED] fay reassigned CardErrors on team=pay to data | It is now with data. This message needs no answer. | 
       Tocsin: [RESOLVED] CardErrors on team=pay | 1 alert is resolved. | The problem was: Over 5% of payments fail | 
       Tocsin: [FIRING:1] Misspelt on team=pya | Over 5% of payments fail | <URL|Acknowledge> | Escalation pay, step 1. 
       Tocsin: [FIRING:1] OfData on team=data | Over 5% of payments fail | fay has reassigned this to you. | <URL|Acknowledge> | Escalation pay, step 1. 
