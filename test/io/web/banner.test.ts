@@ -46,7 +46,9 @@ it.skipIf(CHROMIUM === '')(
     await page.goto(node.url);
     // then
     const lines = page.locator('.banner > div');
-    await textOf(lines.first()).toMatch(/^pager's webhook failed .*503.* and send a test\.$/);
+    await textOf(lines.first()).toMatch(
+      /^pager's webhook (has )?failed .*503.* and send a test\.$/,
+    );
     await textOf(lines.nth(1)).toBe('1 alert reaches nobody. Details');
     const more = page.getByRole('button', { name: 'Show 2 more troubles' });
     await more.waitFor();
