@@ -123,6 +123,15 @@ describe('a warning of a team whose quiet policy names only its chat', () => {
     expect(counted(site, 'ana').slice(0, 40)).toEqual(Array(40).fill('5:30 escalation step 1'));
   });
 
+  it('goes to the catch-all if the chat rejects a digest with further hosts of known problems', () => {
+    const file = edited(FILE, ['limit: 5, per: 5m', 'limit: 1, per: 10m']);
+    const onHost = (host: string) => ['A', 'B', 'C'].map((name) => ({ ...warning(name), host }));
+    const site = fire(new Site(file), ...onHost('1')).at('1:00');
+    fire(site, ...onHost('2')).at('6:00');
+    site.answers('room', 400).at('12:00');
+    expect(counted(site, 'ana')).toContain('10:30 escalation step 2');
+  });
+
   it('goes to the catch-all if the chat is down for five minutes after the digest is due', () => {
     const site = fire(new Site(FILE), ...storm(warning)).at('1:00');
     site.answers('room', ...Array(500).fill(503)).at('20:00');
