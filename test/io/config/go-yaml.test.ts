@@ -118,7 +118,11 @@ function valuesByTool(
       const { stdout } = spawnSync('sh', ['-c', script], { cwd, encoding: 'utf8', maxBuffer: 1e8 });
       const answers = stdout.split(/^Checking /m).slice(1);
       expect(answers).toHaveLength(some.length);
-      return answers.map((answer) => unquoted(quoted.exec(answer)?.[1]));
+      // promtool quotes the value even if it refuses the file because a key is a list or a map.
+      const hasNestedKey = /cannot unmarshal !!(seq|map) into string/;
+      return answers.map((answer) =>
+        hasNestedKey.test(answer) ? '' : unquoted(quoted.exec(answer)?.[1]),
+      );
     } finally {
       rmSync(cwd, { recursive: true });
     }
@@ -149,11 +153,7 @@ test.each(TOOLS)('what $program reads has the same value here', (tool) => {
   const differing = sources.flatMap((source, i) => {
     const { faults, root } = parseYaml(source, { ignoresLater: () => true });
     // Both tools refuse a list or a map as a key too, but may first complain about the value.
-    // If a line separator follows the `?` of such a key, Tocsin refuses the file with another message.
-    const hasNestedKey =
-      faults[0]?.message === 'a key must be plain text' ||
-      (faults.length > 0 && /\?\u2028[-[{]/.test(source));
-    if (hasNestedKey && i >= FORMS.length) return [];
+    if (faults[0]?.message === 'a key must be plain text' && i >= FORMS.length) return [];
     const ours = textAt(root, tool.path);
     return theirs[i] === '' || theirs[i] === ours
       ? []
