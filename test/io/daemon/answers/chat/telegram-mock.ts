@@ -11,7 +11,9 @@ export const TELEGRAM_TOKEN = '4711:planted-telegram-secret';
 
 interface Key {
   readonly text: string;
-  readonly callback_data: string;
+  /** A button has either this or `url`. */
+  readonly callback_data?: string;
+  readonly url?: string;
 }
 
 export interface TelegramMessage {
@@ -20,7 +22,7 @@ export interface TelegramMessage {
   /** The text that a reader sees now, without markup. */
   text: string;
   keys: readonly Key[];
-  /** The labels of the buttons, as they are now. */
+  /** The labels of the buttons that answer, as they are now. A button that opens a link is only in `keys`. */
   labels: readonly string[];
   editCount: number;
 }
@@ -193,10 +195,11 @@ function contentOf({
   if (text === '') return 'message text is empty';
   if (Array.from(text).length > 4_096) return 'message is too long';
   const keys = ((markup as Json | undefined)?.['inline_keyboard'] as Key[][] | undefined) ?? [];
-  if (keys.flat().some(({ callback_data: data }) => Buffer.byteLength(data) > 64)) {
+  const answers = keys.flat().filter(({ url }) => url === undefined);
+  if (answers.some(({ callback_data: data = '' }) => data === '' || Buffer.byteLength(data) > 64)) {
     return 'BUTTON_DATA_INVALID';
   }
-  return { text, keys: keys.flat(), labels: keys.flat().map((key) => key.text) };
+  return { text, keys: keys.flat(), labels: answers.map((key) => key.text) };
 }
 
 /** Removes the markup from a text, or returns undefined if the markup is invalid. It knows only common markup. */
