@@ -18,11 +18,14 @@ const ZONE = 'Europe/Berlin';
 let company: Company;
 let folder: string;
 
-beforeAll(async () => {
-  company = new Company(Number(process.env['TOCSIN_TEST_SEED'] ?? 1), thorough(0.9, 0.08));
-  folder = await mkdtemp(path.join(tmpdir(), 'tocsin-review-'));
-  await writeJournal(folder, company.scenario.log);
-}, 120_000);
+beforeAll(
+  async () => {
+    company = new Company(Number(process.env['TOCSIN_TEST_SEED'] ?? 1), thorough(0.9, 0.08));
+    folder = await mkdtemp(path.join(tmpdir(), 'tocsin-review-'));
+    await writeJournal(folder, company.scenario.log);
+  },
+  thorough(900_000, 120_000),
+);
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
 async function reviewed(team?: string, journals = [folder]): Promise<Review> {
