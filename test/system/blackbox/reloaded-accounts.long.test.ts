@@ -25,7 +25,8 @@ it('only a file without the person ends the account', async () => {
   for (const name of ['ana', 'ben'])
     await post(`/tocsin/v1/people/${name}/invitation`, { createPerson: true });
 
-  await write('[{name: ana}, {name: ben}]');
+  // An invitation gives a new person this notice, so the file defines the same people.
+  await write('[{name: ana, shift_notice: 12h}, {name: ben, shift_notice: 12h}]');
   expect(await post('/-/reload')).toBe('OK\n');
   await write('[{name: anna}, {name: ben}]');
   expect(await post('/-/reload')).toMatch(
