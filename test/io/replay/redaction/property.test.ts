@@ -21,10 +21,12 @@ const VERSIONS = [10, REDUCERS_MAX];
 
 /** Exports the log from a random entry on. In half of the cases, a snapshot precedes that entry. */
 async function checkRandomExport(scenario: Scenario, seed: number): Promise<void> {
-  const log = beforeRegrouping(scenario.log);
+  const whole = beforeRegrouping(scenario.log);
   const random = new SeededRandom(seed);
   const upTo = (most: number): number => Math.ceil(random.next() * most);
-  const from = upTo(10) === 1 ? 1 : upTo(log.length);
+  const drawn = upTo(10) === 1 ? 1 : upTo(whole.length);
+  const log = beforeBundlesWithoutHold(whole, drawn);
+  const from = Math.min(drawn, log.length);
   const snapshotsAt = [[], [], [from - 1], [upTo(from - 1)]][upTo(4) - 1] ?? [];
   await checkExport({ log }, { from, snapshotsAt, keepsLabels: upTo(5) === 1 });
 }
@@ -52,6 +54,24 @@ function beforeRegrouping(log: Scenario['log']): Scenario['log'] {
     });
   });
   return end < 0 ? log : log.slice(0, end);
+}
+
+/**
+ * Returns the whole log if a policy has `ack_hold` at the entry `from` or later. Otherwise, returns the log up to the first
+ * notification that waits for a bundle, because pseudonyms then make unlike machines alike: see `redaction.ts`.
+ */
+function beforeBundlesWithoutHold(log: Scenario['log'], from: number): Scenario['log'] {
+  const fold = new Fold();
+  let end = log.length;
+  for (const [i, data] of log.entries()) {
+    const { after, transitions = [] } =
+      fold.entry({ term: 1, index: i + 1, type: COMMANDS, data }) ?? {};
+    const policies = after?.config?.command.config.escalations ?? [];
+    if (i + 1 >= from && policies.some(({ ackHoldMs }) => ackHoldMs !== undefined)) return log;
+    if (transitions.some((each) => each.kind === 'notification' && each.row.waitsUntil))
+      end = Math.min(end, i);
+  }
+  return log.slice(0, end);
 }
 
 /** Whether two escalations move into one group, are equally far along, and were paused at different times. */

@@ -8,6 +8,9 @@
  * A hold can tell two alerts of an intake apart by their summaries, which redaction removes; such an export is refused.
  * The wait for a bundle can differ from the original if two problems differ only in their summaries, or if a problem
  * ended in the hour before the range and fires again.
+ *
+ * Without `ack_hold`, a pseudonym hides what kind of machine it names. So `web-1` and `db-1` become alike, and a bundle can
+ * name them as one problem, or wait longer than the original.
  */
 
 import { ADMIN_ACTIONS } from '#commands/cluster/admin.ts';
