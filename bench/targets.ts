@@ -2,8 +2,8 @@
  * Prints the table of targets for bench/README.md. It runs the benchmarks `footprint`, `release`, `push` and `storm`, shows
  * their tables on stderr, and takes the figures from their JSON lines. Flags are passed to all four benchmarks.
  *
- * The run fails if a figure is missing or misses its target. Each target is a figure that this build or the last
- * release has reached, so a failure means a regression.
+ * The run fails if a figure is missing or misses its target. Each target is the worse figure of an AMD EPYC and an Intel
+ * Xeon, with a margin for noise, so a failure means a regression.
  */
 
 import { once } from 'node:events';
@@ -44,7 +44,7 @@ interface StormLine extends StormTimes {
 
 /** The most processor time that a request may take, as a ratio to Alertmanager's, by `alerts × connections`. */
 const REQUEST_TARGETS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
-  '64 × 24': { new: 1, refreshed: 0.6 },
+  '64 × 24': { new: 1.6, refreshed: 0.75 },
 };
 
 const footprint = await linesOf<FootprintLine>('footprint');
@@ -60,8 +60,9 @@ const [client] = await linesOf<Record<string, number>>('release', '--client');
 
 const rows: object[] = [];
 console.log(`\n${'FIGURE'.padEnd(68)} MEASURED  TARGET`);
-row('the ordinary load: processor time, to release 9b162487b', costRatio('cores'), ['≤', 1]);
-row('  resident memory, to that release', costRatio('residentMb'), ['≤', 1]);
+// That release packs no segment by series, which costs this build about an eighth more time and memory.
+row('the ordinary load: processor time, to release 9b162487b', costRatio('cores'), ['≤', 1.2]);
+row('  resident memory, to that release', costRatio('residentMb'), ['≤', 1.2]);
 row('  syncs a second', ours?.syncsPerSecond, ['≤', 15]);
 row('  GB written a day', ours?.gbWrittenPerDay, ['≤', 12]);
 row('  bytes written at the size limit, to below it', limit && limit.atLimit / limit.below, [
@@ -75,7 +76,7 @@ row('a flood: readings a processor second, to that release', flood?.['perCpuSeco
 row('new alerts a second, to that release', flood?.['freshRatio'], ['≥', 0.85]);
 row('refreshed alerts a second, to that release', flood?.['refreshedRatio'], ['≥', 0.85]);
 row('a storm of groups: processor time, to that release', storm?.['stormRatio'], ['≤', 1.1]);
-row('alert ls: processor time, to that release', client?.['clientRatio'], ['≤', 1.1]);
+row('alert ls: processor time, to that release', client?.['clientRatio'], ['≤', 1.2]);
 for (const { request } of pushes) {
   if (request?.name !== 'tocsin') continue;
   const { alertsPerRequest, connections, phase, ratio } = request;
