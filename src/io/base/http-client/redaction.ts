@@ -74,6 +74,7 @@ const ENTITIES: Readonly<Record<string, string>> = {
   equals: '=',
   plus: '+',
   colon: ':',
+  nbsp: ' ',
 };
 
 const JSON_ESCAPES: Readonly<Record<string, string>> = {

@@ -74,6 +74,10 @@ describe('a secret', () => {
     expect(blankOut(base64('mesecretmore'), ['secret'])).toMatch(/^bW\*+tb3Jl$/);
   });
 
+  it('is found if an HTML page writes its spaces as &nbsp;', () => {
+    expect(blankOut('bad my&nbsp;phrase!', ['my phrase'])).toMatch(/^bad \*+!$/);
+  });
+
   it('leaves the text around it unchanged', () => {
     const text = 'no such room: 100% of \\u0041 &amp; %41 are fine';
     expect(blankOut(text, [SECRET])).toBe(text);
