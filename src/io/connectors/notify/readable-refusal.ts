@@ -47,9 +47,9 @@ function partsOf(detail: string): readonly [message: string, others: string] | u
 }
 
 function pageText(html: string): string {
-  const title = /<title\b[^>]*>([^<]*)/i.exec(html)?.[1]?.trim();
-  const text = title || html.replace(MARKUP, ' ').trim() || 'an HTML page';
-  return withoutEntities(text);
+  const title = /<title\b[^>]*>([^<]*)/i.exec(html)?.[1] ?? '';
+  const texts = [title, html.replace(MARKUP, ' ')].map((text) => withoutEntities(text).trim());
+  return texts.find((text) => text !== '') ?? 'an HTML page';
 }
 
 /** Lists the values in the JSON `value`, each with a path such as `error.code`. A list of texts is one value. */

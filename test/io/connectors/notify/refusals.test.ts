@@ -47,6 +47,8 @@ test.each([
   ],
   [`<!DOCTYPE html><html><head><style>${'p { margin: 0 } '.repeat(99)}</style>`, 'an HTML page'],
   ['<html><title>No route for T0K3N-0123</title>', 'No route for **********'],
+  ['<html><title>&#34;chat&#34; isn&#039;t here</title>', `"chat" isn't here`],
+  ['<html><title>&nbsp;</title><body>Blocked by proxy</body>', 'Blocked by proxy'],
   ['<html><title>Can&#x27;t reach &lt;chat&gt;</title>', "Can't reach <chat>"],
 ])("a proxy's error page is shown as its title or its text (%#)", async (body, detail) => {
   expect(await resultOf('webhook', HOOK, 502, body)).toMatchObject({ result: 'retry', detail });

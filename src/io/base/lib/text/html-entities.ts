@@ -1,10 +1,13 @@
-/** Decodes the HTML entities that error pages commonly have. */
+/** Decodes the HTML entities that error pages and e-mail templates commonly have. */
 
 const ENTITIES: Readonly<Record<string, string>> = {
   '&amp;': '&',
   '&quot;': '"',
+  '&#34;': '"',
   '&#x27;': "'",
   '&#39;': "'",
+  '&#039;': "'",
+  '&#43;': '+',
   '&lt;': '<',
   '&gt;': '>',
   '&nbsp;': ' ',

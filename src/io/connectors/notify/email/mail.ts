@@ -6,6 +6,7 @@
  */
 
 import { createHash } from 'node:crypto';
+import { withoutEntities } from '#base/lib/text/html-entities.ts';
 import type { Delivery, RenderedMessage } from '#base/ports/notifier.ts';
 import { UnsendableText } from '../http-settings.ts';
 import { incidentKey } from '../incident.ts';
@@ -133,28 +134,17 @@ export function readableMail(settings: EmailSettings, texts: NotificationTexts):
 
 /** Converts HTML to plain text. */
 function textOfHtml(html: string): string {
-  return html
+  const withoutTags = html
     .replaceAll(/<(style|script|head)\b[^]*?<\/\1>/gi, '')
     .replaceAll(/<(?:br|\/p|\/tr|\/div|\/h\d|\/li)\b[^>]*>/gi, '\n')
-    .replaceAll(/<[^<>]*>/g, '')
-    .replaceAll(/&(amp|lt|gt|quot|#34|#39|#43|nbsp);/g, (_, name: string) => ENTITIES[name] ?? '')
+    .replaceAll(/<[^<>]*>/g, '');
+  return withoutEntities(withoutTags)
     .replaceAll(/[ \t]+/g, ' ')
     .split('\n')
     .map((line) => line.trim())
     .filter((line) => line !== '')
     .join('\n');
 }
-
-const ENTITIES: Readonly<Record<string, string>> = {
-  amp: '&',
-  lt: '<',
-  gt: '>',
-  quot: '"',
-  '#34': '"',
-  '#39': "'",
-  '#43': '+',
-  nbsp: ' ',
-};
 
 function addressesOf(nodemailer: Nodemailer, setting: string, text: string): readonly string[] {
   const addresses = addressesIn(nodemailer, text);
