@@ -36,7 +36,7 @@ export const memberSchema = z.lazy(() =>
     health: z
       .enum(['up', 'down', 'unknown'])
       .describe(
-        'Whether the member responds to the leader. If no leader reports on it, it is `unknown`, or `down` once this node has not heard from it for long. It is also `unknown` for some seconds after its connection to this node has closed.',
+        'Whether the member responds to the leader. If no leader reports on it, it is `unknown`, or `down` once this node has not heard from it for long. It is also `unknown` while it has been silent for 2 to 5 seconds, and for some seconds after its connection to this node has closed.',
       ),
     lag: z
       .number()
