@@ -58,7 +58,7 @@ function beforeRegrouping(log: Scenario['log']): Scenario['log'] {
 
 /**
  * Returns the whole log if a policy has `ack_hold` at the entry `from` or later. Otherwise, returns the log up to the first
- * notification that waits for a bundle, because pseudonyms then make unlike machines alike: see `redaction.ts`.
+ * notification that waits for a bundle, because pseudonyms then hide which machines are alike: see `redaction.ts`.
  */
 function beforeBundlesWithoutHold(log: Scenario['log'], from: number): Scenario['log'] {
   const fold = new Fold();

@@ -9,8 +9,8 @@
  * The wait for a bundle can differ from the original if two problems differ only in their summaries, or if a problem
  * ended in the hour before the range and fires again.
  *
- * Without `ack_hold`, a pseudonym hides what kind of machine it names. So `web-1` and `db-1` become alike, and a bundle can
- * name them as one problem, or wait longer than the original.
+ * If no policy has `ack_hold`, pseudonyms hide which machines are alike. A bundle can then name `web-1` and `db-1` as one
+ * problem, or `servers.web-1.cpu` and `servers.web-2.cpu` as two problems. Its wait can differ from the original too.
  */
 
 import { ADMIN_ACTIONS } from '#commands/cluster/admin.ts';
