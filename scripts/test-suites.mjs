@@ -1,4 +1,4 @@
-/** Says which test files each command runs. */
+/** Says which test files and checks each command runs. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -42,6 +42,12 @@ export const SUITES = {
   all: () => testFiles().filter((file) => !file.endsWith('.long.test.ts')),
   added: () => SUITES.all().filter((file) => !isQuick(file)),
 };
+
+/** Whether a suite runs this script of package.json. `npm test` leaves out the search for dead code, which is slow. */
+export function hasCheck(suite, script) {
+  if (!script.startsWith('check:')) return false;
+  return suite === 'all' || suite === (script === 'check:dead' ? 'added' : 'quick');
+}
 
 export function filesOfPart(name) {
   const partOf = (file) => PART_NAMES.find((each) => isIn(PARTS[each], file));

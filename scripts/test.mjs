@@ -2,9 +2,9 @@
  * Runs a suite of tests, after it has installed and built what is missing. `test-suites.mjs` says which files each
  * suite has.
  *
- *     npm test                            the checks, and the tests that `test/quick.txt` lists
+ *     npm test                            the checks except `check:dead`, and the tests that `test/quick.txt` lists
  *     npm run test:all                    the checks and all tests, except the long tests
- *     npm run test:all -- --added         only the tests that `npm test` leaves out
+ *     npm run test:all -- --added         only the check and the tests that `npm test` leaves out
  *     npm run test:long                   the long form of each test that has one, one part after the other
  *     npm run test:long -- --part=NAME    one part; the flag can be repeated
  *
@@ -20,7 +20,7 @@ import { availableParallelism, tmpdir } from 'node:os';
 import path from 'node:path';
 import { ensureDebianTools, PATH } from './debian-tools.mjs';
 import { ensureBuilt, ensureInstalled, root, run } from './prepare.mjs';
-import { filesOfPart, PART_NAMES, SUITES } from './test-suites.mjs';
+import { filesOfPart, hasCheck, PART_NAMES, SUITES } from './test-suites.mjs';
 import { timeReport } from './test-times.mjs';
 
 const { suite, parts, hasPaths, vitestArgs } = readArguments(process.argv.slice(2));
@@ -67,8 +67,7 @@ function readArguments(args) {
 async function runSuite() {
   if (hasPaths) return [await runTests([])];
   if (suite === 'long') return runParts();
-  const tests = runTests(SUITES[suite]());
-  return Promise.all(suite === 'added' ? [tests] : [tests, runChecks()]);
+  return Promise.all([runTests(SUITES[suite]()), runChecks()]);
 }
 
 async function runParts() {
@@ -88,12 +87,12 @@ function summary({ passed, failed, skipped }) {
 }
 
 /**
- * Runs the `check:…` scripts of package.json beside the tests, two at a time. One at a time, they would outlast the
+ * Runs the suite's `check:…` scripts of package.json beside the tests, two at a time. One at a time, they would outlast the
  * tests of `npm test`, and leave a core idle.
  */
 async function runChecks() {
   const { scripts } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
-  const waiting = Object.keys(scripts).filter((each) => each.startsWith('check:'));
+  const waiting = Object.keys(scripts).filter((each) => hasCheck(suite, each));
   const result = { passed: 0, failed: 0, skipped: 0, lines: [] };
   const runWaiting = async () => {
     while (waiting.length > 0) {
