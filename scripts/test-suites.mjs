@@ -6,6 +6,8 @@ import { root } from './prepare.mjs';
 
 /** The files that `npm test` runs, as paths from the root of the checkout. */
 export const QUICK = filesListedIn('test/quick.txt');
+/** The checks that `npm test` leaves to `test:all`. Each of them parses all files to follow their imports. */
+const ADDED_CHECKS = new Set(['check:arrows', 'check:dead']);
 /** The files that may exceed the budget of processor time. */
 export const COSTLY = filesListedIn('test/costly.txt');
 
@@ -43,10 +45,10 @@ export const SUITES = {
   added: () => SUITES.all().filter((file) => !isQuick(file)),
 };
 
-/** Whether a suite runs this script of package.json. `npm test` leaves out the search for dead code, which is slow. */
+/** Whether a suite runs this script of package.json. */
 export function hasCheck(suite, script) {
   if (!script.startsWith('check:')) return false;
-  return suite === 'all' || suite === (script === 'check:dead' ? 'added' : 'quick');
+  return suite === 'all' || suite === (ADDED_CHECKS.has(script) ? 'added' : 'quick');
 }
 
 export function filesOfPart(name) {

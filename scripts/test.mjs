@@ -2,9 +2,9 @@
  * Runs a suite of tests, after it has installed and built what is missing. `test-suites.mjs` says which files each
  * suite has.
  *
- *     npm test                            the checks except `check:dead`, and the tests that `test/quick.txt` lists
+ *     npm test                            the checks of format, lint and types, and the tests that `test/quick.txt` lists
  *     npm run test:all                    the checks and all tests, except the long tests
- *     npm run test:all -- --added         only the check and the tests that `npm test` leaves out
+ *     npm run test:all -- --added         only the checks and tests that `npm test` leaves out
  *     npm run test:long                   the long form of each test that has one, one part after the other
  *     npm run test:long -- --part=NAME    one part; the flag can be repeated
  *
