@@ -18,9 +18,13 @@ export const RELEASES = {
   '575f8a6d': { main: 'dist/io/bundle/main.js', reducers: 10 },
   '044f716f': { main: 'dist/io/bundle/main.js', reducers: 11 },
   '9b162487b': { main: 'dist/io/bundle/main.js', reducers: 12 },
+  '2a1a32a14': { main: 'dist/io/bundle/main.js', reducers: 13 },
 } as const;
 
 export type Release = keyof typeof RELEASES;
+
+/** The newest release, 0.7.0. */
+export const LAST_RELEASE = '2a1a32a14' satisfies Release;
 
 const BUNDLED_MAIN = 'dist/io/bundle/main.js';
 

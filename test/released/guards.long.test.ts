@@ -34,12 +34,8 @@ const UNNOTICEABLE: Readonly<Record<string, string>> = {
     'it converts holds, which an earlier switch converts anyway, or does not find',
   'alikeMachines in tickHolds':
     'without this rule, a held alert cannot change its likeness, so the review of such an alert changes nothing',
-  'sameProblem in switchVersion':
-    'it matters only at the switch to version 13, which no log of a release has',
   'sameProblem in switchVersion (2)':
     'it converts holds, which an earlier switch converts anyway, or does not find',
-  'teamChats in switchVersion':
-    'it matters only at the switch to version 13, which no log of a release has',
   'teamChats in switchVersion (2)':
     'it only calls withChatMark, which has its own guard of this rule',
   'strandedOverrideNotices in reloadWatches':

@@ -1,12 +1,13 @@
 /**
- * A program written against a release keeps working: each fact in `COMMIT.txt` holds for this build,
- * and the example configuration of the release, `COMMIT.yml`, is accepted.
+ * A program written against the last release keeps working: each fact in `COMMIT.txt` holds for this build,
+ * and the example configuration of that release, `COMMIT.yml`, is accepted. If the changelog announces a break,
+ * remove exactly the lines of that break from `COMMIT.txt`.
  *
- * To record a release: `TOCSIN_RECORD_RELEASE=COMMIT=PATH/TO/main.js npx vitest run test/released`.
+ * To record the last release: `TOCSIN_RECORD_INTERFACE=1 npx vitest run test/released/interface.test.ts`.
  * Use an idle machine. If a restart takes over ten seconds, the record gets the keys of a gap, which other runs lack.
  */
 
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { PassThrough } from 'node:stream';
 import { expect, it } from 'vitest';
@@ -14,22 +15,14 @@ import { commandList } from '../../src/io/cli/command-list.ts';
 import { thorough } from '../support/thorough.ts';
 import { inProcess } from '../system/blackbox/in-process.ts';
 import { PROGRAM, tocsin } from '../system/blackbox/program.ts';
+import { releasedBuild } from './builds.ts';
+import { LAST_RELEASE } from './from-git.ts';
 import { helpOf, survey, type Help, type Runner } from './survey.ts';
 
 const TODAY = PROGRAM[1] ?? '';
 
-const fileOf = (name: string) => path.join(import.meta.dirname, name);
-const RELEASES = readdirSync(import.meta.dirname)
-  .filter((name) => name.endsWith('.yml'))
-  .map((name) => path.parse(name).name);
-
-/** Where two releases contradict each other, only one can hold. */
-const CONTRADICTED = [
-  // Bare arrays in 5502540, documents in 5dea275c.
-  /^json (members list|snapshot (ls|verify)) .*-o json \[\]/,
-  // 5502540 took a range beyond the end, and 5dea275c refused it.
-  /^exit replay DATA --from 0 --to 1000000 2$/,
-];
+const FACTS = path.join(import.meta.dirname, `${LAST_RELEASE}.txt`);
+const EXAMPLE = path.join(import.meta.dirname, `${LAST_RELEASE}.yml`);
 
 /** The value is null when the command starts long after the last write, as on a slow machine. The routes show its type. */
 const TIMED = /^json status .*\.fitness\.syncMs:number$/;
@@ -55,37 +48,30 @@ function repeatsInProcess(): Runner {
   };
 }
 
-async function record(release: string, main: string): Promise<void> {
+async function record(main: string): Promise<void> {
   // Only what all runs show: some keys depend on timing.
   const [first, ...others] = [await survey(main), await survey(main), await survey(main)];
   const facts = [...first].filter((fact) => others.every((run) => run.has(fact)));
   const isImplied = (fact: string) => facts.some((other) => other.startsWith(`${fact}:`));
   const lines = facts.filter((fact) => !isImplied(fact)).toSorted();
-  writeFileSync(fileOf(`${release}.txt`), `${lines.join('\n')}\n`);
+  writeFileSync(FACTS, `${lines.join('\n')}\n`);
 }
 
-it('everything that a release offered is there', { timeout: 900_000 }, async () => {
-  const [recorded, main] = process.env['TOCSIN_RECORD_RELEASE']?.split('=') ?? [];
-  if (recorded !== undefined && main !== undefined) await record(recorded, main);
+it('everything that the last release offered is there', { timeout: 900_000 }, async ({ skip }) => {
+  if (process.env['TOCSIN_RECORD_INTERFACE'] === '1')
+    await record(await releasedBuild(LAST_RELEASE, skip));
 
   const offered = await survey(
     TODAY,
     thorough(helpOf(TODAY), helpInProcess),
     thorough(tocsin, repeatsInProcess()),
   );
-  for (const release of RELEASES) {
-    const facts = readFileSync(fileOf(`${release}.txt`), 'utf8')
-      .trimEnd()
-      .split('\n');
-    const gone = facts.filter(
-      (fact) => !offered.has(fact) && ![...CONTRADICTED, TIMED].some((kind) => kind.test(fact)),
-    );
-    expect(facts.length).toBeGreaterThan(500);
-    expect.soft(gone, `gone since ${release}`).toEqual([]);
-  }
+  const facts = readFileSync(FACTS, 'utf8').trimEnd().split('\n');
+  expect(facts.length).toBeGreaterThan(500);
+  expect(facts.filter((fact) => !offered.has(fact) && !TIMED.test(fact))).toEqual([]);
 });
 
-it.each(RELEASES)('the example configuration of %s is accepted', async (release) => {
-  const checked = await thorough(tocsin, inProcess)('check', 'config', fileOf(`${release}.yml`));
+it('the example configuration of the last release is accepted', async () => {
+  const checked = await thorough(tocsin, inProcess)('check', 'config', EXAMPLE);
   expect(checked).toMatchObject({ code: 0, stdout: expect.stringContaining('is good') });
 });

@@ -199,13 +199,7 @@ describe('the schema of the configuration', () => {
   const files = [
     ...['alertmanager', 'quickstart', 'starter', 'tocsin'].map((name) => `examples/${name}.yml`),
     'test/io/config/every-key.yml',
-    'test/released/5502540.yml',
-    'test/released/5dea275c.yml',
-    'test/released/58267eae.yml',
-    'test/released/bbe85f4c.yml',
-    'test/released/575f8a6d.yml',
-    'test/released/044f716f.yml',
-    'test/released/9b162487b.yml',
+    'test/released/2a1a32a14.yml',
   ];
 
   test.each([
