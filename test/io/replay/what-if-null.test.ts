@@ -1,6 +1,6 @@
 /** A what-if without a change reproduces what happened, over logs that simulated clusters under faults leave. */
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect } from 'vitest';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { toLogEntry } from '../../../src/io/daemon/node/consensus/entries.ts';
 import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
@@ -12,14 +12,16 @@ import { Scenario } from '../../support/scenario.ts';
 import { simulate } from '../../support/simulator/simulation.ts';
 import { thorough } from '../../support/thorough.ts';
 import { CONFIG } from '../../system/sim/runs.ts';
+import { testSeeds } from '../../system/sim/seeds.ts';
 import { nullWhatIf } from './null-what-if.ts';
 
 const SEEDS = [10, ...thorough([11, 17, 20, 30, 39, 44, 47, 60, 68], [])];
+const MANY_DECISIONS = 'log with over ten decisions';
 
 beforeAll(() => freezeStates(false));
 afterAll(() => freezeStates(true));
 
-test.for(SEEDS)('the log of seed %i', async (seed) => {
+testSeeds('the log of a run', { seeds: SEEDS, conditions: [MANY_DECISIONS] }, async (seed) => {
   const log: LogEntry[] = [];
   const options = {
     seed,
@@ -29,7 +31,7 @@ test.for(SEEDS)('the log of seed %i', async (seed) => {
     actionsPerTenSeconds: 1 + (seed % 7),
     clientPauseMsMax: 1_000,
   };
-  await simulate(options, {
+  const { coverage } = await simulate(options, {
     digest: nodeDigest,
     localTimeIn,
     onCommitted: (entry) => log.push(entry),
@@ -38,7 +40,8 @@ test.for(SEEDS)('the log of seed %i', async (seed) => {
   const { decisions, differences } = nullWhatIf(log, new Set(['webhook', 'slack']));
 
   expect(differences).toEqual([]);
-  expect(decisions).toBeGreaterThan(10);
+  coverage.count(MANY_DECISIONS, Number(decisions > 10));
+  return coverage;
 });
 
 longIt('an entry that ends with an attempt, and has more deadlines than it may fold', () => {

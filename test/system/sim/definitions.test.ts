@@ -1,6 +1,6 @@
 /** Definitions that change through any member under random faults: none is overwritten or lost, and all ends are told. */
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect } from 'vitest';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import type { LogEntry } from '../../../src/log/entry.ts';
@@ -10,19 +10,21 @@ import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import { simulate } from '../../support/simulator/simulation.ts';
 import { thorough } from '../../support/thorough.ts';
 import { CONFIG } from './runs.ts';
+import { seedsFrom, testSeeds } from './seeds.ts';
 
-const SEEDS = thorough(
-  Array.from({ length: 20 }, (_, i) => i + 1),
-  [3],
-);
-const CONDITIONS = ['created', 'changed', 'deleted', 'refused'].map((each) => `definition ${each}`);
+const SEEDS = thorough(seedsFrom(1, 20), [3]);
+const OWN_CHECK_FIRED = 'check of the API fired';
+const CONDITIONS = [
+  ...['created', 'changed', 'deleted', 'refused'].map((each) => `definition ${each}`),
+  OWN_CHECK_FIRED,
+];
 
 beforeAll(() => freezeStates(false));
 afterAll(() => freezeStates(true));
 
-test.for(SEEDS)(
-  'seed %i, and a what-if without a change over its log',
-  { timeout: 600_000 },
+testSeeds(
+  'a run keeps the laws, and a what-if without a change repeats its log',
+  { seeds: SEEDS, conditions: CONDITIONS },
   async (seed) => {
     const log: LogEntry[] = [];
     const { coverage, problem } = await simulate(
@@ -40,9 +42,9 @@ test.for(SEEDS)(
     );
 
     expect(problem).toBeNull();
-    const counts = new Map(coverage.entries());
-    expect(CONDITIONS.filter((each) => !counts.has(each))).toEqual([]);
-    expect([...counts.keys()].join()).toMatch(/Own\d fired/);
     expect(nullWhatIf(log, new Set(['webhook', 'slack'])).differences).toEqual([]);
+    for (const [name, count] of coverage.entries())
+      if (/Own\d fired/.test(name)) coverage.count(OWN_CHECK_FIRED, count);
+    return coverage;
   },
 );

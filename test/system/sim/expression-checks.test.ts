@@ -11,6 +11,7 @@ import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import { simulate } from '../../support/simulator/simulation.ts';
 import { thorough } from '../../support/thorough.ts';
 import { CONFIG } from './runs.ts';
+import { seedsFrom, testSeeds } from './seeds.ts';
 
 const all = 'servers.*.cpu';
 
@@ -51,20 +52,17 @@ const STEP_SKETCHES: readonly ExpressionSketch[] = [
 /** The index of the simulated build whose newest reducer version is 9. */
 const LAST_BUILD_WITHOUT_STEPS = 9;
 
-const SEEDS = thorough(
-  Array.from({ length: 40 }, (_, i) => i + 1),
-  [2],
-);
+const SEEDS = thorough(seedsFrom(1, 40), [2]);
 
-/** The coverage of each run. */
-const covered: ReadonlyMap<string, number>[] = [];
+/** Not every run has them all: the simulated heap is tight, so all breaches of a check may end while they are deferred. */
+const CONDITIONS = [...SKETCHES, ...STEP_SKETCHES].map(({ name }) => `${name} fired`);
 
 beforeAll(() => freezeStates(false));
 afterAll(() => freezeStates(true));
 
-test.for(SEEDS)(
-  'seed %i, and a what-if without a change over its log',
-  { timeout: 600_000 },
+testSeeds(
+  'a run keeps the laws, and a what-if without a change repeats its log',
+  { seeds: SEEDS, conditions: CONDITIONS },
   async (seed) => {
     const log: LogEntry[] = [];
     const { coverage, problem } = await simulate(
@@ -84,8 +82,8 @@ test.for(SEEDS)(
     );
 
     expect(problem).toBeNull();
-    covered.push(new Map(coverage.entries()));
     expect(nullWhatIf(log, new Set(['webhook', 'slack'])).differences).toEqual([]);
+    return coverage;
   },
 );
 
@@ -104,12 +102,4 @@ test.for(SEEDS)('seed %i, through the switch to steps', { timeout: 600_000 }, as
   );
 
   expect(problem).toBeNull();
-});
-
-// Not in each: the simulated heap is tight, so all breaches of a check may end while they are deferred.
-test('each check has fired in most of those runs', () => {
-  const rare = [...SKETCHES, ...STEP_SKETCHES].filter(
-    ({ name }) => 2 * covered.filter((run) => run.has(`${name} fired`)).length <= covered.length,
-  );
-  expect(rare).toEqual([]);
 });

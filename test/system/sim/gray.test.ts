@@ -12,12 +12,12 @@ import { freezeStates } from '../../../src/projections/fold/state/transaction.ts
 import { config, receiver, route } from '../../support/scenario-config.ts';
 import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import type { SimulatedCluster } from '../../support/simulator/cluster.ts';
-import { Coverage } from '../../support/simulator/coverage.ts';
 import type { Host } from '../../support/simulator/host.ts';
 import { GRAY_ACTIONS } from '../../support/simulator/schedule.ts';
 import { sampled, thorough } from '../../support/thorough.ts';
 import { alert, threeMembers } from './cluster-by-hand.ts';
 import { runCluster } from './runs.ts';
+import { testSeeds } from './seeds.ts';
 
 const ROUTE = route({ by: ['alertname'], wait: '0s', interval: '5s', repeat: '1h' });
 /** Both are notified of everything, one of them a little later, so that tries come in any order. */
@@ -353,29 +353,21 @@ test('members show the fitness of all, and no more of one that has gone', async 
 describe('runs in which members are unfit again and again, and nothing else is wrong', () => {
   beforeAll(() => freezeStates(false));
 
-  const coverage = new Coverage();
+  const seeds = [16, 25, ...thorough([10, 34], [])];
+  const conditions = ['descriptors', 'disk', 'receivers'].map(
+    (why) => `leader found unfit: ${why}`,
+  );
 
-  test.for([16, 25, ...thorough([10, 34], [])])('keep the law: seed %i', async (seed) => {
+  testSeeds('keep the law', { seeds, conditions }, async (seed) => {
     const run = await runCluster({
       seed,
       faultyMs: thorough(240_000, 120_000),
       kinds: GRAY_ACTIONS,
       clientPauseMsMax: thorough(1_500, 10_000),
     });
-    coverage.add(run.coverage);
     if (run.problem !== null) {
       expect.fail(`${run.problem}\n${run.trace.slice(-60).join('\n')}`);
     }
-  });
-
-  test('and find leaders unfit for each of the reasons', () => {
-    const found = coverage
-      .entries()
-      .filter(([name, count]) => name.startsWith('leader found unfit') && count > 0);
-    expect(found.map(([name]) => name)).toEqual([
-      'leader found unfit: descriptors',
-      'leader found unfit: disk',
-      'leader found unfit: receivers',
-    ]);
+    return run.coverage;
   });
 });

@@ -1,90 +1,159 @@
 /** Acknowledgements, holds, escalations, a fallback and a digest in clusters under random faults. */
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect } from 'vitest';
 import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
+import type { Coverage } from '../../support/simulator/coverage.ts';
 import { thorough } from '../../support/thorough.ts';
 import { hasBundles, hasHolds, hasLowUrgency, hasNotices, hasSms, runOnCall } from './on-call.ts';
+import { countOf, seedsFrom, testSeeds } from './seeds.ts';
 
-const seedsFrom = (first: number, length: number) => Array.from({ length }, (_, i) => first + i);
+/** The runs of one configuration. A seed chooses its configuration; see `configOf` in `on-call.ts`. */
+interface Variant {
+  readonly name: string;
+  /** The first and the last seed that choose this configuration. */
+  readonly range: readonly [first: number, last: number];
+  /** The seeds of the long form. */
+  readonly long: readonly number[];
+  /** The seeds of the short form. */
+  readonly short: readonly number[];
+  /** The length of the phase with faults for the seeds in `short`, if it is not the full length. */
+  readonly shortFaultyMs?: number;
+  /** What the runs must reach together, beside `USUAL`. */
+  readonly conditions: readonly string[];
+}
 
-const SEEDS = thorough(
-  [
-    ...seedsFrom(1, 40),
-    ...seedsFrom(51, 3),
-    ...seedsFrom(91, 4),
-    ...seedsFrom(101, 12),
-    ...seedsFrom(151, 6),
-    ...seedsFrom(201, 8),
-    ...seedsFrom(251, 4),
-    ...seedsFrom(301, 4),
-    ...seedsFrom(403, 5),
-  ],
-  [2, 93, 152, 204, 252, 301, 404],
-);
+const USUAL = [
+  'tick with an open alert',
+  'delivered: hand-over',
+  'step taken',
+  'delivered: escalation step',
+];
+const NOTICES = ['delivered: shift', 'delivered: acknowledged'];
 
-/** The length of the phase with faults in the short form, by seed. Other seeds need the full length for their coverage. */
-const SHORT_FAULTY_MS: Readonly<Record<number, number>> = {
-  2: 40_000,
-  93: 20_000,
-  152: 20_000,
-  301: 20_000,
-};
-
-/** Not every run reaches these rows of the coverage table. They are listed under a seed that must reach them. */
-const RARE: Readonly<Record<number, readonly string[]>> = {
-  1: ['paged person told who took the alert', 'delivered: acknowledged'],
-  2: [
-    'answer taken',
-    'escalation moved',
-    'page opened',
-    'step taken for a person on call',
-    'step requested',
-    'step requested in a dip',
-    'acknowledgement withdrawn in a dip',
-  ],
-  93: ['audited: redeemInvitation'],
-  152: ['changed shifts told'],
-  204: [
-    'alert escalated after its hold',
-    'alert held',
-    'alert taken over',
-    'delivered: covered by acknowledgement',
-    'delivered: taken over',
-    'held alert acknowledged by hand',
-    'held alert released: expired',
-  ],
-  208: ['held alert released: hold ended'],
-  252: [
-    'acknowledgement timed out',
-    'alert held',
-    'start of a shift told to a person',
-    'start of a shift told to a receiver',
-  ],
-  301: ['alert held', 'delivered: digest'],
-  404: ['bundle accepted', 'bundle delivered', 'test page expired'],
-};
+const VARIANTS: readonly Variant[] = [
+  {
+    name: 'webhooks and SMS',
+    range: [1, 50],
+    long: seedsFrom(1, 40),
+    short: [2],
+    shortFaultyMs: 40_000,
+    conditions: [
+      'answer taken',
+      'escalation moved',
+      'page opened',
+      'step taken for a person on call',
+      'step requested',
+      'step requested in a dip',
+      'acknowledgement withdrawn in a dip',
+      'unconfirmed: escalation step',
+      ...thorough(['paged person told who took the alert', 'delivered: acknowledged'], []),
+    ],
+  },
+  { name: 'a subscription', range: [51, 90], long: seedsFrom(51, 3), short: [], conditions: [] },
+  {
+    name: 'accounts',
+    range: [91, 100],
+    long: seedsFrom(91, 4),
+    short: [93],
+    shortFaultyMs: 20_000,
+    conditions: ['audited: redeemInvitation'],
+  },
+  { name: 'notices', range: [101, 150], long: seedsFrom(101, 12), short: [], conditions: NOTICES },
+  {
+    name: 'a chain of rotations',
+    range: [151, 200],
+    long: seedsFrom(151, 6),
+    short: [152],
+    shortFaultyMs: 20_000,
+    conditions: [...NOTICES, 'changed shifts told'],
+  },
+  {
+    name: 'ack_hold',
+    range: [201, 250],
+    long: seedsFrom(201, 8),
+    short: [204],
+    conditions: [
+      ...NOTICES,
+      'alert escalated after its hold',
+      'alert held',
+      'alert taken over',
+      'delivered: covered by acknowledgement',
+      'delivered: taken over',
+      'held alert acknowledged by hand',
+      'held alert released: expired',
+      ...thorough(['held alert released: hold ended'], []),
+    ],
+  },
+  {
+    name: 'ack_timeout and announced shifts',
+    range: [251, 300],
+    long: seedsFrom(251, 4),
+    short: [252],
+    conditions: [
+      ...NOTICES,
+      'acknowledgement timed out',
+      'alert held',
+      'start of a shift told to a person',
+      'start of a shift told to a receiver',
+    ],
+  },
+  {
+    name: 'low urgency',
+    range: [301, 400],
+    long: seedsFrom(301, 4),
+    short: [301],
+    shortFaultyMs: 20_000,
+    conditions: [...NOTICES, 'attempt of low urgency', 'alert held', 'delivered: digest'],
+  },
+  {
+    name: 'bundles',
+    range: [401, 450],
+    long: seedsFrom(403, 5),
+    short: [404],
+    conditions: [
+      'bundle accepted',
+      'bundle delivered',
+      'delivered: acknowledged',
+      'test page expired',
+      'unconfirmed: escalation step',
+    ],
+  },
+];
 
 beforeAll(() => freezeStates(false));
 afterAll(() => freezeStates(true));
 
-test.for(SEEDS)('seed %i', { timeout: 600_000 }, async (seed) => {
-  const { coverage, problem } = await runOnCall(seed, thorough(undefined, SHORT_FAULTY_MS[seed]));
-  const counts = new Map(coverage.entries());
+for (const { conditions, long, name, range, short, shortFaultyMs } of VARIANTS) {
+  const seeds = thorough(long, short);
+  if (seeds.length === 0) continue;
+  const [first, last] = range;
+  const furtherSeeds = seedsFrom(first, last - first + 1);
+  const plan = { seeds, furtherSeeds, conditions: [...USUAL, ...conditions] };
 
-  expect(problem).toBeNull();
-  expect(counts.get('tick with an open alert')).toBeGreaterThan(5);
-  expect(counts.get('delivered: hand-over')).toBeGreaterThan(0);
-  expect(counts.get('step taken')).toBeGreaterThan(5);
-  expect(counts.get('delivered: escalation step')).toBeGreaterThan(5);
-  expect((RARE[seed] ?? []).filter((each) => !counts.has(each))).toEqual([]);
-  expect(counts.has('alert held') && !hasHolds(seed)).toBe(false);
-  expect(counts.has('attempt of low urgency')).toBe(hasLowUrgency(seed));
-  expect(counts.has('unconfirmed: escalation step')).toBe(hasSms(seed));
-  expect(counts.has('delivered: shift')).toBe(hasNotices(seed));
-  // Without `send_acknowledged`, only a person who was paged hears of an acknowledgement. That person may also hear
-  // only of a reassignment, so such a run need not deliver an acknowledgement.
-  const isAckDelivered = counts.has('delivered: acknowledged');
-  const isPagedPersonTold = isAckDelivered && counts.has('paged person told who took the alert');
-  expect(isAckDelivered).toBe(hasNotices(seed) || hasBundles(seed) || isPagedPersonTold);
-  expect(counts.has('bundle accepted')).toBe(hasBundles(seed));
-});
+  testSeeds(`a run with ${name} keeps the laws`, plan, async (seed) => {
+    const isShortened = thorough(false, short.includes(seed));
+    const { coverage, problem } = await runOnCall(seed, isShortened ? shortFaultyMs : undefined);
+
+    expect(problem).toBeNull();
+    expect(unconfigured(seed, coverage)).toEqual([]);
+    return coverage;
+  });
+}
+
+/** Returns the conditions that a run has reached although its configuration rules them out. */
+function unconfigured(seed: number, coverage: Coverage): readonly string[] {
+  const isReached = (condition: string): boolean => countOf(coverage, condition) > 0;
+  const isPossible = {
+    'alert held': hasHolds(seed),
+    'attempt of low urgency': hasLowUrgency(seed),
+    'unconfirmed: escalation step': hasSms(seed),
+    'delivered: shift': hasNotices(seed),
+    // Without `send_acknowledged`, only a person who was paged hears of an acknowledgement.
+    'delivered: acknowledged':
+      hasNotices(seed) || hasBundles(seed) || isReached('paged person told who took the alert'),
+    'bundle accepted': hasBundles(seed),
+  };
+  return Object.entries(isPossible).flatMap(([condition, canBeReached]) =>
+    isReached(condition) && !canBeReached ? [condition] : [],
+  );
+}

@@ -14,6 +14,7 @@ import { simulate } from '../../support/simulator/simulation.ts';
 import { thorough } from '../../support/thorough.ts';
 import { threeMembers } from './cluster-by-hand.ts';
 import { CONFIG } from './runs.ts';
+import { seedsFrom, testSeeds } from './seeds.ts';
 
 const DB: Monitor = { name: 'db', type: 'tcp', intervalMs: 1_000, timeoutMs: 1, settings: '{}' };
 
@@ -81,14 +82,11 @@ test.for([
   expect(votersAt(lost)).toEqual(['n1', 'n2', 'n3']);
 });
 
-const SEEDS = thorough(
-  Array.from({ length: 40 }, (_, i) => i + 1),
-  [5],
-);
+const SEEDS = thorough(seedsFrom(1, 40), [5]);
 
-test.for(SEEDS)(
-  'every monitor has a poller under random faults: seed %i',
-  { timeout: 600_000 },
+testSeeds(
+  'every monitor has a poller under random faults',
+  { seeds: SEEDS, conditions: ['monitor without its poller'] },
   async (seed) => {
     const monitors = 'a b c d e f g h i'
       .split(' ')
@@ -107,7 +105,7 @@ test.for(SEEDS)(
     );
 
     expect(problem).toBeNull();
-    expect(new Map(coverage.entries()).get('monitor without its poller')).toBeGreaterThan(0);
+    return coverage;
   },
 );
 

@@ -7,10 +7,15 @@ import type { LogEntry } from '../../../src/log/entry.ts';
 import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { nullWhatIf } from '../../io/replay/null-what-if.ts';
 import { firstBuildWith, NEWEST_BUILD } from '../../support/simulator/builds.ts';
+import { Coverage } from '../../support/simulator/coverage.ts';
 import { simulate } from '../../support/simulator/simulation.ts';
 import { CONFIG } from './runs.ts';
+import { countOf, seedsFrom } from './seeds.ts';
 
-const SEEDS = Array.from({ length: 30 }, (_, i) => i + 1);
+const SEEDS = seedsFrom(1, 30);
+
+/** The coverage of the runs that have the newest build from the start. */
+const total = new Coverage();
 
 beforeAll(() => freezeStates(false));
 afterAll(() => freezeStates(true));
@@ -34,13 +39,13 @@ test.for(SEEDS)('seed %i', { timeout: 600_000 }, async (seed) => {
 
   expect(problem).toBeNull();
   expect(nullWhatIf(log, new Set(['webhook', 'slack'])).differences).toEqual([]);
-  if (founder !== NEWEST_BUILD) return;
-  const counts = new Map(coverage.entries());
-  const [acknowledged = 0, full = 0, refreshed = 0] = [
-    'pushed alert acknowledged',
-    'pushed alert in the log',
-    'refresh in the log',
-  ].map((each) => counts.get(each));
+  if (founder === NEWEST_BUILD) total.add(coverage);
+});
+
+test('over all runs, the log has fewer copies than the members have acknowledged', () => {
+  const acknowledged = countOf(total, 'pushed alert acknowledged');
+  const full = countOf(total, 'pushed alert in the log');
+  const refreshed = countOf(total, 'refresh in the log');
   expect(refreshed).toBeGreaterThan(0);
   expect(full + refreshed).toBeLessThan(0.8 * acknowledged);
 });

@@ -3,22 +3,23 @@
  * every notification is sent.
  */
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect } from 'vitest';
 import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
-import { Coverage } from '../../support/simulator/coverage.ts';
 import { RECEIVER_ACTIONS } from '../../support/simulator/schedule.ts';
 import { thorough } from '../../support/thorough.ts';
 import { runCluster } from './runs.ts';
+import { testSeeds } from './seeds.ts';
 
-const coverage = new Coverage();
+const MANY_SENT = 'run with over 20 notifications';
+const CONDITIONS = [...RECEIVER_ACTIONS.map((kind) => `fault: ${kind}`), MANY_SENT];
 
 beforeAll(() => freezeStates(false));
 afterAll(() => freezeStates(true));
 
-test.for(thorough([1, 2, 3], [3]))(
-  'every owed notification is sent, and none is dropped: seed %i',
-  { timeout: 600_000 },
+testSeeds(
+  'every owed notification is sent, and none is dropped',
+  { seeds: thorough([1, 2, 3], [3]), conditions: CONDITIONS },
   async (seed) => {
     const run = await runCluster({
       seed,
@@ -27,13 +28,8 @@ test.for(thorough([1, 2, 3], [3]))(
       actionsPerTenSeconds: 8,
       clientPauseMsMax: thorough(500, 5_000),
     });
-    coverage.add(run.coverage);
     expect(run.problem, `${run.problem}\n${run.trace.join('\n')}`).toBeNull();
-    expect(run.notifications).toBeGreaterThan(20);
+    run.coverage.count(MANY_SENT, Number(run.notifications > 20));
+    return run.coverage;
   },
 );
-
-test('each trouble came up in those runs', () => {
-  const counts = new Map(coverage.entries());
-  expect(RECEIVER_ACTIONS.filter((kind) => !counts.has(`fault: ${kind}`))).toEqual([]);
-});

@@ -1,6 +1,6 @@
 /** Prometheus rules in clusters under random faults: their state survives, nothing fires early, and nothing is stuck. */
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect } from 'vitest';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import type { LogEntry } from '../../../src/log/entry.ts';
@@ -11,6 +11,7 @@ import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import { simulate } from '../../support/simulator/simulation.ts';
 import { thorough } from '../../support/thorough.ts';
 import { CONFIG } from './runs.ts';
+import { countOf, seedsFrom, testSeeds } from './seeds.ts';
 
 const monitors = ruleMonitors(
   '1s',
@@ -18,17 +19,16 @@ const monitors = ruleMonitors(
   { name: 'Slow', for: '20s' },
 );
 
-const SEEDS = thorough(
-  Array.from({ length: 40 }, (_, i) => i + 1),
-  [6],
-);
+const SEEDS = thorough(seedsFrom(1, 40), [6]);
+
+const TWO_FIRED = 'run in which rules fire at least twice';
 
 beforeAll(() => freezeStates(false));
 afterAll(() => freezeStates(true));
 
-test.for(SEEDS)(
-  'seed %i, and a what-if without a change over its log',
-  { timeout: 600_000 },
+testSeeds(
+  'a run keeps the laws, and a what-if without a change repeats its log',
+  { seeds: SEEDS, conditions: [TWO_FIRED] },
   async (seed) => {
     const log: LogEntry[] = [];
     const { coverage, problem } = await simulate(
@@ -45,10 +45,10 @@ test.for(SEEDS)(
     );
 
     expect(problem).toBeNull();
-    const counts = new Map(coverage.entries());
-    const fired =
-      (counts.get('rule fired') ?? 0) + (counts.get('rule fired under another leader') ?? 0);
-    expect(fired).toBeGreaterThanOrEqual(2);
     expect(nullWhatIf(log, new Set(['webhook', 'slack'])).differences).toEqual([]);
+    const fired =
+      countOf(coverage, 'rule fired') + countOf(coverage, 'rule fired under another leader');
+    coverage.count(TWO_FIRED, Number(fired >= 2));
+    return coverage;
   },
 );

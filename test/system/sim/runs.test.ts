@@ -12,9 +12,10 @@ import { FIRST_ACTIONS } from '../../support/simulator/schedule.ts';
 import { thorough } from '../../support/thorough.ts';
 import { campaign } from './main.ts';
 import { runCluster } from './runs.ts';
+import { RUN_MS_MAX, testSeeds } from './seeds.ts';
 import { reportOn } from './shortest.ts';
 
-/** With `ONCE_BROKEN`, these seeds cover every row of the coverage table. In the long run, several seeds cover each row. */
+/** Any seeds would do. These seeds reach rare rows of the coverage table, which saves further runs. */
 const FIXED = [20, 81, 96, ...thorough([5, 7, 8, 26, 30, 37, 44, 46, 48, 93, 97, 102], [])];
 /**
  * Runs that once failed, each for a reason of its own. They use the faults and the founding builds that there
@@ -35,8 +36,6 @@ const ONCE_BROKEN = [
 const WITH_NEWEST_BUILD = ONCE_BROKEN.map(({ seed }) => ({ seed, founder: NEWEST_BUILD }));
 const NEW_SEEDS = thorough(6, 1);
 const FAULTY_MS = 60_000;
-/** A run takes a second; finding the shortest trace of one that failed takes minutes. */
-const RUN_MS_MAX = 600_000;
 
 const coverage = new Coverage();
 
@@ -44,20 +43,6 @@ beforeAll(() => freezeStates(false));
 afterAll(() => freezeStates(true));
 
 describe('a cluster under random faults', () => {
-  test.for(FIXED)(
-    'keeps its promises and recovers: seed %i',
-    { timeout: RUN_MS_MAX },
-    async (seed) => {
-      const run = await runCluster({
-        seed,
-        faultyMs: FAULTY_MS,
-        clientPauseMsMax: thorough(3_000, 12_000),
-      });
-      coverage.add(run.coverage);
-      await expectClean(run);
-    },
-  );
-
   test.for([...ONCE_BROKEN, ...thorough(WITH_NEWEST_BUILD, [])])(
     'does not fail again: %j',
     { timeout: RUN_MS_MAX },
@@ -68,9 +53,19 @@ describe('a cluster under random faults', () => {
     },
   );
 
-  test('covered every row of the coverage table in those runs', () => {
-    expect(coverage.missing()).toEqual([]);
-  });
+  testSeeds(
+    'keeps its promises and recovers',
+    { seeds: FIXED, conditions: coverage.missing(), total: coverage },
+    async (seed) => {
+      const run = await runCluster({
+        seed,
+        faultyMs: FAULTY_MS,
+        clientPauseMsMax: thorough(3_000, 12_000),
+      });
+      await expectClean(run);
+      return run.coverage;
+    },
+  );
 
   test('does so with new seeds', { timeout: RUN_MS_MAX }, async () => {
     const first = 1_000 + Math.abs(SEED) * NEW_SEEDS;

@@ -1,6 +1,6 @@
 /** Under random faults, windows that change in place give the same states as windows that are copied. */
 
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect } from 'vitest';
 import { COMMANDS } from '../../../src/io/replay/recording/fold.ts';
 import { decodeBatch, encodeBatch } from '../../../src/log/codec.ts';
 import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
@@ -8,19 +8,18 @@ import { record, temporaryFolder } from '../../io/cli/recording.ts';
 import { writeJournal } from '../../io/replay/journal/journals.ts';
 import { thorough } from '../../support/thorough.ts';
 import { inProcess } from '../blackbox/in-process.ts';
+import { seedsFrom, testSeeds } from './seeds.ts';
 import { runSteady } from './steady-windows.ts';
 
-const SEEDS = thorough(
-  Array.from({ length: 30 }, (_, i) => i + 1),
-  [2],
-);
+const SEEDS = thorough(seedsFrom(1, 30), [2]);
+const CONDITIONS = ['window changed in place', 'snapshot compared', 'backup and dry run compared'];
 
 beforeAll(() => freezeStates(false));
 afterAll(() => freezeStates(true));
 
-test.for(SEEDS)(
-  'seed %i: snapshots, backups, dry runs and verify agree with a fold that copies',
-  { timeout: 600_000 },
+testSeeds(
+  'snapshots, backups, dry runs and verify agree with a fold that copies',
+  { seeds: SEEDS, conditions: CONDITIONS },
   async (seed) => {
     freezeStates(false);
     const batches = [];
@@ -32,13 +31,6 @@ test.for(SEEDS)(
     });
 
     expect(problem).toBeNull();
-    expect([...coverage.entries()].map(([name]) => name)).toEqual(
-      expect.arrayContaining([
-        'window changed in place',
-        'snapshot compared',
-        'backup and dry run compared',
-      ]),
-    );
 
     const folder = await temporaryFolder();
     const snapshotsAt = [1, 2, 3, 4].map((quarter) => Math.floor((batches.length * quarter) / 4));
@@ -46,5 +38,6 @@ test.for(SEEDS)(
     await writeJournal(folder, batches);
     const verified = await inProcess('verify', folder);
     expect(verified).toMatchObject({ code: 0 });
+    return coverage;
   },
 );
