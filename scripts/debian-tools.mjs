@@ -177,7 +177,7 @@ const zabbix = [
 ];
 
 /**
- * The monitoring tools that follow the manual's recipes in the long run, and the programs that their tests need. All
+ * The monitoring tools that follow the manual's recipes in `test:senders`, and the programs that their tests need. All
  * are unpacked into the folder `monitors`, where `file` is the path of the program.
  */
 const monitors = [
@@ -232,13 +232,21 @@ export async function ensureDebianTools() {
   const wantsLater = ['TOCSIN_TEST_LONG', 'TOCSIN_RECORD'].some((key) => process.env[key] === '1');
   return [
     ...(await ensure(tools)),
-    ...(await ensure(zabbix, (packages) => fetchWithLibraries('zabbix_js', packages))),
-    ...(await ensure(wantsLater ? monitors : [], fetchMonitors)),
     ...(await ensure(wantsLater ? laterTools : [], fetchLater)),
     ...(await ensure(wantsLater ? longTools : [], fetchLong)),
     ...(await ensure(wantsLater ? condaTools : [], fetchConda)),
     ...(await ensure(wantsLater ? providers : [], fetchGlewlwyd)),
     ...(await ensure(browsers, fetchBrowser)),
+  ];
+}
+
+/** The same for `npm run test:senders`. */
+export async function ensureSenderTools() {
+  return [
+    ...(await ensure(tools)),
+    ...(await ensure(laterTools, fetchLater)),
+    ...(await ensure(zabbix, (packages) => fetchWithLibraries('zabbix_js', packages))),
+    ...(await ensure(monitors, fetchMonitors)),
   ];
 }
 

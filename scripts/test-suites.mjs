@@ -10,6 +10,8 @@ export const QUICK = filesListedIn('test/quick.txt');
 const ADDED_CHECKS = new Set(['check:arrows', 'check:dead']);
 /** The files that may exceed the budget of processor time. */
 export const COSTLY = filesListedIn('test/costly.txt');
+/** A test that imports this module uses the recorded requests of a monitoring tool. */
+const RECORDED_SENDERS = 'test/io/connectors/intakes/tools/recorded-senders.ts';
 
 /**
  * The parts of `npm run test:long`. A file belongs to the first part with an entry that begins the file's path below
@@ -30,19 +32,23 @@ export const PARTS = {
   // Each of these files keeps a core busy for minutes, and nears its time limit beside the files of `program`.
   security: ['system/blackbox/hostile-bodies.', 'system/blackbox/secrets.'],
   program: ['system/blackbox/'],
-  senders: ['io/connectors/intakes/tools/', 'io/tools/importer/'],
+  intakes: ['io/connectors/intakes/tools/', 'io/tools/importer/'],
   replay: ['io/replay/'],
   storage: ['raft/', 'log/', 'io/storage/snapshots/', 'io/daemon/node/', 'io/daemon/app/'],
   rest: [''],
 };
 
+/** What each file imports. Hundreds of test files import the same helpers, which are read only once. */
+const directImports = new Map();
+
 export const PART_NAMES = Object.keys(PARTS);
 
-/** The files of `npm test`, of `npm run test:all`, and of `npm run test:all -- --added`. */
+/** The files of `npm test`, of `npm run test:all`, of `npm run test:all -- --added`, and of `npm run test:senders`. */
 export const SUITES = {
   quick: () => SUITES.all().filter(isQuick),
   all: () => testFiles().filter((file) => !file.endsWith('.long.test.ts')),
   added: () => SUITES.all().filter((file) => !isQuick(file)),
+  senders: () => testFiles().filter((file) => importsOf(file).has(RECORDED_SENDERS)),
 };
 
 /** Whether a suite runs this script of package.json. */
@@ -62,16 +68,28 @@ export function filesOfPart(name) {
  */
 export function hasLongForm(file) {
   if (file.endsWith('.long.test.ts')) return true;
+  const imports = importsOf(file);
+  return imports.has('fast-check') || imports.has('test/support/thorough.ts');
+}
+
+/** Returns the packages and the modules of `test` that a file imports, itself or through a module of `test`. */
+function importsOf(file) {
   const reached = new Set([file]);
   for (const each of reached) {
-    const text = readFileSync(path.join(root, each), 'utf8');
-    for (const [, source] of text.matchAll(/^(?:import .*|export .*|\}) from '(.+)';$/gm)) {
-      const target = path.posix.join(path.posix.dirname(each), source);
-      if (source === 'fast-check' || target === 'test/support/thorough.ts') return true;
-      if (source.startsWith('.') && target.startsWith('test/')) reached.add(target);
-    }
+    if (each.startsWith('test/')) for (const next of directImportsOf(each)) reached.add(next);
   }
-  return false;
+  return reached;
+}
+
+function directImportsOf(file) {
+  if (!directImports.has(file)) {
+    const text = readFileSync(path.join(root, file), 'utf8');
+    const lines = [...text.matchAll(/^(?:import .*|export .*|\}) from '(.+)';$/gm)];
+    const resolved = ([, source]) =>
+      source.startsWith('.') ? path.posix.join(path.posix.dirname(file), source) : source;
+    directImports.set(file, lines.map(resolved));
+  }
+  return directImports.get(file);
 }
 
 /** All test files, as paths from the root of the checkout. Only `npm run test:packages` runs `test/system/packages`. */

@@ -7,31 +7,39 @@
  *     npm run test:all -- --added         only the checks and tests that `npm test` leaves out
  *     npm run test:long                   the long form of each test that has one, one part after the other
  *     npm run test:long -- --part=NAME    one part; the flag can be repeated
+ *     npm run test:senders                runs the real monitoring tools of the intake recipes, and records their requests
  *
  * Other arguments go to vitest. If they name paths, as in `npm test -- test/raft`, only the tests at these paths run,
  * whether or not `test/quick.txt` lists them.
  *
- * It writes no file that is under version control. Its last line is `N passed, N failed`, with `, N skipped` if
- * anything was skipped; a check counts as one test. The exit code is 0 only if nothing failed.
+ * Only `test:senders` writes files that are under version control. The last line is `N passed, N failed`, with
+ * `, N skipped` if anything was skipped; a check counts as one test. The exit code is 0 only if nothing failed.
  */
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import path from 'node:path';
-import { ensureDebianTools, PATH } from './debian-tools.mjs';
+import { ensureDebianTools, ensureSenderTools, PATH } from './debian-tools.mjs';
 import { ensureBuilt, ensureInstalled, root, run } from './prepare.mjs';
 import { filesOfPart, hasCheck, PART_NAMES, SUITES } from './test-suites.mjs';
 import { timeReport } from './test-times.mjs';
 
 const { suite, parts, hasPaths, vitestArgs } = readArguments(process.argv.slice(2));
-if (suite === 'long') process.env.TOCSIN_TEST_LONG = '1';
+const isLong = suite === 'long' || suite === 'senders';
+if (isLong) process.env.TOCSIN_TEST_LONG = '1';
+if (suite === 'senders') process.env.TOCSIN_TEST_SENDERS = '1';
 // The quick tests seldom wait, and each further worker loads and compiles the program again.
 if (suite === 'quick') process.env.VITEST_MAX_WORKERS ??= String(availableParallelism() + 1);
 
 await ensureInstalled();
 await ensureBuilt();
-// `npm test` fetches nothing from Debian. It uses the programs that are already here.
-if (suite !== 'quick' || process.env.TOCSIN_RECORD === '1') {
+if (suite === 'senders') {
+  const missing = await ensureSenderTools();
+  for (const sentence of missing) console.error(sentence);
+  // Without all programs, the run would leave incomplete recordings.
+  if (missing.length > 0) process.exit(1);
+} else if (suite !== 'quick' || process.env.TOCSIN_RECORD === '1') {
+  // `npm test` fetches nothing from Debian. It uses the programs that are already here.
   for (const sentence of await ensureDebianTools()) console.log(sentence);
 }
 const results = await runSuite();
@@ -138,7 +146,7 @@ async function runTests(files) {
       { stdio: 'inherit', env },
     );
     const result = count(readReport(file), code);
-    return { ...result, lines: [...timeReport(times, suite !== 'long'), ...result.lines] };
+    return { ...result, lines: [...timeReport(times, !isLong), ...result.lines] };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

@@ -1,4 +1,5 @@
-# Runs the commands of CONTRIBUTING.md and RELEASING.md: `.ci/run` on each push, the long tests each night, and the packaging on a tag.
+# Runs the commands of CONTRIBUTING.md and RELEASING.md: `.ci/run` on each push, the long tests and the real senders each
+# night, and the packaging on a tag.
 name: ci
 
 on:
@@ -40,6 +41,29 @@ jobs:
         run: apt-get update
       - if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
         run: npm run test:long
+
+  # No other job needs this job: the tests and a release depend only on the recordings that are committed.
+  senders:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    container:
+      image: node:20-bookworm
+      options: --init
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - name: Trust the checkout, which belongs to another user
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - name: Install jq, which the manual's script for intakes needs
+        run: apt-get update && apt-get install --yes --no-install-recommends jq
+      - run: npm run test:senders
+      - uses: actions/upload-artifact@v4
+        with:
+          name: recordings
+          path: test/support/recorded/senders-*.jsonl
+          if-no-files-found: error
 
   package:
     if: github.ref_type == 'tag'

@@ -29,13 +29,13 @@ it('the workflow runs scripts that exist', () => {
   const workflow = read('.github/workflows/ci.yml');
   expect(workflow).toContain('run: .ci/run\n');
   const named = `${read('.ci/run')}${workflow}`.match(/(?<=(^|run: )npm (run )?)(?!run)\S+/gm);
-  expect(named).toEqual(['test', 'test:all', 'test:long', 'package']);
+  expect(named).toEqual(['test', 'test:all', 'test:long', 'test:senders', 'package']);
   expect(Object.keys(scripts)).toEqual(expect.arrayContaining(named!));
 });
 
 it('the Dockerfile and the workflow name the newest security release of Node.js', () => {
   const files = `${read('Dockerfile')}${read('.github/workflows/ci.yml')}`;
-  const named = files.match(/(?<=node:|node: \['20', ')[\d.]+/g);
+  const named = files.match(/(?<=node:|node: \['20', ')\d+\.[\d.]+/g);
   expect(named).toEqual([SECURITY_RELEASE, SECURITY_RELEASE, SECURITY_RELEASE]);
 });
 

@@ -4,9 +4,9 @@ import { expect, it } from 'vitest';
 import { Alertmanager, hasAlertmanager } from './alertmanager.ts';
 import { opsgenieClient } from './opsgenie-sdk.ts';
 import { firingAlerts, KEYS, teamWithNode } from './team.ts';
-import { hasZabbix, sendFromZabbix } from './zabbix.ts';
+import { sendFromZabbix } from './zabbix.ts';
 
-it.runIf(hasAlertmanager && hasZabbix)(
+it.runIf(hasAlertmanager)(
   "Alertmanager, Zabbix and Opsgenie's SDK each page once, and each close their alert",
   async () => {
     const { team, node } = await teamWithNode();

@@ -19,6 +19,7 @@ import { firingAlerts } from './team.ts';
 export const SCRIPTS = 'guides/intake-scripts.md';
 export const KEY = '0123456789abcdef0123456789abcdef';
 const PLACEHOLDER = 'https://tocsin.example.com';
+export const [SCRIPT = ''] = blocksOf(SCRIPTS, 'sh', 'A shell script');
 export const hasShellTools = hasTool('curl') && hasTool('jq');
 
 /** Starts a node with the intake of a recipe. */
@@ -41,10 +42,10 @@ export async function follow(heading: string, page?: PageName) {
   return {
     folder,
     node,
-    /** Returns a block of a recipe with the node's URL and the key. Fails if the block would reach another address. */
-    aimed(code = ''): string {
-      const changed = code.replaceAll(PLACEHOLDER, node.url('')).replaceAll(/\bKEY\b/g, KEY);
-      expect(new Set(changed.match(/https?:\/\/[^/"]*/g))).toEqual(new Set([node.url('')]));
+    /** Returns a block of a recipe with the key, and with the node's URL or `url`. Fails if the block would reach another address. */
+    aimed(code = '', url = node.url('')): string {
+      const changed = code.replaceAll(PLACEHOLDER, url).replaceAll(/\bKEY\b/g, KEY);
+      expect(new Set(changed.match(/https?:\/\/[^/"]*/g))).toEqual(new Set([url]));
       return changed;
     },
     async post(path: string, body: unknown): Promise<void> {
@@ -85,15 +86,17 @@ export async function follow(heading: string, page?: PageName) {
 
 export type Recipe = Awaited<ReturnType<typeof follow>>;
 
-/** Starts a node for the manual's script `tocsin-event`, and installs that script into the test's folder. */
-export async function followScript(): Promise<Recipe> {
-  const recipe = await follow('A shell script', SCRIPTS);
-  const [script] = blocksOf(SCRIPTS, 'sh', 'A shell script');
-  await writeFile(`${recipe.folder}/tocsin-event`, recipe.aimed(script), { mode: 0o755 });
-  return recipe;
+/** Starts a node for the manual's script `tocsin-event`. */
+export function followScript(): Promise<Recipe> {
+  return follow('A shell script', SCRIPTS);
 }
 
-/** Returns the settings that the manual gives a tool, with the path at which {@link followScript} has installed the script. */
+/** Installs the script `tocsin-event` into the test's folder. It posts to the node, or else to `url`. */
+export async function installScript(recipe: Recipe, url?: string): Promise<void> {
+  await writeFile(`${recipe.folder}/tocsin-event`, recipe.aimed(SCRIPT, url), { mode: 0o755 });
+}
+
+/** Returns the settings that the manual gives a tool, with the path at which {@link installScript} has put the script. */
 export function settingsOf({ folder }: Recipe, heading: string, language: string): string {
   return blocksOf(SCRIPTS, language, heading).join('\n').replaceAll('/usr/local/bin', folder);
 }

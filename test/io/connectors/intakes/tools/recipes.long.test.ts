@@ -10,7 +10,7 @@ import { hasTool } from '../../../../support/tools.ts';
 import { command } from '../../../../system/blackbox/program.ts';
 import { Alertmanager, hasAlertmanager } from './alertmanager.ts';
 import { blocksOf } from './manual-blocks.ts';
-import { follow, followScript, hasShellTools, KEY, SCRIPTS } from './recipe.ts';
+import { follow, followScript, hasShellTools, installScript, KEY, SCRIPTS } from './recipe.ts';
 
 const PAGE = 'guides/intake-recipes.md';
 
@@ -257,6 +257,7 @@ it("the program for Opsgenie's SDK opens an alert", async () => {
 
 it.runIf(hasShellTools)('the shell script opens and closes an alert', async () => {
   const recipe = await followScript();
+  await installScript(recipe);
   const [, usage = ''] = blocksOf(SCRIPTS, 'sh', 'A shell script');
   const [open, close] = usage.split('\n').map((line) => `${recipe.folder}/${line}`);
 

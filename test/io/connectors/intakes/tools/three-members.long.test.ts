@@ -7,7 +7,7 @@ import { leaderOf, together, until, type Daemon } from '../../../../system/black
 import { Alertmanager, hasAlertmanager } from './alertmanager.ts';
 import { opsgenieClient } from './opsgenie-sdk.ts';
 import { acknowledgers, firingAlerts, KEYS, Team } from './team.ts';
-import { hasZabbix, sendFromZabbix } from './zabbix.ts';
+import { sendFromZabbix } from './zabbix.ts';
 
 const HOST_DOWN = { alertname: 'HostDown', host: 'web-1' };
 const BACKUP = { alias: 'backup', message: 'The backup has failed' };
@@ -52,7 +52,7 @@ async function openIds(node: Daemon): Promise<readonly string[]> {
   return (await firingAlerts(node)).map(({ labels }) => labels['intake_id'] ?? '').toSorted();
 }
 
-it.runIf(hasAlertmanager && hasZabbix)(
+it.runIf(hasAlertmanager)(
   'three senders page once each although the leader is killed, their closes resolve, and second closes change nothing',
   { timeout: PATIENCE_MS },
   async () => {
@@ -95,7 +95,7 @@ it.runIf(hasAlertmanager && hasZabbix)(
   },
 );
 
-it.runIf(hasZabbix)(
+it(
   'each trigger, acknowledgement and close that got a 2xx survives the death of all members',
   { timeout: PATIENCE_MS },
   async () => {

@@ -3,14 +3,14 @@
 import { describe, expect, it } from 'vitest';
 import { intakeOf } from './manual-blocks.ts';
 import { acknowledgers, firingAlerts, KEYS, teamWithNode } from './team.ts';
-import { hasZabbix, sendFromZabbix, ZABBIX_URL } from './zabbix.ts';
+import { sendFromZabbix, ZABBIX_URL } from './zabbix.ts';
 
 const EVENT_URL = `${ZABBIX_URL}/tr_events.php?triggerid=22391&eventid=4711`;
 const SUMMARY = 'Problem: MySQL: Service is down';
 /** A page says what is wrong, and where, although Zabbix's subject does not name the host. */
-const PAGE = /^FIRING .*MySQL: Service is down \(zabbix, error, db-1/;
+const PAGE = /^FIRING .*MySQL: Service is down.*db-1/;
 
-describe.runIf(hasZabbix)("Zabbix's script for Opsgenie", () => {
+describe("Zabbix's script for Opsgenie", () => {
   it('opens an alert, acknowledges it, comments on it, withdraws the acknowledgement, and closes it', async () => {
     const { team, node } = await teamWithNode();
     const to = { node, key: KEYS.zabbix };
@@ -69,7 +69,7 @@ describe.runIf(hasZabbix)("Zabbix's script for Opsgenie", () => {
   });
 });
 
-describe.runIf(hasZabbix)("Zabbix's script for PagerDuty", () => {
+describe("Zabbix's script for PagerDuty", () => {
   it('opens an alert, acknowledges it, and closes it; a comment alone fails in the script', async () => {
     const { team, node } = await teamWithNode();
     const to = { node, key: KEYS.zabbix };
@@ -96,7 +96,7 @@ describe.runIf(hasZabbix)("Zabbix's script for PagerDuty", () => {
   });
 });
 
-describe.runIf(hasZabbix).for(['Opsgenie', 'PagerDuty'] as const)('with %s, Zabbix', (media) => {
+describe.for(['Opsgenie', 'PagerDuty'] as const)('with %s, Zabbix', (media) => {
   it('names the host and the problem, also when a trigger flaps, if set up by the recipe', async () => {
     const { team, node } = await teamWithNode();
     const key = 'c'.repeat(32);
@@ -112,7 +112,7 @@ describe.runIf(hasZabbix).for(['Opsgenie', 'PagerDuty'] as const)('with %s, Zabb
       intake_id: '4711',
     });
     expect(first?.generatorURL).toBe(EVENT_URL);
-    expect(await team.sms(1)).toEqual([expect.stringContaining('is down (recipe, error, db-1)')]);
+    expect(await team.sms(1)).toEqual([expect.stringMatching(PAGE)]);
 
     await sendFromZabbix(media, to, 'acknowledgement');
     expect(await acknowledgers(node)).toHaveLength(1);

@@ -3,10 +3,10 @@
 import { expect, it } from 'vitest';
 import { pointedAt } from './zabbix.ts';
 
-const node = { url: (path: string) => `http://127.0.0.1:9093${path}` };
+const NODE_URL = 'http://127.0.0.1:9093';
 
 it("gives PagerDuty's script the URL of the node", () => {
-  expect(pointedAt(node, "post('https://events.pagerduty.com/v2/enqueue', body)")).toBe(
+  expect(pointedAt(NODE_URL, "post('https://events.pagerduty.com/v2/enqueue', body)")).toBe(
     "post('http://127.0.0.1:9093/in/pagerduty/v2/enqueue', body)",
   );
 });
@@ -16,5 +16,5 @@ it.for([
   ['has a second URL', "post('https://events.pagerduty.com/v2/enqueue'); get('https://a.example')"],
   ['has no URL that could be replaced', 'post(params.api)'],
 ] as const)('refuses a script that %s', ([, script]) => {
-  expect(() => pointedAt(node, script)).toThrow('the script was not run');
+  expect(() => pointedAt(NODE_URL, script)).toThrow('the script was not run');
 });

@@ -1,16 +1,17 @@
 /**
- * Runs Zabbix's own scripts for Opsgenie and PagerDuty under `zabbix_js`, as a Zabbix server runs them for an event.
+ * Runs Zabbix's own scripts for Opsgenie and PagerDuty under `zabbix_js`, as a Zabbix server runs them for an event. Only
+ * `test:senders` runs them; the other suites replay their recorded requests.
  *
- * The scripts, their parameters and their message templates come from Debian's package when a test runs. They are under
- * Zabbix's licence, so the repository has no copy.
+ * The scripts, their parameters and their message templates come from Debian's package. They are under Zabbix's licence,
+ * so the repository has no copy.
  */
 
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { hasTool } from '../../../../support/tools.ts';
 import { command, scratch, type Daemon } from '../../../../system/blackbox/program.ts';
+import { fromSender } from './recorded-senders.ts';
 
 const DATA = path.resolve(
   import.meta.dirname,
@@ -19,8 +20,6 @@ const DATA = path.resolve(
 const PAGERDUTY_URL = 'https://events.pagerduty.com/v2/enqueue';
 /** The address of Zabbix's web interface. It appears only in links, and nothing requests it. */
 export const ZABBIX_URL = 'https://zabbix.example.com';
-
-export const hasZabbix = hasTool('zabbix_js') && existsSync(DATA);
 
 export type MediaType = 'Opsgenie' | 'PagerDuty';
 type Texts = Readonly<Record<string, string>>;
@@ -75,6 +74,20 @@ export async function sendFromZabbix(
   step: keyof typeof STEPS,
   macros: Texts = {},
 ): Promise<string> {
+  const action = `the script for ${media} sends: ${step} ${JSON.stringify(macros)}`;
+  const { code, output } = await fromSender(to.node, action, (url) =>
+    runScript(media, { url, key: to.key }, step, macros),
+  );
+  if (code !== 0) throw new Error(output);
+  return output;
+}
+
+async function runScript(
+  media: MediaType,
+  to: { readonly url: string; readonly key: string },
+  step: keyof typeof STEPS,
+  macros: Texts,
+): Promise<{ readonly code: number | null; readonly output: string }> {
   const { mediatypeid, script = '' } =
     rowsOf('media_type').find(({ name }) => name === media) ?? {};
   const own = (table: string) => rowsOf(table).filter((row) => row['mediatypeid'] === mediatypeid);
@@ -97,21 +110,20 @@ export async function sendFromZabbix(
     media === 'PagerDuty'
       ? { token: to.key }
       : {
-          opsgenie_api: to.node.url('/in/opsgenie/v2/alerts'),
-          opsgenie_web: to.node.url(''),
+          opsgenie_api: `${to.url}/in/opsgenie/v2/alerts`,
+          opsgenie_web: to.url,
           opsgenie_token: to.key,
         };
   const file = `${await scratch()}/script.js`;
-  await writeFile(file, media === 'PagerDuty' ? pointedAt(to.node, script) : script);
+  await writeFile(file, media === 'PagerDuty' ? pointedAt(to.url, script) : script);
   const input = JSON.stringify({ ...Object.fromEntries(defaults), ...settings });
   const { code, stdout, stderr } = await command('zabbix_js', '-s', file, '-p', input, '-t', '60');
-  if (code !== 0) throw new Error(`${stdout}${stderr}`);
-  return stdout.trim();
+  return { code, output: `${stdout}${code === 0 ? '' : stderr}`.trim() };
 }
 
 /** Returns PagerDuty's script with the URL of a node. Throws unless that URL is then the only URL in the script. */
-export function pointedAt(node: Pick<Daemon, 'url'>, script: string): string {
-  const url = node.url('/in/pagerduty/v2/enqueue');
+export function pointedAt(nodeUrl: string, script: string): string {
+  const url = `${nodeUrl}/in/pagerduty/v2/enqueue`;
   const changed = script.replaceAll(PAGERDUTY_URL, url);
   const urls = changed.match(/https?:\/\/[^\s'"]*/g) ?? [];
   if (urls.length === 0 || urls.some((each) => each !== url))

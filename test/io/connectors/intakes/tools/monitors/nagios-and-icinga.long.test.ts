@@ -1,12 +1,9 @@
 /** A real Nagios and a real Icinga follow the manual's recipes. After a recovery that they leave out, the next problem pages. */
 
-import { readFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
-import { hasTool } from '../../../../../support/tools.ts';
-import { until } from '../../../../../system/blackbox/program.ts';
-import { followScript, hasShellTools, type Recipe } from '../recipe.ts';
+import { followScript } from '../recipe.ts';
 import { acknowledgeAll, acknowledgers } from '../team.ts';
-import { startIcinga, startNagios, type Tell } from './nagios-and-icinga.ts';
+import { startMonitor, type MonitorName } from './nagios-and-icinga.ts';
 
 const [OK, WARNING, CRITICAL] = [0, 1, 2];
 const [UP, DOWN] = [0, 1];
@@ -17,33 +14,38 @@ const host = (state: number, output = 'fine'): string =>
   `PROCESS_HOST_CHECK_RESULT;db-1;${state};${output}`;
 
 /** `subject` is `SVC_DOWNTIME;db-1;disk` or `HOST_DOWNTIME;db-1`. */
-function downtime(subject: string): string {
-  const now = Math.floor(Date.now() / 1_000);
-  return `SCHEDULE_${subject};${now - 1};${now + 3_600};1;0;3600;ana;repair`;
+const downtime = (subject: string): string =>
+  `SCHEDULE_${subject};{now};{later};1;0;3600;ana;repair`;
+
+async function startSite(name: MonitorName) {
+  const recipe = await followScript();
+  const { causes, logged, repeat, tell } = await startMonitor(name, recipe);
+  return {
+    recipe,
+    tell,
+    logged,
+    /** Reports a state of the service, again and again as its check would, until the alert has that output. */
+    report: (state: number, output: string) =>
+      repeat(service(state, output), async () =>
+        (await recipe.summaries()).includes(`disk on db-1: ${output}`),
+      ),
+    pagedFor: (text: string) => causes(`a page for ${text}`, () => recipe.pagedFor(text)),
+    allClosed: () =>
+      causes('the close', async () => expect.poll(() => recipe.summaries()).toEqual([])),
+  };
 }
 
-interface Site {
-  readonly recipe: Recipe;
-  readonly tell: Tell;
-  /** Reports a state of the service, again and again as its check would, until the alert has that output. */
-  readonly report: (state: number, output: string) => Promise<void>;
-}
+type Site = Awaited<ReturnType<typeof startSite>>;
 
 /** Starts a tool whose service has been critical for two hours, and Ana has acknowledged that. */
-async function withAcknowledgedProblem(start: (recipe: Recipe) => Promise<Tell>): Promise<Site> {
-  const recipe = await followScript();
-  const tell = await start(recipe);
-  const report = (state: number, output: string): Promise<void> =>
-    until(async () => {
-      await tell(service(state, output));
-      return (await recipe.summaries()).includes(`disk on db-1: ${output}`);
-    });
-  await tell(host(UP), 7_200);
-  await tell(service(OK), 7_200);
-  await tell(service(CRITICAL, 'C:\\ is full'), 7_140);
-  await recipe.pagedFor('is full');
-  await acknowledgeAll(recipe.node);
-  return { recipe, tell, report };
+async function withAcknowledgedProblem(name: MonitorName): Promise<Site> {
+  const site = await startSite(name);
+  await site.tell(host(UP), 7_200);
+  await site.tell(service(OK), 7_200);
+  await site.tell(service(CRITICAL, 'C:\\ is full'), 7_140);
+  await site.pagedFor('is full');
+  await acknowledgeAll(site.recipe.node);
+  return site;
 }
 
 async function expectNextProblemToPage({ recipe, report }: Site): Promise<void> {
@@ -53,30 +55,24 @@ async function expectNextProblemToPage({ recipe, report }: Site): Promise<void> 
   expect(await recipe.warning()).toBeUndefined();
 }
 
-const hasNagios = hasShellTools && hasTool('nagios4');
-const hasIcinga = hasShellTools && hasTool('icinga2');
-
-for (const [name, start, isThere] of [
-  ['Nagios', startNagios, hasNagios],
-  ['Icinga', startIcinga, hasIcinga],
-] as const) {
-  describe.runIf(isThere)(name, () => {
+for (const name of ['Nagios', 'Icinga'] as const) {
+  describe(name, () => {
     it('pages nobody for a fall to a warning, and closes the alerts of a service and of a host', async () => {
-      const { recipe, report, tell } = await withAcknowledgedProblem(start);
+      const { allClosed, pagedFor, recipe, report, tell } = await withAcknowledgedProblem(name);
 
       await report(WARNING, 'almost full');
       expect(await acknowledgers(recipe.node)).toEqual(['ana']);
 
       await tell(service(OK));
-      await expect.poll(() => recipe.summaries()).toEqual([]);
+      await allClosed();
       await tell(host(DOWN, 'no answer'));
-      await recipe.pagedFor('db-1 is DOWN: no answer');
+      await pagedFor('db-1 is DOWN: no answer');
       await tell(host(UP));
-      await expect.poll(() => recipe.summaries()).toEqual([]);
+      await allClosed();
     });
 
     it('pages for the next problem after a recovery while notifications were disabled', async () => {
-      const site = await withAcknowledgedProblem(start);
+      const site = await withAcknowledgedProblem(name);
 
       await site.tell('DISABLE_SVC_NOTIFICATIONS;db-1;disk');
       await site.tell(service(OK));
@@ -87,9 +83,9 @@ for (const [name, start, isThere] of [
   });
 }
 
-describe.runIf(hasNagios)('Nagios', () => {
+describe('Nagios', () => {
   it('pages nobody for a repeat', async () => {
-    const { recipe, report } = await withAcknowledgedProblem(startNagios);
+    const { recipe, report } = await withAcknowledgedProblem('Nagios');
 
     await report(CRITICAL, 'still full');
 
@@ -97,24 +93,24 @@ describe.runIf(hasNagios)('Nagios', () => {
   });
 
   it('closes the alert of a service that is repaired during its downtime, and pages for the next problem', async () => {
-    const site = await withAcknowledgedProblem(startNagios);
-    const { recipe, tell } = site;
+    const site = await withAcknowledgedProblem('Nagios');
+    const { logged, tell } = site;
 
     await tell(downtime('SVC_DOWNTIME;db-1;disk'));
-    await until(async () => (await nagiosLog(recipe)).includes('disk;STARTED'));
+    await logged('disk;STARTED');
     await tell(service(OK));
     await tell('DEL_SVC_DOWNTIME;1');
 
-    await expect.poll(() => recipe.summaries()).toEqual([]);
+    await site.allClosed();
     await expectNextProblemToPage(site);
   });
 
   it('pages for the next problem of a service that is repaired during a downtime of its host', async () => {
-    const site = await withAcknowledgedProblem(startNagios);
-    const { recipe, tell } = site;
+    const site = await withAcknowledgedProblem('Nagios');
+    const { logged, tell } = site;
 
     await tell(downtime('HOST_DOWNTIME;db-1'));
-    await until(async () => (await nagiosLog(recipe)).includes('db-1;STARTED'));
+    await logged('db-1;STARTED');
     await tell(service(OK));
     await tell('DEL_HOST_DOWNTIME;1');
 
@@ -122,10 +118,10 @@ describe.runIf(hasNagios)('Nagios', () => {
   });
 
   it('pages for the next problem of a service that recovers while its host is down', async () => {
-    const site = await withAcknowledgedProblem(startNagios);
+    const site = await withAcknowledgedProblem('Nagios');
 
     await site.tell(host(DOWN, 'rebooting'));
-    await site.recipe.pagedFor('rebooting');
+    await site.pagedFor('rebooting');
     await site.tell(service(OK));
     await site.tell(host(UP));
 
@@ -133,15 +129,10 @@ describe.runIf(hasNagios)('Nagios', () => {
   });
 });
 
-it.runIf(hasIcinga)('Icinga pages for a check whose output has 170 KB', async () => {
-  const recipe = await followScript();
-  const tell = await startIcinga(recipe);
+it('Icinga pages for a check whose output has 170 KB', async () => {
+  const { pagedFor, tell } = await startSite('Icinga');
 
   await tell(service(CRITICAL, `costs 5$ ${'x'.repeat(170_000)}`));
 
-  await recipe.pagedFor('disk on db-1: costs 5$ x');
+  await pagedFor('disk on db-1: costs 5$ x');
 });
-
-function nagiosLog({ folder }: Recipe): Promise<string> {
-  return readFile(`${folder}/log_file`, 'utf8');
-}

@@ -2,22 +2,71 @@
 
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { appendFile, writeFile } from 'node:fs/promises';
+import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { until } from '../../../../../system/blackbox/program.ts';
-import { sectionOf } from '../manual-blocks.ts';
-import { SCRIPTS, settingsOf, type Recipe } from '../recipe.ts';
+import { blocksOf, sectionOf } from '../manual-blocks.ts';
+import { installScript, SCRIPT, SCRIPTS, settingsOf, type Recipe } from '../recipe.ts';
+import { digestOf, fromSender } from '../recorded-senders.ts';
 import { startServer, type Server } from './server.ts';
 
 /** Writes an external command, such as `PROCESS_HOST_CHECK_RESULT;db-1;0;up`, as if it were `ageSeconds` old. */
-export type Tell = (command: string, ageSeconds?: number) => Promise<void>;
+type Tell = (command: string, ageSeconds?: number) => Promise<void>;
+
+/** A recording names a command by this many characters, because one command has 170 KB. */
+const ACTION_LENGTH_MAX = 100;
 
 const user = (): string => userInfo().username;
 const group = (): string => execFileSync('id', ['-gn'], { encoding: 'utf8' }).trim();
 
-export async function startNagios(recipe: Recipe): Promise<Tell> {
+/** The notification options of the recipe for Nagios: for a service, and for a host. */
+const NAGIOS_OPTIONS = sectionOf(SCRIPTS, 'Nagios').match(/(?<=`)\w(?:,\w)+(?=`)/g) ?? [];
+
+export type MonitorName = 'Nagios' | 'Icinga';
+
+export interface Monitor {
+  /** Writes an external command. `{now}` in it stands for the time, and `{later}` for an hour later. */
+  readonly tell: Tell;
+  /** Writes a command again and again, as a check would, until `holds` is true. */
+  readonly repeat: (command: string, holds: () => Promise<boolean>) => Promise<void>;
+  /** Waits for an effect that the tool's requests have on the node. */
+  readonly causes: (effect: string, wait: () => Promise<unknown>) => Promise<void>;
+  /** Waits until the log of Nagios has this text. */
+  readonly logged: (text: string) => Promise<void>;
+}
+
+/** Starts the tool in `test:senders`. In the other suites, its methods replay the tool's recorded requests. */
+export async function startMonitor(name: MonitorName, recipe: Recipe): Promise<Monitor> {
+  const { folder, node } = recipe;
+  const options = name === 'Nagios' ? NAGIOS_OPTIONS : [];
+  const settings = digestOf(SCRIPT, ...blocksOf(SCRIPTS, 'text', name), ...options);
+  let tell: Tell;
+  await fromSender(node, `start with the settings ${settings}`, async (url) => {
+    await installScript(recipe, url);
+    tell = await (name === 'Nagios' ? startNagios(recipe) : startIcinga(recipe));
+  });
+  return {
+    tell: (command, ageSeconds) =>
+      fromSender(node, command.slice(0, ACTION_LENGTH_MAX), () => tell(command, ageSeconds)),
+    async repeat(command, holds) {
+      const tellOnce = () => tell(command).then(holds);
+      await fromSender(node, `repeat ${command}`, () => until(tellOnce));
+      await until(holds);
+    },
+    async causes(effect, wait) {
+      await fromSender(node, `wait for ${effect}`, async () => void (await wait()));
+      await wait();
+    },
+    logged: (text) =>
+      fromSender(node, `log ${text}`, () =>
+        until(async () => (await readFile(`${folder}/log_file`, 'utf8')).includes(text)),
+      ),
+  };
+}
+
+async function startNagios(recipe: Recipe): Promise<Tell> {
   const { folder } = recipe;
-  const [service, host] = sectionOf(SCRIPTS, 'Nagios').match(/(?<=`)\w(?:,\w)+(?=`)/g) ?? [];
+  const [service, host] = NAGIOS_OPTIONS;
   const define = (kind: string, ...lines: readonly string[]): string =>
     `define ${kind} {\n${lines.join('\n')}\n}\n`;
   // Nagios repeats a notification with each result that comes over a second later.
@@ -71,7 +120,7 @@ export async function startNagios(recipe: Recipe): Promise<Tell> {
   return commandsTo(startServer('nagios4', [`${folder}/nagios.cfg`]), folder);
 }
 
-export async function startIcinga(recipe: Recipe): Promise<Tell> {
+async function startIcinga(recipe: Recipe): Promise<Tell> {
   const { folder } = recipe;
   const passive = 'check_command = "dummy"; enable_active_checks = false; max_check_attempts = 1';
   const notification = (name: string, to: string): string =>
@@ -101,6 +150,9 @@ export async function startIcinga(recipe: Recipe): Promise<Tell> {
 async function commandsTo(server: Server, folder: string): Promise<Tell> {
   const pipe = `${folder}/command_file`;
   await until(() => server.output() !== '' && existsSync(pipe));
-  return (command, ageSeconds = 0) =>
-    appendFile(pipe, `[${Math.floor(Date.now() / 1_000) - ageSeconds}] ${command}\n`);
+  return (command, ageSeconds = 0) => {
+    const now = Math.floor(Date.now() / 1_000);
+    const timed = command.replace('{now}', `${now - 1}`).replace('{later}', `${now + 3_600}`);
+    return appendFile(pipe, `[${now - ageSeconds}] ${timed}\n`);
+  };
 }

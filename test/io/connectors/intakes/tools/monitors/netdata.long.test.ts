@@ -4,9 +4,17 @@ import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { expect, it } from 'vitest';
 import { libfaketime } from '../../../../../support/libfaketime.ts';
-import { hasTool } from '../../../../../support/tools.ts';
 import { until } from '../../../../../system/blackbox/program.ts';
-import { followScript, hasShellTools, settingsOf, type Recipe } from '../recipe.ts';
+import { blocksOf } from '../manual-blocks.ts';
+import {
+  followScript,
+  installScript,
+  SCRIPT,
+  SCRIPTS,
+  settingsOf,
+  type Recipe,
+} from '../recipe.ts';
+import { digestOf, fromSender } from '../recorded-senders.ts';
 import { acknowledgeAll, acknowledgers } from '../team.ts';
 import { startServer, UNPACKED, type Server } from './server.ts';
 
@@ -70,46 +78,60 @@ function startNetdata({ folder }: Recipe, env: Readonly<Record<string, string>> 
   return startServer('netdata', ['-D', '-c', `${folder}/netdata.conf`], options);
 }
 
-it.runIf(hasShellTools && hasTool('netdata') && hasTool('faketime'))(
-  'Netdata pages for the next problem after a restart has hidden a recovery, and not for a fall',
-  async () => {
-    const recipe = await followScript();
-    await install(recipe);
-    const setUsage = async (percent: number): Promise<void> => {
-      // The plugin must never read an empty file.
-      await writeFile(`${recipe.folder}/next`, `${percent}`);
-      await rename(`${recipe.folder}/next`, `${recipe.folder}/usage`);
-    };
-    const report = async (percent: number): Promise<void> => {
-      await setUsage(percent);
-      await until(async () => (await recipe.summaries()).join().includes(`usage = ${percent}%`));
-    };
-    await setUsage(95);
-    const twoHoursAgo = startNetdata(recipe, {
-      LD_PRELOAD: libfaketime(),
-      FAKETIME: '-2h',
-      FAKETIME_DONT_FAKE_MONOTONIC: '1',
-    });
-    await recipe.pagedFor('db-1 is critical: usage = 95%');
-    await acknowledgeAll(recipe.node);
+async function setUsage({ folder }: Recipe, percent: number): Promise<void> {
+  // The plugin must never read an empty file.
+  await writeFile(`${folder}/next`, `${percent}`);
+  await rename(`${folder}/next`, `${folder}/usage`);
+}
 
+it('Netdata pages for the next problem after a restart has hidden a recovery, and not for a fall', async () => {
+  const recipe = await followScript();
+  const { folder, node } = recipe;
+  const summaries = async (): Promise<string> => (await recipe.summaries()).join();
+  /** Sets the usage, and waits until the node has the summaries that `isReported` accepts. */
+  const report = async (percent: number, isReported: (text: string) => boolean): Promise<void> => {
+    const reported = (): Promise<void> => until(async () => isReported(await summaries()));
+    await fromSender(node, `measure ${percent}%`, () => setUsage(recipe, percent).then(reported));
+    await reported();
+  };
+  const settings = digestOf(SCRIPT, ...blocksOf(SCRIPTS, 'sh', 'Netdata'));
+  let twoHoursAgo: Server;
+
+  await fromSender(
+    node,
+    `start two hours ago at 95% with the settings ${settings}`,
+    async (url) => {
+      await installScript(recipe, url);
+      await install(recipe);
+      await setUsage(recipe, 95);
+      twoHoursAgo = startNetdata(recipe, {
+        LD_PRELOAD: libfaketime(),
+        FAKETIME: '-2h',
+        FAKETIME_DONT_FAKE_MONOTONIC: '1',
+      });
+      await until(async () => (await summaries()) !== '');
+    },
+  );
+  await recipe.pagedFor('db-1 is critical: usage = 95%');
+  await acknowledgeAll(node);
+
+  await fromSender(node, 'start again at 10%', async () => {
     await twoHoursAgo.stop();
-    await setUsage(10);
+    await setUsage(recipe, 10);
     startNetdata(recipe);
     await until(async () =>
-      (await readFile(`${recipe.folder}/health.log`, 'utf8')).includes('status [CLEAR]'),
+      (await readFile(`${folder}/health.log`, 'utf8')).includes('status [CLEAR]'),
     );
-    expect(await acknowledgers(recipe.node)).toEqual(['ana']);
-    await report(99);
-    expect(await acknowledgers(recipe.node)).toEqual([]);
-    await recipe.pagedFor('usage = 99%');
+  });
+  expect(await acknowledgers(node)).toEqual(['ana']);
+  await report(99, (text) => text.includes('usage = 99%'));
+  expect(await acknowledgers(node)).toEqual([]);
+  await recipe.pagedFor('usage = 99%');
 
-    await acknowledgeAll(recipe.node);
-    await report(85);
-    expect(await acknowledgers(recipe.node)).toEqual(['ana']);
+  await acknowledgeAll(node);
+  await report(85, (text) => text.includes('usage = 85%'));
+  expect(await acknowledgers(node)).toEqual(['ana']);
 
-    await setUsage(10);
-    await until(async () => (await recipe.alerts()).length === 0);
-    expect(await recipe.warning()).toBeUndefined();
-  },
-);
+  await report(10, (text) => text === '');
+  expect(await recipe.warning()).toBeUndefined();
+});

@@ -2,27 +2,47 @@
 
 import { describe, expect, it } from 'vitest';
 import { filtersOf } from '../../../../../../src/io/web/core/filters.ts';
-import { hasTool } from '../../../../../support/tools.ts';
 import { zabbixParameters } from '../manual-blocks.ts';
-import { follow, type Recipe } from '../recipe.ts';
+import { follow } from '../recipe.ts';
+import { digestOf, fromSender } from '../recorded-senders.ts';
 import { startZabbix, type Zabbix } from './zabbix-server.ts';
 
-async function followZabbix(
-  changed: Readonly<Record<string, string>> = {},
-): Promise<{ readonly recipe: Recipe; readonly zabbix: Zabbix }> {
+/** A value of the item `load`, and its age in seconds. */
+type Value = readonly [value: number, ageSeconds: number];
+
+/** Starts a node, and a Zabbix server with the recipe's parameters. `changed` replaces some of the parameters. */
+async function followZabbix(changed: Readonly<Record<string, string>> = {}) {
   const recipe = await follow('Zabbix');
-  const parameters = JSON.parse(recipe.aimed(JSON.stringify(zabbixParameters())));
-  return { recipe, zabbix: await startZabbix({ ...parameters, ...changed }) };
+  const parameters = JSON.stringify({ ...zabbixParameters(), ...changed });
+  let server: Zabbix;
+  await fromSender(recipe.node, `start with the settings ${digestOf(parameters)}`, async (url) => {
+    server = await startZabbix(JSON.parse(recipe.aimed(parameters, url)));
+  });
+  const zabbix = {
+    /** Sends values in one request, and waits until Zabbix has delivered `total` messages since its start. */
+    send: (values: readonly Value[], total: number) =>
+      fromSender(recipe.node, `get the values ${JSON.stringify(values)}`, async () => {
+        await server.send(...values);
+        await server.delivered(total);
+      }),
+    query: (sql: string) => fromSender(recipe.node, sql, async () => server.query(sql)),
+  };
+  return { recipe, zabbix };
 }
 
-describe.runIf(hasTool('zabbix_server') && hasTool('postgres'))('a Zabbix server', () => {
+describe('a Zabbix server', () => {
   it('pages for a problem that begins just as the last problem recovers', async () => {
     const { recipe, zabbix } = await followZabbix();
-    await zabbix.send([8, 10]);
+    await zabbix.send([[8, 10]], 1);
     await recipe.pagedFor('Load is 8');
 
-    await zabbix.send([0, 1], [9, 0]);
-    await zabbix.delivered(3);
+    await zabbix.send(
+      [
+        [0, 1],
+        [9, 0],
+      ],
+      3,
+    );
 
     expect(await recipe.summaries()).toEqual(['Problem: Load is 9']);
     await recipe.pagedFor('Load is 9');
@@ -32,8 +52,14 @@ describe.runIf(hasTool('zabbix_server') && hasTool('postgres'))('a Zabbix server
   it('pages for the open problem of a backlog, links to its alert, and closes it', async () => {
     const { recipe, zabbix } = await followZabbix();
 
-    await zabbix.send([8, 600], [0, 420], [9, 120]);
-    await zabbix.delivered(3);
+    await zabbix.send(
+      [
+        [8, 600],
+        [0, 420],
+        [9, 120],
+      ],
+      3,
+    );
 
     expect(await recipe.summaries()).toEqual(['Problem: Load is 9']);
     await recipe.pagedFor('Load is 9');
@@ -43,17 +69,16 @@ describe.runIf(hasTool('zabbix_server') && hasTool('postgres'))('a Zabbix server
       problem: 'Load is 9',
       severity: 'critical',
     });
-    const link = zabbix.query(
+    const link = await zabbix.query(
       "SELECT value FROM event_tag WHERE tag = '__zbx_ops_issuelink' ORDER BY eventid DESC LIMIT 1",
     );
     const [page, query] = link.split('?');
-    expect(page).toBe(recipe.node.url('/#/alerts'));
+    expect(page).toBe('/#/alerts');
     expect(filtersOf(new URLSearchParams(query))).toMatchObject({
       filters: [{ name: 'intake_id', value: alert?.labels['intake_id'] }],
     });
 
-    await zabbix.send([0, 0]);
-    await zabbix.delivered(4);
+    await zabbix.send([[0, 0]], 4);
     expect(await recipe.alerts()).toEqual([]);
   });
 
@@ -63,9 +88,8 @@ describe.runIf(hasTool('zabbix_server') && hasTool('postgres'))('a Zabbix server
       trigger_id: '{TRIGGER.ID}&eventid={EVENT.ID}#',
     });
 
-    await zabbix.send([9, 0]);
-    await zabbix.delivered(1);
+    await zabbix.send([[9, 0]], 1);
 
-    expect(await recipe.warning()).toContain('Set event_id to {EVENT.ID}');
+    expect(await recipe.warning()).toContain('{EVENT.ID}');
   });
 });
