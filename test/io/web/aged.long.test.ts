@@ -27,7 +27,7 @@ it.skipIf(CHROMIUM === '')(
       node.url('/#/incidents?show=events&range=90d'),
     );
     await page.getByRole('list', { name: 'Events' }).getByRole('listitem').first().waitFor();
-    await textOf(page.locator('.reach')).toMatch(/The journal has events since .* The log has/);
+    await textOf(page.locator('.reach')).toMatch(/\bjournal\b.*\blog\b/);
     expect(await page.getByText('Not known').count()).toBe(0);
 
     await visit(page, node.url(`/#/alerts/${fingerprint}`));

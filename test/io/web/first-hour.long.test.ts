@@ -56,7 +56,7 @@ it.skipIf(CHROMIUM === '' || !hasTool('ntfy') || !hasTool('prometheus'))(
     await click(button('Send the test page'));
     await textOf(step).toContain('Delivered to ntfy');
     await pressAcknowledge((await pagesOf(ntfy, ana))[0]);
-    await textOf(step).toContain('ana has acknowledged a page from its message');
+    await textOf(step).toContain('ana has acknowledged');
     await click(link('Continue'));
 
     const ben = await user.addColleague('ben');

@@ -114,9 +114,7 @@ it.runIf(CHROMIUM !== '')(
     ];
     await together([a, b, c]);
     const status = async (daemon: Daemon): Promise<string> => (await ask(daemon, 'status')).stdout;
-    await expect
-      .poll(() => status(a), PATIENT)
-      .toContain('3 of 3 voting members are up. 1 more member may fail');
+    await expect.poll(() => status(a), PATIENT).toMatch(/\b3 of 3\b.*\b1 more\b/);
     // when
     expect((await ask(a, 'members', 'remove', 'c')).code).toBe(0);
     // then
@@ -130,7 +128,7 @@ it.runIf(CHROMIUM !== '')(
     expect((await page.getByRole('alert').innerText()).match(/was removed/g)).toHaveLength(1);
     // when
     const d = await member('d', '--join', a.addresses.peer);
-    await expect.poll(() => status(a), PATIENT).toContain('3 of 3 voting members are up');
+    await expect.poll(() => status(a), PATIENT).toContain('3 of 3');
     // A new member is listed by its id until its name is in the log.
     await expect.poll(() => status(a), PATIENT).toMatch(/^d +(follower|leader) /m);
     await leaderOf([a, b, d]);

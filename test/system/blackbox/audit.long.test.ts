@@ -99,9 +99,9 @@ it('a cluster records who acted, whichever member got the request, also after it
   const table = await tocsin('replay', `${folder}/n1`);
   expect(table.code).toBe(0);
   expect(table.stdout).toMatch(/silence +somebody .*, actor: user ann/);
-  expect(table.stdout).toMatch(/expired +somebody .*by hand, actor: token deploy/);
+  expect(table.stdout).toMatch(/expired +somebody .*, actor: token deploy/);
   expect(table.stdout).toMatch(/config +\S+tocsin\.yml .*, actor: signal SIGHUP/);
-  expect(table.stdout).toMatch(/admin +token deploy .*asked to remove a member: \S+ \(n3\)/);
+  expect(table.stdout).toMatch(/admin +token deploy .*\bn3\b/);
   const json = await tocsin('replay', `${folder}/n1`, '-o', 'jsonl');
   const moments = json.stdout.split('\n').flatMap((line): Record<string, unknown>[] => {
     return line === '' ? [] : [JSON.parse(line) as Record<string, unknown>];

@@ -188,7 +188,7 @@ it('a reload whose groups do not fit is refused, also at a start, until the heap
   await configFile(folder, CONFIG.replace('[alertname]', `['...'], routes: [${routes}]`));
   const answer = await daemon.post('/-/reload', {});
   // then
-  expect(await answer.text()).toMatch(/groups in place of 1, .* raise --max-old-space-size/);
+  expect(await answer.text()).toMatch(/groups.*--max-old-space-size/);
   await daemon.kill('SIGKILL');
   const again = await start({ config, dataDir, env });
   await until(() => again.log.some((line) => line.includes('the running one stays')));

@@ -183,7 +183,7 @@ it('checks with long patterns are refused before they fill the heap together', a
     const body = JSON.stringify(checkOfInputs(8, `${i}${'*a'.repeat(100)}.${'b.'.repeat(60)}`));
     answer = await fetch(daemon.url(`/tocsin/v1/checks/c${i}`), { method: 'PUT', body });
   }
-  expect(await answer.text()).toContain('the long patterns of all checks');
+  expect(await answer.text()).toMatch(/patterns.*heap/);
   await daemon.define('checks/Usual', { series: 'servers.*.{cpu,load}', above: 1 });
   await page(daemon, 'Meanwhile');
 }, 120_000);

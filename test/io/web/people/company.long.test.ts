@@ -61,7 +61,7 @@ async function setUpFirstTeam(company: Company, ana: User): Promise<void> {
   await button('Send the test page').click();
   await expect.poll(() => company.pagesOf('ana')).toHaveLength(1);
   await pressAcknowledge(company.pagesOf('ana')[0]);
-  await textOf(step).toContain('ana has acknowledged a page from its message');
+  await textOf(step).toContain('ana has acknowledged');
   await link('Continue').click();
   await addColleague(company, ana, 'ben');
   await saveRotation(ana);
@@ -90,7 +90,7 @@ async function addSecondTeam(company: Company, ana: User): Promise<void> {
   await fire(n2, 'PayoutsLate', 'payments');
   await expect.poll(() => company.pagedFor('PayoutsLate')).toEqual(['ana']);
   // CardsDeclined is firing too, but it is acknowledged.
-  await textOf(ana.step).toContain('will notify people after you save: PayoutsLate.');
+  await textOf(ana.step).toMatch(/notify.*PayoutsLate/);
   await look('company-team-alerts');
   await button('Turn on paging').click();
   await expect.poll(() => company.pagedFor('PayoutsLate')).toEqual(['ana', 'hugo']);

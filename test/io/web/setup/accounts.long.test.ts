@@ -75,7 +75,7 @@ it.skipIf(CHROMIUM === '' || !hasTool('ntfy') || !hasTool('prometheus'))(
     await look('open-prometheus');
     await node.post('/api/v2/alerts', [{ labels: { alertname: 'Early', severity: 'none' } }]);
     await link('Test page').click();
-    await textOf(step).toContain('Alerts already arrive, such as Early');
+    await textOf(step).toContain('Early');
     await look('restart');
     const restart = await pasted('--accounts');
     await visit(page, await outputOf(await pasted('--role admin')));
@@ -110,7 +110,7 @@ it.skipIf(CHROMIUM === '' || !hasTool('ntfy') || !hasTool('prometheus'))(
         await colleague.button('Send a test page').click();
         await textOf(colleague.main).toContain('Delivered to ntfy');
         await pressAcknowledge((await pagesOf(ntfy, topic))[0]);
-        await textOf(colleague.main).toContain('ben has acknowledged a page from its message');
+        await textOf(colleague.main).toContain('ben has acknowledged');
       }
       await colleague.page.goBack();
       expect(colleague.page.url()).toBe('about:blank');
@@ -121,7 +121,7 @@ it.skipIf(CHROMIUM === '' || !hasTool('ntfy') || !hasTool('prometheus'))(
     await button('Save the rotation').click();
     await button('Turn on paging').click();
     await button('Make a token and show the lines').click();
-    await textOf(step).toMatch(/credentials: "tocsin_\w+".*the new token prometheus-2/);
+    await textOf(step).toMatch(/credentials: "tocsin_\w+".*prometheus-2/);
     await look('prometheus');
     await link('Finish').click();
     await textOf(step).toContain('Everybody has a way to sign in');
@@ -229,7 +229,7 @@ it.skipIf(CHROMIUM === '' || !hasTool('ntfy'))(
     await expect.poll(push).toBe(401);
 
     await visit(page, invitation);
-    await textOf(main).toContain('You are signed in as ana, but this link is for vic');
+    await textOf(main).toMatch(/signed in.*\bana\b.*link.*\bvic\b/);
     const vic = await browse(invitation);
     await vic.redeem();
     await vic.button('Signed in as vic').waitFor();

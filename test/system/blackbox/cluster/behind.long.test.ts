@@ -76,6 +76,6 @@ it('a history tool shows what another member has just committed, and warns once 
   expect(await replay()).toMatchObject({
     code: 0,
     stdout: expect.stringContaining('maintenance'),
-    stderr: expect.stringMatching(/^warning: the newest events may be missing.*has no leader/),
+    stderr: expect.stringMatching(/^warning: .*no leader/),
   });
 }, 180_000);

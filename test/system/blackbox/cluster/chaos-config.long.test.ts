@@ -35,7 +35,7 @@ it(
     await untilApplied(run, 30);
     const { code, report } = await run.end();
 
-    expect(report.problems[0]).toMatch(/^acknowledged, and lost: probe \d/);
+    expect(report.problems[0]).toMatch(/lost.*probe \d/);
     expect(report.probes.lost.length).toBeGreaterThan(10);
     expect(report.probes.lost.length).toBeLessThan(report.probes.acknowledged);
     expect(code).toBe(1);

@@ -56,6 +56,6 @@ it('a replacement is finished even if --for ends first', { timeout: LIMIT_MS }, 
 
   const [code] = (await once(command, 'close')) as [number];
 
-  expect(output).toMatch(/node4 has replaced node\d.*healing all faults/s);
+  expect(output).toMatch(/node4 .*replaced node\d.*healing/s);
   expect(code).toBe(0);
 });

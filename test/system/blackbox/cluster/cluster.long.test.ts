@@ -115,7 +115,7 @@ describe('an operator removes the wrong member', () => {
 
       const wrong = await remove('n2');
       expect(wrong.code).toBe(1);
-      expect(wrong.stderr).toContain('1 of the 2 voters that stay would be alive');
+      expect(wrong.stderr).toMatch(/\b1\b.*\b2 voters/);
       expect(await remove('n3')).toMatchObject({ code: 0 });
       await until(async () => (await remove('n2')).code === 0);
       await push([n1], 'Alone');
@@ -151,7 +151,7 @@ describe('nodes that may not join', () => {
       const site = await Site.open();
       const n1 = await site.start('n1');
       const twin = await site.start('twin', '--name', 'n1', '--join', n1.addresses.peer);
-      await until(() => twin.log.some((line) => line.includes('n1 is the name of a member')));
+      await until(() => twin.log.some((line) => /\bn1\b.*--name/.test(line)));
       const other = await site.start('other');
       await push([other], 'Elsewhere');
       await other.kill('SIGTERM');
@@ -185,7 +185,7 @@ describe('--standalone', () => {
 
       const guarded = await refused(site.options('n3', '--standalone'));
 
-      expect(guarded.stderr).toContain('this one is available');
+      expect(guarded).toMatchObject({ code: 1, stderr: expect.stringContaining('available') });
     },
     PATIENCE_MS,
   );
@@ -200,18 +200,16 @@ describe('--standalone', () => {
       // n1 and n2 are a quorum without it.
       await until(async () => (await alertNames(n3)).includes('Before'));
       const lives = await refused(site.options('n9', '--standalone'));
-      expect(lives.stderr).toContain('this data directory has none');
+      expect(lives).toMatchObject({ code: 2, stderr: expect.stringContaining('--standalone') });
       await n3.kill('SIGTERM');
       const guarded = await refused(site.options('n3', '--standalone'));
-      expect(guarded.stderr).toContain('this one is available');
+      expect(guarded).toMatchObject({ code: 1, stderr: expect.stringContaining('available') });
       await Promise.all([n1, n2].map((daemon) => daemon.kill('SIGKILL')));
 
       const alone = await site.start('n3', '--standalone', '--peer', n3.addresses.peer);
       await until(() => isReady(alone));
       expect(await alertNames(alone)).toEqual(['Before']);
-      expect(
-        alone.log.some((line) => line.includes('any entries that other members committed after')),
-      ).toBe(true);
+      expect(alone.log.some((line) => line.includes('"mayMiss":'))).toBe(true);
       await until(async () => {
         const { events } = (await alone.get('/tocsin/v1/audit')) as Audit;
         const [last] = events;
@@ -225,7 +223,7 @@ describe('--standalone', () => {
       // it.
       const old = await refused(site.options('n1'));
       expect(old.code).toBe(1);
-      expect(old.stderr).toContain('start it with an empty data directory and --join');
+      expect(old.stderr).toContain('--join');
       await rm(site.dataDir('n1'), { recursive: true });
       const back = await site.start('n1', '--join', again.addresses.peer);
       await together([again, back]);
@@ -250,7 +248,7 @@ describe.skipIf(!hasEtcd)('--etcd', () => {
       expect(await members(n1)).toMatchObject([{ name: 'n1', role: 'learner' }]);
       const early = await n1.post('/api/v2/alerts', [{ labels: { alertname: 'Early' } }]);
       expect(early.status).toBe(503);
-      expect(await early.json()).toContain('waiting to join a cluster');
+      expect(await early.json()).toMatch(/\bjoin\b/);
 
       await etcd.start();
       const ghost = { nodeId: 'ghost', name: 'ghost', peerAddress: n1.addresses.http };

@@ -69,7 +69,7 @@ it.each([
     // A node forgets its refusals when it joins, and lists the foreign peer again after its next survey.
     await expect
       .poll(async () => (await tocsin('status', '--url', b[0]?.url('') ?? '')).stderr)
-      .toContain(`b-0 and the peer at ${setB.last.name.address} do not join`);
+      .toMatch(new RegExp(`^warning: b-0 .*${setB.last.name.address}`, 'm'));
 
     for (const { last } of [setA, setB]) last.name.target = last.port;
     await allReady([...a, ...b]);

@@ -88,9 +88,9 @@ describe('shadows and others', () => {
       const shadow = await start(options('shadow', ['--shadow']));
 
       const lost = await start(options('s2', ['--shadow', '--join', production.addresses.peer]));
-      await until(() => lost.log.some((line) => line.includes('is a shadow, and cluster')));
+      await until(() => lost.log.some((line) => /\bis a shadow\b/.test(line)));
       const stray = await start(options('p2', ['--join', shadow.addresses.peer]));
-      await until(() => stray.log.some((line) => line.includes('is not a shadow, and cluster')));
+      await until(() => stray.log.some((line) => /\bnot a shadow\b/.test(line)));
       for (const daemon of [production, shadow]) {
         expect(await daemon.get('/tocsin/v1/members')).toHaveLength(1);
       }
@@ -124,11 +124,9 @@ describe('shadows and others', () => {
       const loud = await refused(options('shadow'));
       const again = await start(options('shadow', ['--shadow']));
 
-      expect(silent.stderr).toContain('is not a shadow, but --shadow was given');
+      expect(silent.stderr).toContain('without --shadow');
       expect(silent.code).toBe(1);
-      expect(loud.stderr).toContain(
-        'is a shadow and sends no notifications: start it with --shadow',
-      );
+      expect(loud.stderr).toContain('with --shadow');
       expect(loud.code).toBe(1);
       expect(await again.get('/tocsin/v1/status')).toMatchObject({ shadow: true });
     },

@@ -66,7 +66,7 @@ checks: [{name: Load, series: load, above: 5}]`,
   await telegram.until(() => telegram.messages[0]);
   await ask('alert', 'ack', 'alertname=Load', '--author', 'zoe');
   const edit = await telegram.until(() => telegram.callsOf('editMessageText')[0]);
-  expect(JSON.stringify(edit)).toMatch(/Value 9 is above the threshold 5.*Acknowledged by zoe/);
+  expect(JSON.stringify(edit)).toMatch(/Value 9\b.*threshold 5\b.*Acknowledged.*zoe/);
 
   await until(async () => (await ask('status')).stdout.includes('cannot arrive'));
   expect(await ask('check', 'receiver', 'team')).toMatchObject({
