@@ -75,7 +75,7 @@ export function runTool([name = '', ...args]: readonly string[], node: ToolNode)
   if (name === 'log' && node.isAdmin !== true)
     return Response.json('not authorized: tocsin log needs the scope admin', { status: 403 });
   if (node.files === undefined && isWhatIfCall([name, ...args])) {
-    const message = `a what-if must be sent to POST ${HISTORY_PATHS.whatIf} (hint: upgrade this command to the release of the member)`;
+    const message = `a what-if must be sent to POST ${HISTORY_PATHS.whatIf}`;
     return Response.json(message, { status: 400 });
   }
   const flags = NODE_FLAGS[name] ?? [];

@@ -172,7 +172,7 @@ test('incidents marks a firing whose first pages lie before the range', async ()
   );
 });
 
-test('a node refuses an unknown flag with the words by which a later command knows an earlier member', async () => {
+test('a node names an unknown flag that it refuses', async () => {
   const answer = runTool(['replay', '--later-flag'], { directory: '', lastIndex: 0 });
 
   expect(await answer.json()).toMatch(/^--later-flag cannot be used with --url/);

@@ -113,7 +113,7 @@ test('a client leaves a busy member for the next, and waits if all are busy', as
   expect(patient.stdout.text).toBe('rows\n');
 });
 
-test('a client of release 0.6.0 gets signs of life that it accepts', async () => {
+test('a client that asks for no progress gets empty lines of `err` as signs of life', async () => {
   const { finish, url } = await nodeThatIs('working');
   const { body } = await fetch(`${url}${OUTPUT}&catch_up=true`);
   const reader = body.getReader();

@@ -1,8 +1,5 @@
 /** `tocsin page --incident`, against a node whose history knows the incident, does not know it, or is busy. */
 
-import { once } from 'node:events';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { fingerprint } from '../../../src/commands/labels.ts';
 import { incidentAddress } from '../../../src/io/base/lib/text/incident-id.ts';
@@ -71,17 +68,6 @@ it("puts the incident's title before the user's request", async () => {
 it('pages if the history has a hole at the time of the id', async () => {
   const harness = await nodeWith(missing('incident-not-recorded'));
   expect((await page(harness, '--incident', ID)).code).toBe(0);
-});
-
-it('warns if a member of an earlier release has ignored the incident', async () => {
-  const server = createServer((_, response) => response.end('{"fingerprint": "5f2b1c0de4a79386"}'));
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  onTestFinished(() => server.close().closeAllConnections());
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-
-  const { code, talk } = await page({ url }, '--incident', ID);
-
-  expect([code, talk]).toEqual([0, expect.stringContaining('runs an earlier release')]);
 });
 
 it('names the alert in the id if the history is busy', async () => {

@@ -67,11 +67,14 @@ it('apply shows a warning at its key', async () => {
 it.each([
   ['preview FILE', 'error: URL/tocsin/v1/preview answered 400: check: above: bad; for: bad'],
   ['apply FILE', 'f.yml:2:5: check: above: bad; for: bad'],
-])('%s shows the whole sentence of an earlier member, and exits with 1', async (args, line) => {
-  const { code, lines } = await run(args, 400, 'check: above: bad; for: bad');
+])(
+  '%s shows the whole sentence of an error without parts, and exits with 1',
+  async (args, line) => {
+    const { code, lines } = await run(args, 400, 'check: above: bad; for: bad');
 
-  expect([code, lines[0]]).toEqual([1, line]);
-});
+    expect([code, lines[0]]).toEqual([1, line]);
+  },
+);
 
 it.each([
   ['WARNING', { reason: 'taken, although it has no start', isWarning: true }],

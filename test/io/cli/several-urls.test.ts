@@ -113,7 +113,6 @@ describe('a change', () => {
     ['hangs', hangs, true],
     ['resets the connection', resets, true],
     ['has a proxy that gives up', answers(504, 'gateway timeout'), true],
-    ['has not accepted it', answers(503, 'not accepted, retry later: busy'), false],
     ['sends the code not-applied', answers(503, { detail: 'busy', code: 'not-applied' }), false],
     ['sends parts without that code', answers(503, { detail: 'not accepted in time' }), true],
   ])('goes to no second member if the first gets it and %s', async (_, listener, isUnknown) => {

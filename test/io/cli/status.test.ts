@@ -26,6 +26,17 @@ const NODE = {
   members: [memberRow('node-1', 'a1', '127.0.0.1:9093')],
   tables: { series: 7, alerts: 63, groups: 1, silences: 4, notifications: 2 },
   active: { alerts: 1, silences: 0 },
+  shadow: false,
+  deliveries: [],
+  failedReloads: [],
+  upgrade: {
+    reducerVersion: 13,
+    availableVersion: 13,
+    canGoBack: false,
+    finalizeAt: null,
+    waitingFor: [],
+    command: null,
+  },
 };
 
 const TITLES =
@@ -34,7 +45,8 @@ const TITLES =
   );
 
 function memberRow(name: string, nodeId: string, httpAddress: string, lag: number | null = null) {
-  return { name, nodeId, httpAddress, lag, clockOffsetMs: lag ?? 0 };
+  const unheard = { peerAddress: '', role: 'follower', health: 'unknown', silentMs: null };
+  return { name, nodeId, httpAddress, lag, clockOffsetMs: lag ?? 0, ...unheard };
 }
 
 /** Starts a node with the answers of the test; returns its URL. */
@@ -117,17 +129,6 @@ describe('status', () => {
     expect(JSON.parse(lines.join('\n')).cluster).toMatchObject([{ name: 'node-2', away }]);
   });
 
-  test('a node of an earlier build: no count of what fires, and a warning from its times of contact', async () => {
-    const members = [{ ...memberRow('node-3', 'a3', '127.0.0.1:1'), silentMs: 9_000 }];
-    const url = await node(answering({ ...NODE, active: undefined, members }));
-
-    const { code, lines, talk } = await asked(url);
-
-    expect(lines[1]?.split(/ {2,}/).slice(-3)).toEqual(['7', '-', '-']);
-    expect(talk).toBe('warning: member node-3 is down\n');
-    expect(code).toBe(0);
-  });
-
   test('begins with the integrations that cannot be notified, and why', async () => {
     const delivery = {
       integration: 'team/webhook[0]',
@@ -167,11 +168,13 @@ describe('status', () => {
   });
 
   test('a terminal shows a refused reload, then the warnings, and then the members', async () => {
-    const failedReload = { at: NODE.appliedAt, result: 'refused', problems: ['a typo'] };
+    const failedReloads = [
+      { file: 'config', at: NODE.appliedAt, result: 'refused', problems: ['a typo'] },
+    ];
     const none = { count: 0, names: [] };
     const unmatchedChecks = { count: 1, names: ['Typo'] };
     const attention = { unmatchedChecks, failingMonitors: none, failingRules: none };
-    const url = await node(answering({ ...NODE, failedReload, attention }));
+    const url = await node(answering({ ...NODE, failedReloads, attention }));
     const terminal = new Captured();
 
     await status({ url, timeout: 60_000, output: 'table' }, { stdout: terminal, stderr: terminal });
@@ -234,7 +237,6 @@ describe('status', () => {
     const other = [{ ...troubles[1], problem: 'It refuses 10.0.0.71.', addresses: ['10.0.0.71'] }];
     const { talk: both } = await asked(await node(answering({ ...alone, troubles: other })));
     expect(both).toContain('a key that no intake has');
-    // A member of an earlier release reports no troubles.
     expect((await asked(await node(answering(alone)))).talk).toContain('a key that no intake has');
   });
 

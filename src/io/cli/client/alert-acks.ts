@@ -24,7 +24,6 @@ import { onCallSchema, SCHEDULE_OPERATIONS } from '#service/api/schedules.ts';
 import { matchesAll } from '#state/match/matching.ts';
 import { ask, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
-import { urlOf } from '../shared/failover.ts';
 import { matchersArgument } from '../shared/label-arguments.ts';
 import { withAnswer } from '../shared/node-operations.ts';
 import { Output } from '../shared/render-output.ts';
@@ -104,10 +103,6 @@ async function acknowledge(
       return `${counted(count, 'alert')} already acknowledged by ${JSON.stringify(name)}${take ? '' : '; add --take to take over'}`;
     }),
   );
-  if (take && earlier.size > 0) {
-    const message = `${urlOf(flags)} has not taken over these alerts (hint: a member that runs an earlier release ignores --take; upgrade the member, or run \`tocsin alert unack\` and acknowledge again)`;
-    return printFailure({ exit: EXIT.refused, message }, io);
-  }
   await new Output(io.stdout).lines(asked.value.map(({ fingerprint }) => fingerprint));
   if (signedIn === null) await warnOfUnknownAuthor(flags, io);
   return EXIT.ok;

@@ -6,7 +6,7 @@
  */
 
 import { Command, InvalidArgumentError } from 'commander';
-import { z } from 'zod';
+import type { z } from 'zod';
 import { EXIT, type ExitCode } from '#base/exit.ts';
 import { countedWithCommas } from '#base/lib/text/counted.ts';
 import {
@@ -25,8 +25,6 @@ import {
   type NoteRequest,
   type ReassignRequest,
 } from '#service/api/acks.ts';
-import { STATUS_OPERATIONS, upgradeSchema } from '#service/api/status.ts';
-import { ruleRefusal } from '#state/fold-rules.ts';
 import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { matchersArgument } from '../shared/label-arguments.ts';
@@ -118,8 +116,6 @@ async function writeNote(
     return printFailure({ exit: EXIT.usage, message }, io);
   }
   const incident = hasId ? given : given && firingTime(given, tz ?? 'UTC');
-  const tooEarly = withdraw || typeof given === 'object' ? await upgradeRefusal(flags) : null;
-  if (tooEarly !== null) return new Output(io.stderr).fail(EXIT.refused, tooEarly);
   const selection = hasId ? {} : selectionOf(matchers);
   const body: NoteRequest = { ...selection, author, text, incident, withTitles: true };
   const operation = withdraw ? ACK_OPERATIONS.withdrawNote : ACK_OPERATIONS.note;
@@ -136,7 +132,7 @@ async function writeNote(
   return EXIT.ok;
 }
 
-/** Says where the note went, with the firing alerts first. Titles are missing without the scope `read`, and from release 0.5.0. */
+/** Says where the note went, with the firing alerts first. Titles are missing without the scope `read`. */
 function* confirmationLines(
   { incidents = [], noted, titles = [] }: z.infer<typeof noteAnswerSchema>,
   { incident, tz, withdraw }: NoteFlags,
@@ -176,15 +172,6 @@ function selectionOf(matchers: readonly Matcher[]): Pick<NoteRequest, 'alerts' |
   const filter = filterText(matchers);
   const [, fingerprint] = /^\{alertname="\[?([0-9a-f]{16})\]?"\}$/.exec(filter) ?? [];
   return fingerprint === undefined ? { filter } : { alerts: [fingerprint] };
-}
-
-/** Returns why the cluster cannot amend a past firing yet, or null. Release 0.5.0 would ignore `incident`, and note another firing. */
-async function upgradeRefusal(flags: NoteFlags): Promise<string | null> {
-  const schema = z.object({ upgrade: upgradeSchema.unwrap().pick({ reducerVersion: true }) });
-  const asked = await ask(withAnswer(STATUS_OPERATIONS.get, schema), {}, flags);
-  if (!asked.ok) return null;
-  const reducers = { version: asked.value.upgrade.reducerVersion, since: 0 };
-  return ruleRefusal({ reducers }, 'lateNotes', flags.withdraw ? '--withdraw' : '--incident');
 }
 
 async function reassignAlerts(

@@ -9,7 +9,7 @@ import type { TeamFlags } from './team-option.ts';
 
 /**
  * Returns the details of each matching alert, by fingerprint. The map is empty if the server lists no details, for
- * example because it is an Alertmanager or runs an earlier release.
+ * example because it is an Alertmanager.
  */
 export function askDetails(
   matchers: readonly Matcher[],

@@ -167,7 +167,7 @@ async function askStored(
 
 function inOrder(items: readonly FileItem[]): readonly FileItem[] {
   const byKey = new Map(items.map((item) => [definitionKey(item.kind, item.name), item]));
-  // A time interval without a team refers to nothing. It goes first, as in the output of earlier releases.
+  // A time interval without a team refers to nothing, so it can go first.
   const ordered = new Set<FileItem>(
     items.filter(({ definition, kind }) => kind === 'time_intervals' && !('team' in definition)),
   );
@@ -268,7 +268,7 @@ function problemLines({
   problems = [],
   reason = '',
 }: Omit<NodeError, 'status'>): readonly NodeProblem[] {
-  // Nothing may be lost: the sentence may say more than its parts, and a member of an earlier release sends no parts.
+  // Nothing may be lost: the sentence may say more than its parts, and some errors have no parts.
   if (problems.map(({ detail }) => detail).join('; ') !== reason)
     return [{ detail: reason, path: problems[0]?.path ?? '' }];
   const lines: NodeProblem[] = [];

@@ -57,8 +57,7 @@ export async function previewDefinitions(
     const message = `${file} has no checks: only those can be previewed`;
     return printFailure({ exit: EXIT.refused, message }, io);
   }
-  // Leave out the kinds that the file does not have, because a node of an earlier release refuses unknown keys.
-  const assumed = REFERRED_KINDS.filter((kind) => itemsOf(kind).length > 0).map(
+  const assumed = REFERRED_KINDS.map(
     (kind) => [kind, itemsOf(kind).map(({ definition }) => definition)] as const,
   );
   const { from, to } = rangeForNode(flags);
@@ -70,7 +69,7 @@ export async function previewDefinitions(
       () => ({ text: `previewing ${name}` }),
     );
     if (!asked.ok) {
-      // Only an error about the check has `problems`. A member of an earlier release sends none.
+      // Only an error about the check has `problems`.
       if (asked.problems === undefined) return printFailure(asked, io);
       const details = asked.problems.map(({ detail }) => detail).join('; ');
       await stderr.lines([located(details, asked.problems[0]?.path ?? '')]);

@@ -155,8 +155,6 @@ async function listDefinitions(
   let rows: readonly Row[] = [];
   for (const kind of kinds) {
     const asked = await ask(withAnswer(operationsOfKind(kind).list, schema), {}, flags);
-    // A node of an earlier release does not know every kind.
-    if (!asked.ok && asked.status === 404 && kind !== kinds[0]) continue;
     if (!asked.ok) return printFailure(asked, io);
     const items = withLocalTimes(asked.value, flags).filter(
       ({ team }) => team === (flags.team ?? team),

@@ -1,36 +1,14 @@
-/** Derives the health of members, and warnings about them, for `tocsin status` and `tocsin members list`. */
+/** Words the warnings about members, for `tocsin status` and `tocsin members list`. */
 
 import { isMissed } from '#base/lib/text/failure-tolerance.ts';
 import { mixedAccountsWarnings } from '#base/lib/text/mixed-accounts.ts';
 import type { NodeStatusAnswer } from '#service/api/status.ts';
 import { cellText } from '../shared/render-table.ts';
 
-type Health = NodeStatusAnswer['members'][number]['health'];
+type Member = Pick<NodeStatusAnswer['members'][number], 'away' | 'health' | 'name'>;
 
-/** A member as a node describes it. Nodes of earlier builds omit `health`. */
-export interface Reported {
-  readonly name: string;
-  readonly role?: string | undefined;
-  readonly health?: Health | undefined;
-  readonly silentMs?: number | null | undefined;
-  readonly away?: NodeStatusAnswer['members'][number]['away'];
-}
-
-/**
- * If a node reports no health, a member counts as down after this much silence. Nodes of this build use the same limit.
- */
-const DOWN_MS = 5_000;
-
-export function healthOf({ health, role, silentMs = null }: Reported): Health {
-  if (health !== undefined) return health;
-  if (silentMs === null) return role === 'leader' ? 'up' : 'unknown';
-  return silentMs > DOWN_MS ? 'down' : 'up';
-}
-
-export function downWarnings(members: readonly Reported[]): readonly string[] {
-  return members
-    .filter((member) => isMissed({ ...member, health: healthOf(member) }))
-    .map(({ name }) => `warning: member ${cellText(name)} is down`);
+export function downWarnings(members: readonly Member[]): readonly string[] {
+  return members.filter(isMissed).map(({ name }) => `warning: member ${cellText(name)} is down`);
 }
 
 /** Returns a warning for each peer that a member has rejected, and one if the members differ in `--cluster.label`. */
@@ -75,7 +53,7 @@ export function accountsWarnings(
 }
 
 /** Returns the note about the members that have answered with 401. */
-export function loginNotes(members: readonly Reported[]): readonly string[] {
+export function loginNotes(members: readonly Pick<Member, 'name'>[]): readonly string[] {
   const names = cellText(members.map(({ name }) => name).join(', '));
   const note = `note: to see the status and the troubles of ${names}, put a password or token in the file of --web-client-config`;
   return members.length === 0 ? [] : [note];

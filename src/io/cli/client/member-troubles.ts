@@ -4,13 +4,12 @@ import { toleranceSentence, votersOf } from '#base/lib/text/failure-tolerance.ts
 import { START_SILENT_MEMBERS } from '#base/ports/troubles.ts';
 import type { NodeStatusAnswer, TroubleAnswer, UpgradeAnswer } from '#service/api/status.ts';
 import { cellText } from '../shared/render-table.ts';
-import { healthOf, type Reported } from './member-health.ts';
 
 interface Status extends Pick<
   NodeStatusAnswer,
   'leader' | 'name' | 'nodeId' | 'role' | 'troubles'
 > {
-  readonly members: readonly (Reported & { readonly nodeId: string })[];
+  readonly members: readonly Omit<NodeStatusAnswer['members'][number], 'fitness'>[];
 }
 
 const ELECTION_REMEDY =
@@ -73,8 +72,7 @@ export function leaderlessLines(
 /** Returns the paragraph that says how many more members may fail, and who is away. It is empty without a leader. */
 export function toleranceLines({ leader, members }: Status): readonly string[] {
   if (leader === null || members.length === 0) return [];
-  const known = members.map((member) => ({ ...member, health: healthOf(member) }));
-  const { voters } = votersOf(known);
+  const { voters } = votersOf(members);
   const up = voters.filter(({ health }) => health === 'up').length;
   const count =
     members.length === 1
@@ -85,11 +83,11 @@ export function toleranceLines({ leader, members }: Status): readonly string[] {
       ? []
       : `${cellText(name)} is away since ${away.since}, and has no vote. Unless it returns, it is forgotten at ${away.forgetAt}.`,
   );
-  return ['', `${count} ${toleranceSentence(known)}`, ...absences];
+  return ['', `${count} ${toleranceSentence(members)}`, ...absences];
 }
 
-export function upgradeLines(upgrade: UpgradeAnswer | undefined): readonly string[] {
-  if (upgrade === undefined) return [];
+export function upgradeLines(upgrade: UpgradeAnswer): readonly string[] {
+  if (!upgrade.canGoBack) return [];
   const { availableVersion, command, finalizeAt, reducerVersion, waitingFor } = upgrade;
   const reasons = waitingFor.map(({ message }) => message).join(', ');
   const isPossible = waitingFor.every(({ reason }) => reason === 'manual');

@@ -32,7 +32,7 @@ import {
   type Column,
   type Format,
 } from '../shared/render-table.ts';
-import { downWarnings, healthOf } from './member-health.ts';
+import { downWarnings } from './member-health.ts';
 import { removalWarnings } from './member-history.ts';
 import { removalOf } from './member-troubles.ts';
 import { fetchStatus } from './status-answer.ts';
@@ -91,14 +91,7 @@ Examples:
   tocsin members finalize
   tocsin members transfer node-3 --url http://10.0.0.7:9093`;
 
-/** Nodes of earlier builds report neither `fitness` nor `health`, so the schema does not require them. */
-const listSchema = z.array(
-  memberSchema
-    .unwrap()
-    .omit({ fitness: true })
-    .partial({ health: true })
-    .transform((member) => ({ ...member, health: healthOf(member) })),
-);
+const listSchema = z.array(memberSchema.unwrap().omit({ fitness: true }));
 
 type Member = z.infer<typeof listSchema>[number];
 
@@ -165,10 +158,6 @@ async function historyWarnings(node: string, flags: Flags): Promise<readonly str
 
 async function finalize(flags: Flags, io: Terminals): Promise<ExitCode> {
   const answer = await callNode(ADMINISTRATION_OPERATIONS.finalize, {}, flags);
-  if (answer.ok && answer.status === 404) {
-    const why = `${urlOf(flags)} runs an earlier release, or is not a Tocsin node: upgrade every member first`;
-    return new Output(io.stderr).fail(EXIT.refused, why);
-  }
   return printChange(answer, flags, io, (json) => printFinalized(json, flags, io));
 }
 

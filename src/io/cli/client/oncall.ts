@@ -4,7 +4,6 @@
  */
 
 import { Command, Option } from 'commander';
-import { z } from 'zod';
 import { EXIT, type ExitCode } from '#base/exit.ts';
 import { DAY_MS } from '#base/lib/time/durations.ts';
 import { timeTextIn } from '#base/lib/time/time-text.ts';
@@ -12,10 +11,7 @@ import { localTimeIn } from '#base/lib/time/zone.ts';
 import { problemText } from '#config/problems.ts';
 import type { Roster } from '#fold/alerting/on-call/schedules/shifts.ts';
 import {
-  onCallNowSchema,
-  onCallSchema,
   SCHEDULE_OPERATIONS,
-  shiftSchema,
   type ListedShift,
   type OnCallNow,
   type PostedOverride,
@@ -30,7 +26,6 @@ import { runToCompletion } from '#state/store/interruptible.ts';
 import { ask, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands } from '../shared/client.ts';
 import type { CommandIo } from '../shared/command-io.ts';
-import { withAnswer } from '../shared/node-operations.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
 import {
@@ -275,22 +270,13 @@ async function who(name: string | undefined, flags: ListFlags): Promise<Lines> {
 }
 
 async function everybodyOnCall(flags: ListFlags): Promise<NodeResponse<readonly OnCallNow[]>> {
-  const schema = z.array(onCallNowSchema.partial({ people: true }).transform(withPeople));
-  if (flags.config === undefined)
-    return ask(withAnswer(SCHEDULE_OPERATIONS.list, schema), {}, flags);
+  if (flags.config === undefined) return ask(SCHEDULE_OPERATIONS.list, {}, flags);
   const rosters = await rostersIn(flags.config);
   if (!rosters.ok) return rosters;
   return {
     ok: true,
     value: rosters.value.map((each) => runToCompletion(onCallNow(each, Date.now()))),
   };
-}
-
-/** Adds `people` to the answer of a node of an earlier release, which has only `person`. */
-function withPeople<Row extends { person: string | null; people?: readonly string[] | undefined }>(
-  row: Row,
-): Row & { readonly people: readonly string[] } {
-  return { ...row, people: row.people ?? (row.person === null ? [] : [row.person]) };
 }
 
 interface ZonedShifts {
@@ -327,9 +313,8 @@ async function nodeShifts(name: string, flags: ListFlags): Promise<NodeResponse<
   const { now, zone } = clock.value;
   const from = flags.from?.at(flags.inputZone ?? zone, now) ?? now;
   const to = flags.to && iso(flags.to.at(flags.inputZone ?? zone, from));
-  const schema = z.array(shiftSchema.unwrap().partial({ people: true }).transform(withPeople));
   const input = { name, query: { from: iso(from), to }, readsHistory: true };
-  const asked = await ask(withAnswer(SCHEDULE_OPERATIONS.shifts, schema), input, flags);
+  const asked = await ask(SCHEDULE_OPERATIONS.shifts, input, flags);
   return asked.ok ? { ok: true, value: { zone, rows: asked.value } } : asked;
 }
 
@@ -379,10 +364,8 @@ async function override(
   const { author, comment, duration = 0, end, start } = flags;
   const from = start?.at(flags.inputZone ?? zone, now) ?? now;
   const to = end?.at(flags.inputZone ?? zone, from) ?? from + duration;
-  // A node of an earlier release knows only `person`.
-  const who = people.length === 1 ? { person: people[0] } : { people };
   const body: PostedOverride = {
-    ...who,
+    people,
     startsAt: iso(from),
     endsAt: iso(to),
     author,
@@ -397,12 +380,6 @@ async function override(
   return { ok: true, value: flags.dryRun ? [DRY_RUN] : overrides.map(({ id }) => id) };
 }
 
-/** The part of the answer of `/on-call` that {@link clockOf} needs. A node of an earlier release lacks some other fields. */
-const clockSchema = z.object({
-  now: onCallSchema.shape.now,
-  schedules: z.array(z.object({ location: z.string() })),
-});
-
 /**
  * Returns the node's current time and the time zone of the schedule. The node's clock is used so that an override that
  * starts "now" takes effect at once, even if this machine's clock is ahead.
@@ -411,8 +388,7 @@ async function clockOf(
   schedule: string,
   flags: NodeFlags,
 ): Promise<NodeResponse<{ readonly now: number; readonly zone: string }>> {
-  const operation = withAnswer(SCHEDULE_OPERATIONS.onCall, clockSchema);
-  const asked = await ask(operation, { query: { schedule } }, flags);
+  const asked = await ask(SCHEDULE_OPERATIONS.onCall, { query: { schedule } }, flags);
   if (!asked.ok) return asked;
   const { now, schedules } = asked.value;
   return { ok: true, value: { now: Date.parse(now), zone: schedules[0]?.location ?? 'UTC' } };

@@ -132,12 +132,8 @@ async function titleWithoutHistory(id: string, flags: NodeFlags): Promise<string
 async function openPage(body: PageRequest, flags: NodeFlags, io: Terminals): Promise<ExitCode> {
   const asked = await ask(PAGE_OPERATIONS.create, { body }, flags);
   if (!asked.ok) return printFailure(asked, io);
-  const { course, fingerprint, incident, warnings = [] } = asked.value;
+  const { course, fingerprint, warnings = [] } = asked.value;
   const notes = course === undefined ? warnings.map((each) => `warning: ${each}`) : [course.text];
-  if (incident !== body.incident)
-    notes.push(
-      'warning: the page was sent, but the incident does not show it, because this member runs an earlier release',
-    );
   await new Output(io.stderr).lines(notes);
   await new Output(io.stdout).lines([fingerprint]);
   return EXIT.ok;

@@ -6,7 +6,7 @@ import { fetchDocument, flagsForMember, type Fetched, type NodeFlags } from '../
 import { withAnswer } from '../shared/node-operations.ts';
 import { withLocalTimes } from '../shared/time-flags.ts';
 
-/** Only the fields that this command reads. Members of an earlier build may lack the other fields. */
+/** Only the fields that the commands read, so that an unexpected value in another field cannot hide the status. */
 const nodeSchema = nodeStatusSchema
   .unwrap()
   .pick({
@@ -28,7 +28,6 @@ const nodeSchema = nodeStatusSchema
     tables: true,
     active: true,
     deliveries: true,
-    failedReload: true,
     failedReloads: true,
     upgrade: true,
     attention: true,
@@ -41,37 +40,7 @@ const nodeSchema = nodeStatusSchema
     warnings: true,
     accessWarnings: true,
   })
-  .partial({
-    active: true,
-    appliedAt: true,
-    shadow: true,
-    logBytes: true,
-    deliveries: true,
-    failedReload: true,
-    failedReloads: true,
-    upgrade: true,
-  })
-  .extend({
-    members: z
-      .array(
-        memberSchema
-          .unwrap()
-          .pick({
-            name: true,
-            nodeId: true,
-            httpAddress: true,
-            role: true,
-            lag: true,
-            clockOffsetMs: true,
-            silentMs: true,
-            health: true,
-            away: true,
-            hasAccounts: true,
-          })
-          .partial({ health: true, role: true, silentMs: true }),
-      )
-      .default([]),
-  });
+  .extend({ members: z.array(memberSchema.unwrap().omit({ fitness: true })) });
 
 export type NodeAnswer = z.infer<typeof nodeSchema>;
 

@@ -135,7 +135,7 @@ export async function status(
       ...troubleLines(answers.toSorted(byName)),
       ...(await attentionLines(seen, answers, flags)),
     ]);
-    if ((node.active?.alerts ?? 0) > 0) await out.lines(await urgentAlertLines(flags));
+    if (node.active.alerts > 0) await out.lines(await urgentAlertLines(flags));
   }
   await diagnostics.lines([
     // A removed member hears from nobody, so it takes all members for down.
@@ -180,14 +180,15 @@ export async function status(
       ...answers.map((each): Row => ({ name: each.name, node: each, seen })),
       ...silent.map(({ name, nodeId, why }): Row => ({ name, node: null, nodeId, seen, why })),
     ];
+    // A leader that still runs the last release may not know yet that another member was upgraded.
+    const { upgrade } = [seen, ...answers].find((each) => each.upgrade.canGoBack) ?? seen;
     await out.lines([
       ...tableLines(COLUMNS, rows.toSorted(byName)),
       ...toleranceLines(seen),
       ...historyLines(answers.toSorted(byName)),
       ...(seen.shard === undefined ? [] : ['', `shard ${shardText(seen.shard)}`]),
       ...(seen.senders === undefined ? [] : ['', ...tableLines(SENDER_COLUMNS, seen.senders)]),
-      // Look at all members, because a leader that still runs an earlier release does not report the upgrade.
-      ...upgradeLines([seen, ...answers].find(({ upgrade }) => upgrade?.canGoBack)?.upgrade),
+      ...upgradeLines(upgrade),
     ]);
   }
   return node.leader === null ? EXIT.unavailable : EXIT.ok;
@@ -202,7 +203,7 @@ async function attentionLines(
   answers: readonly NodeAnswer[],
   flags: NodeFlags,
 ): Promise<readonly string[]> {
-  const failing = (seen.deliveries ?? []).filter(({ failingSince }) => failingSince !== null);
+  const failing = seen.deliveries.filter(({ failingSince }) => failingSince !== null);
   return [
     ...unstaffedLines(seen),
     ...reachLines(seen),
@@ -314,11 +315,9 @@ function announcementLines({ failedAnnouncements = [] }: NodeAnswer): readonly s
   ]);
 }
 
-function reloadLines({ failedReload, failedReloads, name }: NodeAnswer): readonly string[] {
-  // An earlier build reports a single `failedReload` instead of the list.
-  const all = failedReloads ?? [failedReload ?? []].flat();
-  const isConfigRefused = all.some(({ file }) => file === 'config');
-  return all.flatMap((failed) => [
+function reloadLines({ failedReloads, name }: NodeAnswer): readonly string[] {
+  const isConfigRefused = failedReloads.some(({ file }) => file === 'config');
+  return failedReloads.flatMap((failed) => [
     ...failedLines(name, failed),
     ...(failed.file === 'web-config' && !isConfigRefused
       ? ['  --config was not refused: a reload applies that file all the same']
@@ -329,7 +328,7 @@ function reloadLines({ failedReload, failedReloads, name }: NodeAnswer): readonl
 
 function failedLines(
   name: string,
-  { at, file, problems, result }: NonNullable<NodeAnswer['failedReload']>,
+  { at, file, problems, result }: NodeAnswer['failedReloads'][number],
 ): readonly string[] {
   const kept = file === 'config' ? 'configuration' : 'one';
   const [what, effect] =
@@ -344,7 +343,7 @@ function failedLines(
 }
 
 /** A channel does not count as failing if Tocsin itself is the cause, such as a leader that its members answer too slowly. */
-function waitingWarnings({ appliedAt, deliveries = [] }: NodeAnswer): readonly string[] {
+function waitingWarnings({ appliedAt, deliveries }: NodeAnswer): readonly string[] {
   const late = deliveries.filter(
     ({ failingSince, owedSince }) =>
       failingSince === null &&
@@ -400,7 +399,7 @@ function replacedWarnings({ replacedDefinitions }: NodeAnswer): readonly string[
 }
 
 function roleText({ role, shadow }: NodeAnswer): string {
-  return shadow === true ? `${role}, shadow` : role;
+  return shadow ? `${role}, shadow` : role;
 }
 
 const of = (text: (node: NodeAnswer) => string | number) => (row: Row) =>
@@ -416,10 +415,7 @@ const COLUMNS: readonly Column<Row>[] = [
   { title: 'APPLIED', text: of((node) => node.appliedIndex) },
   { title: 'LAG', text: (row) => String(memberOf(row)?.lag ?? '') },
   { title: 'SNAPSHOT', text: of((node) => node.snapshotIndex) },
-  {
-    title: 'DISK',
-    text: of((node) => (node.logBytes === undefined ? '' : bytesText(node.logBytes))),
-  },
+  { title: 'DISK', text: of((node) => bytesText(node.logBytes)) },
   {
     title: 'CLOCK',
     text: (row) => {
@@ -428,11 +424,11 @@ const COLUMNS: readonly Column<Row>[] = [
     },
   },
   { title: 'SERIES', text: of((node) => node.tables.series) },
-  { title: 'ALERTS', text: of((node) => node.active?.alerts ?? '') },
-  { title: 'SILENCES', text: of((node) => node.active?.silences ?? '') },
+  { title: 'ALERTS', text: of((node) => node.active.alerts) },
+  { title: 'SILENCES', text: of((node) => node.active.silences) },
 ];
 
-type Failing = NonNullable<NodeAnswer['deliveries']>[number];
+type Failing = NodeAnswer['deliveries'][number];
 
 function failingLines(title: string, rows: readonly Failing[]): readonly string[] {
   const channel: Column<Failing> = { title, text: ({ integration }) => integration };

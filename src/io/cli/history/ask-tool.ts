@@ -23,8 +23,7 @@ import { formatOf, problemOfReport, writeReport } from './report-file.ts';
 const NO_NODE_HINT =
   'hint: no data directory was given, so a running node was asked. Name another node with --url, or a data directory with --data-dir.';
 
-const SILENT_HINT =
-  ' (hint: the node hangs, or it runs release 0.6.0, which is silent while it works: upgrade it, or raise --timeout)';
+const SILENT_HINT = ' (hint: the node hangs; ask another member, or raise --timeout)';
 
 const OWN_FLAGS = ['--url', '--timeout', '--web-client-config'] as const;
 
@@ -155,9 +154,8 @@ async function printAnswer(
     if (status === 429 || status >= 500) return failure(message);
     // The exit code 1 of a what-if usually means a difference, so an invalid request must not look like that.
     const exit = isWhatIf && (status === 400 || status === 413) ? EXIT.usage : EXIT.refused;
-    // During an upgrade, a member of an earlier release lacks the route of what-ifs.
-    const canTryNext = isWhatIf && (status === 404 || status === 421);
-    return { ok: false, exit, message, canTryNext, isLeader: status === 421 };
+    const isLeader = status === 421;
+    return { ok: false, exit, message, canTryNext: isWhatIf && isLeader, isLeader };
   };
   const began = performance.now();
   try {

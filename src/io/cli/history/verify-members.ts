@@ -37,9 +37,9 @@ const statusSchema = nodeStatusSchema
     ),
   });
 
-/** The first line of `tocsin snapshot show -o jsonl`. Release 0.5.0 has `chain` only at the index of a snapshot. */
+/** The first line of `tocsin snapshot show -o jsonl`. */
 const headSchema = z.object({
-  snapshot: z.object({ index: z.number(), root: z.string(), chain: z.string().nullish() }),
+  snapshot: z.object({ index: z.number(), root: z.string(), chain: z.string() }),
 });
 
 /** The exit code for each state of a member. The first state that any member has decides. */
@@ -134,7 +134,7 @@ async function withHashes(row: Row, indexes: readonly number[], flags: NodeFlags
     const answer = await ask(operation, input, { ...flags, url: row.url });
     if (!answer.ok) return { ...row, hashes, state: 'no answer', problem: answer.message };
     const { exit, head, problem } = answer.value;
-    if (head?.index === index) hashes.push({ ...head, chain: head.chain ?? null });
+    if (head?.index === index) hashes.push(head);
     if (exit === EXIT.corrupt) return { ...row, hashes, state: 'damaged', problem };
     // The member's log does not lead to the member's own next snapshot.
     if (exit === EXIT.refused && head) return { ...row, hashes, state: 'differs', problem };
@@ -175,11 +175,11 @@ function judged(row: Row, rows: readonly Row[]): Row {
   if (foreign) return { ...row, problem: `it belongs to another cluster than ${foreign.url}` };
   for (const own of row.hashes) {
     const all = hashesAt(own.index, rows);
-    const logs = all.filter(({ chain }) => (chain ?? own.chain) === (own.chain ?? chain));
+    const logs = all.filter(({ chain }) => chain === own.chain);
     const states = all.filter(({ root }) => root === own.root);
     if (Math.min(logs.length, states.length) > all.length / 2) continue;
     const what = logs.length > all.length / 2 ? 'state' : 'log';
-    const problem = `its ${what} at entry ${own.index} differs from another member's: chain ${own.chain ?? 'unknown'}, root ${own.root}`;
+    const problem = `its ${what} at entry ${own.index} differs from another member's: chain ${own.chain}, root ${own.root}`;
     return { ...row, state: 'differs', problem };
   }
   if (row.hashes.some(({ index }) => hashesAt(index, rows).length > 1))
@@ -198,11 +198,7 @@ function verdict(rows: readonly Row[]): string {
   if (good.length < 2)
     return 'nothing was compared: that needs two members of one cluster that answer';
   const upTo = Math.min(...good.map(({ hashes }) => hashes.at(-1)?.index ?? 0));
-  const hasChains = good.every(({ hashes }) => hashes.at(-1)?.chain !== null);
-  const what = hasChains
-    ? 'log and state'
-    : 'state (a member of an earlier release cannot compare its log)';
   const rest = good.length < rows.length ? '; the other members are not verified' : '';
   const names = cellText(good.map(({ name }) => name).join(', '));
-  return `up to entry ${upTo}, ${names} have the same ${what}${rest}`;
+  return `up to entry ${upTo}, ${names} have the same log and state${rest}`;
 }

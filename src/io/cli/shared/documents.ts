@@ -72,9 +72,7 @@ const ROWS = {
     url: z.string(),
     state: z.enum(['good', 'differs', 'damaged', 'no answer', 'not compared']),
     problem: z.string().nullable().describe('Why the state is not `good`.'),
-    hashes: z.array(
-      z.object({ index: z.number(), root: z.string(), chain: z.string().nullable() }),
-    ),
+    hashes: z.array(z.object({ index: z.number(), root: z.string(), chain: z.string() })),
   }),
   channels: ownOverviewSchema
     .unwrap()

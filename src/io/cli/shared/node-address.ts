@@ -22,7 +22,6 @@ export function urlOption(): Option {
 
 /** Returns the flags of a history command that asks a node. `readNodeFlags` parses their values. */
 export function historyNodeOptions(): readonly [url: Option, timeout: Option, web: Option] {
-  // The default is long because a node of release 0.6.0 sends nothing while it reads a long log.
   // TOCSIN_TIMEOUT does not apply, because people set it to the few seconds that suit other commands.
   const timeout = new Option(
     '--timeout <duration>',

@@ -20,16 +20,6 @@ export type NodeProblem = Readonly<Record<'detail' | 'path', string>>;
 /** The header with which a request asks for the code of an error. */
 export const ACCEPT_CODES = { accept: `*/*, ${PROBLEM_JSON}` } as const;
 
-/**
- * Releases up to 0.6.0 send no codes. Commands recognize only these two of their errors by the sentence, and nowhere else.
- * Without the first, a command would say that a refused change may have been applied. Without the second, a command
- * would not say that the member needs an upgrade.
- */
-const EARLIER_SENTENCES: readonly (readonly [ProblemCode, RegExp])[] = [
-  ['not-applied', /^not (accepted|applied)/],
-  ['unknown-route', /^route not found|^method \S+ is not allowed/],
-];
-
 const partsSchema = z.object({
   detail: z.string(),
   code: z.custom<ProblemCode>().optional(),
@@ -40,10 +30,7 @@ const partsSchema = z.object({
 export function errorIn(text: string, status: number): NodeError {
   // The body may be empty or plain text, such as the error page of a proxy.
   const json = jsonValue(text) ?? (text || null);
-  if (typeof json === 'string') {
-    const [code] = EARLIER_SENTENCES.find(([, sentence]) => sentence.test(json)) ?? [];
-    return { status, reason: json, code };
-  }
+  if (typeof json === 'string') return { status, reason: json };
   const { data } = partsSchema.safeParse(json);
   return { status, reason: data?.detail, code: data?.code, problems: data?.problems };
 }

@@ -40,8 +40,8 @@ export function pathOf<Op extends NodeOperation, Names extends string>(
 }
 
 /**
- * Returns the operation with a more lenient schema for its answer, so that a command also works with a member of an
- * earlier release. The call compiles only if `schema` accepts the answer of this release.
+ * Returns the operation with another schema for its answer, such as a schema of only the fields that a command reads.
+ * The call compiles only if `schema` accepts the operation's answer.
  */
 export function withAnswer<Op extends NodeOperation, Schema extends z.ZodType>(
   operation: Op,

@@ -39,10 +39,7 @@ export type PageCourse = z.infer<typeof pageCourseSchema>;
 
 export const openedPageSchema = z.object({
   fingerprint: z.string().describe('The fingerprint of the alert that the page is.'),
-  incident: z
-    .string()
-    .optional()
-    .describe('The `incident` of the request. Release 0.6.0 ignores that key, and omits it here.'),
+  incident: z.string().optional().describe('The `incident` of the request, if it has one.'),
   warnings: stringList
     .optional()
     .describe('Present if the page notifies nobody now, because nobody is on call or it is muted.'),

@@ -91,12 +91,6 @@ export async function listAbsences(
   const { absences = [], people } = onCall.value;
   if (person !== undefined && !people.includes(person))
     return { ok: false, exit: EXIT.refused, message: unknownName('person', person, people) };
-  const [anybody] = people;
-  if (absences.length === 0 && anybody !== undefined) {
-    // A member of an earlier release lists no absences, even if there are some. It refuses this route.
-    const probed = await ask(ABSENCE_OPERATIONS.list, { name: anybody }, flags);
-    if (!probed.ok) return probed;
-  }
   const zoneOf = (row: ListedAbsence): string =>
     printedZone(flags) ?? zoneOfPerson(onCall.value, row.person);
   const columns: readonly Column<ListedAbsence>[] = [
