@@ -45,14 +45,10 @@ test('decisions that found nothing new are shown only on request', async () => {
     expect((await ask(replayCommand, folder, ...flags)).text).not.toContain('nothing new');
 });
 
-test('-o md --full shows two events of a repetition, and counts the others in one row', async () => {
+test('-o md --full has a row for each event of a repetition', async () => {
   const { text } = await ask(replayCommand, await recorded(incident()), '-o', 'md', '--full');
 
-  expect(text.split('\n').filter((line) => line.includes('every alert is muted'))).toEqual([
-    expect.not.stringContaining('×'),
-    expect.not.stringContaining('×'),
-    expect.stringContaining('×4 since '),
-  ]);
+  expect(text.split('\n').filter((line) => line.includes('every alert is muted'))).toHaveLength(6);
 });
 
 test('--text finds the words of the table, and --what shows a decision that was delivered', async () => {

@@ -7,7 +7,6 @@
 import { csvHead, csvLine } from '#base/lib/text/csv.ts';
 import { timeTextIn } from '#base/lib/time/time-text.ts';
 import { eventJson } from '#replay/timeline/event-json.ts';
-import { collapseRepeats, type Repeated } from '#replay/timeline/repeats.ts';
 import type { TableRow } from '#replay/timeline/table-rows.ts';
 import {
   detailText,
@@ -79,21 +78,15 @@ const SCHEMA = 'tocsin.replay/1';
 const TITLES = ['INDEX', 'TIME', 'WHAT', 'WHO/ALERT'] as const;
 const DETAIL = 'DETAIL';
 
-async function* uncollapsed(events: AsyncIterable<TimelineEvent>): AsyncGenerator<Repeated> {
-  for await (const event of events) yield { event, times: 1, since: event.at };
-}
-
 async function* rowsOf(
   events: AsyncIterable<TimelineEvent>,
   options: PrintOptions,
 ): AsyncGenerator<Row> {
   const time = (at: number): string => timeTextIn(at, options.zone ?? null);
   if (options.rowsOf === undefined) {
-    const repeated = options.format === 'md' ? collapseRepeats(events) : uncollapsed(events);
-    for await (const { event, since, times } of repeated) {
+    for await (const event of events) {
       const { at, index, what } = event;
-      const often = times === 1 ? '' : `×${times} since ${time(since)}: `;
-      const texts = [whoText(event), often + detailText(event, options.causeText)];
+      const texts = [whoText(event), detailText(event, options.causeText)];
       yield { what, cells: [String(index), time(at), what, ...texts] };
     }
     return;
