@@ -103,7 +103,9 @@ it.skipIf(CHROMIUM === '')('a page behind tokens', async () => {
     await page.getByRole('link', { name: 'New silence' }).click();
     await page.getByRole('heading', { name: 'New silence' }).waitFor();
     await visit(page, daemon.url('/#/cluster'));
-    await page.getByText('token admin, who may read, push, silence, define, admin').waitFor();
+    await page
+      .getByText('token admin, who may read, push, silence, define, what-if, admin')
+      .waitFor();
     await page.getByRole('button', { name: 'Sign out' }).click();
     await field.waitFor();
     await expectUsable(page);

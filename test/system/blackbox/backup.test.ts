@@ -8,6 +8,7 @@ import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
+import { KEY_PROOF_HEADER, keyProof } from '../../../src/io/base/lib/net/key-proof.ts';
 import { BACKUP_KEY_FILE, BACKUP_KEY_FILE_HEADER } from '../../../src/io/service/api/backup-key.ts';
 import { BackupDamaged, readBackup } from '../../../src/io/storage/disk/backup-format.ts';
 import { longIt } from '../../support/long.ts';
@@ -63,21 +64,29 @@ test('Ctrl-C in the middle of it leaves no half of a file', { timeout: TIMEOUT_M
   expect(await readdir(folder)).toEqual([]);
 });
 
-test('a key that the member refuses points to a load balancer', async () => {
+test.for([
+  ['refuses its own key', true, 'has refused the key'],
+  ['sends no proof of the key', false, 'has not proved'],
+] as const)('a server that %s is taken for a load balancer', async ([, hasProof, problem]) => {
   const folder = await scratch();
-  const keyFile = path.join(folder, BACKUP_KEY_FILE);
-  await writeFile(keyFile, `${'a'.repeat(64)}\n`);
+  const [keyFile, key] = [path.join(folder, BACKUP_KEY_FILE), 'a'.repeat(64)];
+  await writeFile(keyFile, `${key}\n`);
+  let hasGotKey = false;
   // Behind a load balancer, the second request reaches a member that has another key.
-  const server = createServer((_, response) => {
+  const server = createServer(({ headers, socket }, response) => {
+    hasGotKey ||= Object.values(headers).includes(key);
+    if (hasProof)
+      response.setHeader(KEY_PROOF_HEADER, keyProof(key, socket.localAddress, socket.localPort));
     response.writeHead(403, { [BACKUP_KEY_FILE_HEADER]: keyFile }).end();
   }).listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());
   await once(server, 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 
-  const refused = await inProcess('backup', '--url', url, path.join(folder, 'backup'));
+  const { code, stderr } = await inProcess('backup', '--url', url, path.join(folder, 'backup'));
 
-  expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('load balancer') });
+  expect(stderr).toMatch(new RegExp(`${problem}.*load balancer`));
+  expect([code, hasGotKey]).toEqual([1, hasProof]);
 });
 
 longIt(

@@ -55,7 +55,7 @@ export async function send(url: string, request: HttpRequest): Promise<HttpAnswe
   const file = keyFileOf(first);
   if (file === null) return first;
   const proof = first.headers[KEY_PROOF_HEADER.toLowerCase()];
-  const read = await readLocalKey(url, { file, proof, ...first.server });
+  const read = await readLocalKey({ file, proof, ...first.server });
   if ('problem' in read) return { ...first, keyProblem: read.problem };
   first.close();
   const headers = { ...request.headers, [BACKUP_KEY_HEADER]: read.key };

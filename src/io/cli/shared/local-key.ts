@@ -1,18 +1,14 @@
 /**
  * Reads the backup key that a server asks for. The server chooses the path, so a malicious server could ask for any file.
  * Therefore the key is sent only to a loopback address, only if the file has the name and the format of a backup key,
- * and only if the server proves that it has the key already. A backup from a node without `--accounts` needs no proof.
+ * and only if the server proves that it has the key already.
  */
 
 import { readFile, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { isLoopback } from '#base/lib/net/addresses.ts';
-import { ADMIN_KEY_PREFIX, keyProof } from '#base/lib/net/key-proof.ts';
+import { keyProof } from '#base/lib/net/key-proof.ts';
 import { BACKUP_KEY_FILE } from '#service/api/backup-key.ts';
-
-/** Where releases up to 0.5.0 serve a backup. This path does not follow the operation, because those releases never change. */
-// oxlint-disable-next-line api/no-spelled-path -- A released path must not follow the operation.
-const BACKUP_PATH_OF_0_5 = '/tocsin/v1/backup';
 
 const KEY_FILE_BYTES = 65;
 
@@ -27,11 +23,13 @@ interface KeyRequest {
   readonly port: number;
 }
 
-/** Returns the key for a request to `url`, or the reason why the key is not sent. */
-export async function readLocalKey(
-  url: string,
-  { address, file, port, proof }: KeyRequest,
-): Promise<{ readonly key: string } | { readonly problem: string }> {
+/** Returns the key that a server asks for, or the reason why the key is not sent. */
+export async function readLocalKey({
+  address,
+  file,
+  port,
+  proof,
+}: KeyRequest): Promise<{ readonly key: string } | { readonly problem: string }> {
   const asks = `the node asks for the key in ${file}`;
   if (!isLoopback(address) || path.basename(file) !== BACKUP_KEY_FILE)
     return { problem: `${asks}: run this on the machine of the node` };
@@ -48,12 +46,9 @@ export async function readLocalKey(
   }
   if (!/^[0-9a-f]{64}\n$/.test(text)) return { problem: `${asks}, which contains no key` };
   const key = text.trim();
-  // Releases up to 0.5.0 send no proof. They have no accounts, and ask for the key only for a backup.
-  const needsProof =
-    key.startsWith(ADMIN_KEY_PREFIX) || !url.endsWith(BACKUP_PATH_OF_0_5) || !isLoopbackUrl(url);
-  return needsProof && proof !== keyProof(key, address, port)
-    ? { problem: `${asks}, but has not proved that this is its own key: ${DIRECT_HINT}` }
-    : { key };
+  return proof === keyProof(key, address, port)
+    ? { key }
+    : { problem: `${asks}, but has not proved that this is its own key: ${DIRECT_HINT}` };
 }
 
 export function isLoopbackUrl(url: string): boolean {

@@ -20,7 +20,7 @@ import type { Opener, Sealer, Seals } from './blocks.ts';
 
 const SECRET_CHARACTERS_MIN = 16;
 const SECRET_CHARACTERS_MAX = 1_024;
-export const SECRETS_MAX = 2;
+const SECRETS_MAX = 2;
 
 export const PROOF_BYTES = 32;
 export const KEY_ID_BYTES = 8;

@@ -30,7 +30,7 @@ const readingSchema = z.object({
 const scopes = z
   .array(z.enum(SCOPES))
   .readonly()
-  .describe('The scopes of the client. `admin` includes `what-if`, which is then not listed.');
+  .describe('The scopes of the client, including the scopes that they imply.');
 
 const person = z
   .string()

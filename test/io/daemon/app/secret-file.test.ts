@@ -28,7 +28,7 @@ const utf16 = (text: string): Buffer => Buffer.from(`\uFEFF${text}`, 'utf16le');
 it.each([
   ['a byte order mark', Buffer.from(`\uFEFF${SECRET}\r\n`), [SECRET]],
   ['UTF-16, as PowerShell writes it', utf16(`${SECRET}\r\n`), [SECRET]],
-  ['UTF-16 that an earlier release took', utf16(SECRET), [utf16(SECRET).toString(), SECRET]],
+  ['UTF-16 without a line break', utf16(SECRET), [SECRET]],
   ['bytes that are no text', Buffer.from(`${SECRET}\xf6`, 'latin1'), [`${SECRET}\uFFFD`]],
 ])('a file with %s is read', async (_, bytes, secrets) => {
   const file = path.join(await temporaryFolder(), 'secret');

@@ -8,9 +8,6 @@ import { createHmac } from 'node:crypto';
 /** The response header with the proof. It accompanies the path of the key file. */
 export const KEY_PROOF_HEADER = 'Tocsin-Backup-Key-Proof';
 
-/** The key of a node with `--accounts` begins with these digits. A command never sends such a key without the proof. */
-export const ADMIN_KEY_PREFIX = 'acc0acc0';
-
 /** `address` and `port` are the server's end of the connection, so a proof that a proxy passes on is invalid. */
 export function keyProof(key: string, address = '', port = 0): string {
   const server = `${address.replace(/^::ffff:/, '')} ${port}`;

@@ -10,7 +10,7 @@ import { decodeText } from '#base/lib/text/text.ts';
 import type { Clock, Logger } from '#base/ports/system.ts';
 import { sharedGroupOf } from '#storage/disk/private-files.ts';
 import type { FailedReload } from '../../http/modules.ts';
-import { parseSecrets, SECRETS_MAX } from '../../net/secret.ts';
+import { parseSecrets } from '../../net/secret.ts';
 import { StartupError } from '../process/startup-error.ts';
 
 /** Returns the secrets in `file`. Rejects with a {@link StartupError} that names the flag. */
@@ -24,26 +24,10 @@ export async function readSecretFile(file: string): Promise<readonly string[]> {
   }
 }
 
-/**
- * Parses the secrets in a file of any encoding, because random bytes are a good secret. Earlier releases decoded a
- * UTF-16 file as UTF-8. The secrets from that decoding are still accepted, so that old and new members with the same
- * file can authenticate each other.
- */
+/** Also accepts a file that is not valid text, because random bytes are a good secret. */
 function secretsIn(bytes: Buffer): readonly string[] {
   const text = decodeText(bytes);
-  const asUtf8 = bytes.toString();
-  const earlier = secretsOrNone(asUtf8);
-  if (earlier.length === 0) return parseSecrets(text.ok ? text.value : asUtf8);
-  const all = new Set([...earlier, ...(text.ok ? secretsOrNone(text.value) : [])]);
-  return [...all].slice(0, SECRETS_MAX);
-}
-
-function secretsOrNone(text: string): readonly string[] {
-  try {
-    return parseSecrets(text);
-  } catch {
-    return [];
-  }
+  return parseSecrets(text.ok ? text.value : bytes.toString());
 }
 
 /** Warns about each of `files` that users other than its owner can read. `what` names the secret in the warning. */

@@ -32,7 +32,7 @@ export async function reloadFiles(
     : { ok: false, message, isPartial };
 }
 
-/** `tocsin reload` of releases up to 0.6.0 recognizes a partial reload by the words that begin these lines. */
+/** Returns the lines that say whether a file was applied, with its warnings or its problems. */
 function reportOf(file: string, reloaded: Reloaded): readonly string[] {
   if (reloaded.ok) {
     return [`applied: ${file}`, ...(reloaded.warnings ?? []).map((text) => `warning: ${text}`)];

@@ -4,7 +4,6 @@ import type { Context } from 'hono';
 import { isObject } from '#base/lib/text/json-values.ts';
 import { hasScope, type Principal } from '#base/ports/principal.ts';
 import { SCOPES, type Scope } from '#base/ports/sign-in.ts';
-import { STORED_SCOPES } from '#commands/cluster/roles.ts';
 import { mayAct, type Action, type Target } from '#service/actions/may-act.ts';
 import { teamsOfPrincipal } from '#service/actions/ownership.ts';
 import type { AccessAnswer, MeAnswer } from '#service/api/administration.ts';
@@ -109,11 +108,7 @@ function teamsOf(c: Context<HttpEnv>, modules: Modules): readonly string[] | und
   return teamsOfPrincipal(state, principalOf(c, modules));
 }
 
-/**
- * Returns the client's scopes, including the scopes that they imply. An admin's list has no `what-if`, because a program
- * that was written for an earlier release may reject a name that it does not know.
- */
+/** Returns the client's scopes, including the scopes that they imply. */
 function scopesOf(c: Context<HttpEnv>): readonly Scope[] {
-  const scopes = c.get('scopes');
-  return scopes.includes('admin') ? STORED_SCOPES : SCOPES.filter((each) => hasScope(scopes, each));
+  return SCOPES.filter((each) => hasScope(c.get('scopes'), each));
 }

@@ -29,4 +29,5 @@ it('the list of tokens, the audit and the token itself name the scope', async ()
   expect(await ok(KEY, 'GET tokens')).toMatchObject([{ scopes: ['what-if', 'push'] }]);
   expect((await ok(KEY, 'GET audit'))['events'][0]).toMatchObject({ detail: 'what-if, push' });
   expect(await ok(client, 'GET access')).toMatchObject({ scopes: ['read', 'push', 'what-if'] });
+  expect((await ok(KEY, 'GET access'))['scopes']).toContain('what-if');
 });
