@@ -26,7 +26,6 @@ import { readMapping, type Render } from './mapping.ts';
 import { readOnCall } from './oncall.ts';
 import { readOpsgenieAction, readOpsgenieAlert, type OpsgenieAction } from './opsgenie.ts';
 import { readPagerDuty } from './pagerduty.ts';
-import { riskOf } from './risky-senders.ts';
 import { isConfirmation, isSns, readSns, unwrapped } from './sns.ts';
 
 /** The kinds of URL that an intake has. For a webhook, the intake and the body decide the format. */
@@ -71,8 +70,6 @@ export interface Translation {
   readonly events: readonly IntakeEvent[];
   /** The first failure of each template. The events were made as if these templates were empty. */
   readonly failures: readonly TemplateFailure[];
-  /** Set if the body shows that the settings of its sender can lose a page. It says what to change. */
-  readonly warning?: string | undefined;
 }
 
 const NO_OBJECT = 'the body is not a JSON object: send one object, such as {"title": "Disk full"}';
@@ -102,11 +99,9 @@ export function* translate(
   if ('refusal' in read) return refused(read.refusal);
   const events: IntakeEvent[] = [];
   let length = 0;
-  let warning: string | undefined;
   for (const plain of read) {
     if (events.length > 0) yield;
     const draft = rules.isBeforeKinds === true ? plain : withKind(plain, format, rules.nowMs);
-    warning ??= riskOf(draft);
     const identified = draft.id === '' ? { ...draft, id: rules.newId(events.length) } : draft;
     const own = eventOf(identified, intake, rendererOf(draft.data), rules);
     const event = own.action === 'trigger' ? own : withFormerId(own, draft, rules);
@@ -117,7 +112,7 @@ export function* translate(
     const isUnclosable = draft.id === '' && received.route === 'webhook';
     events.push(isUnclosable ? { ...event, hasNewId: true } : event);
   }
-  return { format, refusal: null, events, failures, warning };
+  return { format, refusal: null, events, failures };
 }
 
 function withKind(draft: Draft, format: IntakeFormat, nowMs: number): Draft {

@@ -3,20 +3,17 @@
  * of the intake then has the reason, on every member.
  */
 
-import { WARNING_START } from '#base/lib/text/refusal-text.ts';
 import type { IntakeFormat } from '#commands/input/intakes.ts';
 import { LIMITS } from '#commands/limits.ts';
 import type { TemplateFailure } from '#connectors/intakes/translate.ts';
-import { isRecentRefusal } from '#service/queries/sources/intakes.ts';
-import { get } from '#state/store/table.ts';
-import { clientTime, type HttpModules } from '../modules.ts';
+import type { HttpModules } from '../modules.ts';
 
 /** A member records at most one refusal for each intake in this time, so that a faulty sender cannot fill the log. */
 export const REFUSAL_INTERVAL_MS = 10_000;
 
 export class Refusals {
   readonly #modules: Pick<HttpModules, 'clock' | 'node'>;
-  /** The monotonic time of each intake's last refusal, and of its last warning, within the interval. The oldest record comes first. */
+  /** The monotonic time of each intake's last record within the interval. The oldest record comes first. */
   readonly #recordedAt = new Map<string, number>();
 
   constructor(modules: Pick<HttpModules, 'clock' | 'node'>) {
@@ -24,31 +21,15 @@ export class Refusals {
   }
 
   /** `reason` must not quote the request. If the record cannot be committed, it is dropped. */
-  record(intake: string, format: IntakeFormat, reason: string): Promise<void> {
-    return this.#record(intake, intake, format, reason);
-  }
-
-  /**
-   * Records a warning about an accepted request, unless the intake still shows an earlier record. So a warning never
-   * hides a refusal, and a sender that deserves it with every request adds one entry a day to the log.
-   */
-  async warn(intake: string, format: IntakeFormat, warning: string): Promise<void> {
-    const { node } = this.#modules;
-    const shown = get(node.view().state.intakes, intake)?.lastRefusal ?? null;
-    if (isRecentRefusal(shown, clientTime(node))) return;
-    await this.#record(`warning of ${intake}`, intake, format, WARNING_START + warning);
-  }
-
-  /** Records with the same `key` share an interval. */
-  async #record(key: string, intake: string, format: IntakeFormat, reason: string): Promise<void> {
+  async record(intake: string, format: IntakeFormat, reason: string): Promise<void> {
     const { clock, node } = this.#modules;
     const nowMs = clock.monotonicMs();
     for (const [name, atMs] of this.#recordedAt) {
       if (nowMs - atMs < REFUSAL_INTERVAL_MS) break;
       this.#recordedAt.delete(name);
     }
-    if (this.#recordedAt.has(key)) return;
-    this.#recordedAt.set(key, nowMs);
+    if (this.#recordedAt.has(intake)) return;
+    this.#recordedAt.set(intake, nowMs);
     const refusal = reason.slice(0, LIMITS.detail).toWellFormed();
     await node.propose([{ kind: 'intake', intake, format, events: [], refusal }]);
   }

@@ -183,7 +183,7 @@ export class IntakeRequests {
       const translation = await c
         .get('work')
         .steps(task, Number(c.req.header('content-length')) || Infinity);
-      const { events, failures, format, refusal, warning } = translation;
+      const { events, failures, format, refusal } = translation;
       if (refusal !== null) {
         const message = failures.length === 0 ? refusal : `${refusal}; ${failuresText(failures)}`;
         return this.#refuse(request, { status: 400, message }, format);
@@ -192,7 +192,6 @@ export class IntakeRequests {
       if (failure === null) {
         if (failures.length > 0)
           await this.#refusals.record(intake.name, format, WARNING_START + failuresText(failures));
-        else if (warning !== undefined) await this.#refusals.warn(intake.name, format, warning);
         counters.intakeRequest(intake.name, 'accepted');
         const sent = sentIdOf(received);
         const isRepeatable = sent !== '' && sent.length <= REPEATED_ID_MAX;

@@ -32,7 +32,7 @@ export function* intakesInTrouble(
 }
 
 /** Whether a refusal still needs attention. */
-export function isRecentRefusal(refusal: { readonly at: number } | null, now: number): boolean {
+function isRecentRefusal(refusal: { readonly at: number } | null, now: number): boolean {
   return refusal !== null && refusal.at >= now - REFUSAL_SHOWN_MS;
 }
 

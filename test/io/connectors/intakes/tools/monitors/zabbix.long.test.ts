@@ -81,15 +81,4 @@ describe('a Zabbix server', () => {
     await zabbix.send([[0, 0]], 4);
     expect(await recipe.alerts()).toEqual([]);
   });
-
-  it("causes a warning if it sends the id of its trigger in place of the problem's id", async () => {
-    const { recipe, zabbix } = await followZabbix({
-      event_id: '{TRIGGER.ID}',
-      trigger_id: '{TRIGGER.ID}&eventid={EVENT.ID}#',
-    });
-
-    await zabbix.send([[9, 0]], 1);
-
-    expect(await recipe.warning()).toContain('{EVENT.ID}');
-  });
 });
