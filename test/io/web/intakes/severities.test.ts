@@ -7,7 +7,7 @@ import {
   splitQuietRoute,
   withQuietRoute,
 } from '../../../../src/io/web/views/definitions/intakes/severities.ts';
-import { EARLIER, URGENT as ABOVE_WARNING } from '../../../../src/io/web/views/setup/matchers.ts';
+import { URGENT as ABOVE_WARNING } from '../../../../src/io/web/views/setup/matchers.ts';
 import { ownDefinitions } from '../../../../src/io/web/views/setup/own.ts';
 
 const item = (name: string, definition: Record<string, unknown>) =>
@@ -22,15 +22,7 @@ const QUIET = [
 it.for([
   [QUIET, ABOVE_WARNING, false, 'warning or less arrive without a sound'],
   [[], ABOVE_WARNING, true, 'warning or less go only to the default receiver.'],
-  [
-    QUIET,
-    EARLIER.critical,
-    false,
-    'warning or less arrive without a sound, through the policy can-wait.',
-  ],
   [QUIET, null, false, 'warning or less arrive without a sound, through the policy can-wait.'],
-  [QUIET, EARLIER.nearlyAll, false, 'severity info arrive without a sound'],
-  [[], EARLIER.critical, true, 'warning or less go only to the default receiver.'],
   [[], null, true, 'severity info go only to the default receiver.'],
   [[], null, false, 'Every severity pages, also info.'],
 ] as const)(
@@ -45,7 +37,7 @@ it.for([
   },
 );
 
-it('the quiet route that release 0.4.0 wrote is recognized, and stays as it is', () => {
+it('the quiet route that the manual shows is recognized, and stays as it is', () => {
   const quietRoute = { matchers: ['severity=~"info|warning"'], escalation: 'can-wait' };
   const intake = { routes: [quietRoute, { escalation: 'on-call' }] };
   const [quiet, rest] = splitQuietRoute(intake);

@@ -6,7 +6,7 @@ import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { TakenRoute } from '../../../../src/io/service/api/routing.ts';
 import type { OnCallAnswer } from '../../../../src/io/service/api/schedules.ts';
-import { EARLIER } from '../../../../src/io/web/views/setup/matchers.ts';
+import { URGENT, WARNINGS } from '../../../../src/io/web/views/setup/matchers.ts';
 import { longIt } from '../../../support/long.ts';
 import { Receiver, scratch } from '../../../system/blackbox/program.ts';
 import { CHROMIUM, openBrowser, openPage, visit } from '../browser.ts';
@@ -36,7 +36,7 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
   });
   afterAll(() => browser.close());
 
-  /** Starts a node with the definitions that the setup of release 0.4.0 made for ana and ben. */
+  /** Starts a node with the definitions that send alerts to ana and ben, with the setup's matchers but without its marks. */
   async function start() {
     const [phones, web] = [await Receiver.listen(), path.join(await scratch(), 'web.yml')];
     await writeFile(web, WEB);
@@ -59,8 +59,8 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     const steps = ['primary', 'secondary'].map((name) => ({ notify: [name], wait: '15m' }));
     await put('escalations/on-call', { ack_hold: '1h', steps });
     await put('escalations/can-wait', { urgency: 'low', steps: [{ notify: ['primary'] }] });
-    await put('subscriptions/on-call', { matchers: EARLIER.critical, escalation: 'on-call' });
-    await put('subscriptions/can-wait', { matchers: EARLIER.warnings, escalation: 'can-wait' });
+    await put('subscriptions/on-call', { matchers: URGENT, escalation: 'on-call' });
+    await put('subscriptions/can-wait', { matchers: WARNINGS, escalation: 'can-wait' });
     const open = async (username: string, hash: string) => {
       const extraHTTPHeaders = { Authorization: `Basic ${btoa(`${username}:bob-pass`)}` };
       const opened = await openPage(browser, `${node.url}/${hash}`, { extraHTTPHeaders });

@@ -579,7 +579,7 @@ people:
     });
   });
 
-  longIt('recognizes the choice of release 0.4.0, and replaces it only on request', async () => {
+  longIt('keeps the exclusions and the policies when the user changes a saved choice', async () => {
     const { api, defined, ntfy, open } = await start();
     const define = (item: string, body: object) =>
       api(`tocsin/v1/definitions/${item}`, 'PUT', body);
@@ -589,26 +589,17 @@ people:
     const steps = [{ notify: ['primary'], wait: '15m' }];
     await define('escalations/on-call', { ack_hold: '1h', steps });
     await define('escalations/can-wait', { urgency: 'low', steps });
-    for (const [name, severity] of Object.entries({
-      'on-call': 'critical',
-      'can-wait': 'warning',
-    })) {
-      const matchers = [
-        `severity="${severity}"`,
-        'alertname!~"Watchdog|DeadMansSwitch|DemoWaveHigh"',
-      ];
-      await define(`subscriptions/${name}`, {
-        matchers: [...matchers, 'env!="lab"'],
-        escalation: name,
-      });
-    }
+    const matchers = [...URGENT, 'env!="lab"'];
+    await define('subscriptions/on-call', { matchers, escalation: 'on-call' });
     const policies = await defined('escalations');
     const { button, page, step } = await open('#/setup/alerts');
-    await textOf(step).toMatch(/without a severity pages nobody.*Critical alerts page whoever/);
+    await textOf(step).toMatch(
+      /only if warnings already go elsewhere.*Alerts above a warning page/,
+    );
 
     await page.getByRole('radio', { name: /^Everything above a warning, and quiet/ }).check();
     await button('Save this choice').click();
-    await textOf(step).toContain('Alerts above a warning page whoever is on call');
+    await textOf(step).toContain('Warnings arrive without a sound');
     await expect
       .poll(() => defined('subscriptions'))
       .toMatchObject([

@@ -8,7 +8,7 @@ import { DefinitionList, Row } from '../definitions/list/definition-list.tsx';
 import type { TabProps } from '../definitions/list/listing.tsx';
 import { textsOf, timingText } from '../definitions/sentences.ts';
 import { textOf, type Definition } from '../definitions/words.ts';
-import { EARLIER, GAPS, URGENT, WARNINGS } from '../setup/matchers.ts';
+import { GAPS, URGENT, WARNINGS } from '../setup/matchers.ts';
 import { spelled } from '../setup/own.ts';
 import { selectorIn, valuesIn } from '../setup/selector.ts';
 import { joined } from './names.tsx';
@@ -64,9 +64,6 @@ const WORDS: readonly (readonly [matchers: readonly string[], words: string])[] 
   [URGENT, 'Alerts above a warning'],
   [WARNINGS, 'Warnings'],
   [GAPS, 'Alerts about gaps in schedules'],
-  [EARLIER.critical, 'Critical alerts'],
-  [EARLIER.warnings, 'Warnings'],
-  [EARLIER.nearlyAll, 'Alerts above the severity info'],
 ];
 
 /** Names the alerts that satisfy all `matchers`, as the subject of a sentence. */

@@ -4,16 +4,9 @@ import type { DefinitionItem } from '#service/api/definitions.ts';
 import type { Warning } from '#service/api/problems.ts';
 import { warningsIn } from '../definitions/warnings/words.ts';
 import type { Cluster } from './cluster.ts';
-import { EARLIER, GAPS, URGENT, WARNINGS } from './matchers.ts';
+import { GAPS, URGENT, WARNINGS } from './matchers.ts';
 import { nameInRun, ownerKeys, setupMark, unusedName } from './names.ts';
-import {
-  exclusionsOf,
-  exclusionsOfWarnings,
-  matchersOf,
-  selectorOf,
-  stepsOf,
-  type Item,
-} from './own.ts';
+import { exclusionsOf, matchersOf, selectorOf, stepsOf, type Item } from './own.ts';
 import { selectorFor } from './selector.ts';
 
 export interface Choice {
@@ -50,38 +43,10 @@ export const CHOICES: readonly [Choice, ...Choice[]] = [
   },
 ];
 
-const ONLY_CRITICAL =
-  'An earlier release saved this choice. An alert with severity="error", with an unknown severity or without a severity pages nobody.';
-
-/** The choices of release 0.4.0. Such a choice is shown only while the cluster has it. */
-const EARLIER_CHOICES: readonly Choice[] = [
-  {
-    title: 'Only critical alerts, and quiet warnings',
-    text: ONLY_CRITICAL,
-    outcome: 'Critical alerts page whoever is on call.',
-    matchers: EARLIER.critical,
-    warnings: EARLIER.warnings,
-  },
-  {
-    title: 'Only critical alerts',
-    text: ONLY_CRITICAL,
-    outcome: 'Critical alerts page whoever is on call.',
-    matchers: EARLIER.critical,
-  },
-  {
-    title: 'Nearly all alerts',
-    text: 'An earlier release saved this choice. Every alert pages, also a warning at night, unless its severity is info or none.',
-    outcome: 'Nearly all alerts page whoever is on call.',
-    matchers: EARLIER.nearlyAll,
-  },
-];
-
 /** Returns the choice that the cluster has. Returns undefined without a subscription, or if it was written elsewhere. */
 export function storedChoice({ quietSubscription, subscription }: Cluster): Choice | undefined {
   const isQuiet = quietSubscription !== undefined;
-  const alike = [...CHOICES, ...EARLIER_CHOICES].filter(
-    ({ matchers }) => exclusionsOf(subscription, matchers) !== null,
-  );
+  const alike = CHOICES.filter(({ matchers }) => exclusionsOf(subscription, matchers) !== null);
   return alike.find(({ warnings }) => (warnings !== undefined) === isQuiet) ?? alike[0];
 }
 
@@ -97,7 +62,7 @@ type Lists = readonly (readonly string[])[];
 export function storedExclusions(cluster: Cluster): Lists {
   const matchers = storedChoice(cluster)?.matchers;
   const paging = (matchers && exclusionsOf(cluster.subscription, matchers)) ?? [];
-  return [paging, exclusionsOfWarnings(cluster.quietSubscription) ?? paging];
+  return [paging, exclusionsOf(cluster.quietSubscription, WARNINGS) ?? paging];
 }
 
 /** Says which alerts page in a cluster that has a subscription. `isChatOnly` tells whether warnings go only to a chat. */

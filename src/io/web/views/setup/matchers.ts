@@ -12,7 +12,6 @@ const ABOVE_WARNING = WARNING_OR_LESS.replace('=~', '!~');
 
 /** These alerts fire all the time or again and again on purpose, so they would page for ever. */
 const ON_PURPOSE = 'Watchdog|DeadMansSwitch|DemoWaveHigh';
-const NOT_ON_PURPOSE = `alertname!~"${ON_PURPOSE}"`;
 
 /** This alert has no severity. It warns days before a gap in a schedule, so it must wake nobody. */
 const GAP_ALERT = 'TocsinScheduleGap';
@@ -25,10 +24,3 @@ export const URGENT: readonly string[] = [ABOVE_WARNING, OTHER_NAMES];
 export const WARNINGS: readonly string[] = [`severity=~"(?i)${WARNING_WORDS}"`, OTHER_NAMES];
 /** The alerts about gaps, which arrive as quiet messages too. */
 export const GAPS: readonly string[] = [`alertname="${GAP_ALERT}"`];
-
-/** The matchers that the setup of release 0.4.0 wrote. The setup still recognizes them, but offers them to nobody else. */
-export const EARLIER = {
-  critical: ['severity="critical"', NOT_ON_PURPOSE],
-  nearlyAll: ['severity!~"info|none"', NOT_ON_PURPOSE],
-  warnings: ['severity="warning"', NOT_ON_PURPOSE],
-} as const;

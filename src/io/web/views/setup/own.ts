@@ -2,10 +2,10 @@
  * Finds the policies and subscriptions that one run of the setup is about: the first run, or the run for one team.
  *
  * The setup marks what it makes with the key `setup`, because users rename definitions, and add others beside them.
- * Release 0.4.0 made no marks, so its definitions are recognized by the matchers of their subscriptions.
+ * A policy without that mark counts too, if a subscription with the setup's matchers leads to it.
  */
 
-import { EARLIER, GAPS, URGENT, WARNINGS } from './matchers.ts';
+import { GAPS, URGENT, WARNINGS } from './matchers.ts';
 import { POLICY_NAME } from './rotation.ts';
 
 /** The parts of a stored definition that the search needs. */
@@ -45,8 +45,6 @@ export interface Own<T> {
   /** The subscription that sends the alerts about gaps in schedules to `quietPolicy`. */
   readonly gapSubscription: T | undefined;
 }
-
-const URGENT_MATCHERS: ReadonlySet<string> = new Set([...URGENT, ...EARLIER.critical]);
 
 export interface Step {
   readonly notify?: readonly string[];
@@ -104,13 +102,7 @@ function best<T extends Item>(items: readonly T[], score: (item: T) => number): 
 }
 
 function isOfChoice(subscription: Item): boolean {
-  const bases = [URGENT, EARLIER.critical, EARLIER.nearlyAll];
-  return bases.some((base) => exclusionsOf(subscription, base) !== null);
-}
-
-/** Returns the matchers by which a subscription for warnings leaves alerts out, or null for any other subscription. */
-export function exclusionsOfWarnings(subscription: Item | undefined): readonly string[] | null {
-  return exclusionsOf(subscription, WARNINGS) ?? exclusionsOf(subscription, EARLIER.warnings);
+  return exclusionsOf(subscription, URGENT) !== null;
 }
 
 /** Whether a subscription asks for a label other than the severity, such as `team="db"`. */
@@ -182,12 +174,12 @@ export function ownDefinitions<T extends Item>(all: Definitions<T>, target: Targ
       8 * Number(isMarked(each)) +
       4 * Number(isOfChoice(each)) +
       2 * Number(each.name === policy?.name || each.name === POLICY_NAME) +
-      Number(matchersOf(each).some((matcher) => URGENT_MATCHERS.has(matcher))),
+      Number(matchersOf(each).some((matcher) => URGENT.includes(matcher))),
   );
   const leadingFromApi = (each: T | undefined): readonly T[] =>
     leadingTo(each).filter(({ owner }) => owner === 'api');
   const quietOf = (each: T | undefined): T | undefined =>
-    leadingFromApi(each).find((one) => exclusionsOfWarnings(one) !== null);
+    leadingFromApi(each).find((one) => exclusionsOf(one, WARNINGS) !== null);
   const quietPolicy = best(all.policies, (each) => {
     const isMadeWithPolicy =
       isMarked(each) &&

@@ -34,7 +34,7 @@ export interface StoredTeam extends Team {
   readonly isOutOfStep?: true;
   /** Present if a person has several turns, as after a colleague has left. Saving gives each person one turn. */
   readonly hasRepeatedTurns?: true;
-  /** Present if the secondary schedule lacks the key `backs_up`, as in a team of an earlier release. Saving adds the key. */
+  /** Present if the secondary schedule lacks the key `backs_up`. Saving adds the key. */
   readonly lacksBackupKey?: true;
 }
 

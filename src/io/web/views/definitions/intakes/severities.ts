@@ -3,7 +3,7 @@
  * lesser severities away from the routes that page. The form and the guided setup both propose their routes here.
  */
 
-import { EARLIER, URGENT, WARNING_OR_LESS } from '../../setup/matchers.ts';
+import { URGENT, WARNING_OR_LESS } from '../../setup/matchers.ts';
 import {
   exclusionsOf,
   isQuietPolicy,
@@ -25,7 +25,7 @@ const QUIET_LEVELS = [
   },
 ] as const;
 
-/** A choice that the form does not offer, but that the importer and release 0.4.0 write. */
+/** A choice that the form does not offer, but that the importer writes, and the manual shows. */
 const TWO_WORDS: Level = {
   matcher: 'severity=~"info|warning"',
   quiet: 'warning or info',
@@ -74,8 +74,6 @@ export function proposedQuietRoute(
   { isDefaultHeard, own, policies }: Team,
 ): QuietRoute | null {
   const [onlyInfo, alsoWarning] = QUIET_LEVELS;
-  const hasChosen = (matchers: readonly string[]): boolean =>
-    exclusionsOf(own.subscription, matchers) !== null;
   const isOwn = policy === own.policy?.name;
   // A further team's warnings must never go to the first team, so only the first team takes any policy without a team.
   const spare = policies.find(
@@ -85,9 +83,9 @@ export function proposedQuietRoute(
     (isOwn ? own.quietPolicy?.name : undefined) ??
     quietPolicyFor(policy, policies) ??
     (isOwn && own.run === 'first' ? spare?.name : undefined);
-  if (escalation !== undefined)
-    return { level: hasChosen(EARLIER.nearlyAll) ? onlyInfo : alsoWarning, escalation };
-  if ([URGENT, EARLIER.critical].some(hasChosen)) return { level: alsoWarning, escalation: '' };
+  if (escalation !== undefined) return { level: alsoWarning, escalation };
+  if (exclusionsOf(own.subscription, URGENT) !== null)
+    return { level: alsoWarning, escalation: '' };
   return isDefaultHeard ? { level: onlyInfo, escalation: '' } : null;
 }
 

@@ -2,7 +2,8 @@
 
 import { namesText } from '../../../core/names.ts';
 import type { Cluster } from '../../setup/cluster.ts';
-import { exclusionsOfWarnings, stepsOf } from '../../setup/own.ts';
+import { WARNINGS } from '../../setup/matchers.ts';
+import { exclusionsOf, stepsOf } from '../../setup/own.ts';
 import { chatsIn, isChatPolicy, onCallNames } from './chat-definitions.ts';
 
 /** Returns the chats of the team that the setup is about. */
@@ -36,7 +37,7 @@ export function WarningsChoice({ cluster, isChatOnly, onChange }: WarningsChoice
   const hasCatchAll =
     !quietSubscription.definition['otherwise'] &&
     cluster.subscriptions.some(
-      (each) => each.definition['otherwise'] && exclusionsOfWarnings(each),
+      (each) => each.definition['otherwise'] && exclusionsOf(each, WARNINGS),
     );
   return (
     <div class="options">
