@@ -15,7 +15,6 @@ import { credentials } from './core/credentials.ts';
 import { closing, openDialog } from './core/dialogs.ts';
 import { useKeys } from './core/keys.ts';
 import { pastPoint } from './core/past.ts';
-import { viewOfTab } from './core/places.ts';
 import { prefetch, hasAnswered } from './core/request.ts';
 import { go, linkTo, route, type Route } from './core/router.ts';
 import { Header, opener } from './header.tsx';
@@ -33,24 +32,16 @@ const TravelDialog = lazy(
   async () => (await import('./components/time/time-travel.tsx')).TravelDialog,
 );
 
-/** The views that replace pages of Alertmanager's web interface and of earlier releases, so that existing links keep working. */
+/** The views that replace pages of Alertmanager's web interface, so that links to those pages keep working. */
 const REPLACING_VIEWS: Readonly<Record<string, string>> = {
   receivers: 'notifications',
   status: 'cluster',
-  history: 'incidents',
-  review: 'incidents',
 };
-
-function viewNameOf({ path: [first = ''], query }: Route): string {
-  // All lists and editors of definitions were once below `#/checks`, and a past firing was below `#/alerts`.
-  if (first === 'checks') return viewOfTab(query.get('edit') ?? query.get('show'));
-  if (first === 'alerts' && query.has('to')) return 'incidents';
-  return REPLACING_VIEWS[first] ?? first;
-}
 
 export function App() {
   const { path, query } = route.value;
-  const name = viewNameOf(route.value);
+  const [first = ''] = path;
+  const name = REPLACING_VIEWS[first] ?? first;
   const view = VIEWS.find((each) => each.name === name) ?? VIEWS[0];
   useKeys('Everywhere', [
     { keys: 'Ctrl+K', does: 'Go to anything', run: opener('palette') },

@@ -35,7 +35,7 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
       ...controls,
       channel,
       page,
-      open: (query: string) => visit(page, `${node.url}/#/checks?${query}`),
+      open: (address: string) => visit(page, `${node.url}/#/${address}`),
       yaml: controls.field('Definition as YAML'),
       save: async (message: string): Promise<void> => {
         await controls.button('Save').click();
@@ -52,7 +52,7 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
 
   longIt('test the draft of a receiver, and show why a channel fails', async () => {
     const { button, channel, field, open, page, save } = await start();
-    await open('edit=receivers');
+    await open('notifications?edit=receivers');
     await field('Name').waitFor();
     await expectUsableOnScreens(page);
     await button('Webhook').click();
@@ -76,7 +76,7 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
   it('propose the ntfy server of the colleagues for a new person', async () => {
     const { button, channel, field, open, page, put } = await start();
     await put('people/ana', { ntfy_configs: [{ api_url: `${channel.url}/`, topic: 'ana' }] });
-    await open('edit=people');
+    await open('on-call?edit=people');
     await field('Name').fill('ben');
     await button('ntfy').click();
     await expect
@@ -90,7 +90,7 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
       webhook_configs: names.map((name) => ({ url: `${channel.url}/${name}` })),
     });
     await put('receivers/chat', hooks('a', 'b', 'c'));
-    await open('edit=receivers&name=chat');
+    await open('notifications?edit=receivers&name=chat');
     await page
       .getByRole('button', { name: /^Remove Webhook/ })
       .last()
@@ -117,7 +117,7 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
       labels: { has: 'no field' },
       webhook_configs: [hook('hunter2-a', kept), hook('hunter2-b', kept)],
     });
-    await open('edit=people&name=ana');
+    await open('on-call?edit=people&name=ana');
     // Removing a channel moves the focus in the next frame, unless the user has chosen a field by then.
     await button('Remove Webhook').waitFor();
     const keepsFocus = await page.evaluate(`new Promise((resolve) => {
@@ -166,7 +166,7 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
     const { button, channel, field, open, page, put, stored } = await start();
     for (const name of ['ana', 'ben'])
       await put(`people/${name}`, { webhook_configs: [{ url: channel.url }] });
-    await open('edit=schedules');
+    await open('on-call?edit=schedules');
     await field('Name').fill('primary');
     await field('Person 1').getByRole('option', { name: 'ben' }).waitFor({ state: 'attached' });
     await field('Person 1').press('a');
@@ -199,7 +199,7 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
     const running = { people: ['ana', 'ben'], start: day(-24), shift: '1w' };
     const ended = { people: ['gone'], start: day(-50), end: day(-24), shift: '1w' };
     await put('schedules/primary', { rotations: [ended, running] });
-    await open('edit=schedules&name=primary');
+    await open('on-call?edit=schedules&name=primary');
     await page.getByText('Rotations that have ended are not shown').waitFor();
     await button('Add person').click();
     await field('Person 3').selectOption('cem');
@@ -219,7 +219,7 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
     expect(await stored('schedules/primary')).toEqual({ name: 'primary', rotations });
 
     // The user saves before the form has had time to warn.
-    await open('edit=schedules&name=primary');
+    await open('on-call?edit=schedules&name=primary');
     await field('Each shift lasts').first().focus();
     await page.evaluate(`(async () => {
       const input = document.activeElement;
@@ -239,11 +239,11 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
     const steps = [{ notify: ['ana'], wait: '10m' }];
     await put('people/ana', { webhook_configs: [{ url: channel.url }] });
     await put('escalations/old', { steps });
-    await open('edit=escalations&name=old');
+    await open('on-call?edit=escalations&name=old');
     await field('Urgency').selectOption('low');
     await save('The policy old is saved.');
     expect(await stored('escalations/old')).toEqual({ name: 'old', steps, urgency: 'low' });
-    await open('edit=escalations');
+    await open('on-call?edit=escalations');
     await field('Name').fill('ops');
     await field('Recipient 1').selectOption('ana');
     await expectUsableOnScreens(page);
@@ -260,7 +260,7 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
 
   longIt('show the curl line of a heartbeat, whose URL takes pings', async () => {
     const { button, field, open, page, save, stored } = await start();
-    await open('edit=heartbeats');
+    await open('checks?edit=heartbeats');
     await field('Name').fill('backup');
     await button('By a cron line').click();
     await button('Generate Key').click();
@@ -276,7 +276,7 @@ describe.skipIf(CHROMIUM === '')('the forms, in a browser', { timeout: 240_000 }
   longIt('show a definition of the file read-only', async () => {
     const policy = 'escalations: [{name: ops, steps: [{notify: [team], wait: 5m}]}]';
     const { button, field, open, page } = await start(`${EMPTY_NODE}${policy}`);
-    await open('edit=escalations&name=ops');
+    await open('on-call?edit=escalations&name=ops');
     expect(await field('Then wait').isDisabled()).toBe(true);
     expect(await button('Save').count()).toBe(0);
     await expectUsableOnScreens(page);

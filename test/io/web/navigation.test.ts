@@ -1,4 +1,4 @@
-/** The tabs of On call and Notifications, the page of a person, old links, renames and the palette, in a browser in front of a real node. */
+/** The tabs of On call and Notifications, the page of a person, renames and the palette, in a browser in front of a real node. */
 
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
@@ -58,47 +58,22 @@ describe.skipIf(CHROMIUM === '')('the navigation, in a browser', () => {
   });
 
   it.for([
-    ['checks?show=people', 'On call', 'People'],
-    ['checks?show=people&q=ana&open=ana', 'On call', 'ana'],
-    ['checks?show=schedules', 'On call', 'Schedules'],
-    ['checks?show=escalations', 'On call', 'Policies'],
-    ['checks?edit=schedules&name=primary', 'On call', 'primary'],
-    ['checks?edit=people', 'On call', 'New person'],
-    ['checks?show=receivers', 'Notifications', 'Receivers'],
-    ['checks?show=time_intervals', 'Notifications', 'Time intervals'],
-    ['checks?edit=receivers', 'Notifications', 'New receiver'],
+    ['on-call?show=people', 'On call', 'People'],
+    ['on-call?show=people&q=ana&open=ana', 'On call', 'ana'],
+    ['on-call?show=schedules', 'On call', 'Schedules'],
+    ['on-call?show=escalations', 'On call', 'Policies'],
+    ['on-call?edit=schedules&name=primary', 'On call', 'primary'],
+    ['on-call?edit=people', 'On call', 'New person'],
+    ['notifications?show=receivers', 'Notifications', 'Receivers'],
+    ['notifications?show=time_intervals', 'Notifications', 'Time intervals'],
+    ['notifications?edit=receivers', 'Notifications', 'New receiver'],
     ['checks?show=heartbeats', 'Checks', 'Heartbeats'],
     ['notifications?show=delivered', 'Notifications', 'Notifications'],
     ['routing', 'Notifications', 'Routing'],
-  ])('opens the old link #/%s under %s', async ([hash = '', view, heading]) => {
+  ])('opens the link #/%s under %s', async ([hash = '', view, heading]) => {
     await open(hash);
     await textOf(page.locator('.tabs [aria-current]')).toContain(view);
     await textOf(page.locator('h1')).toBe(heading);
-  });
-
-  it.for([
-    ['history', 'incidents?show=events'],
-    ['history?range=7d&filter=Disk', 'incidents?show=events&range=7d&filter=Disk'],
-    ['history?show=sent&range=1y', 'incidents?show=events&kind=sent&range=1y'],
-    ['history?show=incidents&person=ana&person=ben', 'incidents?person=ana&person=ben'],
-    ['review', 'incidents?show=review'],
-    ['review?from=2026-01-01&team=db', 'incidents?show=review&from=2026-01-01&team=db'],
-    [
-      'alerts/0123456789abcdef?from=2026-03-01T07:12:30Z&to=2026-03-01T07:31:10Z',
-      'incidents/20260301-0731-0123456789abcdef',
-    ],
-    // The end of this firing was not known.
-    [
-      'alerts/0123456789abcdef?from=2026-03-01T07:12:30Z&to=2026-03-02T07:12:30Z',
-      'incidents/20260301-0712-0123456789abcdef',
-    ],
-  ])('redirects the old link #/%s to #/%s, and Back leaves it', async ([old = '', present]) => {
-    await open('silences');
-    await open(old);
-    await expect.poll(() => hashOf(page)).toBe(`#/${present}`);
-    await textOf(page.locator('.tabs [aria-current]')).toBe('Incidents');
-    await page.goBack();
-    await expect.poll(() => hashOf(page)).toBe('#/silences');
   });
 
   it('shows the calendar of a schedule that has the name of a tab', async () => {

@@ -87,7 +87,7 @@ describe.skipIf(CHROMIUM === '')('the outage of a receiver, in a browser', () =>
   });
 
   it('lists the failing receiver first, with the answer that it gave', async () => {
-    await open('#/checks?show=receivers&open=db-pager');
+    await open('#/notifications?show=receivers&open=db-pager');
     await textOf(page.locator('.watched > li').first()).toMatch(
       /^db-pager .*Webhook has failed for .* 503: the mail server is away /,
     );

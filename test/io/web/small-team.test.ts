@@ -63,7 +63,7 @@ escalations: [{name: ops, steps: [{notify: [chat], wait: 1h}]}]`,
     const webhook_configs = ['a', 'broken', 'c'].map((name) => ({ url: `${url}/${name}` }));
     await send('PUT', 'tocsin/v1/definitions/people/ana', { webhook_configs });
     await send('POST', 'tocsin/v1/pages', { to: 'ana', summary: 'wake up', author: 'ben' });
-    await open('checks?edit=people&name=ana');
+    await open('on-call?edit=people&name=ana');
     const failing = page.locator('.box', { hasText: 'This channel fails' });
     await expect.poll(() => failing.getAttribute('aria-label')).toBe('Webhook 2');
     await page.getByRole('button', { name: 'Remove Webhook', exact: true }).click();

@@ -138,26 +138,6 @@ describe('tidy: documents', () => {
     expect(broken).toEqual([]);
   });
 
-  it.each(['limits', 'runbooks', 'scaling', 'security', 'testing'])(
-    'docs/%s.md, which releases print, leads to its page',
-    (name) => {
-      expect(linksIn(read(`docs/${name}.md`))).toEqual([expect.stringContaining(`/${name}.md`)]);
-    },
-  );
-
-  it('every other page that a release prints exists', () => {
-    const printed = [
-      ...'from-graphite intake-recipes intakes moving-in routing runbooks scaling security testing'
-        .split(' ')
-        .map((name) => `guides/${name}`),
-      'reference/expressions',
-      'reference/limits',
-      'operating',
-      'replay',
-    ];
-    expect(printed.filter((page) => !resolves(`docs/${page}.md`, 'README.md'))).toEqual([]);
-  });
-
   it('the pages of "Start here" have under 6,000 words', () => {
     const [, section = ''] = /^## Start here\n(.*?)^## /ms.exec(read('docs/README.md')) ?? [];
     const pages = linksIn(section);

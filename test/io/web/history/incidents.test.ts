@@ -110,7 +110,7 @@ describe.skipIf(CHROMIUM === '')('past incidents, in a browser', () => {
 
   it('searches by words, and takes its terms from the address', async () => {
     const { button, field } = controlsOf(page);
-    await open('history?show=incidents&urgency=high&weekday=1-7&hour=0-23');
+    await open('incidents?urgency=high&weekday=1-7&hour=0-23');
     await textOf(page.locator('.incidents-found')).toBe('3 incidents');
     await expectUsable(page, true);
     await expectUsableOnScreens(page);
@@ -133,7 +133,7 @@ describe.skipIf(CHROMIUM === '')('past incidents, in a browser', () => {
   });
 
   it('shows a range before the history as not known', async () => {
-    await open('history?show=incidents&from=2020-01-01T00:00:00Z&to=2020-02-01T00:00:00Z');
+    await open('incidents?from=2020-01-01T00:00:00Z&to=2020-02-01T00:00:00Z');
     await textOf(page.locator('.empty h2')).toBe('Not known');
   });
 });

@@ -118,16 +118,16 @@ it.skipIf(CHROMIUM === '')(
       ['Teams', '[data-name="Unanswered"]'],
       ['The alerts that woke people most', '[data-name="Incidents"]'],
     ] as const) {
-      await visit(page, node.url(`/#/review?${QUARTER}`));
+      await visit(page, node.url(`/#/incidents?show=review&${QUARTER}`));
       const figure = section(name).locator(cell).getByRole('link').first();
       const count = await figure.innerText();
       await figure.click();
       await textOf(page.locator('.incidents-found')).toMatch(new RegExp(`^${count} incidents`));
     }
 
-    await visit(page, node.url('/#/review?from=2025-09-20&to=2025-10-10&team=ops'));
+    await visit(page, node.url('/#/incidents?show=review&from=2025-09-20&to=2025-10-10&team=ops'));
     await page.getByText('A figure with a + lacks this time').waitFor();
-    await visit(page, node.url('/#/review?from=2024-01-01&to=2024-02-01'));
+    await visit(page, node.url('/#/incidents?show=review&from=2024-01-01&to=2024-02-01'));
     await page.getByRole('heading', { name: 'This period is unknown' }).waitFor();
     expect(complaints).toEqual([]);
   },
