@@ -202,26 +202,16 @@ describe.skipIf(CHROMIUM === '')('alerts in a browser', () => {
   });
 
   it.for([
-    [
-      'this release',
-      { detail: 'any other sentence', code: 'not-firing' },
-      'Nothing to acknowledge: it has ended.',
-    ],
-    // Every earlier release sends this sentence, and no code.
-    [
-      'an earlier release',
-      'none of these alerts is firing',
-      'Nothing to acknowledge: it has ended.',
-    ],
-    ['a release without the route', 'no such route', 'No such route.'],
-  ])('tells an ended alert from another 404 of a member of %s', async ([, body, message]) => {
+    ['not-firing', 'Nothing to acknowledge: it has ended.'],
+    ['unknown-route', 'Any sentence.'],
+  ])('answers a 404 with the code %s to an acknowledgement with "%s"', async ([code, message]) => {
     const { page: own } = await openPage(browser, `${night.url}/`);
     await own.route('**/v1/acks', (route) =>
       route.request().method() === 'POST'
         ? route.fulfill({
             status: 404,
-            json: body,
-            contentType: body.code && 'application/problem+json',
+            json: { detail: 'any sentence', code },
+            contentType: 'application/problem+json',
           })
         : route.continue(),
     );

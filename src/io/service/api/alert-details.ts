@@ -70,11 +70,9 @@ export const alertDetailsSchema = z.lazy(() =>
             'The last step that was taken, from 1. It is 0 if an edit has removed all the steps taken.',
           ),
         nextAt: time.describe('When the next step is due.'),
-        paging: stringList
-          .optional()
-          .describe(
-            'The people and receivers that any escalation of high urgency has named so far, and that are still on call. It does not say that a message has arrived. Absent from earlier releases.',
-          ),
+        paging: stringList.describe(
+          'The people and receivers that any escalation of high urgency has named so far, and that are still on call. It does not say that a message has arrived.',
+        ),
         notifying: stringList
           .optional()
           .describe(

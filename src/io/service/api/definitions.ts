@@ -362,7 +362,6 @@ export type ChangeWarnings = z.infer<typeof changeWarningsSchema>;
 
 const referenceOperations = <Kind extends DefinitionKind>(kind: Kind) =>
   ({
-    // This is no parameter of the write, because a member of an earlier release would ignore the parameter, and save.
     dryRun: {
       method: 'POST',
       path: `/definitions/${kind}/{name}/dry-run`,
@@ -416,7 +415,7 @@ export const REFERENCE_OPERATIONS = DEFINITION_KINDS.map(
   (kind) => [kind, referenceOperations(kind)] as const,
 );
 
-/** Returns the operations of a kind. They use the short path if the kind has one, because every release serves that path. */
+/** Returns the operations of a kind. They use the short path if the kind has one. */
 export const operationsOfKind = <Kind extends DefinitionKind>(kind: Kind) => ({
   ...operationsAt(kind, pathsOfKind(kind)[0] as PathOfKind<DefinitionKind>),
   ...referenceOperations(kind),

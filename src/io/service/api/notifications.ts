@@ -232,10 +232,7 @@ const groupSchema = z.lazy(() =>
           ),
         stage: z.string().describe('The stage, as `tocsin explain --why-not` names it.'),
         text: z.string(),
-        shortText: z
-          .string()
-          .optional()
-          .describe('The text without ids, as the web interface shows it.'),
+        shortText: z.string().describe('The text without ids, as the web interface shows it.'),
         notified: stringList.describe(
           'The keys of the channels of the receiver that have been notified of the alert.',
         ),

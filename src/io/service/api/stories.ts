@@ -231,15 +231,12 @@ const storySchema = z.lazy(() =>
             'escalation',
           ])
           .describe('The first stage that stopped the alert, or `notified` if none did.'),
-        kind: z.string().optional().describe('The `kind` of the blocker, as in `GET explain`.'),
+        kind: z.string().describe('The `kind` of the blocker, as in `GET explain`.'),
         awaitsStep: trueOrAbsent.describe(
           'Present if the escalation has not come to the step or round that may notify the receiver.',
         ),
         text: z.string(),
-        shortText: z
-          .string()
-          .optional()
-          .describe('The text without ids, as the web interface shows it.'),
+        shortText: z.string().describe('The text without ids, as the web interface shows it.'),
       })
       .nullable()
       .describe('Why a receiver was not notified. Null unless `why-not` was given.'),

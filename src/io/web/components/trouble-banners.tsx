@@ -3,7 +3,6 @@
  * are down. Without them, all views would look normal even if nothing is being sent.
  */
 
-import type { AppliedEvent } from '#service/api/events.ts';
 import type { TroubleAnswer } from '#service/api/status.ts';
 import { applied } from '../core/live.ts';
 import { linkTo } from '../core/router.ts';
@@ -59,12 +58,10 @@ function isAboutCluster({ kind }: TroubleAnswer): boolean {
   return kind === 'no-leader' || kind === 'removed';
 }
 
-/**
- * Returns the line for members that are down, and for the first seconds without a leader. A member of an earlier build may
- * answer at the same address, and it does not send `down`.
- */
+/** Returns the line for members that are down, and for the first seconds without a leader. */
 export function memberLines(): readonly BannerLine[] {
-  const { down = [], leader, member, troubles = [] }: Partial<AppliedEvent> = applied.value ?? {};
+  if (applied.value === null) return [];
+  const { down, leader, member, troubles = [] } = applied.value;
   if ((leader !== null && down.length === 0) || troubles.some(isAboutCluster)) return [];
   const isOne = down.length === 1;
   const text = (

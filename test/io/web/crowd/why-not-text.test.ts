@@ -66,16 +66,6 @@ it.each<[string, Blocker, string]>([
   expect(sentences(receiver, blocker)).toEqual([sentence]);
 });
 
-it('shows the whole sentence of a member that sends no short one', () => {
-  const answer = {
-    receiver: 'ana',
-    kind: 'notified',
-    stage: 'notified',
-    text: 'ana was notified.',
-  };
-  expect(whyNotSentences(answer, [], [], true)).toEqual(['ana was notified.']);
-});
-
 it('says that a person is off call by the field of the answer, and not by its sentence', () => {
   const answer = {
     receiver: 'ana',
@@ -87,7 +77,6 @@ it('says that a person is off call by the field of the answer, and not by its se
   expect(
     whyNotSentences({ ...answer, shortText: 'reworded', awaitsStep: true }, [], [], true),
   ).toEqual(['ana was not paged: ana is not on call for this alert now.']);
-  // A member of an earlier release does not send the field.
   expect(whyNotSentences(answer, [], [], true)).toEqual([
     'ana was not paged: step 2 has not come.',
   ]);

@@ -23,7 +23,7 @@ const WORDS = {
   refused: 'The server does not know this token: it is wrong, or it was revoked.',
 } as const;
 
-/** What the page offers if the server does not list its methods, like a member of an earlier release. */
+/** What the page offers if the request for the server's methods fails. */
 const WITHOUT_PROVIDER: SignInMethods = { oidc: false, password: true, token: true };
 
 export function SignInPage() {

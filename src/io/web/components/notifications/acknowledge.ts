@@ -90,12 +90,8 @@ function titleOfAcks(acks: readonly AckAnswer[]): Promise<string> {
   return readTitle(acks.map(({ fingerprint }) => fingerprint));
 }
 
-const EARLIER_NOT_FIRING = 'None of these alerts is firing.';
-
 /** Ignores the 404 for an alert that has resolved while the user was looking at it. */
 function ignoreIfGone(error: unknown): null {
-  if (!(error instanceof RequestError)) throw error;
-  // A member of an earlier release sends no code. Its status does not suffice, because a route that it lacks has 404 too.
-  if (error.parts.code === 'not-firing' || error.message === EARLIER_NOT_FIRING) return null;
+  if (error instanceof RequestError && error.parts.code === 'not-firing') return null;
   throw error;
 }

@@ -118,8 +118,7 @@ function sentenceOf({ answering, isBad, leader, voters }: HealthFacts): string {
 /** Renders details of the member that serves this page. */
 function Facts(status: NodeStatusAnswer) {
   const { appliedIndex, disk, firstIndex, logBytes, name, snapshotIndex, startedAt, term } = status;
-  // A member of an earlier build may answer at the same address, and it omits these fields.
-  const { active, upgrade }: Partial<NodeStatusAnswer> = status;
+  const { active, upgrade } = status;
   return (
     <section class="card">
       <h2>
@@ -140,7 +139,7 @@ function Facts(status: NodeStatusAnswer) {
           </Fact>
         ))}
         <Fact name="Term">{term}</Fact>
-        {upgrade !== undefined && <Fact name="Reducer version">{upgrade.reducerVersion}</Fact>}
+        <Fact name="Reducer version">{upgrade.reducerVersion}</Fact>
         <Fact name="Log">
           entries {firstIndex.toLocaleString('en')} to {appliedIndex.toLocaleString('en')} (
           {bytesText(logBytes)})
@@ -157,8 +156,7 @@ function Facts(status: NodeStatusAnswer) {
         )}
         <Fact name="State">
           {status.tables.series.toLocaleString('en')} series,{' '}
-          {active !== undefined && `${counted(active.alerts, 'firing alert')}, `}
-          {counted(status.tables.groups, 'group')}
+          {counted(active.alerts, 'firing alert')}, {counted(status.tables.groups, 'group')}
         </Fact>
         <You />
       </dl>

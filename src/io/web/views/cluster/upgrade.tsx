@@ -7,9 +7,8 @@ import type { NodeStatusAnswer } from '#service/api/status.ts';
 import { Icon } from '../../components/icon.tsx';
 import { Time } from '../../components/time/time.tsx';
 
-/** `upgrade` is undefined if a member of an earlier release answers at this address. */
-export function Upgrade({ upgrade }: Partial<Pick<NodeStatusAnswer, 'upgrade'>>) {
-  if (upgrade?.canGoBack !== true) return null;
+export function Upgrade({ upgrade }: Pick<NodeStatusAnswer, 'upgrade'>) {
+  if (!upgrade.canGoBack) return null;
   const { availableVersion, command, finalizeAt, reducerVersion, waitingFor } = upgrade;
   const isPossible = waitingFor.every(({ reason }) => reason === 'manual');
   return (

@@ -46,12 +46,10 @@ export async function postOverride(
   hold?: (preview: AddedOverride) => void,
   seen: readonly string[] = [],
 ): Promise<boolean> {
-  // During an upgrade, a member of an earlier release knows only `person`.
-  const who = people.length === 1 ? { person: people[0] } : { people };
   const post = (dryRun: boolean) =>
     call('POST /schedules/{name}/overrides', {
       name: schedule.name,
-      body: { ...who, ...rest, ...(dryRun && { dryRun }) },
+      body: { people, ...rest, ...(dryRun && { dryRun }) },
     });
   let answer = await post(hold !== undefined);
   // Only a dry run has no id.

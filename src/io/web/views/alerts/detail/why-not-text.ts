@@ -13,13 +13,11 @@ type Answer = NonNullable<Story['whyNot']>;
  * `isPerson` says whether `receiver` is a person.
  */
 export function whyNotSentences(
-  { awaitsStep, kind, receiver, text, shortText: why }: Answer,
+  { awaitsStep, kind, receiver, shortText: why }: Answer,
   receivers: readonly string[],
   policies: readonly ListedPolicy[],
   isPerson: boolean,
 ): readonly string[] {
-  // A member that runs an earlier release answers with whole sentences only.
-  if (why === undefined) return [text];
   if (kind === 'notified') return [`${receiver} was ${why}.`];
   if (kind === 'not known') return [`${capitalized(why)}.`];
   const subject = `${receiver} was not ${isPerson ? 'paged' : 'notified'}`;

@@ -76,24 +76,22 @@ export function useAlerts(filters: readonly Filter[]): AlertsData {
     return firing === undefined ? null : withPending(firing, pending);
   }, [known, pending.length > 0 && pending, acks.size > 0 && acks]);
   const user = knownAuthor();
-  const paging = useSelectedAlerts(
-    isBegun && user !== '' ? { paging: user } : null,
-    ['escalations', 'acks', 'silences', 'config'],
-    ({ escalation }) => escalation?.paging !== undefined,
-  );
+  const paging = useSelectedAlerts(isBegun && user !== '' ? { paging: user } : null, [
+    'escalations',
+    'acks',
+    'silences',
+    'config',
+  ]);
   // In a long list, the alerts that reach nobody are loaded only for their filter, because there may be thousands.
   const isByReach = filters.some(({ name }) => name === '@reaches');
   const isShort = value !== null && value.length <= SHORT_LIST_MAX && filter.length === 0;
-  const unreached = useSelectedAlerts(
-    isByReach || isShort ? { reachesNobody: 'true' } : null,
-    [...topics, 'overrides', 'escalations', 'acks'],
-    ({ reachesNobody }) => reachesNobody !== undefined,
-  );
-  const dropped = useSelectedAlerts(
-    isShort ? { dropped: 'true' } : null,
-    topics,
-    ({ reachesNobody }) => reachesNobody?.isOnPurpose === true,
-  );
+  const unreached = useSelectedAlerts(isByReach || isShort ? { reachesNobody: 'true' } : null, [
+    ...topics,
+    'overrides',
+    'escalations',
+    'acks',
+  ]);
+  const dropped = useSelectedAlerts(isShort ? { dropped: 'true' } : null, topics);
   const needs = useMemo((): Needs => {
     const alertsWith = (isWanted: (ack: AckAnswer) => boolean): ReadonlySet<string> =>
       new Set([...acks.values()].filter(isWanted).map(({ fingerprint }) => fingerprint));

@@ -83,13 +83,13 @@ interface Selected {
 }
 
 /**
- * Returns the alerts that the server selects for `query`. A null query selects none. `isSelected` checks the answer, because
- * a member of an earlier release ignores the query and lists all alerts.
+ * Returns the alerts that the server selects for `query`. A null query selects none. `isSelected` can narrow the
+ * server's selection further.
  */
 export function useSelectedAlerts(
   query: QueryAt<'/alerts/details'> | null,
   topics: readonly Topic[],
-  isSelected: (details: AlertDetails) => boolean,
+  isSelected: (details: AlertDetails) => boolean = () => true,
 ): Selected {
   const path = query && resource('/alerts/details', { query });
   const { isOld, problem, value } = useData(path, topics);

@@ -14,7 +14,7 @@ export interface KeyProblem {
 /** Stands in place of a key for an error about the channels of a person, which are spread over several keys. */
 export const CHANNELS_KEY = '(channels)';
 
-/** A member of an earlier release sends no parts. Its whole message becomes one problem without a key. */
+/** If an error has no parts, its whole message becomes one problem without a key. */
 export function problemsOf(error: {
   readonly message: string;
   readonly parts: ProblemParts;

@@ -11,7 +11,7 @@ import { Icon } from '../../../components/icon.tsx';
 import { Time } from '../../../components/time/time.tsx';
 import type { BodyAt } from '../../../core/api.ts';
 import { namesText } from '../../../core/names.ts';
-import { call, hasStatus } from '../../../core/request.ts';
+import { call } from '../../../core/request.ts';
 import { linkTo } from '../../../core/router.ts';
 import { BackupButton, saveBackupKey } from '../backup-button.tsx';
 import type { Editing } from '../editor/editing.ts';
@@ -30,14 +30,7 @@ function askPreview(
   body: BodyAt<'POST /on-call-preview'>,
   signal?: AbortSignal,
 ): Promise<OnCallPreview> {
-  const options = { body, ...(signal && { signal }) };
-  return call('POST /on-call-preview', options).catch((error: unknown) => {
-    // The editor would take a 404 for a deleted definition.
-    if (!hasStatus(error, 404)) throw error;
-    throw new Error(
-      'A member of an earlier release has answered. Try again, or finish the upgrade.',
-    );
-  });
+  return call('POST /on-call-preview', { body, ...(signal && { signal }) });
 }
 
 /**

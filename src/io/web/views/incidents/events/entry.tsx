@@ -12,14 +12,7 @@ import { counted } from '../../../core/counted.ts';
 import { nounOf } from '../../../core/nouns.ts';
 import { linkTo } from '../../../core/router.ts';
 import { toneOfSeverity } from '../../../core/tones.ts';
-import {
-  alertsOf,
-  isOfPage,
-  timesText,
-  wordOf,
-  type Repeats,
-  type HistoryEvent,
-} from './repeats.ts';
+import { alertsOf, isOfPage, timesText, type Repeats, type HistoryEvent } from './repeats.ts';
 import { headlineOf, nameOf, pageOf, textOf } from './sentences.ts';
 
 const LOOKS: Readonly<Record<string, readonly [Tone, IconName]>> = {
@@ -178,7 +171,7 @@ function IncidentLink(event: HistoryEvent) {
 }
 
 function Word({ event }: { readonly event: HistoryEvent }) {
-  const word = wordOf(event);
+  const word = event.label;
   const [tone, icon] = LOOKS[word] ?? ['calm', 'dot'];
   const severity = word === 'fired' ? toneOfSeverity(event.labels?.['severity'] ?? '') : 'calm';
   return (

@@ -14,9 +14,9 @@ export interface HistoryEvent {
   readonly at: string | null;
   readonly subject: string;
   readonly text: string;
-  /** The word that labels the event, such as `fired`. A member of an earlier release sends no `label` and no `shortText`. */
-  readonly label?: string;
-  readonly shortText?: string;
+  /** The word that labels the event, such as `fired`. */
+  readonly label: string;
+  readonly shortText: string;
   readonly fingerprint?: string;
   readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
@@ -113,19 +113,14 @@ export function mergeAlike(groups: ReadonlyMap<string, Repeats>): ReadonlyMap<st
   const open = new AlikeRuns<(typeof runs)[number]>();
   for (const entry of groups) {
     const [, repeats] = entry;
-    const [{ at, closedBy, fingerprint, labels, text, shortText = text, what }] = repeats;
+    const [{ at, closedBy, fingerprint, label, labels, shortText, what }] = repeats;
     const isOfAlert =
       labels !== undefined &&
       fingerprint !== undefined &&
       repeats.length <= 2 &&
       !isPageByHand(labels);
     const detail = what === 'firing' || what === 'resolved' ? (closedBy?.author ?? '') : shortText;
-    const kind = JSON.stringify([
-      wordOf(repeats[0]),
-      alertNameOf(repeats[0]),
-      labels?.['severity'],
-      detail,
-    ]);
+    const kind = JSON.stringify([label, alertNameOf(repeats[0]), labels?.['severity'], detail]);
     if (!isOfAlert) continue;
     const run = open.runOf(kind, Date.parse(at ?? ''), () => []);
     if (run.push(entry) === 1) runs.push(run);
@@ -162,15 +157,11 @@ function keyOf({
   return [what, subject, result, group ?? text, firing.length, resolved, unrecovered.length];
 }
 
-/** Returns the word that labels an event. Without a `label`, nothing says that an alert has recovered, so it has `ended`. */
-export function wordOf({ label, what }: HistoryEvent): string {
-  return label ?? (what === 'resolved' ? 'ended' : what);
-}
-
 /** Counts the occurrences in words, such as `fired 14 times, resolved 13 times`. */
 export function timesText(repeats: Repeats): string {
   const counts = new Map<string, number>();
-  for (const word of repeats.map(wordOf).sort()) counts.set(word, (counts.get(word) ?? 0) + 1);
+  for (const word of repeats.map(({ label }) => label).sort())
+    counts.set(word, (counts.get(word) ?? 0) + 1);
   return [...counts]
     .map(([word, count]) => `${word} ${count === 1 ? 'once' : counted(count, 'time')}`)
     .join(', ');

@@ -21,16 +21,7 @@ export function nameOf(event: HistoryEvent): string {
 
 /** Returns the text that follows the name, for one event. */
 export function textOf(event: HistoryEvent): string {
-  const {
-    action = 'trigger',
-    effect,
-    id,
-    integration = '',
-    text,
-    shortText = text,
-    value,
-    what,
-  } = event;
+  const { action = 'trigger', effect, id, integration = '', shortText, value, what } = event;
   if (what === 'intakeEvent')
     return `${effect ? effectText({ action, effect }) : `sent the event “${action}”`} (ID ${id})`;
   if (what === 'firing' && typeof value === 'number' && event.replaces === undefined)

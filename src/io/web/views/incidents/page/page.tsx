@@ -239,14 +239,11 @@ interface Failure {
 }
 
 function failureOf(error: unknown): Failure {
-  const { parts, status } = error instanceof RequestError ? error : { parts: null, status: 0 };
+  const parts = error instanceof RequestError ? error.parts : null;
   if (parts?.code === 'incident-unknown')
     return { title: 'There is no such incident', isMissing: true, canRetry: false };
   if (parts?.code === 'incident-not-recorded')
     return { title: 'The history does not reach this incident', isMissing: true, canRetry: false };
-  // A member of an earlier release lacks the route.
-  if (status === 404)
-    return { title: 'This member is too old to show incidents', isMissing: false, canRetry: false };
   return { title: 'The history has not answered', isMissing: false, canRetry: true };
 }
 
