@@ -85,10 +85,7 @@ spec:
             - --peer={{ $host }}:9094
             - --advertise=$(POD_IP)
             - --peers={{ include "tocsin.hosts" . | replace "," ":9094," }}:9094
-            {{- /* Releases before 0.3 refuse this flag. */}}
-            {{- if not (regexMatch `^v?0\.[0-2]\.` (.Values.image.tag | default "")) }}
             - --cluster.label={{ include "tocsin.job" . }}
-            {{- end }}
             - --cluster-secret-file=/etc/tocsin/cluster/secret
             {{- $hosts := list (printf "%s.%s" $name .Release.Namespace) (printf "%s-headless.%s" $name .Release.Namespace) }}
             - {{ concat $hosts .Values.allowedHosts | join "," | printf "--allowed-host=%s" | quote }}
