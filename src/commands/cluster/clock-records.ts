@@ -1,7 +1,7 @@
 /**
  * Writes and reads clock records. After the believed clock was set back, log time stays ahead of it for a long time. A
- * *clock record* says by how much. It is an `admin` command with the action `acceptClock`, which earlier releases can
- * fold, and which the journal always keeps.
+ * *clock record* says by how much. It is an `admin` command with the action `acceptClock`, which the journal always
+ * keeps.
  */
 
 /** While log time is ahead of the believed clock, it runs slower by this fraction. */

@@ -5,14 +5,14 @@ export const SCOPES = ['read', 'push', 'silence', 'define', 'what-if', 'admin'] 
 
 export type Scope = (typeof SCOPES)[number];
 
-/** The names of scopes in the log. A member of release 0.6.0 stops at an entry with any other name. */
+/** The names of scopes in the log. A member stops at an entry with a name that it does not know. */
 export const STORED_SCOPES = ['read', 'push', 'silence', 'define', 'admin'] as const;
 
 type StoredScope = (typeof STORED_SCOPES)[number];
 
 /**
- * Returns the scopes of a token as the log stores them. `what-if` is stored as `read` twice, which release 0.6.0 never
- * writes, and takes as `read`. So such a token needs no reducer version, and survives a downgrade.
+ * Returns the scopes of a token as the log stores them. `what-if` is stored as `read` twice. Existing logs have that
+ * form, so it must not change.
  */
 export function storedScopes(scopes: readonly Scope[]): readonly StoredScope[] {
   const named = STORED_SCOPES.filter((scope) => scopes.includes(scope));

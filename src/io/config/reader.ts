@@ -140,7 +140,7 @@ export class Reader {
 
   /**
    * Records that a value exceeds a limit on its cost. A definition from the API is rejected. A file only gets a
-   * warning, because earlier releases accepted such files.
+   * warning, because a file that works must keep working after an upgrade.
    */
   overBudget(path: Path, message: string, hint: string): void {
     if (this.isDefinition) this.problem(path, message, hint);

@@ -23,8 +23,8 @@ const WEBHOOK_FIELDS = {
 };
 
 /**
- * A webhook with this payload gets one request for each alert. This build treats the template only as a marker; a
- * member that runs release 0.2.0 renders it.
+ * A webhook with this payload gets one request for each alert. The template is only a marker, and is never rendered.
+ * Stored channels are recognized by this text, so it must not change.
  */
 export const WEBHOOK_PAYLOAD = `{{ with index .Alerts 0 }}{ ${Object.entries(WEBHOOK_FIELDS)
   .map(([key, text]) => `"${key}": ${text}`)

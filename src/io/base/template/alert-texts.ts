@@ -164,10 +164,7 @@ const compiledAnnotations = new ParsedTexts((text) =>
   isPlain(text) ? compilePlain(text) : compileTemplate(text),
 );
 
-/**
- * Matches an action that has only a label or the value. Most annotations use nothing else, and earlier builds supported
- * nothing else.
- */
+/** Matches an action that has only a label or the value. Most annotations use nothing else. */
 const PLAIN = /\{\{\s*(?:\$|\.)(?:[Ll]abels\.([A-Za-z_][A-Za-z0-9_]*)|[Vv]alue)\s*\}\}/g;
 
 function isPlain(text: string): boolean {

@@ -16,7 +16,7 @@ export interface ZoneFlag {
   readonly tz?: string;
 }
 
-/** Sets `inputZone` to the zone of the flag `--tz`. TOCSIN_TZ must not move the times that a released command line names. */
+/** Sets `inputZone` to the zone of the flag `--tz`. TOCSIN_TZ must not move the times that a script gives to a command. */
 export function setInputZone(command: Command): void {
   if (command.getOptionValueSource('tz') === 'cli')
     command.setOptionValue('inputZone', command.getOptionValue('tz'));

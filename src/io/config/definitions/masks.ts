@@ -1,6 +1,6 @@
 /**
  * Warns if a file has the mask `<secret>` in place of a real secret, as happens when somebody pastes exported
- * definitions. It is only a warning, because earlier releases accepted such files.
+ * definitions. It is only a warning, because a file that loads must still load after an upgrade.
  */
 
 import { isFields, Scalar, type Path, type Value } from '#base/schema/tree.ts';

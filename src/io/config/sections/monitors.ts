@@ -99,8 +99,8 @@ function readMonitor(reader: Reader, given: Given, type: Monitor['type'], path: 
 }
 
 /**
- * Reads `poll_from`. The default, `leader`, is not stored, so a file without the key gives the same command as in
- * earlier releases.
+ * Reads `poll_from`. The default, `leader`, is not stored, so a file without the key gives the same command as the
+ * log already has, also after an upgrade.
  */
 function readPollFrom(
   reader: Reader,

@@ -97,7 +97,7 @@ export function checkBodyTemplate(reader: Reader, text: string, path: Path): voi
 
 /**
  * Warns if the label of a route is not a valid template; the label is then left out of notifications. It is not an
- * error, because earlier builds accepted any string.
+ * error, because stored configurations may have any string there.
  */
 export function warnOfRouteLabel(reader: Reader, text: string, path: Path): void {
   if (!text.includes('{{')) return;

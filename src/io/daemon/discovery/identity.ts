@@ -88,7 +88,7 @@ export class IdentityKey {
       this.#suspectsLoss = text !== null || hasMembers;
       if (text !== null) return this.#claimed(nodeId, text, hasMembers);
       this.#note(null);
-      // Members without a leader, and members of releases before 0.6.0, announce themselves without restoring the key.
+      // Members without a leader announce themselves without restoring the key.
       if (hasMembers) return null;
       await pause(restoreMs, signal, clock);
     }

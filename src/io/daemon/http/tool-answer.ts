@@ -2,7 +2,7 @@
  * Sends the output of a command-line tool to its client, with a sign of life during each pause. The client can then tell
  * a node that is working from a node that hangs, however short its timeout is.
  *
- * A sign of life is a line with an empty `err`, which clients of all releases accept.
+ * A sign of life is a line with an empty `err`, for which a client prints nothing.
  */
 
 import type { Context } from 'hono';

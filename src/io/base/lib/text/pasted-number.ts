@@ -2,7 +2,7 @@
  * Reads phone numbers as they are pasted from an address book or a web page: with invisible characters, typographic
  * separators or quotes.
  *
- * The fold and earlier releases read only the forms that `phoneNumber` accepts. So a number in any other form is
+ * The fold reads only the forms that `phoneNumber` accepts. So a number in any other form is
  * rewritten to E.164 before it is stored.
  */
 

@@ -2,7 +2,8 @@
  * Parses the schedule of a crontab line into the form that is stored.
  *
  * The stored form has five fields. From it, croner computes the same times that Debian's cron computes from the written
- * schedule. Members that run earlier releases also read it from the log, so it uses only syntax that they support.
+ * schedule. During an upgrade, members of the last release read it from the log too, so it must use only syntax that
+ * they support.
  */
 
 import { bad, good, type Parsed } from '../parsed.ts';

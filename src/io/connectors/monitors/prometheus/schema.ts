@@ -44,7 +44,7 @@ export const storedSettings = z.object({
   http_config: storedHttpConfig,
   /**
    * The query timeout in milliseconds. If absent, each group derives one from its interval. The monitor's `timeoutMs`
-   * is stored only for earlier releases.
+   * is not used for queries.
    */
   timeout: z.number().optional(),
 });

@@ -58,7 +58,7 @@ export function* acknowledgedAlertsText(delivery: Summarized): Interruptible<str
   return `Acknowledged and still firing: ${phrases.names(listing, ALERTS_MAX).replace(MARKUP, ' ')}.`;
 }
 
-/** Describes the reader of a shift notice on a channel of this type. A webhook has no reader, and keeps its released text. */
+/** Describes the reader of a shift notice on a channel of this type. Returns undefined for a webhook, which no person reads. */
 export function shiftReaderOf(
   type: string,
   { config, notification, state }: Summarized,

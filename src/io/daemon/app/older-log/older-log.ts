@@ -53,7 +53,7 @@ const REST = { factor: 8, minMs: 10, maxMs: 10_000 } as const;
  */
 const RESERVES = { toKeep: 2, toFetch: 4 } as const;
 
-const SILENT_MEMBER = 'a member that may have it is down, does not answer, or runs release 0.5.0';
+const SILENT_MEMBER = 'a member that may have it is down, or does not answer';
 
 /** An attempt that brought no copy, for the gap that ends at `to`. */
 interface Failure {

@@ -130,7 +130,7 @@ function Muting(alert: ExplainedAlert) {
           <Labels labels={inhibitor.labels} without={['alertname']} />
         </Step>
       ))}
-      {/* `outside NAME` is a released value of `mutedBy`, which the log stores too. It has no other form. */}
+      {/* The log stores `outside NAME` as a value of `mutedBy`, so that text never changes. No other field says the same. */}
       {[...new Set(alert.groups.flatMap(({ mutedBy }) => mutedBy))].map((name) => (
         <Step key={name} icon="pending" kind="next">
           a route is muted {name.startsWith('outside ') ? 'outside of' : 'during'} the time interval{' '}
