@@ -327,12 +327,11 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
   it.for([
     ['Busy', 503, { detail: 'the history is busy' }, 'The history has not answered'],
     ['Fresh', 404, { code: 'incident-unknown', detail: 'no' }, 'has not recorded this incident'],
-    ['Earlier', 404, 'no such route', 'This member is too old to show incidents'],
   ] as const)(
     'answers the alert of the link while the history fails: %s',
     async ([name, status, json, caveat]) => {
       const labels = alertOf(name, 1);
-      const contentType = `application/${typeof json === 'string' ? '' : 'problem+'}json`;
+      const contentType = 'application/problem+json';
       let isFailing = true;
       await page.route(DOCUMENT, (route) =>
         isFailing

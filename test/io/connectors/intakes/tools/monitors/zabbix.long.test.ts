@@ -11,9 +11,9 @@ import { startZabbix, type Zabbix } from './zabbix-server.ts';
 type Value = readonly [value: number, ageSeconds: number];
 
 /** Starts a node, and a Zabbix server with the recipe's parameters. `changed` replaces some of the parameters. */
-async function followZabbix(changed: Readonly<Record<string, string>> = {}) {
+async function followZabbix() {
   const recipe = await follow('Zabbix');
-  const parameters = JSON.stringify({ ...zabbixParameters(), ...changed });
+  const parameters = JSON.stringify(zabbixParameters());
   let server: Zabbix;
   await fromSender(recipe.node, `start with the settings ${digestOf(parameters)}`, async (url) => {
     server = await startZabbix(JSON.parse(recipe.aimed(parameters, url)));
