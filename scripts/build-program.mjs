@@ -27,7 +27,13 @@ const PROGRAMS = [
 /** These read files beside their own: native code, the programs of threads, and the messages of etcd. */
 const WITH_OWN_FILES = ['etcd3', 'level', 'pino'];
 /** These are large and loaded on use; in the bundle they would take the package over 5 MB. */
-const LOADED_ON_USE = ['@aws-sdk/credential-providers', 'nodemailer', 'undici'];
+const LOADED_ON_USE = [
+  '@aws-sdk/credential-providers',
+  '@smithy/core',
+  '@smithy/signature-v4',
+  'nodemailer',
+  'undici',
+];
 export const UNBUNDLED = [...WITH_OWN_FILES, ...LOADED_ON_USE];
 
 /**

@@ -13,12 +13,15 @@ const MAIN = path.resolve(import.meta.dirname, '../../../dist/io/cli/main.js');
 
 const LOADED_ON_USE = [
   '@aws-sdk',
+  '@smithy',
   'bcryptjs',
   'cockatiel',
   'etcd3',
+  'jose',
   'nodemailer',
   'openid-client',
   'protobufjs',
+  'socks',
   'undici',
 ];
 
