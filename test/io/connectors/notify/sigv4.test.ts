@@ -22,13 +22,13 @@ test('there are requests of each kind to compare with', () => {
   expect(requests).toHaveLength(9);
 });
 
-test.each(requests)('%s has the same signature', (_name, { method, url, headers, body }) => {
+test.each(requests)('%s has the same signature', async (_name, { method, url, headers, body }) => {
   const { authorization = '', 'x-amz-date': time = '' } = headers;
   const [, region = ''] = /\/([^/]+)\/sns\/aws4_request/.exec(authorization) ?? [];
   const credentials = { accessKey: 'AKID', secretKey: 'secret', sessionToken: '' };
   const atMs = Date.parse(time.replace(/^(....)(..)(..T..)(..)/, '$1-$2-$3:$4:'));
 
-  const ours = signed(
+  const ours = await signed(
     { method, url: new URL(url), headers: signedHeaders(headers, body), body: Buffer.from(body) },
     credentials,
     { region, service: 'sns', atMs },

@@ -15,7 +15,7 @@ import { withAwsDefaults } from './aws-defaults.ts';
 import { awsLogin, type AwsLogin } from './credentials.ts';
 import { publication } from './publication.ts';
 import { snsSchema, type SnsSettings } from './schema.ts';
-import { awsEncode, signed } from './sigv4.ts';
+import { signed } from './sigv4.ts';
 
 /** The error codes that are retried although their status is 400, as AWS's own clients do. */
 const PASSING = /Throttl|^(?:RequestLimitExceeded|TooManyRequests|RequestTimeout)/;
@@ -41,7 +41,7 @@ const dialogue = httpDialogue<SnsSettings & { readonly login?: AwsLogin }>({
     const scope = { region, service, atMs: clock.now() };
     const answer = await ask({
       url,
-      headers: signed({ method: 'POST', url, headers, body }, credentials, scope),
+      headers: await signed({ method: 'POST', url, headers, body }, credentials, scope),
       body,
       secrets: [credentials.accessKey, credentials.secretKey, credentials.sessionToken],
     });
@@ -86,11 +86,13 @@ function endpointOf(settings: SnsSettings, texts: NotificationTexts | undefined)
   throw new UnusableSetting('api_url: not an http or https URL');
 }
 
-/** Encodes the parameters as a form for AWS's query protocol, sorted by name. */
+/** Encodes the parameters as a form for AWS's query protocol, sorted by name. `*` and `~` are written as Go writes them. */
 function formOf(query: Readonly<Record<string, string>>): string {
-  const encoded = (text: string): string => awsEncode(text.toWellFormed()).replaceAll('%20', '+');
-  return Object.entries(query)
-    .map((pair) => pair.map(encoded).join('='))
+  return new URLSearchParams(query)
+    .toString()
+    .replaceAll('*', '%2A')
+    .replaceAll('%7E', '~')
+    .split('&')
     .toSorted()
     .join('&');
 }
