@@ -1,9 +1,9 @@
 /**
  * Creates the signed JWT with which an OAuth 2 client authenticates without a client secret (RFC 7523, section 2.1).
- * The claims and defaults are the same as in prometheus/common.
+ * The claims and defaults are the same as in prometheus/common. The package `jose` is loaded on first use.
  */
 
-import { createSign, randomUUID } from 'node:crypto';
+import { createPrivateKey, randomUUID } from 'node:crypto';
 import { UnusableSetting } from '../lib/secret-files.ts';
 import type { HttpConfig } from '../schema/http-config.ts';
 
@@ -12,35 +12,29 @@ const LASTS_S = 600;
 
 type Claims = Omit<NonNullable<HttpConfig['oauth2']>, 'tls_config'>;
 
-/** Returns the JWT. Throws {@link UnusableSetting} unless `key` is an RSA key in PEM. */
-export function signedAssertion(config: Claims, key: string, nowMs: number): string {
-  const { client_certificate_key_id: kid = '', signature_algorithm: given = '' } = config;
-  const algorithm = given === '' ? 'RS256' : given;
+/** Returns the JWT. Throws {@link UnusableSetting} unless `key` is an RSA key in PEM of at least 2048 bits. */
+export async function signedAssertion(config: Claims, key: string, nowMs: number): Promise<string> {
+  const { client_certificate_key_id: kid = '', signature_algorithm: algorithm } = config;
   const issuedAt = Math.floor(nowMs / 1_000);
   const scopes = config.scopes ?? [];
   const claims = {
-    iss: notEmpty(config.iss) ?? config.client_id,
+    iss: config.iss || config.client_id,
     sub: config.client_id,
     jti: randomUUID(),
-    aud: notEmpty(config.audience) ?? config.token_url,
+    aud: config.audience || config.token_url,
     iat: issuedAt,
     exp: issuedAt + LASTS_S,
     ...(scopes.length > 0 ? { scope: scopes.join(' ') } : {}),
     ...config.claims,
   };
-  const header = { alg: algorithm, typ: 'JWT', ...(kid === '' ? {} : { kid }) };
-  const signed = [header, claims]
-    .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
-    .join('.');
+  const header = { alg: algorithm || 'RS256', typ: 'JWT', ...(kid === '' ? {} : { kid }) };
+  const { SignJWT } = await import('jose/jwt/sign');
   try {
-    const signer = createSign(`RSA-SHA${algorithm.slice(2)}`).update(signed);
-    return `${signed}.${signer.sign(key, 'base64url')}`;
+    return await new SignJWT(claims).setProtectedHeader(header).sign(createPrivateKey(key));
   } catch {
     // The error of OpenSSL is dropped, because it may quote a part of the key.
-    throw new UnusableSetting('oauth2.client_certificate_key: is no RSA key in PEM');
+    throw new UnusableSetting(
+      'oauth2.client_certificate_key: is no RSA key in PEM of at least 2048 bits',
+    );
   }
-}
-
-function notEmpty(text: string | undefined): string | undefined {
-  return text === '' ? undefined : text;
 }

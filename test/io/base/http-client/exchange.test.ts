@@ -380,7 +380,7 @@ describe('a proxy', () => {
         expect(await next()).toBe(login);
         socket.write(Buffer.from([1, 0]));
       }
-      expect(await next()).toContain('127.0.0.1');
+      expect(await next()).toContain('\x03\x0chook.invalid');
       const through = net.connect(target, '127.0.0.1', () => {
         socket.write(Buffer.from([5, 0, 0, 1, 127, 0, 0, 1, 0, 80]));
         through.pipe(socket).pipe(through);
@@ -389,8 +389,45 @@ describe('a proxy', () => {
     };
     const proxy = net.createServer((socket) => void speak(socket));
     const settings = proxyOf({ proxy_url: `socks5://${user}127.0.0.1:${await portOf(proxy)}` });
-    const url = new URL(`http://127.0.0.1:${target}/`);
+    const url = new URL(`http://hook.invalid:${target}/`);
     expect(await ask(url, { route: { ...ROUTE, proxy: settings } })).toMatchObject(DELIVERED);
+  });
+
+  it.each<[string, string, (socket: Socket) => unknown, string]>([
+    ['hangs up', '', (socket) => socket.end(), 'Socket closed'],
+    ['refuses the client', 'me:pass@', (socket) => socket.write(Buffer.of(5, 255)), 'no accepted'],
+    [
+      'wants a password that is too long',
+      `me:${'p'.repeat(256)}@`,
+      (socket) => socket.write(Buffer.of(5, 2)),
+      'at most 255 bytes',
+    ],
+  ])('by SOCKS5 that %s sends nothing', async (_title, user, answer, problem) => {
+    const listener = net.createServer((socket) => {
+      socket.on('error', () => undefined).once('data', () => answer(socket));
+    });
+    const proxy = proxyOf({ proxy_url: `socks5://${user}127.0.0.1:${await portOf(listener)}` });
+    expect(await ask(new URL('http://127.0.0.1:9/'), { route: { ...ROUTE, proxy } })).toMatchObject(
+      {
+        kind: 'not-sent',
+        problem: expect.stringContaining(problem),
+      },
+    );
+  });
+
+  it('by SOCKS5 that is silent is left when the time to connect is over', async () => {
+    const clock = new HandClock(0);
+    const listener = net.createServer((socket) => {
+      socket.on('error', () => undefined).once('data', () => clock.advance(60_000));
+    });
+    const proxy = proxyOf({ proxy_url: `socks5://127.0.0.1:${await portOf(listener)}` });
+    const closed = once(listener, 'connection').then(([socket]) => once(socket as Socket, 'close'));
+    const url = new URL('http://127.0.0.1:19/');
+    expect(await ask(url, { route: { ...ROUTE, proxy } }, {}, undefined, clock)).toMatchObject({
+      kind: 'not-sent',
+      problem: expect.stringContaining('no connection within'),
+    });
+    await closed;
   });
 
   it('of an unknown kind is refused', async () => {
