@@ -11,6 +11,7 @@
  * matches are blanked.
  */
 
+import { decodeHTMLStrict } from 'entities/decode';
 import { lowerAscii } from '#state/store/lower-ascii.ts';
 
 /** Returns the text with each character of a secret replaced by a star, so that the length does not change. */
@@ -63,19 +64,6 @@ const ESCAPE =
 /** Matches an incomplete escape sequence at the end of a truncated text. */
 const CUT_ESCAPE =
   /(?:%[c-f][0-9a-f](?:%[89ab][0-9a-f]){0,2})?(?:%[0-9a-f]?|\\(?:u[0-9a-f]{0,3}|x[0-9a-f]?)?|&[#a-z0-9]{0,8}|<[br /]{0,4})?$/i;
-
-const ENTITIES: Readonly<Record<string, string>> = {
-  amp: '&',
-  lt: '<',
-  gt: '>',
-  quot: '"',
-  apos: "'",
-  sol: '/',
-  equals: '=',
-  plus: '+',
-  colon: ':',
-  nbsp: ' ',
-};
 
 const JSON_ESCAPES: Readonly<Record<string, string>> = {
   n: '\n',
@@ -238,17 +226,9 @@ function percentDecode(escape: string, put: (...piece: Piece) => void): void {
 
 function meaningOf(escape: string): string {
   if (/^[<=]/.test(escape)) return '';
-  if (escape.startsWith('&')) return entityOf(escape.slice(1, -1).toLowerCase()) ?? escape;
+  if (escape.startsWith('&')) return decodeHTMLStrict(escape.toLowerCase());
   const kind = escape[1] as string;
   if (kind === 'u' || kind === 'x')
     return String.fromCharCode(Number.parseInt(escape.slice(2), 16));
   return JSON_ESCAPES[kind] ?? escape.slice(1);
-}
-
-function entityOf(name: string): string | undefined {
-  if (!name.startsWith('#')) return ENTITIES[name];
-  const code = name.startsWith('#x')
-    ? Number.parseInt(name.slice(2), 16)
-    : Number.parseInt(name.slice(1), 10);
-  return code <= 0x10_ffff ? String.fromCodePoint(code) : undefined;
 }

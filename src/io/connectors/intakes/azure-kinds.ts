@@ -5,6 +5,7 @@
  * Health are identified by their incident, and the entries of Resource Health by their resource.
  */
 
+import { textOfHtml } from '#base/lib/text/html-text.ts';
 import { fieldsOf, firstText, itemsOf, wordOf, type Fields } from './draft.ts';
 import { placeBesides, placeValuesOf, withPlace, type Kind, type Message } from './kinds.ts';
 
@@ -76,7 +77,7 @@ function kindOfHealth(entry: Fields, target: string, isAlertResolved: boolean): 
     return {
       id: `service-health/${trackingId}${target.toLowerCase()}`,
       summary: `${title || `Azure's incident ${trackingId}`}${where && ` (${where})`}`,
-      description: text('communication').replace(/<[^<>]*>/g, ' '),
+      description: textOfHtml(text('communication')),
       closed: !isTest && (isResolved || ENDED_STAGES.includes(text('stage').toLowerCase())),
       changed: isTest ? wordOf(entry['eventTimestamp']) : '',
       details: { trackingId, stage: text('stage') },

@@ -20,6 +20,7 @@ import { retryAfterMs } from '#base/http-client/retry-after.ts';
 import type { HttpSettings } from '#base/http-client/settings.ts';
 import type { Cancellation } from '#base/ports/cancellation.ts';
 import type { Confirmation } from '#base/ports/notifier.ts';
+import { pageText } from './readable-refusal.ts';
 
 export interface Post {
   readonly url: URL;
@@ -200,14 +201,15 @@ function answerOf(
   };
 }
 
-/** Returns the start of a body, without secrets and control characters. */
+/** Returns the start of a body, or the message of an HTML page, without secrets and control characters. */
 function detailOf(body: string, isWhole: boolean, secrets: readonly string[]): string {
   if (body === '') return '';
   // Redact only the start of the body, plus a margin that is long enough to contain any secret that begins within it.
   const start = body.slice(0, detailMargin(secrets));
   const isCut = !isWhole || start.length < body.length;
   const safe = isCut ? blankOutCut(start, secrets) : blankOut(start, secrets);
-  return printable(safe.slice(0, DETAIL_LENGTH_MAX));
+  const detail = printable(safe.slice(0, DETAIL_LENGTH_MAX));
+  return pageText(detail, !isWhole || body.length > DETAIL_LENGTH_MAX, secrets) ?? detail;
 }
 
 function detailMargin(secrets: readonly string[]): number {

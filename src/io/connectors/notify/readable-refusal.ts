@@ -1,7 +1,7 @@
 /** Turns the JSON or the HTML page with which a service refuses a request into a text for people. */
 
-import { printable } from '#base/http-client/redaction.ts';
-import { withoutEntities } from '#base/lib/text/html-entities.ts';
+import { blankOut, blankOutCut, printable } from '#base/http-client/redaction.ts';
+import { textOfHtml } from '#base/lib/text/html-text.ts';
 import { jsonObject } from '#base/lib/text/json-values.ts';
 
 /** The keys under which services put their error message. If a response has several of them, the first one counts. */
@@ -14,15 +14,14 @@ const CUT_MESSAGE = new RegExp(
 
 /** Matches the start of an HTML page, such as the error page of a proxy. */
 const PAGE_START = /^(?:<[?!][^>]*>\s*)*<(?:!doctype html|html|head|title|body)\b/i;
-/** Matches the parts of a page that are no text. The page may be cut off in the middle of such a part. */
-const MARKUP = /<(style|script)\b.*?(?:<\/\1>|$)|<!--.*?(?:-->|$)|<[^>]*>?/gis;
+/** Matches the title of a page, and its closing tag unless the page is cut off before that tag. */
+const TITLE = /<title\b[^<>]*>(.*?)(<\/title>|$)/is;
 
 type Field = readonly [path: string, text: string];
 
 /**
- * Returns the service's error message, then the `remedy`, and then the other fields of the response in brackets. The
- * message of an HTML page is its title, or else its text. Any other response without an error message in JSON stays
- * as it is. `detail` is the start of the response, without secrets.
+ * Returns the service's error message, then the `remedy`, and then the other fields of the response in brackets. A
+ * response without an error message in JSON stays as it is. `detail` is the start of the response, without secrets.
  */
 export function readableRefusal(detail: string, remedy?: string): string {
   const [message, others] = partsOf(detail) ?? [detail, ''];
@@ -32,7 +31,6 @@ export function readableRefusal(detail: string, remedy?: string): string {
 }
 
 function partsOf(detail: string): readonly [message: string, others: string] | undefined {
-  if (PAGE_START.test(detail)) return [pageText(detail), ''];
   if (!detail.startsWith('{')) return undefined;
   const fields = fieldsOf(jsonObject(detail) ?? {}, '');
   if (fields.length === 0) {
@@ -46,10 +44,17 @@ function partsOf(detail: string): readonly [message: string, others: string] | u
   return message && [message[1], others.join(', ')];
 }
 
-function pageText(html: string): string {
-  const title = /<title\b[^>]*>([^<]*)/i.exec(html)?.[1] ?? '';
-  const texts = [title, html.replace(MARKUP, ' ')].map((text) => withoutEntities(text).trim());
-  return texts.find((text) => text !== '') ?? 'an HTML page';
+/**
+ * Returns the title of an HTML page, or else its text. Returns null if `start`, the start of a response, is no page.
+ * Secrets are blanked after the tags are removed, because a tag in the middle of a secret hides it from the search.
+ */
+export function pageText(start: string, isCut: boolean, secrets: readonly string[]): string | null {
+  if (!PAGE_START.test(start)) return null;
+  const [, titleHtml = '', closingTag] = TITLE.exec(start) ?? [];
+  const title = textOfHtml(titleHtml);
+  const endsAtCut = isCut && (title === '' || closingTag === '');
+  const text = (endsAtCut ? blankOutCut : blankOut)(title || textOfHtml(start), secrets);
+  return printable(text) || 'an HTML page';
 }
 
 /** Lists the values in the JSON `value`, each with a path such as `error.code`. A list of texts is one value. */

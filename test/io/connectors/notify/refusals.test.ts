@@ -1,6 +1,7 @@
 /** What a person reads when a service refuses a message, or has ended. A sink on loopback plays each service. */
 
 import { describe, expect, test } from 'vitest';
+import { pageText } from '../../../../src/io/connectors/notify/readable-refusal.ts';
 import { warningsOf } from '../../config/reading.ts';
 import { sendThrough } from './send-through.ts';
 
@@ -53,6 +54,26 @@ test.each([
 ])("a proxy's error page is shown as its title or its text (%#)", async (body, detail) => {
   expect(await resultOf('webhook', HOOK, 502, body)).toMatchObject({ result: 'retry', detail });
 });
+
+test.each([
+  ['<html><body>Wrong: my<b>phrase</b>!</body>', 'Wrong: ********!'],
+  ['<html><title>Wrong: my <i>phrase</i></title>', 'Wrong: *********'],
+  ['<html><body>Wrong: my<!-- > --><p>phrase</p></body>', 'Wrong: *********'],
+  [`<html><body>Wrong: my<b>phr<i title="${'x'.repeat(600)}">ase`, 'Wrong: *****'],
+])('a secret that tags split in an error page is not shown (%#)', async (body, detail) => {
+  const login = "basic_auth: {username: ann, password: 'my phrase'}, ";
+  const answer = () => ({ status: 502, body });
+  const { result } = await sendThrough('webhook', `{${HOOK}}`, answer, {}, login);
+  expect(result.detail).toBe(detail);
+});
+
+// A search that began again at each of these tags would take minutes, and the test would time out.
+test.each(['<title', '<title>', '<style', '<!--', '<br ', '<a'])(
+  'a page of many unfinished %s is read',
+  (tag) => {
+    expect(pageText(`<html>${tag.repeat(200_000)}`, true, [])).not.toMatch(/html>/);
+  },
+);
 
 test.each([
   ['sms', 572_006, 'Trial accounts can only use predefined SMS templates'],

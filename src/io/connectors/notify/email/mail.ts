@@ -6,7 +6,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import { withoutEntities } from '#base/lib/text/html-entities.ts';
+import { textOfHtml } from '#base/lib/text/html-text.ts';
 import type { Delivery, RenderedMessage } from '#base/ports/notifier.ts';
 import { UnsendableText } from '../http-settings.ts';
 import { incidentKey } from '../incident.ts';
@@ -130,20 +130,6 @@ export function readableMail(settings: EmailSettings, texts: NotificationTexts):
     text: `Subject: ${title}\n\n${body}`,
     readable: { title: title.trim(), text: body.trim() },
   };
-}
-
-/** Converts HTML to plain text. */
-function textOfHtml(html: string): string {
-  const withoutTags = html
-    .replaceAll(/<(style|script|head)\b[^]*?<\/\1>/gi, '')
-    .replaceAll(/<(?:br|\/p|\/tr|\/div|\/h\d|\/li)\b[^>]*>/gi, '\n')
-    .replaceAll(/<[^<>]*>/g, '');
-  return withoutEntities(withoutTags)
-    .replaceAll(/[ \t]+/g, ' ')
-    .split('\n')
-    .map((line) => line.trim())
-    .filter((line) => line !== '')
-    .join('\n');
 }
 
 function addressesOf(nodemailer: Nodemailer, setting: string, text: string): readonly string[] {

@@ -3,12 +3,15 @@
  * to plain text.
  */
 
+// Telegram knows only the entities of XML.
+import { decodeXML } from 'entities/decode';
+
 /**
  * Returns approximately the text that Telegram would show. If the estimate is too short, Telegram rejects the message,
  * and it is resent as plain text.
  */
 export function parsedText(source: string, mode: string): string {
-  if (mode === 'HTML') return decodeEntities(source.replace(TAG, ''));
+  if (mode === 'HTML') return decodeXML(source.replace(TAG, ''));
   const markup = mode === 'MarkdownV2' ? MARKDOWN_V2 : MARKDOWN;
   return source.replace(markup, (_, escaped: string | undefined) => escaped ?? '');
 }
@@ -20,7 +23,7 @@ export function parsedText(source: string, mode: string): string {
 export function plainText(source: string, mode: string): string {
   if (mode === 'HTML') {
     const linked = source.replace(LINK, '$3 ($2)').replace(/<br ?\/?>/gi, '\n');
-    return decodeEntities(linked.replace(TAG, ''));
+    return decodeXML(linked.replace(TAG, ''));
   }
   return source.replace(mode === 'MarkdownV2' ? /\\([^\w\s]|_)/g : /\\([_*`[])/g, '$1');
 }
@@ -44,13 +47,3 @@ const LINK = /<a href=(["'])([^"'<>]*)\1>([^<]*)<\/a>/gi;
 /** Matches an escaped character, the URL of a link, or a formatting character. */
 const MARKDOWN = /\\([_*`[])|\]\([^)\]]*\)|[_*`[]/g;
 const MARKDOWN_V2 = /\\([^])|\]\([^)\]]*\)|[_*`[~|>]/g;
-
-const NAMED: Readonly<Record<string, string>> = { lt: '<', gt: '>', amp: '&', quot: '"' };
-
-function decodeEntities(html: string): string {
-  return html.replace(/&(lt|gt|amp|quot|#\d{1,7}|#x[\da-fA-F]{1,6});/g, (entity, name: string) => {
-    if (!name.startsWith('#')) return NAMED[name] ?? entity;
-    const point = Number(`0${name.slice(1)}`);
-    return point <= 0x10_ff_ff ? String.fromCodePoint(point) : entity;
-  });
-}
