@@ -447,16 +447,27 @@ describe('bad input gets a message:', () => {
   });
 });
 
-it('progress is one changing line on a terminal, and otherwise one line for each step', () => {
+it('progress is a bar on a terminal, and otherwise one line for each step', () => {
+  vi.useFakeTimers({ toFake: ['performance'] });
+  onTestFinished(() => void vi.useRealTimers());
   const shown = (isTTY: boolean): string => {
     const stderr = new Captured({ isTTY });
     const progress = new ProgressLines(stderr);
-    for (const done of [0, 1, 2]) progress.count('Reading', done, 2);
+    for (const done of [0, 1, 2]) {
+      progress.count('Reading', done, 2);
+      vi.advanceTimersByTime(1_000);
+    }
     progress.count('More', 0, 9);
     progress.end();
-    return stderr.text.replaceAll('\r\u001b[K', '|');
+    return stderr.text.replaceAll('\u001b[K', '');
   };
 
-  expect(shown(true)).toBe('|Reading: 0 of 2|Reading: 1 of 2|Reading: 2 of 2\n|More: 0 of 9|');
+  expect(shown(true).split('\r')).toEqual([
+    '',
+    '[###############...............] Reading: 1 of 2',
+    'Reading: 2 of 2\n',
+    '[..............................] More: 0 of 9',
+    '',
+  ]);
   expect(shown(false)).toBe('Reading: 2 of 2\n');
 });
