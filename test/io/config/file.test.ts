@@ -44,7 +44,7 @@ test('a file in another encoding', async () => {
   await writeFile(join(folder, 'latin1.yml'), Buffer.from('# gr\xfc\xdfe\n', 'latin1'));
 
   expect(await printed('latin1.yml')).toEqual([
-    'latin1.yml:1:5: is not UTF-8: byte 0xFC may be Windows-1252 or Latin-1 (hint: save it as UTF-8)',
+    'latin1.yml:1:5: is not UTF-8: it has an invalid byte (hint: save it as plain text in UTF-8)',
   ]);
 });
 
@@ -164,7 +164,7 @@ describe('the files of templates', () => {
       { name: 'latin1.tmpl', text: 'St\uFFFDrung' },
     ]);
     expect(await printed('lossy.yml')).toEqual([
-      'latin1.tmpl:1:3: is not UTF-8: byte 0xF6 may be Windows-1252 or Latin-1 (hint: save it as UTF-8)',
+      'latin1.tmpl:1:3: is not UTF-8: it has an invalid byte (hint: save it as plain text in UTF-8)',
     ]);
   });
 
@@ -175,7 +175,7 @@ describe('the files of templates', () => {
     expect(await printed('wrong.yml')).toEqual([
       'wrong.yml:6:5: templates[0]: "[a" is not a pattern of file names (hint: write \\[ for a [ in a name)',
       'templates/chat:1:1: is a directory, not a file (hint: name the file in it)',
-      'utf32.tmpl:1:1: is not UTF-8: it is UTF-32 (hint: save it as UTF-8)',
+      'utf32.tmpl:1:2: is not UTF-8: it has a zero byte (hint: save it as plain text in UTF-8)',
     ]);
   });
 

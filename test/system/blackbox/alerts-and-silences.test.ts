@@ -118,7 +118,7 @@ it('a refused command names the reason and has its own exit code', async () => {
   expect(broken.stderr).toMatch(/silence 1: \w+: /);
   await writeFile(file, '[\n{},]');
   expect((await inProcess('silence', 'import', file, ...url)).stderr).toContain(
-    `${file}:2:3: is not JSON: a comma comes before "]" (hint: remove the comma)\n`,
+    `${file}: is not JSON: Unexpected token ']', "[ {},]"`,
   );
   await writeFile(file, '[{"endsAt": "2999-01-01T00:00:00Z"}]');
   expect((await inProcess('silence', 'import', file, ...url)).stderr).toContain('silence 1: ');

@@ -1,7 +1,7 @@
 /** Reads secrets, certificates and keys, which a setting either holds inline or names by file. */
 
 import { readFile } from 'node:fs/promises';
-import { decodeText } from './text/text.ts';
+import { decodeText, textProblemLine } from './text/text.ts';
 
 /** A setting that cannot be used now; the message names the setting and the problem. */
 export class UnusableSetting extends Error {}
@@ -33,8 +33,6 @@ export function secretIn(bytes: Buffer, source: string): string {
   const text = decodeText(bytes);
   if (text.ok) return text.value.trim();
   // A PEM file need not be UTF-8: only the comments around its blocks can contain non-ASCII bytes.
-  if (bytes.includes('-----BEGIN ')) return bytes.toString('latin1').trim();
-  // Do not show the invalid byte, because it is a part of the secret.
-  const message = text.message.replace(/byte 0x\w+/, 'it');
-  throw new UnusableSetting(`${source}:${text.line}:${text.column}: ${message}; ${text.hint}`);
+  if (text.lossy?.includes('-----BEGIN ') === true) return text.lossy.trim();
+  throw new UnusableSetting(textProblemLine(source, text));
 }

@@ -8,8 +8,7 @@
 
 import { Command, Option } from 'commander';
 import { EXIT, type ExitCode } from '#base/exit.ts';
-import { parseJson } from '#base/lib/text/json-syntax.ts';
-import { textProblemLine } from '#base/lib/text/text.ts';
+import { jsonProblem } from '#base/lib/text/json-syntax.ts';
 import { timeZones } from '#base/lib/time/template-zones.ts';
 import { dataFromJson } from '#base/template/data-json.ts';
 import { DEFAULT_TEMPLATES } from '#base/template/default-texts.ts';
@@ -128,8 +127,8 @@ async function pathsOf(glob: string): Promise<readonly string[]> {
 async function readData(file: string): Promise<GoValue> {
   const read = await readConfigText(file, 'the command line');
   if (!read.ok) throw new Refused(problemText(read.problem));
-  const json = parseJson(read.value);
-  if (!json.ok) throw new Refused(textProblemLine(file, json));
+  const problem = jsonProblem(read.value, { mayQuote: true });
+  if (problem !== null) throw new Refused(`${file}: ${problem}`);
   try {
     return dataFromJson(read.value);
   } catch (error) {

@@ -4,7 +4,8 @@ import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import type { z } from 'zod';
 import { printable } from '#base/lib/text/characters.ts';
-import { parseJson } from '#base/lib/text/json-syntax.ts';
+import { jsonProblem } from '#base/lib/text/json-syntax.ts';
+import { jsonValue } from '#base/lib/text/json-values.ts';
 import { decodeText, textProblemLine } from '#base/lib/text/text.ts';
 
 /**
@@ -21,10 +22,10 @@ export async function readJsonList<Item>(
   const name = file ?? 'stdin';
   const text = await readInput(file ?? '-', name);
   if (!text.ok) return text.message;
-  const json = parseJson(text.value);
-  if (!json.ok) return textProblemLine(name, json);
+  const json = jsonValue(text.value);
+  if (json === undefined) return `${name}: ${jsonProblem(text.value, { mayQuote: true })}`;
   const items: Item[] = [];
-  for (const given of Array.isArray(json.value) ? (json.value as unknown[]) : [json.value]) {
+  for (const given of Array.isArray(json) ? (json as unknown[]) : [json]) {
     const item = schema.safeParse(given);
     if (!item.success) {
       const [issue] = item.error.issues;

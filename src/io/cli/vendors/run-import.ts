@@ -203,7 +203,9 @@ async function readToken(file: string, { tokenHint }: Vendor): Promise<string> {
   if (!read.ok) {
     const [, cause] = /^[^:]+: E[A-Z]+: ([^,]+)/.exec(read.message) ?? [];
     const hint = 'Give the name of a file that contains the token, or - for standard input.';
-    throw new ImportFailure(`${name} cannot be read: ${cause ?? 'it is not text'}. ${hint}`);
+    throw new ImportFailure(
+      `${name} cannot be read: ${cause ?? 'it is not plain text in UTF-8'}. ${hint}`,
+    );
   }
   const token = read.value.trim();
   if (token === '') throw new ImportFailure(`${name} is empty. ${tokenHint}`);

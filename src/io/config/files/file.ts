@@ -153,7 +153,7 @@ function problemsOfShared(file: string, text: string): readonly Problem[] {
 
 export type ConfigText =
   | { readonly ok: true; readonly value: string }
-  /** If the only problem is invalid UTF-8, `lossy` has the text with U+FFFD in place of the invalid bytes. */
+  /** If the only problem is invalid bytes, `lossy` has the text with U+FFFD in place of the invalid bytes. */
   | { readonly ok: false; readonly problem: Problem; readonly lossy?: string | undefined };
 
 /**

@@ -13,11 +13,6 @@ import { encodedFields, multipartFields, percentDecoded, type FormField } from '
 import { NO_LIMITS, NO_MEMORY, parseJson, type ParsedJson, type ParseRules } from './json.ts';
 import { INTAKE_LIMITS } from './limits.ts';
 
-/** On a failure, `json` is the text that could not be parsed, without its wrapping. */
-export type ReadBody =
-  | Extract<ParsedJson, { readonly ok: true }>
-  | (Extract<ParsedJson, { readonly ok: false }> & { readonly json: Buffer });
-
 /** How many bytes at the beginning of a body decide its encoding. */
 const HEAD_BYTES = 512;
 
@@ -43,8 +38,8 @@ export function* readBody(
   bytes: Buffer,
   contentType = '',
   rules: ParseRules = NO_LIMITS,
-): Interruptible<ReadBody> {
-  const json = (text: Buffer): Interruptible<ReadBody> => readJson(text, contentType, rules);
+): Interruptible<ParsedJson> {
+  const json = (text: Buffer): Interruptible<ParsedJson> => readJson(text, contentType, rules);
   const head = bytes.toString('latin1', 0, HEAD_BYTES);
   if (OBJECT_START.test(head) || bytes.length > INTAKE_LIMITS.eventBytes) return yield* json(bytes);
   // `curl --data-urlencode` with JSON and without a name.
@@ -65,23 +60,28 @@ export function* readBody(
   }
   // Plain text such as `load=5` looks like a form too.
   const isForm = /urlencoded/i.test(contentType) || bytes.includes('&') || /^%7B/i.test(rest);
-  return yield* isForm ? readForm(encodedFields(bytes), contentType, rules) : json(bytes);
+  if (!isForm) return yield* json(bytes);
+  return yield* readForm(yield* encodedFields(bytes, FORM_FIELDS_MAX + 1), contentType, rules);
 }
 
 const QUOTE = Buffer.from('"');
 
 /** Parses JSON, and takes an object out of the strings and lists that a sender has put around it. */
-function* readJson(bytes: Buffer, contentType: string, rules: ParseRules): Interruptible<ReadBody> {
+function* readJson(
+  bytes: Buffer,
+  contentType: string,
+  rules: ParseRules,
+): Interruptible<ParsedJson> {
   let json = yield* inUtf8(bytes, contentType);
-  if (json !== bytes && !rules.charge(json.length)) return { ...NO_MEMORY, json };
+  if (json !== bytes && !rules.charge(json.length)) return NO_MEMORY;
   for (let removed = 0; ; removed++) {
     const parsed = yield* parseJson(json, rules);
-    if (!parsed.ok) return { ...parsed, json };
+    if (!parsed.ok) return parsed;
     const value = onlyItemOf(parsed.value);
     if (typeof value !== 'string' || !/^\s*[{"]/.test(value) || removed === WRAPPINGS_MAX)
       return { ok: true, value };
     json = Buffer.from(value);
-    if (!rules.charge(json.length)) return { ...NO_MEMORY, json };
+    if (!rules.charge(json.length)) return NO_MEMORY;
   }
 }
 
@@ -100,15 +100,13 @@ function* readForm(
   encoded: Iterable<FormField>,
   contentType: string,
   rules: ParseRules,
-): Interruptible<ReadBody> {
+): Interruptible<ParsedJson> {
   const fields = new Map<string, string>();
-  const json = Buffer.alloc(0);
   let count = 0;
   for (const [name, value] of encoded) {
-    if (++count > FORM_FIELDS_MAX)
-      return { ok: false, excess: `over ${FORM_FIELDS_MAX} fields`, json };
+    if (++count > FORM_FIELDS_MAX) return { ok: false, excess: `over ${FORM_FIELDS_MAX} fields` };
     const [nameText, text] = [yield* inUtf8(name, contentType), yield* inUtf8(value, contentType)];
-    if (!rules.charge(nameText.length + text.length)) return { ...NO_MEMORY, json };
+    if (!rules.charge(nameText.length + text.length)) return NO_MEMORY;
     if (name.length > 0) fields.set(nameText.toString(), text.toString());
     yield;
   }

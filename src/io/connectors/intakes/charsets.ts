@@ -1,4 +1,4 @@
-/** Converts the text of a sender to UTF-8. UTF-16 and byte order marks are handled earlier, by lib/text/text.ts. */
+/** Converts the text of a sender to UTF-8. A byte order mark is handled earlier, by lib/text/text.ts. */
 
 import { isUtf8 } from 'node:buffer';
 import type { Interruptible } from '#state/store/interruptible.ts';
@@ -10,12 +10,16 @@ const STEP_BYTES = 256 * 1024;
 const UTF8_SEQUENCE = /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}/;
 
 /**
- * Returns the bytes in UTF-8. Valid UTF-8 stays as it is, because some libraries declare ISO-8859-1 whatever they send.
- * Other bytes have the charset that `contentType` names. Without a charset they are Windows-1252, as Windows PowerShell
- * sends it, unless they are UTF-8 with a damaged character.
+ * Returns the bytes in UTF-8. No byte is refused, so that no page is lost.
+ *
+ * The charset that `contentType` declares is not enough, because the id of an alert must be read alike in its trigger
+ * and in its close. Java's libraries declare ISO-8859-1 and send UTF-8. Windows PowerShell declares nothing and sends
+ * Windows-1252. A tool that cuts a long message can damage one character of a body in UTF-8.
  */
 export function* inUtf8(bytes: Buffer, contentType: string): Interruptible<Buffer> {
-  if (isUtf8(bytes)) return bytes;
+  // ASCII in UTF-16 is also valid UTF-8, in which every second byte is zero.
+  const isUtf16 = /charset=["']?utf-16/i.test(contentType) && bytes.includes(0);
+  if (!isUtf16 && isUtf8(bytes)) return bytes;
   const declared = declaredDecoder(contentType);
   if (declared === null && UTF8_SEQUENCE.test(bytes.toString('latin1', 0, STEP_BYTES)))
     return bytes;
@@ -29,12 +33,12 @@ export function* inUtf8(bytes: Buffer, contentType: string): Interruptible<Buffe
   return Buffer.concat(parts);
 }
 
-/** Returns null if the Content-Type names no charset, an unknown charset, or a form of Unicode. */
+/** Returns null if the Content-Type names no charset, an unknown charset, or UTF-8. */
 function declaredDecoder(contentType: string): InstanceType<typeof TextDecoder> | null {
   const [, name] = /charset=["']?([\w.:-]{1,40})/i.exec(contentType) ?? [];
   try {
     const decoder = new TextDecoder(name);
-    return decoder.encoding.startsWith('utf-') ? null : decoder;
+    return decoder.encoding === 'utf-8' ? null : decoder;
   } catch {
     return null;
   }

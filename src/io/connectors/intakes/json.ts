@@ -15,8 +15,10 @@ import { INTAKE_LIMITS } from './limits.ts';
 
 export type ParsedJson =
   | { readonly ok: true; readonly value: unknown }
-  /** `excess` says which limit the body exceeds. It is null if the body is not JSON. */
-  | { readonly ok: false; readonly excess: string | null };
+  /** `excess` says which limit the body exceeds. */
+  | { readonly ok: false; readonly excess: string }
+  /** The body is not JSON. `valid` is the part of the body before the error. */
+  | { readonly ok: false; readonly excess: null; readonly valid: Buffer };
 
 export interface ParseRules {
   /** Whether each item of `alerts` is an event with its own limits. Otherwise the whole body is one event. */
@@ -27,7 +29,6 @@ export interface ParseRules {
 
 export const NO_LIMITS: ParseRules = { takesList: true, charge: () => true };
 
-const NOT_JSON: ParsedJson = { ok: false, excess: null };
 export const NO_MEMORY = { ok: false, excess: 'more values than fit into memory' } as const;
 
 /** How many bytes are parsed between two yields. A body of this size is parsed at once, with no check of the limits. */
@@ -60,13 +61,14 @@ export function* parseJson(
 ): Interruptible<ParsedJson> {
   const text = bytes.length <= STEP_BYTES ? bytes.toString() : null;
   const value = text === null || LONG_DIGITS.test(text) ? undefined : jsonValue(text);
+  const tokens = new Tokens(bytes);
   try {
-    if (value === undefined) return yield* parseInterruptibly(bytes, rules);
+    if (value === undefined) return yield* parseInterruptibly(bytes, tokens, rules);
     return rules.charge(costOfSmall(bytes, value)) ? { ok: true, value } : NO_MEMORY;
   } catch (error) {
     if (error instanceof Excess) return { ok: false, excess: error.message };
-    if (error instanceof SyntaxError) return NOT_JSON;
-    throw error;
+    if (!(error instanceof SyntaxError)) throw error;
+    return { ok: false, excess: null, valid: bytes.subarray(0, tokens.position) };
   }
 }
 
@@ -91,10 +93,10 @@ interface Container {
 /** Keeps the open containers in a list and not on the call stack, so that any depth of nesting can be read. */
 function* parseInterruptibly(
   bytes: Buffer,
+  tokens: Tokens,
   { charge, takesList }: ParseRules,
 ): Interruptible<ParsedJson> {
   const { bodyValues, eventValues, listItems } = INTAKE_LIMITS;
-  const tokens = new Tokens(bytes);
   const open: Container[] = [];
   let pauseAt = STEP_BYTES;
   let valuesOfEvent = 0;
@@ -131,7 +133,9 @@ function* parseInterruptibly(
       continue;
     }
     const value = closeContainers(tokens, open, container ?? tokens.scalar());
-    if (open.length === 0) return tokens.isAtEnd() ? { ok: true, value } : NOT_JSON;
+    if (open.length > 0) continue;
+    if (!tokens.isAtEnd()) throw new SyntaxError('expected the end');
+    return { ok: true, value };
   }
   throw new Excess(`over ${bodyValues} values`);
 }
@@ -279,7 +283,11 @@ class Tokens {
     if (hasControl || hasStray)
       return looseString(bytes.subarray(start + 1, this.position - 1), hasStray);
     const text = bytes.toString('utf8', start, this.position);
-    const value: unknown = JSON.parse(text);
+    const value = jsonValue(text);
+    if (value === undefined) {
+      this.position = start;
+      throw new SyntaxError('expected a value');
+    }
     return !Number.isSafeInteger(value) && EXACT_INTEGER.test(text) ? BigInt(text) : value;
   }
 

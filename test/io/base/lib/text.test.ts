@@ -1,8 +1,6 @@
-import { isUtf8 } from 'node:buffer';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { decodeText, toUtf8Stream, utf8Problem } from '../../../../src/io/base/lib/text/text.ts';
+import { decodeText, toUtf8Stream } from '../../../../src/io/base/lib/text/text.ts';
 
 const TEXT = 'site: 🔔\ncity: München\n';
 const utf16 = (text: string) => Buffer.from(text, 'utf16le');
@@ -12,42 +10,40 @@ test.each([
   ['UTF-8 with a byte order mark', Buffer.from(`\uFEFF${TEXT}`)],
   ['UTF-16LE', utf16(`\uFEFF${TEXT}`)],
   ['UTF-16BE', utf16(`\uFEFF${TEXT}`).swap16()],
-  ['UTF-16LE without a mark', utf16(TEXT)],
-  ['UTF-16BE without a mark', utf16(TEXT).swap16()],
 ])('%s is read', (_, bytes) => {
   expect(decodeText(bytes)).toEqual({ ok: true, value: TEXT });
 });
 
-test('a byte of Windows-1252 is refused with its place, also after a replacement character', () => {
-  const bytes = Buffer.concat([Buffer.from('\uFEFFa: \uFFFD\n🔔: M'), Buffer.of(0xfc, 0x6e)]);
-  expect(decodeText(bytes)).toMatchObject({
-    message: 'is not UTF-8: byte 0xFC may be Windows-1252 or Latin-1',
+test('a byte of Windows-1252 is refused with its place and a fix', () => {
+  const bytes = Buffer.concat([Buffer.from('\uFEFFa: b\n🔔: M'), Buffer.of(0xfc, 0x6e)]);
+  expect(decodeText(bytes)).toEqual({
+    ok: false,
+    message: 'is not UTF-8: it has an invalid byte',
+    hint: 'save it as plain text in UTF-8',
     line: 2,
     column: 5,
+    lossy: 'a: b\n🔔: M\uFFFDn',
   });
 });
 
-test.each([
-  ['it is UTF-32', Buffer.of(0xff, 0xfe, 0, 0, 0x61, 0, 0, 0)],
-  ['it is UTF-32', Buffer.of(0, 0, 0, 0x61)],
-  ['it is gzip', gzipSync(TEXT)],
-  ['it is damaged UTF-16', utf16('\uFEFFab').subarray(0, -1)],
-])('other encodings are refused by name: %s', (cause, bytes) => {
-  expect(decodeText(bytes)).toMatchObject({ ok: false, message: `is not UTF-8: ${cause}` });
+test('a replacement character in valid UTF-8 is read, because an export can have one', () => {
+  expect(decodeText(Buffer.from('M\uFFFDnchen'))).toEqual({ ok: true, value: 'M\uFFFDnchen' });
 });
 
-test('the column of a problem is that of the first invalid byte, after a text of any length', () => {
-  const high = fc
-    .uint8Array({ min: 0x80, minLength: 1, maxLength: 6 })
-    .filter((bytes) => !isUtf8(bytes));
-  fc.assert(
-    fc.property(fc.constantFrom('a', 'ü', '🔔'), fc.nat(5_000), high, (character, count, tail) => {
-      const bytes = Buffer.concat([Buffer.from(`x${character.repeat(count)}`), tail]);
-      const column = Array.from(bytes.toString()).indexOf('\uFFFD') + 1;
-      expect(utf8Problem(bytes)).toMatchObject({ line: 1, column });
-    }),
-    { seed: 1, numRuns: 200 },
-  );
+test.each([
+  ['UTF-16LE without a mark', utf16('a: b')],
+  ['UTF-16BE without a mark', utf16('a: b').swap16()],
+  ['UTF-32', Buffer.of(0xff, 0xfe, 0, 0, 0x61, 0, 0, 0)],
+  ['UTF-32 without a mark', Buffer.of(0, 0, 0, 0x61)],
+  ['gzip', gzipSync(TEXT)],
+])('%s is refused, and has no lossy text', (_, bytes) => {
+  const text = decodeText(bytes);
+  expect(text).toMatchObject({ ok: false, message: 'is not UTF-8: it has a zero byte', line: 1 });
+  expect(text).not.toHaveProperty('lossy');
+});
+
+test('UTF-16 that is cut in a character is refused', () => {
+  expect(decodeText(utf16('\uFEFFab').subarray(0, -1))).toMatchObject({ ok: false, column: 2 });
 });
 
 test.each([

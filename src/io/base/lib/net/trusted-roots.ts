@@ -12,8 +12,8 @@ import { isIP } from 'node:net';
 import path from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import tls from 'node:tls';
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import { runInSlices } from '../long-work.ts';
-import { decodeText } from '../text/text.ts';
 import { parseAuthorities, type Authorities } from './certificate-chains.ts';
 import { nameError, weakChainError } from './server-identity.ts';
 
@@ -97,9 +97,7 @@ async function inFirstOf(files: readonly string[]): Promise<readonly string[]> {
     if (about === null || !about.isFile() || about.size > FILE_BYTES_MAX) continue;
     const bytes = await readFile(file).catch(() => null);
     if (bytes === null) continue;
-    const text = decodeText(bytes);
-    // The comments between certificates may have any encoding.
-    return certificatesIn(text.ok ? text.value : bytes.toString('latin1'));
+    return certificatesIn(legacyHookDecode(bytes));
   }
   return [];
 }

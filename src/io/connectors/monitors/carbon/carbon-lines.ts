@@ -6,8 +6,8 @@
  * keeps its own timestamp, and is dropped if it arrives too late (docs/internals/adr/0014).
  */
 
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { normalSeriesName } from '#base/lib/text/series-name.ts';
-import { hasMarkAt } from '#base/lib/text/text.ts';
 import { lateBeforeSeconds, NOW_SECONDS, pointSeconds } from '#base/lib/time/point-time.ts';
 import type { Clock } from '#base/ports/system.ts';
 import type { Shard } from '#commands/config/config.ts';
@@ -279,7 +279,7 @@ export class CarbonLines {
    */
   #refuse(bytes: Buffer, lineAt: number, value: number): void {
     this.#slow++;
-    if (hasMarkAt(bytes, lineAt)) {
+    if (getBOMEncoding(bytes.subarray(lineAt, lineAt + 3)) === 'utf-8') {
       this.#cursor.at = lineAt + 3;
       return;
     }

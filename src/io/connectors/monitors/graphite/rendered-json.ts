@@ -4,7 +4,7 @@
  */
 
 import { isUtf8 } from 'node:buffer';
-import { toUtf8 } from '#base/lib/text/text.ts';
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 
 /** A point as received. `value` may be any JSON value, and `seconds` is NaN if the time is invalid. */
 export interface RawPoint {
@@ -25,12 +25,9 @@ export interface Rendered {
 
 /** Parses a response. Returns null if it is not a JSON list, or if it has items and none of them is a series. */
 export function readRendered(bytes: Buffer): Rendered | null {
-  const utf8 = toUtf8(bytes);
-  if (!utf8.ok) return null;
-  const body = utf8.value;
-  const answer = parsedJson(body.toString());
+  const answer = parsedJson(legacyHookDecode(bytes));
   if (!Array.isArray(answer)) return null;
-  const hasBadBytes = !isUtf8(body);
+  const hasBadBytes = !isUtf8(bytes);
   const series: RenderedSeries[] = [];
   const odd: string[] = [];
   for (const item of answer as readonly unknown[]) {

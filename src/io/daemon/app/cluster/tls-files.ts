@@ -1,7 +1,7 @@
 /** Reads the PEM files that the command line names for the peer port. */
 
 import { readFile } from 'node:fs/promises';
-import { textProblemLine, toUtf8 } from '#base/lib/text/text.ts';
+import { decodeText, textProblemLine } from '#base/lib/text/text.ts';
 import type { ClientTls, TlsOptions } from '../../net/certificates.ts';
 import { StartupError } from '../process/startup-error.ts';
 
@@ -43,7 +43,8 @@ async function read(flag: string, file: string): Promise<Uint8Array> {
   const bytes = await readFile(file).catch((error: Error) => {
     throw new StartupError(`${flag} ${file} cannot be read: ${error.message}.`);
   });
-  const text = toUtf8(bytes);
-  if (!text.ok) throw new StartupError(`${flag} ${textProblemLine(file, text)}`);
-  return text.value;
+  const text = decodeText(bytes);
+  if (text.ok) return Buffer.from(text.value);
+  if (text.lossy !== undefined) return Buffer.from(text.lossy);
+  throw new StartupError(`${flag} ${textProblemLine(file, text)}`);
 }

@@ -248,10 +248,7 @@ class SourceFiles {
     this.stamps.push(await fileStamp(source.file));
     const text = await readConfigText(source.file, FLAG);
     if (text.ok) return text.value;
-    const { problem, lossy } = text;
-    const message =
-      lossy === undefined ? `${source.file}: ${problem.message}` : problemText(problem);
-    return this.problem(source, message);
+    return this.problem(source, problemText(text.problem));
   }
 
   readSecret(source: WebSource): Promise<string | null> {

@@ -37,7 +37,7 @@ export class BodyFault extends Error {
   }
 }
 
-/** A JSON syntax error. It has no position; the caller finds that by running `jsonProblem` on the whole body. */
+/** A JSON syntax error. It has no position; the caller finds the position by parsing the whole body. */
 export class NotJson extends BodyFault {
   constructor() {
     super(400, 'the body is not JSON');

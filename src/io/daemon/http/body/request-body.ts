@@ -4,14 +4,16 @@
  * No body takes more than {@link HTTP_LIMITS.bodyBytes} of memory, even after decompression, and request-work.ts limits
  * all bodies together. An unreadable body results in an error response, not an exception.
  *
- * The Content-Type is ignored, because common clients send JSON without one. lib/text/text.ts detects the encoding.
+ * The Content-Type is ignored, because common clients send JSON without one. A body is UTF-8, or else UTF-16
+ * with a byte order mark.
  */
 
+import { isUtf8 } from 'node:buffer';
 import { pipeline, type Readable } from 'node:stream';
 import { createUnzip } from 'node:zlib';
 import type { Context } from 'hono';
-import { jsonProblem } from '#base/lib/text/json-syntax.ts';
-import { toUtf8, utf8Problem, type TextProblem } from '#base/lib/text/text.ts';
+import { JSON_HINT, jsonProblem } from '#base/lib/text/json-syntax.ts';
+import { decodeText, toUtf8, type TextProblem } from '#base/lib/text/text.ts';
 import type { NodeHandle } from '#base/ports/node.ts';
 import type { HttpEnv } from '../env.ts';
 import { HTTP_LIMITS } from '../limits.ts';
@@ -238,15 +240,23 @@ async function wholeJson(c: Context<HttpEnv>, { bytes, size }: Read): Promise<Bo
   }
 }
 
+/** Refuses a body that is not JSON. The place of the error is searched only if the body can be parsed in one piece. */
 async function notJson(c: Context<HttpEnv>, bytes: Buffer): Promise<RefusedBody> {
-  const found = await c.get('work').steps(jsonProblem(bytes));
-  if (found === null) return rejectBody(c, new NotJson());
-  return badText({ ...found, message: `is not JSON: ${found.message}` });
+  const unplaced = `is not JSON (hint: ${JSON_HINT})`;
+  if (bytes.length > HTTP_LIMITS.bytesOfEach) return badBody(unplaced);
+  return c.get('work').turn(bytes.length, () => {
+    const text = decodeText(bytes);
+    if (!text.ok && text.lossy === undefined) return badText(text);
+    return badBody(jsonProblem(bytes.toString()) ?? unplaced);
+  });
 }
 
 function badText({ column, hint, line, message }: TextProblem): RefusedBody {
-  const text = `the body ${message}, at line ${line}, column ${column} (hint: ${hint})`;
-  return { ok: false, status: 400, message: text };
+  return badBody(`${message}, at line ${line}, column ${column} (hint: ${hint})`);
+}
+
+function badBody(reason: string): RefusedBody {
+  return { ok: false, status: 400, message: `the body ${reason}` };
 }
 
 interface Lines {
@@ -327,8 +337,11 @@ interface Read {
 /** Like {@link bytesBody}, but rejects bytes that are not UTF-8. */
 async function textBody(c: Context<HttpEnv>, bytesMax: number): Promise<Body<Read>> {
   const read = await bytesBody(c, bytesMax);
-  const found = read.ok ? utf8Problem(read.value.bytes) : null;
-  return found === null ? read : badText(found);
+  if (!read.ok || isUtf8(read.value.bytes)) return read;
+  // Finding the place means decoding the body, which would block the event loop if the body is large.
+  const { bytes } = read.value;
+  const text = bytes.length > HTTP_LIMITS.documentBytes ? null : decodeText(bytes);
+  return text?.ok === false ? badText(text) : badBody('is not UTF-8 (hint: send it in UTF-8)');
 }
 
 /** Reads and decompresses the body, removes a byte order mark, and converts UTF-16 to UTF-8. */
@@ -371,10 +384,9 @@ export async function bytesBody(
     const whole =
       chunks.length === 1 && first !== undefined ? first : Buffer.concat(chunks, length);
     const text = toUtf8(whole);
-    if (!text.ok) return badText(text);
-    const growth = text.value.length - length;
+    const growth = text.length - length;
     if (growth > 0 && !holding.take(growth)) return rejectBody(c, tooMuchInFlight(c));
-    return { ok: true, value: { bytes: text.value, size: length, holding } };
+    return { ok: true, value: { bytes: text, size: length, holding } };
   } catch (error) {
     return {
       ok: false,

@@ -1,10 +1,11 @@
 /** Receives and parses the body of a request to an intake, within the memory that the server has for bodies. */
 
 import type { Context } from 'hono';
-import { jsonProblem } from '#base/lib/text/json-syntax.ts';
+import { JSON_HINT } from '#base/lib/text/json-syntax.ts';
+import { positionAfter } from '#base/lib/text/text.ts';
 import type { NodeHandle } from '#base/ports/node.ts';
 import { readBody } from '#connectors/intakes/body.ts';
-import type { Interruptible } from '#state/store/interruptible.ts';
+import type { ParsedJson } from '#connectors/intakes/json.ts';
 import { bytesBody } from '../body/request-body.ts';
 import type { Failure } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
@@ -58,7 +59,7 @@ export async function receiveBody(
       return { ok: false, status: 503, message: 'too many large requests at once; retry later' };
     }
     if (parsed.excess !== null) work.over('items');
-    const failure = await work.steps(unparsedBody(parsed.json, parsed.excess), bytes.length);
+    const failure = await work.turn(bytes.length, () => unparsedBody(parsed));
     return { ok: false, ...failure, bytes };
   };
 }
@@ -70,11 +71,11 @@ function packingOf(c: Context<HttpEnv>): string {
   return /^(?:$|utf-?\d|iso-8859|windows-|(?:us-)?ascii)/.test(packing) ? 'identity' : packing;
 }
 
-/** Says why `readBody` has refused a body. `excess` is the limit that the body exceeds, or null if it is not JSON. */
-export function* unparsedBody(bytes: Buffer, excess: string | null): Interruptible<Failure> {
-  if (excess !== null) return { status: 413, message: `the body has ${excess}: send less at once` };
-  const found = yield* jsonProblem(bytes);
-  const place =
-    found === null ? '' : `, at line ${found.line}, column ${found.column} (hint: ${found.hint})`;
-  return { status: 400, message: `the body is not JSON${place}` };
+/** Says why `readBody` has refused a body. The message is stored and shown to others, so it never quotes the body. */
+export function unparsedBody(parsed: Extract<ParsedJson, { readonly ok: false }>): Failure {
+  if (parsed.excess !== null)
+    return { status: 413, message: `the body has ${parsed.excess}: send less at once` };
+  const { column, line } = positionAfter(parsed.valid);
+  const message = `the body is not JSON, at line ${line}, column ${column} (hint: ${JSON_HINT})`;
+  return { status: 400, message };
 }

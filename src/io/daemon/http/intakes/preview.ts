@@ -91,7 +91,7 @@ async function preview(
   const work = c.get('work');
   const parsed = await work.steps(readBody(Buffer.from(text)));
   if (!parsed.ok) {
-    const { message: refusal } = await work.steps(unparsedBody(parsed.json, parsed.excess));
+    const { message: refusal } = unparsedBody(parsed);
     const format = formatOf(intake, route, {});
     return { format, refusal, events: [], eventCount: 0, failures: [] };
   }

@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import type { z } from 'zod';
 import { ImportFailure } from '../vendor.ts';
 
@@ -44,7 +45,7 @@ export function readJsonFile<T>(schema: z.ZodType<T>, file: string): T | null {
   const bytes = readIfThere(file);
   if (bytes === null) return null;
   try {
-    return schema.parse(JSON.parse(new TextDecoder().decode(bytes)));
+    return schema.parse(JSON.parse(legacyHookDecode(bytes)));
   } catch (error) {
     const cause = error instanceof SyntaxError ? 'it is not JSON' : 'a field is missing or wrong';
     throw new DamagedFile(`${file} is damaged: ${cause}. Restore the file, or fetch again.`);

@@ -34,8 +34,7 @@ it.each([
 it('Latin-1 is refused with its place, except in alerts, which must not be lost', async () => {
   const harness = await openHarness();
   const post = (path: string, text: string) => harness.post(path, Buffer.from(text, 'latin1'));
-  const refusal =
-    'the body is not UTF-8: byte 0xFC may be Windows-1252 or Latin-1, at line 1, column';
+  const refusal = 'the body is not UTF-8: it has an invalid byte, at line 1, column';
 
   expect((await post('/api/v2/silences', SILENCE)).json()).toContain(`${refusal} 39`);
   expect((await post('/tocsin/v1/observations', READINGS)).json()).toContain(`${refusal} 28`);
@@ -46,8 +45,16 @@ it('a syntax error has its place in the whole body, also after many slices', asy
   const harness = await openHarness();
   const body = `[\n${'{"labels": {"a": "b"}},\n'.repeat(6_000)}{"labels": {"a: "b"}}\n]`;
 
-  expect((await harness.post('/api/v2/alerts', body)).json()).toBe(
-    'the body is not JSON: expected ":", found "b", at line 6002, column 18 (hint: add a colon after the key)',
+  expect((await harness.post('/api/v2/alerts', body)).json()).toEqual(
+    expect.stringMatching(/^the body is not JSON: .+, at line 6002, column 18$/),
+  );
+});
+
+it('UTF-16 without a byte order mark is refused with a fix', async () => {
+  const harness = await openHarness();
+
+  expect((await harness.post('/api/v2/alerts', Buffer.from(ALERTS, 'utf16le'))).json()).toBe(
+    'the body is not UTF-8: it has a zero byte, at line 1, column 2 (hint: save it as plain text in UTF-8)',
   );
 });
 

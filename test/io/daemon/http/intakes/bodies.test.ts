@@ -137,6 +137,14 @@ describe('a body', () => {
     expect([openIds(harness), lastRefusal(harness)]).toEqual([[], expect.stringContaining('JSON')]);
   });
 
+  it('that is not JSON is refused with the place of the error, and is not quoted', async () => {
+    const harness = await open();
+    await post(harness, '{"title": "raw\nbreak",\n "größe": hunter2}');
+    expect(lastRefusal(harness)).toBe(
+      'the body is not JSON, at line 3, column 11 (hint: check its quotes, commas and brackets)',
+    );
+  });
+
   it('of PagerDuty is parsed only once if its key is known', async () => {
     const harness = await open();
     const body = JSON.stringify(pagerDutyEvent('trigger', 'a'));

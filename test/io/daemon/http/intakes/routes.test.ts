@@ -400,12 +400,12 @@ describe("UptimeRobot's variables in the query", () => {
 
 describe('a refusal', () => {
   it.each([
-    ['{"a": 1 # hunter2', 'remove the comment'],
-    ['{"a": \u0001}', 'remove the control character'],
-    ['{"a": hunter2}', 'put the text in double quotes'],
-  ])('of the broken JSON %j names what to correct', async (body, hint) => {
+    ['{"a": 1 # hunter2', 9],
+    ['{"a": \u0001}', 7],
+    ['{"a": hunter2}', 7],
+  ])('of the broken JSON %j names the place of the error', async (body, column) => {
     const { text } = await (await open()).post(WEBHOOK, body);
-    expect(text).toContain(`(hint: ${hint})`);
+    expect(text).toContain(`at line 1, column ${column} (hint: `);
     expect(text).not.toContain('hunter2');
   });
 

@@ -48,10 +48,7 @@ describe('POST /tocsin/v1/observations', () => {
     ['[{"series":"","value":1}]', 'readings[0]: invalid series name ""'],
     ['[null]', 'readings[0]: value is not a number'],
     ['{"values":[]}', 'the body is neither a list nor {"readings": […]}'],
-    [
-      '{"readings":',
-      'the body is not JSON: it ends in the middle, at line 1, column 13 (hint: add the rest, up to "}")',
-    ],
+    ['{"readings":', 'the body is not JSON: Unexpected end of JSON input'],
     ['[]', 'the body has no readings'],
     ['', 'the body has no readings'],
     [
