@@ -13,6 +13,7 @@ import type { Departures } from './cluster/departures.ts';
 import type { FitnessWatch } from './cluster/fitness-watch.ts';
 import type { MemberHealth } from './cluster/member-health.ts';
 import type { Membership } from './cluster/membership.ts';
+import type { ReducerFloor } from './cluster/reducer-floor.ts';
 import type { RollbackCheck } from './cluster/rollback-check.ts';
 import type { Upgrade } from './cluster/upgrade.ts';
 import type { Peers } from './consensus/peers.ts';
@@ -27,6 +28,7 @@ import type { LatestSnapshot } from './storage/latest-snapshot.ts';
 import type { LogTimeKeeper } from './time/log-time.ts';
 
 export interface IncomingFramesModules {
+  readonly floor: ReducerFloor;
   readonly peers: Peers;
   readonly raft: RaftDriver;
   readonly machine: StateMachine;
@@ -56,6 +58,7 @@ export class IncomingFrames {
   /** Handles one frame. Returns why the frame was refused, or null if it was accepted. */
   onFrame(from: NodeId, data: Uint8Array, incarnation: number): FrameProblem | null {
     const { catchUp, fitness, leadership, logTime, membership, peers, proposer } = this.#modules;
+    if (this.#modules.floor.ignores(from)) return null;
     const frame = peers.receive(from, data, incarnation);
     if (!('kind' in frame)) return frame;
     this.#modules.departures.heard(from, incarnation);

@@ -3,6 +3,7 @@
  *
  * Guarantees:
  * - A leader decides and proposes only after it has folded the first entry of its term.
+ * - A leader decides only at a reducer version of at least `REDUCERS_MIN`.
  * - A node that stops leading makes no further decisions.
  * - A quorum's confirmation of leadership expires before another member can be elected.
  * - Each request for a confirmation or for a transfer is answered once.
@@ -13,7 +14,7 @@ import type { Proposed } from '#base/ports/ingest.ts';
 import type { Confirmation } from '#base/ports/notifier.ts';
 import type { Role } from '#base/ports/status.ts';
 import type { Clock, Logger } from '#base/ports/system.ts';
-import type { SetReducers } from '#commands/cluster/membership.ts';
+import { actorOf } from '#commands/actor.ts';
 import type { Command } from '#commands/command.ts';
 import { ENTRY_COMMANDS } from '#commands/entry-size.ts';
 import type { Outcome } from '#commands/notifications/delivery.ts';
@@ -25,6 +26,8 @@ import type { Interruptible } from '#state/store/interruptible.ts';
 import type { Announcement } from './cluster/announcement.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
 import { roleIn } from './cluster/member-status.ts';
+import type { ReducerFloor } from './cluster/reducer-floor.ts';
+import { switchCommands } from './cluster/upgrade.ts';
 import { ELECTION_TICKS, type RaftDriver } from './consensus/raft-driver.ts';
 import type { ReadIndex } from './consensus/read-index.ts';
 import type { StateMachine } from './consensus/state-machine.ts';
@@ -45,6 +48,7 @@ const CONFIRMATION_TICKS = ELECTION_TICKS / 2;
 const SHARED_TICKS = CONFIRMATION_TICKS / 10;
 
 export interface LeadershipOptions {
+  readonly name: string;
   /** The length of one Raft tick. */
   readonly tickMs: number;
   /** How long flushes are delayed after this node becomes leader. */
@@ -59,6 +63,7 @@ export interface LeadershipModules {
   readonly raft: RaftDriver;
   readonly readIndex: ReadIndex;
   readonly cluster: ClusterView;
+  readonly floor: ReducerFloor;
   readonly machine: StateMachine;
   readonly logTime: LogTimeKeeper;
   readonly announcement: Announcement;
@@ -134,16 +139,25 @@ export class Leadership {
     return this.#role === 'leader' && this.#leadingTerm === this.#term;
   }
 
-  /** Whether this node may act for the cluster: it is leading, and is not stopping and has not failed. */
+  /**
+   * Whether this node may act for the cluster: it is leading, has reached the floor of the reducer versions, and is not
+   * stopping and has not failed.
+   */
   isServing(): boolean {
-    return this.#modules.isRunning() && this.isLeading();
+    const { floor, isRunning } = this.#modules;
+    return isRunning() && this.isLeading() && floor.isReached();
   }
 
-  /** Whether the state has a configuration and is recent enough for reads. */
+  /** Whether the state has a configuration, is recent enough for reads, and has reached the floor. */
   isReady(): boolean {
-    const { isRunning, machine, readIndex } = this.#modules;
-    if (!isRunning() || machine.state.config === null) return false;
-    if (this.#role === 'leader') return this.isLeading();
+    const { floor, isRunning, machine } = this.#modules;
+    if (!isRunning() || machine.state.config === null || !floor.isReached()) return false;
+    return this.#role === 'leader' ? this.isLeading() : this.hasCaughtUp();
+  }
+
+  /** Whether this node follows a leader, and has folded everything that was committed when it found that leader. */
+  hasCaughtUp(): boolean {
+    const { machine, readIndex } = this.#modules;
     return readIndex.index !== null && machine.appliedIndex >= readIndex.index;
   }
 
@@ -316,35 +330,30 @@ export class Leadership {
 
   /**
    * Proposes the `lead` entry. A leader makes no decisions before this entry, so it is proposed again until it is
-   * accepted.
+   * accepted. The entry starts a new cluster at the newest reducer version, and raises an old cluster to the floor.
    */
   #proposeLeaderStart(all: readonly Outcome[], announced: readonly Command[]): void {
-    const { logTime, machine, proposer, dispatcher } = this.#modules;
+    const { build, dispatcher, logger, logTime, machine, proposer } = this.#modules;
     // There may be more open attempts than fit into one entry. The rest are reported after the commit.
     const interrupted = all.slice(0, ENTRY_COMMANDS);
     const term = this.#term;
-    const rules = this.#foundingRules();
+    const before = machine.state.reducers.version;
+    // A log without any command belongs to a new cluster, which has no older members.
+    const isNew = machine.appliedAt === 0;
+    const version = isNew ? build.reducersMax : Math.max(before, build.reducersMin);
+    const isRaise = !isNew && version > before;
     const commands: readonly Command[] = [
       logTime.gaps.leaderStart(machine.appliedAt),
-      ...rules,
-      ...readableCommands({ reducers: rules[0] ?? machine.state.reducers }, announced),
+      ...(isNew ? [{ kind: 'reducers', version } as const] : []),
+      ...(isRaise ? switchCommands(before, version, actorOf('node', this.#options.name)) : []),
+      ...readableCommands({ reducers: { version } }, announced),
       ...interrupted,
     ];
     proposer.proposeFirst(commands, (result) => {
       if (result.ok) dispatcher.report(all.slice(interrupted.length));
+      if (result.ok && isRaise) logger.info('reducer version changed', { version, before });
       this.#onLeaderStart(result, term);
     });
-  }
-
-  /**
-   * Returns the command that starts a new cluster at the newest reducer version, or nothing for an existing cluster. A
-   * log without any command belongs to a new cluster, which has no older members.
-   */
-  #foundingRules(): readonly SetReducers[] {
-    const { build, machine } = this.#modules;
-    const version = build.reducersMax;
-    const isNew = machine.appliedAt === 0 && version > machine.state.reducers.version;
-    return isNew ? [{ kind: 'reducers', version }] : [];
   }
 
   #onLeaderStart(result: Proposed, term: number): void {
@@ -355,7 +364,7 @@ export class Leadership {
     if (term !== this.#term || !this.isLeading()) return;
     if (!result.ok) {
       clock.after(this.#options.tickMs, () => {
-        if (term === this.#term && this.isServing()) this.#turns.start(this.#lead(term));
+        if (term === this.#term && this.isLeading()) this.#turns.start(this.#lead(term));
       });
       return;
     }

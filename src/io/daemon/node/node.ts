@@ -197,7 +197,8 @@ export class Node implements NodeHandle, PeerReceiver {
 
   unreadiness(): string | null {
     const trouble = this.#parts.isolation.trouble();
-    if (trouble?.kind === 'removed') return `${trouble.problem} ${trouble.remedy}`;
+    const obstacle = trouble?.kind === 'removed' ? trouble : this.#parts.floor.trouble();
+    if (obstacle !== null) return `${obstacle.problem} ${obstacle.remedy}`;
     return this.#parts.readiness.problem(() => lagText(this.status()));
   }
 
@@ -270,7 +271,6 @@ export class Node implements NodeHandle, PeerReceiver {
   record(request: Omit<Admin, 'kind'>): void {
     void recordAdmin(request, {
       logger: this.#modules.logger,
-      state: () => this.#parts.machine.state,
       propose: (commands) => this.#parts.proposer.propose(commands),
     });
   }
@@ -436,6 +436,7 @@ export class Node implements NodeHandle, PeerReceiver {
     this.#parts.catchUp.tick(DUTY_TICKS);
     this.#parts.membership.tick(DUTY_TICKS);
     this.#parts.unlisted.tick();
+    this.#parts.floor.tick(DUTY_TICKS);
     this.#parts.isolation.tick();
     this.#parts.logTime.checkClock();
   }

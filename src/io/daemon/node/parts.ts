@@ -19,6 +19,7 @@ import type { MemberHealth } from './cluster/member-health.ts';
 import type { Membership } from './cluster/membership.ts';
 import type { PollerWatch } from './cluster/poller-watch.ts';
 import type { Readiness } from './cluster/readiness.ts';
+import type { ReducerFloor } from './cluster/reducer-floor.ts';
 import type { RollbackCheck } from './cluster/rollback-check.ts';
 import type { SilentMembers } from './cluster/silent-members.ts';
 import type { UnlistedMembers } from './cluster/unlisted-members.ts';
@@ -64,6 +65,7 @@ export interface NodeParts {
   readonly machine: StateMachine;
   readonly raft: RaftDriver;
   readonly cluster: ClusterView;
+  readonly floor: ReducerFloor;
   readonly peers: Peers;
   readonly readIndex: ReadIndex;
   readonly linearizableReads: LinearizableReads;

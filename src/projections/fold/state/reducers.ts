@@ -10,18 +10,24 @@ import type { State } from './state.ts';
 import type { Transaction } from './transaction.ts';
 
 /** The highest reducer version that this build supports. New clusters start with this version. */
-export const REDUCERS_MAX: number = 13;
+export const REDUCERS_MAX: number = 14;
+/**
+ * The lowest reducer version at which a node takes input and decides, which is the version of the previous release. The fold
+ * supports all lower versions too, and the first leader raises a lower version to this one.
+ */
+export const REDUCERS_MIN: number = 13;
 
 /**
  * Describes which reducer versions a build supports. It is a parameter so that the simulator can run several builds in
  * one cluster.
  */
 export interface Build {
+  readonly reducersMin: number;
   readonly reducersMax: number;
 }
 
 /** The reducer versions that this build supports. */
-export const THIS_BUILD: Build = { reducersMax: REDUCERS_MAX };
+export const THIS_BUILD: Build = { reducersMin: REDUCERS_MIN, reducersMax: REDUCERS_MAX };
 
 /** Thrown when the log switches to a reducer version that this build does not support. */
 export class UnsupportedReducerVersion extends Error {

@@ -114,7 +114,7 @@ export function lastRecovery({ clusterId, recovery }: NodeFacts): NodeFacts['rec
  * authenticated, so the node is the actor. If `signal` aborts, rejects with its reason.
  */
 export async function recordRecovery(
-  node: Pick<Node, 'propose' | 'status' | 'view' | 'whenLeading'>,
+  node: Pick<Node, 'propose' | 'status' | 'whenLeading'>,
   { file }: Storage,
   { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
 ): Promise<void> {
@@ -124,10 +124,6 @@ export async function recordRecovery(
   const actor = actorOf('node', name);
   const request = { action: 'forceNewCluster', subject, detail: recovery.reason, actor } as const;
   if (file.facts.others.length === 0) await node.whenLeading();
-  for (;;) {
-    const command = recordOf(node.view().state, request);
-    if (command !== null && (await node.propose([command])).ok) break;
-    await pause(RECORD_RETRY_MS, signal, clock);
-  }
+  while (!(await node.propose([recordOf(request)])).ok) await pause(RECORD_RETRY_MS, signal, clock);
   await file.change({ recovery: { ...recovery, isRecorded: true } });
 }

@@ -13,11 +13,12 @@ export function createRollout(
   { lifecycle, modules, options, parts, proposeOwn, sendControl, state }: PartsContext,
   {
     cluster,
+    floor,
     health,
     membership,
     peers,
     raft,
-  }: Pick<NodeParts, 'cluster' | 'health' | 'membership' | 'peers' | 'raft'>,
+  }: Pick<NodeParts, 'cluster' | 'floor' | 'health' | 'membership' | 'peers' | 'raft'>,
 ): Pick<NodeParts, 'departures' | 'isolation' | 'pollers' | 'readiness' | 'unlisted'> {
   const { clock, peerList, transport } = modules;
   const shared = {
@@ -63,6 +64,7 @@ export function createRollout(
     ...shared,
     clock,
     cluster,
+    floor,
     state,
     isHeard: () => health.isHeardByLeader(),
   });

@@ -1,6 +1,6 @@
 /**
- * Notices that this node has no way to the log, because it has no leader or was removed from the cluster. The daemon
- * then turns streaming senders away, and reports the trouble.
+ * Notices that this node has no way to the log, because it has no leader, was removed from the cluster, or waits for
+ * the upgrade of other members. The daemon then turns streaming senders away, and reports the trouble.
  *
  * An election, the replay of this node's own log, and a cluster of one are no trouble.
  */
@@ -12,10 +12,12 @@ import type { NodeId, RaftStatus } from '#raft/types.ts';
 import type { State } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
 import type { ClusterView } from './cluster-view.ts';
+import type { ReducerFloor } from './reducer-floor.ts';
 
 export interface IsolationModules {
   readonly clock: Pick<Clock, 'monotonicMs' | 'now'>;
   readonly cluster: Pick<ClusterView, 'configApplied' | 'nameOf' | 'others'>;
+  readonly floor: Pick<ReducerFloor, 'trouble'>;
   readonly state: () => State;
   readonly raft: () => RaftStatus;
   /** Whether this node leads, or its leader hears it. */
@@ -59,10 +61,10 @@ export class Isolation {
   }
 
   tick(): void {
-    const { clock, isHeard, raft } = this.#modules;
+    const { clock, floor, isHeard, raft } = this.#modules;
     const { appliedIndex, commitIndex, config, id } = raft();
     const { voters } = config.confState;
-    if (isHeard() || (voters.length === 1 && voters[0] === id)) {
+    if ((isHeard() && floor.trouble() === null) || (voters.length === 1 && voters[0] === id)) {
       this.#since = null;
       // A refusal does not prove that it comes from the cluster, so a working leader overrules it.
       this.#isRefused = false;
@@ -80,6 +82,8 @@ export class Isolation {
     if (this.#since === null) return null;
     const { at: since, atMs } = this.#since;
     if (this.#isRefused || this.#hasAppliedRemoval()) return { since, ...this.#removed() };
+    const waiting = this.#modules.floor.trouble();
+    if (waiting !== null) return { since, ...waiting };
     if (this.#modules.clock.monotonicMs() - atMs < LEADERLESS_MS) return null;
     return { since, ...this.#leaderless() };
   }

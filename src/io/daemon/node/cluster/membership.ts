@@ -368,10 +368,7 @@ export class Membership {
    * answer for the caller, and the change must not be made.
    */
   async #record(request: AdminRequest): Promise<MembershipAnswer | null> {
-    const { propose, state } = this.#modules;
-    const command = recordOf(state(), request);
-    if (command === null) return null;
-    const result = await propose([command]);
+    const result = await this.#modules.propose([recordOf(request)]);
     return result.ok ? null : retry(`failed to write the audit record: ${result.message}`);
   }
 

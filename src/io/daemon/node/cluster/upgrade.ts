@@ -228,26 +228,26 @@ export class Upgrade {
     };
   }
 
-  /**
-   * Proposes the switch and its audit record. The record comes after the switch, because earlier releases cannot read
-   * it.
-   */
   async #switch(version: number, actor: Actor | undefined): Promise<Proposed> {
     const { logger, propose, state } = this.#modules;
     const before = state().reducers.version;
-    const record = recordOf(
-      { reducers: { version } },
-      {
-        action: 'finalizeUpgrade',
-        subject: String(version),
-        detail: `reducer version ${before} to ${version}`,
-        actor,
-      },
-    );
-    const result = await propose([{ kind: 'reducers', version }, ...(record ? [record] : [])]);
+    const result = await propose(switchCommands(before, version, actor));
     if (result.ok) logger.info('reducer version changed', { version, before });
     return result;
   }
+}
+
+/** Returns the commands that switch a cluster from the reducer version `before` to `version`, and record that in the audit. */
+export function switchCommands(
+  before: number,
+  version: number,
+  actor: Actor | undefined,
+): readonly Command[] {
+  const detail = `reducer version ${before} to ${version}`;
+  return [
+    { kind: 'reducers', version },
+    recordOf({ action: 'finalizeUpgrade', subject: String(version), detail, actor }),
+  ];
 }
 
 function answerOf(result: Proposed): MembershipAnswer {

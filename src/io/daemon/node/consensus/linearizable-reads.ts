@@ -17,6 +17,8 @@ export interface LinearizableReadsModules {
   readonly view: () => View;
   readonly onApplied: (listener: () => void) => () => void;
   readonly hasLeader: () => boolean;
+  /** Whether the state has a reducer version at which this node may answer. */
+  readonly isFloorReached: () => boolean;
   /** Returns why the node accepts no requests at all, or null if it accepts them. */
   readonly refusal: () => Refusal | null;
 }
@@ -52,14 +54,15 @@ export class LinearizableReads {
 
   /** Waits until the state is current, and returns null. If that fails, returns the reason. Never rejects. */
   async read(): Promise<Refusal | null> {
-    const { clock, hasLeader, refusal, view } = this.#modules;
+    const { clock, hasLeader, isFloorReached, refusal, view } = this.#modules;
     const startedMs = clock.monotonicMs();
     let committed: number | null = null;
     while (refusal() === null) {
       if (hasLeader()) committed ??= await this.#committedIndex();
       const { index, state } = view();
       // Also wait for a configuration. The first leader of a new cluster appends it a moment after its election.
-      if (committed !== null && index >= committed && state.config !== null) return null;
+      const isUsable = state.config !== null && isFloorReached();
+      if (committed !== null && index >= committed && isUsable) return null;
       const waitedMs = clock.monotonicMs() - startedMs;
       if (waitedMs >= LEADERLESS_MS_MAX && !hasLeader()) return NO_LEADER;
       if (waitedMs >= BEHIND_MS_MAX) return BEHIND;

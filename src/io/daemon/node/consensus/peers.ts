@@ -18,6 +18,8 @@ export interface PeersModules {
   readonly transport: Transport;
   /** Whether this node knows `node` as a member of the cluster. */
   readonly isKnown: (node: string) => boolean;
+  /** Whether the release of the member `to` may get this frame. If not, the frame is dropped. */
+  readonly maySend: (to: string, frame: Frame) => boolean;
 }
 
 /** A measurement of another node's clock is ignored once it is older than this. */
@@ -55,7 +57,8 @@ export class Peers {
   }
 
   send(to: string, frame: Frame, channel: Channel): void {
-    const { clock, transport } = this.#modules;
+    const { clock, maySend, transport } = this.#modules;
+    if (!maySend(to, frame)) return;
     transport.send(to, encodeFrame(this.#self, to, clock.now(), frame), channel);
   }
 

@@ -42,8 +42,10 @@ export const WIRE_VERSION = 1;
  * - Level 5 adds `wantJournal` and `journal`.
  * - Level 6 adds `wantOlderLog` and `olderLog`.
  * - Level 7 adds the field `hasAccounts` to `fitnessReport`.
+ * - Level 8 adds no frame. It tells that the member has a release after 0.7.0.
  */
-export const FRAMES_LEVEL = 7;
+export const FRAMES_LEVEL = 8;
+export const FRAMES_LEVEL_MIN = 7;
 export const FITNESS_LEVEL = 2;
 export const MEMBERS_LEVEL = 3;
 export const DEPARTURES_LEVEL = 4;

@@ -9,20 +9,17 @@ import { actorText } from '#commands/actor.ts';
 import { auditText, type Admin } from '#commands/cluster/admin.ts';
 import type { Command } from '#commands/command.ts';
 import { auditEvents } from '#state/audit.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 
 export interface AdminRecordsModules {
   readonly logger: Logger;
-  readonly state: () => State;
   readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
 }
 
 export type AdminRequest = Omit<Admin, 'kind'>;
 
-/** Returns the command that records `request`, or null while the cluster may have older members that cannot read it. */
-export function recordOf(state: Pick<State, 'reducers'>, request: AdminRequest): Admin | null {
-  if (!hasRule(state, 'actors')) return null;
+/** Returns the command that records `request`. */
+export function recordOf(request: AdminRequest): Admin {
   const subject = auditText(request.subject);
   return { kind: 'admin', ...request, subject, detail: auditText(request.detail) };
 }
@@ -39,11 +36,9 @@ export function isRecorded(state: State, { action, subject }: AdminRequest): boo
 /** Proposes the audit record for `request`. If the proposal fails, logs a warning on this node instead. */
 export async function recordAdmin(
   request: AdminRequest,
-  { logger, propose, state }: AdminRecordsModules,
+  { logger, propose }: AdminRecordsModules,
 ): Promise<void> {
-  const command = recordOf(state(), request);
-  if (command === null) return;
-  const result = await propose([command]);
+  const result = await propose([recordOf(request)]);
   if (result.ok) return;
   const { action, actor = null } = request;
   logger.warn('failed to write audit record', {

@@ -6,10 +6,10 @@ import { Proposer } from './proposer.ts';
 
 export function createProposals(
   context: PartsContext,
-  earlier: Pick<NodeParts, 'cluster' | 'logTime' | 'machine' | 'peers' | 'raft'>,
+  earlier: Pick<NodeParts, 'cluster' | 'floor' | 'logTime' | 'machine' | 'peers' | 'raft'>,
 ): Pick<NodeParts, 'queue' | 'proposer'> {
   const { build, lifecycle, modules, options, parts, step } = context;
-  const { cluster, logTime, machine, peers, raft } = earlier;
+  const { cluster, floor, logTime, machine, peers, raft } = earlier;
   const { clock, log } = modules;
   const { queueBytesMax = Infinity } = options;
   const queue = new ProposalQueue(
@@ -29,7 +29,8 @@ export function createProposals(
         refusal: lifecycle.refusal,
         isLeader: () => parts().leadership.isLeader(),
         isLeading: () => parts().leadership.isLeading(),
-        leader: () => parts().leadership.leader,
+        // Below the floor, the leader may be unable to read this node's commands, so they wait.
+        leader: () => (floor.isReached() ? parts().leadership.leader : null),
         isCluster: () => cluster.isCluster(),
         tick: lifecycle.tick,
       },

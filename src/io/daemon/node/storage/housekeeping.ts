@@ -153,7 +153,7 @@ export class Housekeeping {
     this.#pace = new BackgroundPace(modules.clock);
     this.#repacking = new Repacking({
       ...modules,
-      // Until the upgrade is finalized, an earlier release must be able to open this log and to copy its segments.
+      // Until a leader has raised the reducer version, an old release must be able to open this log and to copy its segments.
       isAllowed: () => !this.#stopped && hasRule(modules.view().state, 'segmentsBySeries'),
     });
     this.#isFarBehind = modules.log.lastIndex - snapshotIndex > FOLDED_MAX;

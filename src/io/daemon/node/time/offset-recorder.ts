@@ -50,13 +50,12 @@ export class OffsetRecorder {
     const errorMs = Math.abs(Math.min(0, offsetMs) - offsetAfter(this.#newest, at));
     const isOld = lastingMs !== 0 && at - this.#newest.at >= REPEAT_MS;
     if (errorMs < RECORDED_OFFSET_MS_MIN && !isOld) return;
-    const record = recordOf(state, {
+    const record = recordOf({
       action: 'acceptClock',
       subject: this.#modules.log.identity.nodeId,
       detail: clockDetail(this.#name, lastingMs),
       actor: { kind: 'node', name: this.#name },
     });
-    if (record === null) return;
     this.#isProposing = true;
     void this.#modules.proposeOwn([record]).then(() => (this.#isProposing = false));
   }
