@@ -5,7 +5,6 @@ import { NO_TIME, timesField } from '../../../src/commands/input/observe.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import type { Proposed } from '../../../src/io/base/ports/ingest.ts';
-import { hasRule } from '../../../src/projections/fold/state/fold-rules.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import type { Host } from './host.ts';
 
@@ -64,7 +63,7 @@ export class Clients {
   #timesOfBatch({ process }: Host): readonly number[] {
     const node = process?.node;
     if (node === undefined) return [];
-    const isBatch = hasRule(node.view().state, 'pointTimes') && this.#delays.next() < 0.2;
+    const isBatch = this.#delays.next() < 0.2;
     return Array.from({ length: isBatch ? 3 : 1 }, () => {
       const delayMs = Math.floor(this.#delays.next() ** 8 * 30) * 1_000;
       return Math.max(1, Math.floor(node.time().at) - delayMs);

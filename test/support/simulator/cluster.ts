@@ -18,7 +18,13 @@ import { encodeBatch } from '../../../src/log/codec.ts';
 import type { Digest } from '../../../src/log/disk.ts';
 import { VOTE_RECORD_FILE } from '../../../src/log/vote-record.ts';
 import type { LocalTimeIn } from '../../../src/projections/fold/alerting/muting/muting.ts';
-import { buildAt, FINALIZE_AFTER_MS, isBeforeFinalizing, NEWEST_BUILD } from './builds.ts';
+import {
+  buildAt,
+  FINALIZE_AFTER_MS,
+  isBeforeFinalizing,
+  NEWEST_BUILD,
+  PREVIOUS_BUILD,
+} from './builds.ts';
 import type { SimulatedHeap } from './heap.ts';
 import {
   DESCRIPTORS,
@@ -69,7 +75,7 @@ export interface ClusterOptions {
   readonly segmentBytesMax: number;
   /** The most bytes that a member's log and snapshots may use. By default there is no limit. */
   readonly retentionBytes?: number;
-  /** The build of the first members, as an index into the list of builds. The default is the newest build. */
+  /** The build of the first members. The default is the newest build. */
   readonly founder?: number;
   /** How receivers behave. By default, some are slow to connect, slow to answer, or fail at random. */
   readonly receivers?: ReceiversOptions;
@@ -212,7 +218,7 @@ export class SimulatedCluster {
     const command = this.#configCommand();
     // Make the number as large as on real nodes, whose incarnations start at the wall-clock time.
     const incarnation = EPOCH_MS + ++host.starts;
-    const snapshots = await openSnapshots(host.snapshots, clock, build, host.program);
+    const snapshots = await openSnapshots(host.snapshots, clock, build);
     return startProcess(
       {
         name,
@@ -272,7 +278,6 @@ export class SimulatedCluster {
         },
         onFailure: (error) => witness.failed(host, error),
       },
-      host.program,
     );
   }
 
@@ -293,7 +298,9 @@ export class SimulatedCluster {
     if (build >= host.build) return build > host.build && build <= NEWEST_BUILD;
     const isEarly = isBeforeFinalizing(this.time.nowMs - host.installedAtMs);
     // Downgrade only hosts that were upgraded as members. A host that was added later may have joined after finalizing.
-    return build >= this.founder && isEarly && this.#upgraded.has(host);
+    return (
+      build === PREVIOUS_BUILD && this.founder === build && isEarly && this.#upgraded.has(host)
+    );
   }
 
   /** Sets the build of the next process of a host. */

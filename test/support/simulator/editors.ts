@@ -23,7 +23,6 @@ import { labelsFrom } from '../../../src/commands/labels.ts';
 import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
 import { wasDefined } from '../../../src/projections/fold/admin/definitions/define.ts';
-import { hasRule } from '../../../src/projections/fold/state/fold-rules.ts';
 import type { State } from '../../../src/projections/fold/state/state.ts';
 import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { LawBroken } from './checker.ts';
@@ -60,7 +59,7 @@ export class Editors {
     const { cluster } = this.#modules;
     const node = this.#pick(cluster.living())?.process?.node;
     const state = node?.view().state;
-    if (node !== undefined && state !== undefined && hasRule(state, 'definitions')) {
+    if (node !== undefined && state !== undefined && state.config !== null) {
       const isOver = cluster.time.nowMs > faultyMs;
       for (const command of isOver ? this.#deletions(state) : this.#commands(state)) {
         void node.propose([command]).then((result) => {

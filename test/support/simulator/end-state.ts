@@ -6,7 +6,6 @@
 
 import { encodeCanonical } from '../../../src/log/codec.ts';
 import type { Digest } from '../../../src/log/disk.ts';
-import { hasRule } from '../../../src/projections/fold/state/fold-rules.ts';
 import type { State } from '../../../src/projections/fold/state/state.ts';
 import { pagesOf, storedPage } from '../../../src/projections/fold/state/tables/snapshot-pages.ts';
 import { checkState } from '../invariants/state.ts';
@@ -71,7 +70,7 @@ export function expectSwitched(cluster: SimulatedCluster): void {
 /** Describes the first member whose log time is too far from the true time. Returns null if there is none. */
 export function wrongLogTime(cluster: SimulatedCluster): string | null {
   for (const { name, process } of cluster.hosts.values()) {
-    if (process === null || !hasRule(process.node.view().state, 'clockOffsets')) continue;
+    if (process === null) continue;
     const aheadMs = process.node.time().at - cluster.wallMs();
     if (Math.abs(aheadMs) <= LOG_TIME_MS_MAX) continue;
     return `${name}: ${aheadMs} ms ahead`;

@@ -140,7 +140,10 @@ export class Faults {
     const { cluster, note } = this.#modules;
     const hosts = [...cluster.hosts.values()];
     if (!this.#isOver || cluster.isUpgraded()) return;
-    if (!hosts.every(({ process }) => process?.node.ready() === true)) return;
+    // An upgraded member is not ready while it waits for the upgrade of old members.
+    const mayGoOn = ({ process }: Host): boolean =>
+      process !== null && (process.node.ready() || process.node.troubles().length > 0);
+    if (!hosts.every(mayGoOn)) return;
     const host = hosts.find(({ build }) => build < NEWEST_BUILD);
     if (host === undefined) return;
     note(`${host.name} is upgraded`);

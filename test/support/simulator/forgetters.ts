@@ -4,7 +4,6 @@
  */
 
 import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
-import { hasRule } from '../../../src/projections/fold/state/fold-rules.ts';
 import type { SimulatedCluster } from './cluster.ts';
 
 const PAUSE_MS_MAX = 10_000;
@@ -21,7 +20,7 @@ export function forgetSeriesNowAndThen(
     actLater();
     const hosts = cluster.living();
     const node = hosts[Math.floor(random.next() * hosts.length)]?.process?.node;
-    if (node === undefined || !hasRule(node.view().state, 'forgettingByHand')) return;
+    if (node === undefined) return;
     const subject = `servers.${Math.floor(random.next() * 4)}.cpu`;
     const id = node.seriesId(subject);
     if (id < 0) return;

@@ -8,8 +8,6 @@
  */
 
 import { DESCRIPTORS_MIN, TRANSFER_PAUSE_MS } from '../../../src/io/daemon/node/cluster/fitness.ts';
-import { FITNESS_LEVEL } from '../../../src/io/daemon/node/consensus/wire.ts';
-import { buildAt } from './builds.ts';
 import { LawBroken } from './checker.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import type { Host } from './host.ts';
@@ -146,8 +144,8 @@ function isSameSuccessor({ successor, successorProcess }: QuietPeriod, leader: H
   return successor.process === successorProcess && isHealthyVoter(successor, leader);
 }
 
-function isAwake({ build, clock }: Host): boolean {
-  return !clock.isFrozen && buildAt(build).framesLevel >= FITNESS_LEVEL;
+function isAwake({ clock }: Host): boolean {
+  return !clock.isFrozen;
 }
 
 function isFaultFree({ descriptorsFree, trouble, way }: Host): boolean {

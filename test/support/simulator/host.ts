@@ -3,7 +3,7 @@
 import type { AppliedEntry } from '../../../src/io/base/ports/node.ts';
 import type { TransferReason } from '../../../src/io/base/ports/status.ts';
 import type { Effect } from '../../../src/raft/types.ts';
-import type { Process, Program } from './process.ts';
+import type { Process } from './process.ts';
 import type { Way } from './receivers.ts';
 import type { SimulatedDatabase } from './simulated-database.ts';
 import type { DiskFault, DiskOperation, SimulatedDisk } from './simulated-disk.ts';
@@ -72,8 +72,6 @@ export interface Host {
   troubles: number;
   /** The installed build, as an index into the list of builds. */
   build: number;
-  /** The code of a release that the host runs. By default it runs this code. */
-  program?: Program | undefined;
   /** When the build was installed, in simulated time. */
   installedAtMs: number;
   /** The number of starts so far, as recorded in `node.json`. The incarnation is derived from it. */

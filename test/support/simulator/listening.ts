@@ -49,12 +49,6 @@ export class Listening {
   /** The periods in which a leader was listening, in true time. */
   readonly #spans: Span[] = [];
   #wasListening = false;
-  #version: number;
-
-  /** `version` is the reducer version at the beginning of the log. */
-  constructor(version: number) {
-    this.#version = version;
-  }
 
   /** Called after each event of the simulation. `wallMs` is the true time. */
   look(wallMs: number, isListening: boolean): void {
@@ -102,18 +96,12 @@ export class Listening {
         default:
       }
     }
-    for (const command of batch.commands) {
-      if (command.kind !== 'reducers' || command.version <= this.#version) continue;
-      // Ignore the breaches that began under an earlier version, because the log may not record the gaps of that time.
-      this.#version = command.version;
-      this.#pending.clear();
-    }
   }
 
   #fires(key: string): void {
     const pending = this.#pending.get(key);
     this.#pending.delete(key);
-    if (pending === undefined || !hasRule(this.#version, 'gaps')) return;
+    if (pending === undefined) return;
     const { forMs, perGapMs = 0, since } = pending;
     const gaps = this.#spans.filter(({ from }) => from > since).length;
     this.expectListened(key, since, forMs - gaps * perGapMs);
@@ -137,7 +125,7 @@ export class Listening {
    * after it was stamped.
    */
   #stamped(index: number, at: number, wallMs: number): void {
-    if (!hasRule(this.#version, 'clockOffsets') || at <= wallMs + STAMPED_MS_MAX) return;
+    if (at <= wallMs + STAMPED_MS_MAX) return;
     throw new LawBroken(
       'no leap of a clock is in the log',
       `${index} is of ${at - wallMs} ms ahead`,

@@ -13,7 +13,7 @@ import type {
   PeerReceiver,
   Transport,
 } from '../../../src/io/base/ports/transport.ts';
-import { FITNESS_LEVEL, numberIn } from '../../../src/io/daemon/node/consensus/wire.ts';
+import { FRAMES_LEVEL, FRAMES_LEVEL_MIN } from '../../../src/io/daemon/node/consensus/wire.ts';
 import type { VirtualClock } from './virtual-clock.ts';
 
 /** How the network treats every frame. */
@@ -34,9 +34,6 @@ export const FAIR_WEATHER: Weather = {
   lossShare: 0,
   doubledShare: 0,
 };
-
-/** Every build can read the kinds of frames up to this number. */
-const BASIC_FRAME_KIND_MAX = 12;
 
 /** Counters of frames. */
 export interface NetworkCounts {
@@ -85,7 +82,12 @@ export class SimulatedNetwork {
   /**
    * Returns the transport for a new process of node `nodeId`. It replaces the transport of the node's previous process.
    */
-  join(nodeId: string, incarnation: number, clock: VirtualClock, framesLevel = 1): Transport {
+  join(
+    nodeId: string,
+    incarnation: number,
+    clock: VirtualClock,
+    framesLevel = FRAMES_LEVEL,
+  ): Transport {
     const endpoint: Endpoint = {
       clock,
       seen: new Map(),
@@ -100,7 +102,11 @@ export class SimulatedNetwork {
       },
       send: (to, frame, channel) =>
         this.#send({ nodeId, incarnation, endpoint }, to, frame, channel),
-      framesLevel: (node) => this.#endpoints.get(node)?.framesLevel ?? null,
+      framesLevel: (node) => {
+        const level = this.#endpoints.get(node)?.framesLevel ?? null;
+        // An old release talks to members of its own level, although this code, which stands in for it, would not.
+        return level === framesLevel ? Math.max(level, FRAMES_LEVEL_MIN) : level;
+      },
       // Every node can reach every other by its id, so the list of peers is ignored.
       setPeers: (_peers: readonly PeerAddress[]) => undefined,
     };
@@ -158,10 +164,6 @@ export class SimulatedNetwork {
     const { incarnation, nodeId } = sender;
     const endpoint = this.#endpoints.get(to);
     if (endpoint === undefined) return;
-    // A real node of that build would close the connection.
-    if (endpoint.framesLevel < FITNESS_LEVEL && Number(numberIn(frame)) > BASIC_FRAME_KIND_MAX) {
-      throw new Error(`${nodeId} sends ${to} a kind of frame that its build does not read`);
-    }
     const { bulkDelayMs = 0, delayMsMin, delayMsMax } = this.weather;
     const waitMs = channel === 'bulk' ? bulkDelayMs : 0;
     const delayMs = waitMs + delayMsMin + this.#random.next() * (delayMsMax - delayMsMin);
@@ -189,15 +191,13 @@ export class SimulatedNetwork {
     return isLater || last.endpoint === endpoint;
   }
 
-  /** A member closes its connections to a removed node, and tells it the reason. Releases only log that reason. */
+  /** A member closes its connections to a removed node, and tells it the reason. */
   #refuseRemoved({ endpoint }: Sender, message: string): void {
-    endpoint.clock.whenAwake(0, () => endpoint.receiver?.onRefused?.(message));
+    endpoint.clock.whenAwake(0, () => endpoint.receiver?.onRefused(message));
   }
 
   #refuse({ endpoint }: Sender, by: string): void {
     endpoint.isOutdated = true;
-    // An earlier build gets only the refusal, without the reason.
-    if (endpoint.framesLevel < FITNESS_LEVEL) return;
     endpoint.clock.whenAwake(0, () => endpoint.receiver?.onOutdated(by));
   }
 }

@@ -65,15 +65,6 @@ export interface ProcessModules {
   readonly onFailure?: (error: Error) => void;
 }
 
-/** The code that a process runs. A release has the same exports in the files of its build. */
-export interface Program {
-  readonly Node: typeof Node;
-  readonly openData: typeof openData;
-  readonly openStoreIn: typeof openStoreIn;
-}
-
-const THIS_PROGRAM: Program = { Node, openData, openStoreIn };
-
 export interface Process {
   readonly log: Log;
   readonly node: Node;
@@ -85,7 +76,6 @@ export interface Process {
 export async function startProcess(
   options: ProcessOptions,
   modules: ProcessModules,
-  program: Program = THIS_PROGRAM,
 ): Promise<Process> {
   const { descriptorsFree, digest, heapBytes: limitBytes, logger, snapshots } = modules;
   const measured = (bytes: number): Promise<HeapUse> =>
@@ -93,14 +83,14 @@ export async function startProcess(
   const syncTimes = new SyncTimes(modules.clock);
   const disk = timedDisk(modules.disk, syncTimes);
   const witness = timedDisk(modules.witnessDisk, syncTimes);
-  const opened = await program.openData(
+  const opened = await openData(
     { ...options, fresh: options.identity },
     { log: { disk, witness, digest, compressor: storing }, logger, snapshots },
   );
   if (!opened.ok) throw new Error(opened.message);
   const { log, snapshot, start } = opened.data;
   const failures: Error[] = [];
-  const node = new program.Node(
+  const node = new Node(
     {
       version: 'simulated',
       finalizeInMs: 0,
@@ -137,11 +127,10 @@ export async function openSnapshots(
   database: KeyValues,
   clock: VirtualClock,
   build: Partial<Build> = {},
-  program: Program = THIS_PROGRAM,
 ): Promise<SnapshotStore> {
   // A pause takes no simulated time, but lets other tasks run. A killed process stops at its next pause.
   const pace = { monotonicMs: () => clock.monotonicMs(), pause: () => clock.pause(0) };
-  const opened = await program.openStoreIn(database, build, pace);
+  const opened = await openStoreIn(database, build, pace);
   if (!opened.ok) throw new Error(opened.message);
   return opened.store;
 }

@@ -13,7 +13,6 @@
  */
 
 import { numberIn } from '../../../src/io/daemon/node/consensus/wire.ts';
-import { buildAt } from './builds.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import type { Coverage } from './coverage.ts';
 import { FOLDER_PARTS, type FolderCopy, type FolderPart } from './host.ts';
@@ -44,8 +43,6 @@ const CHOICES: readonly (readonly FolderPart[])[] = [
   ['log', 'ballot', 'identity'],
   ['snapshots'],
 ];
-/** The lowest `framesLevel` at which a build records the log positions of other members. */
-const POSITIONS_LEVEL = 2;
 /** The shortest time between copying and restoring. Entries are acknowledged during this time. */
 const WORK_MS_MIN = 1_500;
 /**
@@ -176,10 +173,7 @@ export class PutBack {
   }
 
   #partsOf(how: number): readonly FolderPart[] {
-    const hosts = [...this.#modules.cluster.hosts.values()];
-    const remember = hosts.every(({ build }) => buildAt(build).framesLevel >= POSITIONS_LEVEL);
-    const choices = remember ? CHOICES : CHOICES.filter((parts) => parts !== FOLDER_PARTS);
-    return choices[Math.floor(how * choices.length)] ?? FOLDER_PARTS;
+    return CHOICES[Math.floor(how * CHOICES.length)] ?? FOLDER_PARTS;
   }
 
   /** Ends the current faults of the network and the disks. */

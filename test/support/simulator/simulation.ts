@@ -41,7 +41,7 @@ import { Faults } from './faults.ts';
 import { forgetSeriesNowAndThen } from './forgetters.ts';
 import { keptOfFormerLog } from './former-log.ts';
 import { Gray } from './gray.ts';
-import { heapFor, ROOMY_PERCENT } from './heap.ts';
+import { ROOMY_PERCENT, TIGHT_HEAP } from './heap.ts';
 import { type Host, type Witness } from './host.ts';
 import { Jobs, JOBS_SETTLE_MS } from './jobs.ts';
 import { AlertLaws } from './life-cycle/alert-laws.ts';
@@ -81,7 +81,7 @@ export interface SimulationOptions {
   readonly hasSteadySeries?: boolean;
   /** If set, only the actions at these indexes of the schedule are applied. */
   readonly only?: ReadonlySet<number>;
-  /** The index of the build that creates the cluster. By default, the seed chooses it. */
+  /** The build that creates the cluster. By default, the seed chooses it. */
   readonly founder?: number;
   /** The kinds of actions to apply. The default is all kinds except the faults of receivers. */
   readonly kinds?: readonly ActionKind[];
@@ -169,9 +169,9 @@ class Simulation implements Witness {
     this.#checker = new Checker(modules);
     const { founder = founderFor(new SeededRandom(seed ^ 0xf0d).next()) } = options;
     this.#foldVersion = buildAt(founder).reducersMax;
-    this.#listening = new Listening(this.#foldVersion);
+    this.#listening = new Listening();
     this.#cluster = new SimulatedCluster(
-      { seed, config, snapshotEntries: 60, founder, heap: heapFor(founder), ...retentionOf(seed) },
+      { seed, config, snapshotEntries: 60, founder, heap: TIGHT_HEAP, ...retentionOf(seed) },
       { ...modules, witness: this },
     );
     this.#gray = new Gray(this.#cluster);
@@ -181,7 +181,7 @@ class Simulation implements Witness {
       count: this.#coverage.count,
       guard: (check: () => void) => this.#guard(check),
     };
-    this.#alerts = new AlertLaws(this.#foldVersion, world);
+    this.#alerts = new AlertLaws(world);
     this.#relabellers = new Relabellers(config, seed, world);
     this.#intakes = new IntakeSenders(config, seed, world);
     this.#jobs = new Jobs(config.heartbeats ?? [], seed, world);

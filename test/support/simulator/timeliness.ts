@@ -7,7 +7,6 @@ import type { Batch } from '../../../src/commands/command.ts';
 import { hasMissedTick } from '../../../src/projections/fold/alerting/alerts/missed-ticks.ts';
 import { valueOfBreach } from '../../../src/projections/fold/alerting/alerts/values.ts';
 import { seriesGenerationOf } from '../../../src/projections/fold/sources/series/series-ids.ts';
-import { hasRule } from '../../../src/projections/fold/state/fold-rules.ts';
 import type { State } from '../../../src/projections/fold/state/state.ts';
 import { rowAt } from '../../../src/projections/fold/state/store/paged-table.ts';
 import { get } from '../../../src/projections/fold/state/store/table.ts';
@@ -20,8 +19,8 @@ type Count = (condition: string) => void;
 export function expectTimely({ process }: Host, batch: Batch, count: Count): void {
   const state = process?.node.view().state;
   if (state === undefined || batch.commands.some(({ kind }) => kind === 'reducers')) return;
-  if (hasRule(state, 'missedTicks')) expectCaughtUp(state, batch, count);
-  if (hasRule(state, 'newestValues')) expectNewestValues(state, batch, count);
+  expectCaughtUp(state, batch, count);
+  expectNewestValues(state, batch, count);
 }
 
 function expectCaughtUp(state: State, { at, commands }: Batch, count: Count): void {

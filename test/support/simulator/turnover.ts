@@ -16,7 +16,6 @@ import { Checker, LawBroken } from './checker.ts';
 import { SimulatedCluster } from './cluster.ts';
 import { expectNotified } from './end-state.ts';
 import type { Host } from './host.ts';
-import type { Program } from './process.ts';
 
 const PUSH_EVERY_MS = 20_000;
 const LOOK_EVERY_MS = 500;
@@ -30,14 +29,11 @@ export class Turnover {
   readonly #checker = new Checker({ digest: nodeDigest });
   readonly #random: SeededRandom;
   readonly #answeredAtMs = new Map<string, number>();
-  readonly #programOf: (name: string) => Program | undefined;
   #failure: Error | null = null;
   #pushes = 0;
 
-  /** `programOf` returns the release that the machine with a name runs, or undefined for this code. */
-  constructor(seed: number, programOf: (name: string) => Program | undefined = () => undefined) {
+  constructor(seed: number) {
     this.#random = new SeededRandom(seed ^ 0x7e5);
-    this.#programOf = programOf;
     const guard = (check: () => void): void => {
       try {
         check();
@@ -259,9 +255,7 @@ export class Turnover {
   }
 
   #addHost(founds: boolean): Host {
-    const host = this.cluster.addHost(`n${this.cluster.hosts.size + 1}`, founds);
-    host.program = this.#programOf(host.name);
-    return host;
+    return this.cluster.addHost(`n${this.cluster.hosts.size + 1}`, founds);
   }
 
   #voters(): readonly string[] | undefined {

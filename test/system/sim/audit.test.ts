@@ -1,26 +1,20 @@
-/**
- * Audit events in clusters whose leaders crash, whose members join late, and whose builds differ.
- */
+/** Audit events in clusters whose leaders crash, and whose members join late. */
 
 import { expect, test } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import { auditEvents } from '../../../src/projections/fold/state/audit.ts';
-import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
-import { canRead, FINALIZE_AFTER_MS, NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import { SimulatedCluster } from '../../support/simulator/cluster.ts';
-import { type Host, type Witness } from '../../support/simulator/host.ts';
+import { type Host } from '../../support/simulator/host.ts';
 import { witness } from './cluster-by-hand.ts';
 import { CONFIG } from './runs.ts';
 
 const ANN = { kind: 'user', name: 'ann' } as const;
 const BOT = { kind: 'token', name: 'bot' } as const;
-/** Places in the list of builds: the last one without an audit, and this one. */
-const [BEFORE, THIS] = [1, NEWEST_BUILD];
 
 test('a request to a follower is recorded with its actor, whichever member leads or starts afterwards', async () => {
-  const cluster = await threeMembers(THIS);
+  const cluster = await threeMembers();
   const { time } = cluster;
   const [leader, asked, third] = inRoles(cluster);
 
@@ -61,44 +55,6 @@ test('a request to a follower is recorded with its actor, whichever member leads
     ...events,
   ]);
   expect(shown).toEqual([shown[0], shown[0], shown[0]]);
-});
-
-test('while a member runs the build before, requests are served and it meets nothing that it cannot read', async () => {
-  const met: Command[] = [];
-  const cluster = await threeMembers(BEFORE, ({ build }, { batch }) => {
-    met.push(...batch.commands.filter((command) => !canRead(build, command)));
-  });
-  for (const host of [...cluster.hosts.values()].slice(0, 2)) await upgrade(cluster, host, THIS);
-  for (const host of cluster.living()) {
-    const made = await propose(cluster, host, silence(`by-${host.name}`));
-    const moved = await change(cluster, host, { op: 'transfer', node: null, actor: ANN });
-    expect([made, moved]).toMatchObject([{ ok: true }, { code: 'ok' }]);
-    await cluster.time.run(2_000);
-  }
-  expect(met).toEqual([]);
-  for (const host of cluster.living()) {
-    expect(host.process?.node.view().state.silences.size).toBe(3);
-    expect(eventsOf(host)).toEqual([]);
-  }
-
-  // All are of this build, and the upgrade is not finalized: there is a way back.
-  const last = [...cluster.hosts.values()].at(-1);
-  if (last === undefined) throw new Error('no host');
-  await upgrade(cluster, last, THIS);
-  await propose(cluster, inRoles(cluster)[1], silence('still-nobody'));
-  await upgrade(cluster, last, BEFORE);
-  expect(met).toEqual([]);
-
-  await upgrade(cluster, last, THIS);
-  await cluster.time.run(FINALIZE_AFTER_MS);
-  await propose(cluster, inRoles(cluster)[1], silence('known'));
-  await cluster.time.run(1_000);
-  for (const each of cluster.living()) {
-    expect(eventsOf(each)).toEqual([
-      ['createSilence', 'known', 'ann'],
-      ['finalizeUpgrade', String(REDUCERS_MAX), expect.any(String)],
-    ]);
-  }
 });
 
 /** What a host shows, the newest first: action, subject, name of the actor. */
@@ -147,22 +103,10 @@ function inRoles(cluster: SimulatedCluster): readonly [Host, Host, Host] {
   return [leader, asked, third];
 }
 
-async function upgrade(cluster: SimulatedCluster, host: Host, build: number): Promise<void> {
-  if (host.build === build) return;
-  expect(cluster.mayInstall(host, build)).toBe(true);
-  cluster.kill(host);
-  cluster.install(host, build);
-  await cluster.time.until(cluster.boot(host));
-  await cluster.time.run(5_000);
-}
-
-async function threeMembers(
-  founder: number,
-  applied: Witness['applied'] = () => undefined,
-): Promise<SimulatedCluster> {
+async function threeMembers(): Promise<SimulatedCluster> {
   const cluster = new SimulatedCluster(
-    { seed: 1, founder, config: CONFIG, snapshotEntries: 10, segmentBytesMax: 1 << 12 },
-    { digest: nodeDigest, localTimeIn, witness: witness({ applied }) },
+    { seed: 1, config: CONFIG, snapshotEntries: 10, segmentBytesMax: 1 << 12 },
+    { digest: nodeDigest, localTimeIn, witness: witness() },
   );
   const { time } = cluster;
   const first = cluster.addHost('n1', true);
@@ -178,7 +122,7 @@ async function threeMembers(
 }
 
 test('nodes that ask to join at the same time are each recorded once', async () => {
-  const cluster = await threeMembers(THIS);
+  const cluster = await threeMembers();
   const [leader] = inRoles(cluster);
   const hosts = ['n4', 'n5', 'n6'].map((name) => cluster.addHost(name));
   // Only one change can be in progress, so the other nodes must ask again.

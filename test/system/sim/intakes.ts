@@ -3,7 +3,7 @@
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import type { LogEntry } from '../../../src/log/entry.ts';
-import { firstBuildWith, NEWEST_BUILD } from '../../support/simulator/builds.ts';
+import { NEWEST_BUILD, OLD_BUILD } from '../../support/simulator/builds.ts';
 import { ACTIONS, RECEIVER_ACTIONS } from '../../support/simulator/schedule.ts';
 import { simulate, type SimulationResult } from '../../support/simulator/simulation.ts';
 import { CONFIG } from './runs.ts';
@@ -28,7 +28,7 @@ export function runIntakes(
       seed,
       config: CONFIG,
       hasIntakes: true,
-      founder: seed % 3 === 0 && !hasReceiverFaults ? firstBuildWith(9) : NEWEST_BUILD,
+      founder: seed % 3 === 0 && !hasReceiverFaults ? OLD_BUILD : NEWEST_BUILD,
       members: 3,
       faultyMs,
       actionsPerTenSeconds: 1 + (seed % 7),

@@ -172,21 +172,6 @@ test('a member that restarts with all its data is not reported as rolled back', 
   expect(cluster.living().every(({ process }) => process?.node.ready())).toBe(true);
 });
 
-test('a member of an earlier build is not asked, and votes as soon as it runs', async () => {
-  const story = await told(7, { build: 0 });
-  const { absent, cluster, leader, restored } = story;
-  const { time } = cluster;
-  cluster.install(restored, 1);
-  cluster.kill(restored);
-  await time.run(500);
-  await time.until(cluster.boot(restored));
-  await time.until(cluster.boot(absent));
-  await time.run(500);
-  cluster.kill(leader);
-  await time.run(10_000);
-  expect(cluster.living().some(({ process }) => process?.node.isServing())).toBe(true);
-});
-
 /** Parts of a folder are those of yesterday; all of them, if none are named, and none contradicts another. */
 function putBack({ cluster, copies }: Story, host: Host, parts?: readonly FolderPart[]): void {
   const copy = copies.get(host);
@@ -195,17 +180,14 @@ function putBack({ cluster, copies }: Story, host: Host, parts?: readonly Folder
 }
 
 /** Three members; one goes down, and the others acknowledge alerts after a copy of a log was made. */
-async function told(seed: number, { build = 2 } = {}): Promise<Story> {
+async function told(seed: number): Promise<Story> {
   const errors: string[] = [];
   const failures: Error[] = [];
   const failed: Witness['failed'] = (_, error) => failures.push(error);
   const logged: Witness['logged'] = (_, level, message) => {
     if (level === 'error') errors.push(message);
   };
-  const { cluster, hosts } = await threeMembers(
-    { seed, config: CONFIG, founder: build },
-    { failed, logged },
-  );
+  const { cluster, hosts } = await threeMembers({ seed, config: CONFIG }, { failed, logged });
   const [leader, absent, restored] = hosts;
   const { time } = cluster;
   cluster.kill(absent);

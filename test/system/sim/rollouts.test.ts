@@ -93,17 +93,6 @@ describe('a member that stops', () => {
 
     expect(await votersAfterStop(run, [last], last)).toHaveLength(3);
   });
-
-  test('sends a leader of an earlier build nothing, and does not wait for it', async () => {
-    const [run, leader, follower = leader] = await running(2);
-    run.network.earlierBuilds.add(leader);
-    const heard = vi.spyOn(Departures.prototype, 'onFrame');
-    const startMs = run.time.nowMs;
-
-    expect(await votersAfterStop(run, [follower], leader)).toHaveLength(2);
-    expect(run.time.nowMs - startMs).toBeLessThan(500);
-    expect(heard.mock.calls.map(([, , { kind }]) => kind)).not.toContain('leaving');
-  });
 });
 
 test('two of five members are killed and lose their disks: both are replaced', async () => {

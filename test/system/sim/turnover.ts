@@ -1,8 +1,7 @@
 /** Scenarios in which machines come and go, and nobody runs a command. The seed chooses the machines and the timing. */
 
-import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
+import { NEWEST_BUILD, PREVIOUS_BUILD } from '../../support/simulator/builds.ts';
 import { LawBroken } from '../../support/simulator/checker.ts';
-import type { Program } from '../../support/simulator/process.ts';
 import { FORGET_AFTER_MS, nodeOf, Turnover } from '../../support/simulator/turnover.ts';
 
 const MINUTE = 60_000;
@@ -126,7 +125,7 @@ export const SCENARIOS = {
   },
 
   async 'an upgrade is finalized without the member that is away'(run: Turnover) {
-    const [a, ...rest] = await run.form(4, NEWEST_BUILD - 1);
+    const [a, ...rest] = await run.form(4, PREVIOUS_BUILD);
     const before = nodeOf(a).status().upgrade.reducerVersion;
     await run.kill(a);
     await run.expectVoters(rest, 70_000, [a]);
@@ -225,9 +224,8 @@ export function problemOfTurnover(seed: number): Promise<string | null> {
 export async function play(
   scenario: (run: Turnover) => Promise<void>,
   seed: number,
-  programOf?: (name: string) => Program | undefined,
 ): Promise<string | null> {
-  const run = new Turnover(seed, programOf);
+  const run = new Turnover(seed);
   try {
     await scenario(run);
     await run.expectEverythingNotified();

@@ -2,14 +2,13 @@
 
 import { expect, test } from 'vitest';
 import { auditEvents } from '../../../src/projections/fold/state/audit.ts';
-import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
+import { REDUCERS_MAX, REDUCERS_MIN } from '../../../src/projections/fold/state/reducers.ts';
 import { config } from '../../support/scenario-config.ts';
-import { FINALIZE_AFTER_MS, NEWEST_BUILD } from '../../support/simulator/builds.ts';
+import { FINALIZE_AFTER_MS, NEWEST_BUILD, PREVIOUS_BUILD } from '../../support/simulator/builds.ts';
 import type { SimulatedCluster } from '../../support/simulator/cluster.ts';
 import type { Host } from '../../support/simulator/host.ts';
 import { threeMembers } from './cluster-by-hand.ts';
 
-const FIRST_BUILD = 0;
 const ANN = { kind: 'user', name: 'ann' } as const;
 
 function nodeOf({ process }: Host) {
@@ -23,11 +22,11 @@ async function restart(cluster: SimulatedCluster, host: Host, build?: number): P
   await cluster.time.until(cluster.boot(host));
 }
 
-/** Three members of the first build, of which so many are upgraded at once. */
+/** Three members of the previous release, of which so many are upgraded at once. */
 async function upgraded(count: number) {
   const { cluster, hosts } = await threeMembers({
     seed: 1,
-    founder: FIRST_BUILD,
+    founder: PREVIOUS_BUILD,
     config: config(),
   });
   for (const host of hosts.slice(0, count)) await restart(cluster, host, NEWEST_BUILD);
@@ -35,14 +34,14 @@ async function upgraded(count: number) {
   return { cluster, hosts, versions, time: cluster.time };
 }
 
-test('it skips all versions in between once the time is over, however often members restart', async () => {
+test('it switches once the time is over, however often members restart', async () => {
   const { cluster, hosts, time, versions } = await upgraded(3);
   const dueAt = cluster.wallMs() + FINALIZE_AFTER_MS;
   await time.run(4_000);
   for (const host of hosts) {
     const { finalizeAt, ...status } = nodeOf(host).status().upgrade;
     expect(status).toEqual({
-      reducerVersion: 1,
+      reducerVersion: REDUCERS_MIN,
       availableVersion: REDUCERS_MAX,
       canGoBack: true,
       waitingFor: [],
@@ -51,7 +50,7 @@ test('it skips all versions in between once the time is over, however often memb
     await restart(cluster, host);
     await time.run(1_500);
   }
-  expect(versions()).toEqual([1, 1, 1]);
+  expect(versions()).toEqual([REDUCERS_MIN, REDUCERS_MIN, REDUCERS_MIN]);
   await time.run(5_000);
   expect(versions()).toEqual([REDUCERS_MAX, REDUCERS_MAX, REDUCERS_MAX]);
   expect(nodeOf(hosts[0]).status().upgrade).toMatchObject({ canGoBack: false, finalizeAt: null });
@@ -74,11 +73,11 @@ test('a member that is stopped just in time can go back much later, and its time
     message: expect.stringContaining(`${last.name} is unreachable`),
   });
 
-  await restart(cluster, last, FIRST_BUILD);
+  await restart(cluster, last, PREVIOUS_BUILD);
   await time.run(FINALIZE_AFTER_MS);
   await restart(cluster, last, NEWEST_BUILD);
   await time.run(FINALIZE_AFTER_MS - 1_000);
-  expect(versions()).toEqual([1, 1, 1]);
+  expect(versions()).toEqual([REDUCERS_MIN, REDUCERS_MIN, REDUCERS_MIN]);
   await time.run(5_000);
   expect(versions()).toEqual([REDUCERS_MAX, REDUCERS_MAX, REDUCERS_MAX]);
 });
@@ -102,8 +101,8 @@ test('a request names the members of an earlier release, and is recorded once wh
   await time.run(1_000);
   expect(versions()).toEqual([REDUCERS_MAX, REDUCERS_MAX, REDUCERS_MAX]);
   const events = auditEvents(nodeOf(first).view().state, { before: Infinity, limit: 9 });
-  expect(events).toMatchObject([
-    { action: 'finalizeUpgrade', subject: String(REDUCERS_MAX), actor: ANN },
+  expect(events.filter(({ action }) => action === 'finalizeUpgrade')).toMatchObject([
+    { subject: String(REDUCERS_MAX), actor: ANN },
   ]);
   // An earlier release refuses that snapshot, also after a crash.
   const [{ index } = { index: 0 }] = events;

@@ -32,6 +32,6 @@ export type ServeJournal = (member: string, request: JournalRequest) => Promise<
 export interface JournalPeers {
   /** Returns the members that have caught up, in the order in which to ask them. Connected followers come before the leader. */
   members(): readonly string[];
-  /** Resolves to null if the member is down, runs a release without a journal, or does not answer in time. */
+  /** Resolves to null if the member is down, or does not answer in time. */
   ask(member: string, request: JournalRequest): Promise<JournalPiece | null>;
 }

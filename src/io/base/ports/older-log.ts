@@ -17,7 +17,7 @@ export interface OlderLogPiece {
 export interface OlderLogPeers {
   /** Returns the members that have caught up, in the order in which to ask them. */
   members(): readonly string[];
-  /** Resolves to null if the member is down, runs a release that cannot pass on its log, or does not answer in time. */
+  /** Resolves to null if the member is down, or does not answer in time. */
   askOlderLog(member: string, request: OlderLogRequest): Promise<OlderLogPiece | null>;
 }
 

@@ -20,13 +20,13 @@ export interface ListSummary {
 
 /** What a node reports about itself in a survey. */
 export interface SurveyAnswer {
-  /** Empty if the node runs a release that does not support surveys. */
+  /** Empty if the node is still starting. */
   readonly nodeId: string;
   /** Whether the node belongs to a cluster. Also true for a learner, and while the node opens its log. */
   readonly hasData: boolean;
-  /** Empty if the node has no data, has not founded its restored cluster yet, or its release does not report the id. */
+  /** Empty if the node has no data, is still starting, or has not founded its restored cluster yet. */
   readonly clusterId: string;
-  /** Whether the node knows a leader. Assumed true if its release does not report this. */
+  /** Whether the node knows a leader. */
   readonly hasLeader: boolean;
   /** Whether the node's cluster has removed the asking node. */
   readonly hasRemovedAsker: boolean;
@@ -34,7 +34,7 @@ export interface SurveyAnswer {
   readonly votes: boolean;
   /** The node's `--cluster.label`, or empty if it has none. */
   readonly label: string;
-  /** Null if the node's release does not report its list. */
+  /** Null if the node is still starting. */
   readonly list: ListSummary | null;
 }
 

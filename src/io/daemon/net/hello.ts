@@ -153,7 +153,7 @@ function helloFrom([kind, body]: readonly [unknown, unknown]): Hello {
  * - `retry`: try again later.
  * - `refused`: the same hello will never be accepted.
  * - `superseded`: the cluster was recovered, and continues without this node's data.
- * - `outdated`: a later process of this node was seen. Frames level 1 does not know this code, and gets `refused`.
+ * - `outdated`: a later process of this node was seen.
  */
 const REFUSAL_CODES = ['retry', 'refused', 'superseded', 'outdated'] as const;
 export type RefusalCode = (typeof REFUSAL_CODES)[number];
@@ -186,7 +186,6 @@ const ANSWERS = {
     }),
   ],
   surveyed: [8, record(surveyFields)],
-  // Sent only if the asking node requested the list, because an earlier release cannot read this answer.
   surveyedWithList: [
     9,
     record({ ...surveyFields, names: list(text(16), LIST_NAMES_MAX), namesSelf: flag }),

@@ -2,8 +2,7 @@
  * Implements the two requests that the nodes of a peer list send each other: the survey, and the vote on which node
  * creates the cluster. No function rejects.
  *
- * A survey is sent as a join request with a cluster id that cannot exist. A release that does not know surveys refuses
- * it without changing or logging anything, and its refusal names its own cluster.
+ * A survey is sent as a join request with a cluster id that cannot exist.
  */
 
 import { isIP } from 'node:net';
@@ -21,20 +20,17 @@ import type { Visitor } from './listener.ts';
 type Ask = (hello: Hello) => Promise<Dialled>;
 
 const SURVEY_MARK = '?survey';
-/** Sent in place of the HTTP address to ask for the peer list too. An earlier release ignores it. */
+/** Sent in place of the HTTP address, because release 0.7.0 reports its peer list only then. */
 const LIST_MARK = '?list';
 const NO_ROUND = { number: 0, by: '' };
 const RESOLVE_LIMIT_MS = 2_000;
 
-/** Match the refusals of earlier releases: from a member, and from a node whose log is not open. */
-const OF_MEMBER = /has data of cluster \?survey, and this is cluster (\S+)\. /;
-const OF_WAITING_NODE = /^node .* \(([^()\s]+)\) /;
-
-const OF_RELEASE: SurveyAnswer = {
+/** What is assumed of a node that is still starting. It may have data, so no other node may create a cluster in its place. */
+const OF_STARTING_NODE: SurveyAnswer = {
   nodeId: '',
   hasData: true,
   clusterId: '',
-  hasLeader: true,
+  hasLeader: false,
   hasRemovedAsker: false,
   votes: false,
   label: '',
@@ -67,14 +63,8 @@ export async function survey(asker: JoinRequest, ask: Ask): Promise<SurveyResult
     return { ok: true, answer: { ...rest, list: { names, namesSelf } } };
   }
   const { code, problem } = dialled;
-  const [, clusterId] = OF_MEMBER.exec(problem) ?? [];
-  if (clusterId !== undefined) return { ok: true, answer: { ...OF_RELEASE, clusterId } };
-  if (code !== 'retry') return { ok: false, problem, isRefused: code === 'refused' };
-  // In an earlier release, a node that is opening its log answers like a node without data. Only the node without data
-  // votes, so ask for a vote to tell them apart.
-  const [, nodeId = ''] = OF_WAITING_NODE.exec(problem) ?? [];
-  const votes = (await askToBootstrap(asker, { round: NO_ROUND, creator: null }, ask)) !== null;
-  return { ok: true, answer: { ...OF_RELEASE, nodeId, hasData: !votes, hasLeader: false, votes } };
+  if (code === 'retry') return { ok: true, answer: OF_STARTING_NODE };
+  return { ok: false, problem, isRefused: code === 'refused' };
 }
 
 export function isSurvey({ clusterId }: JoinRequest): boolean {
@@ -94,7 +84,7 @@ export function answerSurvey(
   const { list, ...answer } = respondent.answer(asker.nodeId);
   inbound.part(
     encode(
-      list !== null && asker.httpAddress === LIST_MARK
+      list !== null
         ? { kind: 'surveyedWithList', ...answer, ...list, name }
         : { kind: 'surveyed', ...answer, name },
     ),

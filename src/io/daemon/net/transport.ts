@@ -24,14 +24,7 @@ import type { Channel, PeerAddress, PeerReceiver, Transport } from '#base/ports/
 import { isOutdated, refusalOf } from './admission.ts';
 import { createTlsSide, type TlsOptions, type TlsSide } from './certificates.ts';
 import { dial, type Dialled, type DialModules } from './dial.ts';
-import {
-  encodeAnswer,
-  framesLevelOf,
-  processNonce,
-  refused,
-  type Hello,
-  type PeerHello,
-} from './hello.ts';
+import { encodeAnswer, processNonce, refused, type Hello, type PeerHello } from './hello.ts';
 import { InboundPeers } from './inbound-peers.ts';
 import { askToJoin, JOIN_LIMIT_MS, verifyReachable } from './join.ts';
 import {
@@ -119,9 +112,6 @@ export interface TcpTransport extends Transport {
 const FRAME_BYTES_MAX = 17 * 1024 * 1024;
 
 const PULSE_MS = 1_000;
-
-/** The lowest frames level at which a member understands the refusal code `outdated`. */
-const OUTDATED_LEVEL = 2;
 
 /**
  * Creates a transport, and resolves once it listens. Rejects with a message for users if it cannot listen or the TLS
@@ -388,8 +378,7 @@ class Tcp implements TcpTransport {
     const problem = this.#problemOf(hello, session !== null || this.#tls !== null);
     if (problem !== null) {
       const isOld = code === 'refused' && isOutdated(hello, this.#inbound.seen(hello.nodeId));
-      const knowsCode = framesLevelOf(hello.nonce) >= OUTDATED_LEVEL;
-      refuse(isOld && knowsCode ? 'outdated' : code, problem);
+      refuse(isOld ? 'outdated' : code, problem);
       return;
     }
     admit();

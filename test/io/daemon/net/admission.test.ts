@@ -97,14 +97,9 @@ describe('who is refused', () => {
     const newer = await greet(one.port, helloOf(later));
     newer.socket.destroy();
     await until(() => one.transport.stats().peers.length === 0);
-    for (const [nonce, code] of [
-      [processNonce('b', 2), 'outdated'],
-      ['b', 'refused'],
-    ] as const) {
-      for (const incarnation of [6, 7]) {
-        const { answer } = await greet(one.port, helloOf({ incarnation, nonce }));
-        expect(answer).toMatchObject({ kind: 'refused', code });
-      }
+    for (const incarnation of [6, 7]) {
+      const { answer } = await greet(one.port, helloOf({ incarnation, nonce: 'b' }));
+      expect(answer).toMatchObject({ kind: 'refused', code: 'outdated' });
     }
     const two = await member('two', { incarnation: 6, framesLevel: 2 });
     two.transport.setPeers([one]);

@@ -11,7 +11,6 @@
 import { labelsText } from '../../../../src/commands/labels.ts';
 import { isNotice } from '../../../../src/commands/notifications/decisions.ts';
 import type { AppliedEntry } from '../../../../src/io/base/ports/node.ts';
-import { hasRule } from '../../../../src/projections/fold/state/fold-rules.ts';
 import type { State } from '../../../../src/projections/fold/state/state.ts';
 import type { Transition } from '../../../../src/projections/fold/state/transitions.ts';
 import { checkSources } from '../../invariants/state.ts';
@@ -34,8 +33,6 @@ interface AlertLawsModules {
 
 export class AlertLaws {
   readonly #modules: AlertLawsModules;
-  /** Whether the fold rule `sharedAlerts`, under which an alert lists its sources, applies to the whole log. */
-  readonly #knowsSources: boolean;
   readonly #firing = new Set<string>();
   /**
    * For each replaced alert, its direct successors that still fire or still have successors. If an edit is undone, a
@@ -47,10 +44,8 @@ export class AlertLaws {
   /** The last configuration, as JSON. */
   #file = '';
 
-  /** `version` is the reducer version at the beginning of the log. */
-  constructor(version: number, modules: AlertLawsModules) {
+  constructor(modules: AlertLawsModules) {
     this.#modules = modules;
-    this.#knowsSources = hasRule(version, 'sharedAlerts');
   }
 
   /** Called once for each entry, when the first node folds it. */
@@ -73,7 +68,7 @@ export class AlertLaws {
       )
         this.#recordContent(transition);
     }
-    if (!this.#knowsSources || state === undefined) return;
+    if (state === undefined) return;
     if (!entry.transitions.some(({ kind }) => SOURCE_TRANSITIONS.has(kind))) return;
     try {
       checkSources(state);

@@ -26,7 +26,6 @@ import {
   intakeWithKey,
   openAlertKey,
 } from '../../../../src/projections/fold/state/config/intakes.ts';
-import { hasRule } from '../../../../src/projections/fold/state/fold-rules.ts';
 import { DEFAULT_STATE_LIMITS } from '../../../../src/projections/fold/state/state-limits.ts';
 import type { State } from '../../../../src/projections/fold/state/state.ts';
 import { entries, get } from '../../../../src/projections/fold/state/store/table.ts';
@@ -106,21 +105,16 @@ export class IntakeSenders {
     const node = this.#pick(cluster.living())?.process?.node;
     const commands = node === undefined ? [] : this.#commands(node.view().state, faultyMs);
     if (node !== undefined && commands.length > 0) {
-      const isKnown = hasRule(node.view().state, 'intakes');
       void node.propose(commands).then(({ ok }) => {
         for (const each of commands)
-          if (ok && isKnown && each.kind === 'intake') this.#confirmed.push(markOf(each));
+          if (ok && each.kind === 'intake') this.#confirmed.push(markOf(each));
       });
     }
     cluster.time.after(1 + this.#random.next() * PAUSE_MS_MAX, () => this.act(faultyMs));
   }
 
   #commands(state: State, faultyMs: number): readonly Command[] {
-    if (!hasRule(state, 'intakes')) {
-      // The member must keep this request out of the log, because another member may be too old to read it.
-      this.#modules.count('event before the upgrade is finalized');
-      return [this.#events(IN_FILE)];
-    }
+    if (state.config === null) return [];
     const { nowMs } = this.#modules.cluster.time;
     this.#busyUntilMs ??= Math.max(faultyMs, nowMs + BUSY_MS_MIN);
     if (nowMs > this.#busyUntilMs) return this.#closeNotified(state);

@@ -11,7 +11,6 @@ import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
 import type { NodeHandle } from '../../../../src/io/base/ports/node.ts';
 import { interactiveIntegrations } from '../../../../src/projections/fold/alerting/answers/interactive.ts';
 import { indexOfNotification } from '../../../../src/projections/fold/alerting/answers/messages.ts';
-import { hasRule } from '../../../../src/projections/fold/state/fold-rules.ts';
 import { entries, get } from '../../../../src/projections/fold/state/store/table.ts';
 import { triedCode } from '../../schedules.ts';
 import type { SimulatedCluster } from '../cluster.ts';
@@ -49,17 +48,15 @@ export class Answers {
       void node.propose([
         { kind: 'connections', connections: [{ integration, integrations: 1, problem }] },
       ]);
-      if (hasRule(node.view().state, 'obstacles'))
-        void node.propose([
-          {
-            kind: 'obstacle',
-            integration,
-            obstacle: 'invalid-credentials',
-            isGone: problem === null,
-          },
-        ]);
-      if (this.#asksForCodes && hasRule(node.view().state, 'channelCodes'))
-        void node.propose(triedCode('cy'));
+      void node.propose([
+        {
+          kind: 'obstacle',
+          integration,
+          obstacle: 'invalid-credentials',
+          isGone: problem === null,
+        },
+      ]);
+      if (this.#asksForCodes) void node.propose(triedCode('cy'));
       this.#answer(node);
       if (this.#random.next() < 0.2) this.#page(node);
     }

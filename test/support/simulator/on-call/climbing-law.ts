@@ -8,7 +8,6 @@
 
 import type { Flush } from '../../../../src/commands/notifications/decisions.ts';
 import type { AppliedEntry } from '../../../../src/io/base/ports/node.ts';
-import { hasRule } from '../../../../src/projections/fold/state/fold-rules.ts';
 import type { State } from '../../../../src/projections/fold/state/state.ts';
 import { get } from '../../../../src/projections/fold/state/store/table.ts';
 import { LawBroken } from '../checker.ts';
@@ -50,7 +49,7 @@ export class ClimbingLaw {
     const gapMs = batch.at - this.#at;
     this.#at = batch.at;
     const steps = state?.config?.command.config.escalations?.[0]?.steps;
-    if (state === undefined || steps === undefined || !hasRule(state, 'pauses')) return;
+    if (state === undefined || steps === undefined) return;
     if (gapMs > JUMP_MS) this.#climbs.clear();
     const begun = new Set<string>();
     for (const transition of transitions) {

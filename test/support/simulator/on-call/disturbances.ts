@@ -12,7 +12,6 @@ import {
 } from '../../../../src/commands/on-call/overrides.ts';
 import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
 import { overridesOf } from '../../../../src/projections/fold/alerting/on-call/schedules/overrides.ts';
-import { hasRule } from '../../../../src/projections/fold/state/fold-rules.ts';
 import type { State } from '../../../../src/projections/fold/state/state.ts';
 import { RECURRING_LABEL } from '../checker.ts';
 import type { SimulatedCluster } from '../cluster.ts';
@@ -92,7 +91,7 @@ export class Disturbances {
     const id = `override-${++this.#overrides}`;
     const terms = { author: person, comment: '', forgetAt: endsAt + OVERRIDE_KEEP_MS };
     const absent = everybody.find((each) => each !== person);
-    if (absent !== undefined && hasRule(state, 'storedAbsences') && this.#overrides % 4 === 0) {
+    if (absent !== undefined && this.#overrides % 4 === 0) {
       const away = { absence: { person: absent, startsAt, endsAt }, coveredShifts: [] };
       return {
         kind: 'override',

@@ -14,7 +14,6 @@ import type { LocalTimeIn } from '../../../../src/projections/fold/alerting/muti
 import { recipientOf } from '../../../../src/projections/fold/alerting/on-call/directory.ts';
 import { peopleOnCall } from '../../../../src/projections/fold/alerting/on-call/schedules/on-call-now.ts';
 import { overridesOf } from '../../../../src/projections/fold/alerting/on-call/schedules/overrides.ts';
-import { hasRule } from '../../../../src/projections/fold/state/fold-rules.ts';
 import { configOf, routingOf } from '../../../../src/projections/fold/state/match/routing.ts';
 import type { Notification, State } from '../../../../src/projections/fold/state/state.ts';
 import { LawBroken } from '../checker.ts';
@@ -132,7 +131,7 @@ export class OffCallLaw {
       this.#previousAt - (onCallAt ?? -Infinity) <= HAND_OVER_MS ||
       // The believed clock is rounded, so a shift can begin a millisecond before its log time.
       [HAND_OVER_MS, -1].some((agoMs) => this.#onCall(state, at, agoMs).includes(person));
-    if (isOnCall || !hasRule(state, 'promptHandOvers')) return;
+    if (isOnCall) return;
     this.#count('attempt to a person who is off call');
     const alert = firing.find((each) => !known.has(each));
     if (alert !== undefined)

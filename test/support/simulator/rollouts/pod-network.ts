@@ -9,7 +9,6 @@ import type { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts'
 import type { JoinAnswer } from '../../../../src/io/base/ports/membership.ts';
 import type { PeerListNetwork, SurveyResult } from '../../../../src/io/base/ports/peer-list.ts';
 import type { Transport } from '../../../../src/io/base/ports/transport.ts';
-import { MEMBERS_LEVEL } from '../../../../src/io/daemon/node/consensus/wire.ts';
 import { SimulatedNetwork } from '../network.ts';
 import type { VirtualClock } from '../virtual-clock.ts';
 import type { Pod } from './pod.ts';
@@ -27,8 +26,6 @@ export class PodNetwork {
   apart: ReadonlySet<Pod> = new Set();
   /** The addresses that lead to the wrong pod, each with that pod. */
   crossed: ReadonlyMap<string, Pod> = new Map();
-  /** The pods that appear to their peers to run the last release, which reads fewer kinds of frames. */
-  readonly earlierBuilds = new Set<Pod>();
   readonly #pods: readonly Pod[];
 
   constructor(pods: readonly Pod[], random: SeededRandom) {
@@ -36,14 +33,10 @@ export class PodNetwork {
     this.frames = new SimulatedNetwork({ random });
   }
 
-  transport(from: Pod, incarnation: number, clock: VirtualClock, level: number): Transport {
-    const transport = this.frames.join(from.facts.nodeId, incarnation, clock, level);
+  transport(from: Pod, incarnation: number, clock: VirtualClock): Transport {
+    const transport = this.frames.join(from.facts.nodeId, incarnation, clock);
     return {
       ...transport,
-      framesLevel: (nodeId) => {
-        const isEarlier = [...this.earlierBuilds].some(({ facts }) => facts.nodeId === nodeId);
-        return isEarlier ? MEMBERS_LEVEL : transport.framesLevel(nodeId);
-      },
       send: (nodeId, frame, channel) => {
         const to = this.#pods.find(({ facts }) => facts.nodeId === nodeId);
         const isOpen = to !== undefined && to.peerList !== null && !this.#isCut(from, to);

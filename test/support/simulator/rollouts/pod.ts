@@ -13,7 +13,6 @@ import type { JoinRequest } from '../../../../src/io/base/ports/membership.ts';
 import type { PeerListNetwork, Verdict } from '../../../../src/io/base/ports/peer-list.ts';
 import type { Logger } from '../../../../src/io/base/ports/system.ts';
 import type { Transport } from '../../../../src/io/base/ports/transport.ts';
-import { FRAMES_LEVEL } from '../../../../src/io/daemon/node/consensus/wire.ts';
 import type { Node } from '../../../../src/io/daemon/node/node.ts';
 import type { PeerListFacts } from '../../../../src/io/daemon/node/peer-list/options.ts';
 import { PeerList } from '../../../../src/io/daemon/node/peer-list/peer-list.ts';
@@ -37,7 +36,7 @@ export interface PodModules {
   readonly localTimeIn: LocalTimeIn;
   readonly receivers: Receivers;
   readonly config: ApplyConfig;
-  readonly transport: (pod: Pod, start: number, clock: VirtualClock, level: number) => Transport;
+  readonly transport: (pod: Pod, start: number, clock: VirtualClock) => Transport;
   readonly network: (pod: Pod, clock: VirtualClock) => PeerListNetwork;
   readonly log: (line: string) => void;
   readonly onReport: (pod: Pod, report: Report) => void;
@@ -274,7 +273,7 @@ export class Pod {
         disk: this.#disk,
         witnessDisk: this.#witnessDisk,
         snapshots: await openSnapshots(this.#database, clock),
-        transport: transport(this, incarnation, clock, FRAMES_LEVEL),
+        transport: transport(this, incarnation, clock),
         notifiers: [receivers.notifier('webhook', { clock })],
         logger: this.#logger(),
         peerList: () => peerList.view(),

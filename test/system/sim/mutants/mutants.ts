@@ -370,12 +370,12 @@ const message = row?.status === 'owed' ? [attempt.notification, row] : undefined
     ],
   },
   {
-    name: 'the actor is written before every member can read it',
+    name: 'a leader sends its entries to a member whose release lacks their reducer version',
     edits: [
       {
-        file: 'src/io/daemon/node/proposals/admin-records.ts',
-        was: "if (!hasRule(state, 'actors')) return null;",
-        becomes: '',
+        file: 'src/io/daemon/node/cluster/reducer-floor.ts',
+        was: 'if (level >= FRAMES_LEVEL) return false;',
+        becomes: 'if (level >= FRAMES_LEVEL_MIN) return false;',
       },
     ],
   },
@@ -396,16 +396,6 @@ const message = row?.status === 'owed' ? [attempt.notification, row] : undefined
         file: 'src/io/daemon/node/storage/restore.ts',
         was: 'if (index <= log.hardState.commit || (chain !== undefined && hex(chain) === manifest.chain))',
         becomes: 'if (index < 0 && chain !== undefined)',
-      },
-    ],
-  },
-  {
-    name: 'a frame is sent to a member whose build does not read it',
-    edits: [
-      {
-        file: 'src/io/daemon/node/cluster/fitness-watch.ts',
-        was: 'return (this.#modules.framesLevel(node) ?? 0) >= FITNESS_LEVEL;',
-        becomes: 'return (this.#modules.framesLevel(node) ?? 0) >= 0 && FITNESS_LEVEL > 0;',
       },
     ],
   },

@@ -16,7 +16,6 @@ import {
   limitReached,
   rowsTaken,
 } from '#fold/alerting/alerts/deferrals.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import { ROW_BYTES } from '#state/row-bytes.ts';
 import type { State } from '#state/state.ts';
 import type { MemoryBudget } from './memory-budget.ts';
@@ -54,7 +53,6 @@ export class AlertCapacity {
   /** Called on every tick while this node leads. */
   tick(): void {
     const state = this.#modules.state();
-    if (!hasRule(state, 'deferrals')) return;
     this.#log(state);
     const hasPlainChecks = (state.config?.command.config.checks.length ?? 0) > 0;
     // Once a capacity is in the state, keep updating it even after all checks are removed.

@@ -8,7 +8,6 @@
 import type { Command } from '#commands/command.ts';
 import type { PushedAlert } from '#commands/input/alerts.ts';
 import { fingerprint, type Labels } from '#commands/labels.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import { groupOf, routesOf, routingOf, type Routing } from '#state/match/routing.ts';
 import { stateLimitsOf } from '#state/state-limits.ts';
 import type { State } from '#state/state.ts';
@@ -79,7 +78,7 @@ export function alertReservations(): (push: Push, context: AdmissionContext) => 
 
   return (push, context) => {
     const state = context.state();
-    const max = hasRule(state, 'stateLimits') ? stateLimitsOf(state).maxAlerts : Infinity;
+    const max = stateLimitsOf(state).maxAlerts;
     const isFull = context.budget.pressure === 'full';
     const reservation = reserve(push.alerts, state, {
       alerts: isFull ? 0 : max - Math.max(state.alerts.size, state.groups.size),

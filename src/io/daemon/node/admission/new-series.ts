@@ -9,7 +9,6 @@
 import type { OnReadingsLost } from '#base/ports/ingest.ts';
 import type { Observe } from '#commands/input/observe.ts';
 import { seriesTotal } from '#fold/sources/series/series-ids.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import { stateLimitsOf } from '#state/state-limits.ts';
 import type { State } from '#state/state.ts';
 import { settleProposal, type ProposalQueue } from '../proposals/proposals.ts';
@@ -127,7 +126,5 @@ function newNames({ names }: Observe, { seriesId }: AdmissionContext): readonly 
 }
 
 function hasAllSeries(state: State): boolean {
-  return (
-    hasRule(state, 'stateLimits') && seriesTotal(state.facts) >= stateLimitsOf(state).maxSeries
-  );
+  return seriesTotal(state.facts) >= stateLimitsOf(state).maxSeries;
 }

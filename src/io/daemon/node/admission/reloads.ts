@@ -10,7 +10,6 @@
 import { runInTurns } from '#base/lib/turns.ts';
 import type { ApplyConfig } from '#commands/config/config.ts';
 import { definitionsIn, refusalOfFile, withRemaining } from '#fold/admin/definitions/refusals.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import { DEFAULT_STATE_LIMITS } from '#state/state-limits.ts';
 import type { State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
@@ -47,8 +46,7 @@ export async function refusalOfIgnored(
   context: AdmissionContext,
 ): Promise<Refusal | null> {
   const state = context.state();
-  if (state.config === null || state.config.index >= index || !hasRule(state, 'definitions'))
-    return null;
+  if (state.config === null || state.config.index >= index) return null;
   const why = await runInTurns(
     context.clock,
     refusalOfFile(definitionsIn(state, context.time().at), config),
@@ -114,8 +112,7 @@ function isSmall({ breaches, bytes, foldBytes }: Growth): boolean {
 
 function tooManyGroups({ growth: { groups }, limits, state, subject }: Change): string | null {
   const { maxAlerts } = limits ?? DEFAULT_STATE_LIMITS;
-  if (!hasRule(state, 'stateLimits') || groups <= Math.max(maxAlerts, state.groups.size))
-    return null;
+  if (groups <= Math.max(maxAlerts, state.groups.size)) return null;
   return (
     `this ${subject} would make ${groups} groups of the present alerts, and max_alerts allows ${maxAlerts}: ` +
     'group by fewer labels, or raise max_alerts'

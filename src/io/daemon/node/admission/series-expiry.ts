@@ -14,7 +14,6 @@ import type { Batch, Command } from '#commands/command.ts';
 import { LIMITS } from '#commands/limits.ts';
 import { seriesExpiryMs } from '#decisions/series-expiry.ts';
 import { mayForget } from '#fold/sources/series/series-forgetting.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 import { rowAt } from '#state/store/paged-table.ts';
 import { rowsVisited } from '#state/store/visited.ts';
@@ -73,7 +72,7 @@ export class SeriesExpiry {
 
   tick(): void {
     const { now, state } = this.#modules;
-    if (this.#isProposing || !hasRule(state(), 'stateLimits')) return;
+    if (this.#isProposing) return;
     const at = now();
     if (this.#nextId === 0) {
       if (at < this.#nextRoundAt) return;
@@ -95,11 +94,8 @@ export class SeriesExpiry {
     this.#reserve(facts.seriesCount);
     const end = Math.min(facts.seriesCount, this.#nextId + IDS_PER_TICK);
     const seconds = secondsOf(at);
-    const isResumed = hasRule(state, 'resumedWaits');
-    const idleSince = secondsOf(
-      isResumed ? listenedSince(facts, at, this.#expiryMs) : at - this.#expiryMs,
-    );
-    const heardMs = isResumed ? Math.min(this.#expiryMs, RETURN_MS) : this.#expiryMs;
+    const idleSince = secondsOf(listenedSince(facts, at, this.#expiryMs));
+    const heardMs = Math.min(this.#expiryMs, RETURN_MS);
     const isHeard = facts.listeningSince <= at - heardMs;
     const idle: number[] = [];
     const pauseAt = rowsVisited() + ROWS_PER_TICK;

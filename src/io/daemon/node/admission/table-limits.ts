@@ -11,7 +11,6 @@ import type { StateLimitName } from '#base/ports/node.ts';
 import type { Command } from '#commands/command.ts';
 import { addsSilence } from '#fold/alerting/muting/silences.ts';
 import { IMPORTED_KEEP_MS } from '#fold/alerting/notifications/imported.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import { stateLimitsOf } from '#state/state-limits.ts';
 import type { State } from '#state/state.ts';
 import { newSetCount } from '#views/prometheus/views.ts';
@@ -65,7 +64,7 @@ export function createTableLimits(): TableLimits {
     silence: rowLimit({
       rows: 'silences',
       limit: 'max_silences',
-      max: (state) => (hasRule(state, 'stateLimits') ? stateLimitsOf(state).maxSilences : Infinity),
+      max: (state) => stateLimitsOf(state).maxSilences,
       used: ({ silences }) => silences.size,
       added: (command, { state, time }) => {
         const { at, offsetMs } = time();

@@ -12,7 +12,6 @@ import type { SetMember } from '#commands/cluster/membership.ts';
 import type { Command } from '#commands/command.ts';
 import type { ApplyConfig } from '#commands/config/config.ts';
 import type { NodeId } from '#raft/types.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import type { Build } from '#state/reducers.ts';
 import type { Member, State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
@@ -142,9 +141,7 @@ export class Announcement {
     const { addresses, configuration, name, version } = this.#options;
     const { http, peer } = addresses();
     const announcesAccounts =
-      this.#options.hasAccounts === true &&
-      state.facts.hasRunWithAccounts !== true &&
-      hasRule(state, 'accountsRemembered');
+      this.#options.hasAccounts === true && state.facts.hasRunWithAccounts !== true;
     return {
       kind: 'member',
       node: this.#modules.nodeId,

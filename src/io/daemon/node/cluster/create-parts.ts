@@ -41,11 +41,12 @@ export function createCluster(
   const { clock, log, transport } = modules;
   const { nodeId } = log.identity;
   const { incarnation, name } = options;
+  const isConnected = (node: string): boolean => transport.framesLevel(node) !== null;
   const health = new MemberHealth(options.tickMs, {
     clock,
     raft: () => raft.status(),
     heardAtMs: (node) => peers.heardAtMs(node),
-    framesLevel: (node) => transport.framesLevel(node),
+    isConnected,
     send: sendControl,
   });
   const hasList = (): boolean => modules.peerList?.()?.isWanted === true;
@@ -100,7 +101,7 @@ export function createCluster(
     {
       others: () => cluster.others(),
       otherVoters: () => cluster.otherVoters(),
-      framesLevel: (node) => transport.framesLevel(node),
+      isConnected,
       heldAsLeader: () => lostData.heldAsLeader(),
       send: sendControl,
       onRolledBack: (position, by) => lostData.onRolledBack(position, by),
@@ -114,7 +115,7 @@ export function createCluster(
     leads: () => parts().leadership.isServing(),
     others: () => cluster.others(),
     nameOf: (node) => cluster.nameOf(node),
-    framesLevel: (node) => transport.framesLevel(node),
+    isConnected,
     send: sendControl,
     transfer: (to) => parts().leadership.transfer(to),
   });

@@ -20,13 +20,12 @@ export function createRollout(
     raft,
   }: Pick<NodeParts, 'cluster' | 'floor' | 'health' | 'membership' | 'peers' | 'raft'>,
 ): Pick<NodeParts, 'departures' | 'isolation' | 'pollers' | 'readiness' | 'unlisted'> {
-  const { clock, peerList, transport } = modules;
+  const { clock, peerList } = modules;
   const shared = {
     list: () => peerList?.() ?? null,
     raft: () => raft.status(),
     contactOf: (node: NodeId) => health.contactOf(node),
     heardAtMs: (node: NodeId) => peers.heardAtMs(node),
-    framesLevel: (node: NodeId) => transport.framesLevel(node),
   };
   const departures = new Departures(options, {
     ...shared,

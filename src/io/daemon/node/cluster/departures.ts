@@ -6,13 +6,13 @@
  * overlapping stops. To "hand a vote back" means to be demoted to a learner before stopping.
  *
  * The leader releases a voter only if a majority stays, if no voter stays, or after demoting it to a learner. The wait
- * is bounded. These frames are not sent to members whose build cannot read them.
+ * is bounded.
  */
 
 import type { Clock } from '#base/ports/system.ts';
 import { isJoint } from '#raft/confchange.ts';
 import type { NodeId, RaftStatus } from '#raft/types.ts';
-import { DEPARTURES_LEVEL, type Frame } from '../consensus/wire.ts';
+import type { Frame } from '../consensus/wire.ts';
 
 export interface DeparturesOptions {
   readonly incarnation: number;
@@ -28,7 +28,6 @@ export interface DeparturesModules {
   readonly isHalted: () => boolean;
   /** Returns when the last frame from `node` arrived, in monotonic milliseconds. */
   readonly heardAtMs: (node: NodeId) => number | null;
-  readonly framesLevel: (node: NodeId) => number | null;
   readonly send: (to: NodeId, frame: Frame) => void;
   readonly transfer: (to: NodeId | null) => Promise<boolean>;
   /**
@@ -85,7 +84,7 @@ export class Departures {
   tick(): void {
     if (this.#phase === 'running') return;
     for (const node of this.#modules.others()) {
-      this.#send(node, { kind: 'leaving', waits: this.#phase === 'waiting' });
+      this.#modules.send(node, { kind: 'leaving', waits: this.#phase === 'waiting' });
     }
   }
 
@@ -104,9 +103,8 @@ export class Departures {
         const isAnyLeaving = raft().config.confState.voters.some((id) => this.#notices.has(id));
         await transfer(isAnyLeaving ? (staying[0] ?? null) : null);
       }
-      const { leader } = raft();
-      if (leader !== null) ledAtMs = clock.monotonicMs();
-      if (this.#phase === 'released' || this.#isOfEarlierBuild(leader)) return;
+      if (raft().leader !== null) ledAtMs = clock.monotonicMs();
+      if (this.#phase === 'released') return;
       await new Promise<void>((resolve) => clock.after(this.#options.tickMs / 2, resolve));
     } while (
       !isHalted() &&
@@ -133,7 +131,7 @@ export class Departures {
     if (frame.kind !== 'leaving') return false;
     const notice = this.#notices.get(from) ?? this.#note(from, incarnation);
     if (frame.waits && this.#modules.isLeading() && this.#decideRelease(from, notice)) {
-      this.#send(from, { kind: 'released', incarnation });
+      this.#modules.send(from, { kind: 'released', incarnation });
     }
     return true;
   }
@@ -164,8 +162,6 @@ export class Departures {
     const staying = mayStay.filter((voter) => voter === id || (heardAtMs(voter) ?? 0) > atMs);
     if (staying.length > voters.length / 2) return true;
     if (this.ticksSinceNotice() < GATHER_TICKS || staying.length === 0) return false;
-    // Do not demote if a member of an earlier build stays. As leader, it would never promote the learners again.
-    if (staying.some((voter) => this.#isOfEarlierBuild(voter))) return true;
     // Never demote this node. If the leader is stopping, its successor decides about it.
     demote(voters.filter((voter) => voter !== id && !staying.includes(voter)));
     return false;
@@ -181,18 +177,8 @@ export class Departures {
 
   #releaseAll(): void {
     for (const [node, { incarnation }] of this.#notices) {
-      this.#send(node, { kind: 'released', incarnation });
+      this.#modules.send(node, { kind: 'released', incarnation });
     }
-  }
-
-  #isOfEarlierBuild(node: NodeId | null): boolean {
-    if (node === null || node === this.#modules.raft().id) return false;
-    return (this.#modules.framesLevel(node) ?? DEPARTURES_LEVEL) < DEPARTURES_LEVEL;
-  }
-
-  #send(to: NodeId, frame: Frame): void {
-    const { framesLevel, send } = this.#modules;
-    if ((framesLevel(to) ?? 0) >= DEPARTURES_LEVEL) send(to, frame);
   }
 
   #ticksSince(atMs: number): number {

@@ -8,14 +8,13 @@
  * - The whole cluster makes at most one such transfer a minute, because members report when the last transfer was.
  * - There is no transfer while all members are equally fit.
  * - A failed transfer is not retried for 15 seconds.
- * - A member whose build cannot read these frames gets none, and is never chosen.
  */
 
 import type { NodeObserver } from '#base/ports/node.ts';
 import type { Fitness, FitnessReport, TransferReason, Vitals } from '#base/ports/status.ts';
 import type { Clock, Logger } from '#base/ports/system.ts';
 import type { NodeId, RaftStatus } from '#raft/types.ts';
-import { ACCOUNTS_LEVEL, FITNESS_LEVEL, type Frame } from '../consensus/wire.ts';
+import type { Frame } from '../consensus/wire.ts';
 import { PROBE_MS_MAX, type ReceiverProbes } from '../delivery/receiver-probes.ts';
 import {
   isSettled,
@@ -36,7 +35,8 @@ export interface FitnessModules {
   readonly leads: () => boolean;
   readonly others: () => readonly NodeId[];
   readonly nameOf: (node: NodeId) => string;
-  readonly framesLevel: (node: NodeId) => number | null;
+  /** Whether `node` has a connection to this node. */
+  readonly isConnected: (node: NodeId) => boolean;
   readonly send: (to: NodeId, frame: Frame) => void;
   /** Transfers leadership. Resolves to whether the transfer succeeded. */
   readonly transfer: (to: NodeId) => Promise<boolean>;
@@ -51,7 +51,7 @@ export interface FitnessOptions {
 const REPORT_TICKS = 50;
 /** How often a leader checks its own fitness while it is not waiting for reports. */
 const CONCERN_TICKS = 5;
-/** An older report is not shown, because its member is down or now runs an earlier build. */
+/** An older report is not shown, because its member is down. */
 const REPORT_AGE_MS_MAX = 20_000;
 /** The number of lag samples whose median is reported, so that a single stall has no effect. */
 const LAG_SAMPLES = 5;
@@ -193,24 +193,18 @@ export class FitnessWatch {
   }
 
   #report(to: NodeId, round: number, fitness: Fitness): void {
-    if (!this.#understands(to)) return;
     const { lastTransfer, ...own } = { ...fitness, lastTransfer: this.#lastTransfer };
     const agoMs = lastTransfer === null ? 0 : Math.round(this.#nowMs() - lastTransfer.atMs);
-    const readsAccounts = (this.#modules.framesLevel(to) ?? 0) >= ACCOUNTS_LEVEL;
     this.#modules.send(to, {
       kind: 'fitnessReport',
       round,
       ...own,
-      ...(readsAccounts && this.#options.hasAccounts === true && { hasAccounts: true }),
+      ...(this.#options.hasAccounts === true && { hasAccounts: true }),
       lastTransfer:
         lastTransfer === null
           ? null
           : { term: lastTransfer.term, tries: lastTransfer.tries, agoMs },
     });
-  }
-
-  #understands(node: NodeId): boolean {
-    return (this.#modules.framesLevel(node) ?? 0) >= FITNESS_LEVEL;
   }
 
   #receiveReport(from: NodeId, frame: FitnessFrame) {
@@ -278,7 +272,10 @@ export class FitnessWatch {
     const { probes, raft, send } = this.#modules;
     const { config, peers } = raft();
     const asked = config.confState.voters.filter((node) => {
-      return (peers[node]?.ticksSinceContact ?? Infinity) < SILENT_TICKS && this.#understands(node);
+      return (
+        (peers[node]?.ticksSinceContact ?? Infinity) < SILENT_TICKS &&
+        this.#modules.isConnected(node)
+      );
     });
     if (asked.length === 0) return;
     const round: Round = {

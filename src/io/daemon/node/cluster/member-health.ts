@@ -3,21 +3,21 @@
  * view to the others once a second.
  *
  * A member is `up` only on recent evidence. Without a recent report from the current leader, the other members are
- * `unknown`, or `down` once their own periodic frames have stopped. The report is not sent to members whose build
- * cannot read it.
+ * `unknown`, or `down` once their own periodic frames have stopped.
  */
 
 import type { MemberStatus } from '#base/ports/status.ts';
 import type { Clock } from '#base/ports/system.ts';
 import type { NodeId, RaftStatus } from '#raft/types.ts';
-import { MEMBERS_LEVEL, type Frame } from '../consensus/wire.ts';
+import type { Frame } from '../consensus/wire.ts';
 
 export interface MemberHealthModules {
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly raft: () => Pick<RaftStatus, 'id' | 'lastIndex' | 'leader' | 'peers'>;
   /** Returns when the last frame from `node` arrived, in monotonic milliseconds. Null before its first frame. */
   readonly heardAtMs: (node: NodeId) => number | null;
-  readonly framesLevel: (node: NodeId) => number | null;
+  /** Whether `node` has a connection to this node. */
+  readonly isConnected: (node: NodeId) => boolean;
   readonly send: (to: NodeId, frame: Frame) => void;
 }
 
@@ -56,11 +56,8 @@ export class MemberHealth {
 
   tick(): void {
     if (++this.#ticks % REPORT_TICKS !== 0) return;
-    const { framesLevel, send } = this.#modules;
     const members = this.#ownView();
-    for (const { node } of members) {
-      if ((framesLevel(node) ?? 0) >= MEMBERS_LEVEL) send(node, { kind: 'members', members });
-    }
+    for (const { node } of members) this.#modules.send(node, { kind: 'members', members });
   }
 
   onReport(from: NodeId, report: Report): void {
@@ -91,9 +88,9 @@ export class MemberHealth {
    * only the link between two followers may be cut.
    */
   shownContactOf(node: NodeId): Contact {
-    const { framesLevel, heardAtMs, raft } = this.#modules;
+    const { heardAtMs, isConnected, raft } = this.#modules;
     const contact = this.contactOf(node);
-    if (contact.health !== 'up' || node === raft().id || framesLevel(node) !== null) return contact;
+    if (contact.health !== 'up' || node === raft().id || isConnected(node)) return contact;
     const hasJustClosed =
       this.#sinceMs(heardAtMs(node) ?? -Infinity) <= DOWN_UNREPORTED_TICKS * this.#tickMs;
     return hasJustClosed ? { ...contact, health: 'unknown' } : contact;
@@ -110,11 +107,9 @@ export class MemberHealth {
    * firewall may let frames through in only one direction.
    */
   isHeardByLeader(): boolean {
-    const { framesLevel, raft } = this.#modules;
-    const { id, leader } = raft();
+    const { id, leader } = this.#modules.raft();
     if (leader === null) return false;
-    // A leader of an early build sends no reports.
-    if (leader === id || (framesLevel(leader) ?? MEMBERS_LEVEL) < MEMBERS_LEVEL) return true;
+    if (leader === id) return true;
     return (this.contactOf(id).silentMs ?? Infinity) <= DOWN_TICKS * this.#tickMs;
   }
 

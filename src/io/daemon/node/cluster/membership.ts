@@ -17,7 +17,6 @@ import { actorOf, type Actor } from '#commands/actor.ts';
 import type { Command } from '#commands/command.ts';
 import { isJoint, members } from '#raft/confchange.ts';
 import type { ConfChange, NodeId, RaftStatus } from '#raft/types.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 import { entries, get } from '#state/store/table.ts';
 import type { Frame, MembershipRequest } from '../consensus/wire.ts';
@@ -119,16 +118,14 @@ export class Membership {
 
   /** Handles a request if this node leads, and otherwise forwards it to the leader. Never rejects. */
   async ask(request: MembershipRequest): Promise<MembershipAnswer> {
-    const { isLeading, raft, send, state } = this.#modules;
+    const { isLeading, raft, send } = this.#modules;
     if (isLeading()) return this.#handleRequest(request);
     const { leader } = raft();
     if (leader === null || leader === this.#id) return retry('the cluster has no leader');
     return new Promise((settle) => {
       const ref = this.#firstRef + (this.#askedCount++ % REFS_PER_PROCESS);
       this.#asked.set(ref, { settle, untilTick: this.#tick + ASK_TICKS });
-      // A leader of an earlier build cannot read the `actor` field.
-      const readable = hasRule(state(), 'actors') ? request : withoutActor(request);
-      send(leader, { kind: 'ask', ref, request: readable });
+      send(leader, { kind: 'ask', ref, request });
     });
   }
 
@@ -481,10 +478,6 @@ export class Membership {
     const node = this.#modules.silent.memberToForget();
     return node ? this.#removeDead(node, FORGOTTEN, actorOf('node', this.#name)) : null;
   }
-}
-
-function withoutActor(request: MembershipRequest): MembershipRequest {
-  return request.op === 'join' ? request : { ...request, actor: undefined };
 }
 
 function retry(message: string): MembershipAnswer {

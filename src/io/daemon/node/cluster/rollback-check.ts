@@ -3,8 +3,8 @@
  * latest position that the member remembers from an earlier incarnation of this node.
  *
  * Until every other voter has answered, or one election timeout has passed, this node takes no part in elections and
- * accepts messages only from members that have answered. A member whose build cannot answer counts as having answered.
- * Late answers are still checked. A rollback that no member remembers is not detected (ADR 7).
+ * accepts messages only from members that have answered. Late answers are still checked.
+ * A rollback that no member remembers is not detected (ADR 7).
  */
 
 import { TERM_LIMIT } from '#raft/guard.ts';
@@ -18,9 +18,6 @@ import {
   positionShownBy,
   type DurablePosition,
 } from './durable-positions.ts';
-
-/** The lowest frames level at which a build can read the frames of this check. */
-const LEVEL = 2;
 
 /** How long to wait for answers: one election timeout. This node would not become a candidate sooner anyway. */
 const WAIT_TICKS = 10;
@@ -43,8 +40,8 @@ export interface RollbackCheckModules {
   /** Returns the other voters of the current Raft configuration. */
   readonly otherVoters: () => readonly string[];
   readonly others: () => readonly string[];
-  /** Returns the frames level of `node`, or null if it is not connected. */
-  readonly framesLevel: (node: string) => number | null;
+  /** Whether `node` has a connection to this node. */
+  readonly isConnected: (node: string) => boolean;
   /** Returns this node's durable position in its current term, or null if it does not lead. */
   readonly heldAsLeader: () => DurablePosition | null;
   readonly send: (to: string, frame: Frame) => void;
@@ -86,7 +83,7 @@ export class RollbackCheck {
     for (const node of others()) this.#ask(node);
     if (!this.#isOver) {
       this.#isOver =
-        this.#ticks >= WAIT_TICKS || otherVoters().every((node) => this.#hasAnswered(node));
+        this.#ticks >= WAIT_TICKS || otherVoters().every((node) => this.#answered.has(node));
       if (this.#isOver) this.#modules.onOver();
     }
     if (this.#ticks % SAY_EVERY_TICKS === 0) this.#say();
@@ -97,7 +94,7 @@ export class RollbackCheck {
    * asked now.
    */
   admits(from: string, { type }: Message): boolean {
-    if (this.#hasAnswered(from)) return this.#isOver || !isOfElection(type);
+    if (this.#answered.has(from)) return this.#isOver || !isOfElection(type);
     this.#ask(from);
     return this.#isOver;
   }
@@ -123,8 +120,6 @@ export class RollbackCheck {
         this.#positions.note(from, incarnation, frame);
         return true;
       case 'recall': {
-        // Do not answer if the asking node has meanwhile restarted with an earlier build.
-        if (!this.#reads(from)) return true;
         const { term, index } = this.#positions.before(from, incarnation);
         this.#modules.send(from, { kind: 'recalled', incarnation, term, index });
         return true;
@@ -162,10 +157,6 @@ export class RollbackCheck {
     this.#modules.onRolledBack(position, by);
   }
 
-  #reads(node: string): boolean {
-    return (this.#modules.framesLevel(node) ?? 0) >= LEVEL;
-  }
-
   #noteAnswer(from: string): void {
     this.#answered.add(from);
     const [oldest] = this.#answered;
@@ -173,14 +164,8 @@ export class RollbackCheck {
     if (this.#answered.size > ASKED_MAX && oldest !== undefined) this.#answered.delete(oldest);
   }
 
-  #hasAnswered(node: string): boolean {
-    if (this.#answered.has(node)) return true;
-    const level = this.#modules.framesLevel(node);
-    return level !== null && level < LEVEL;
-  }
-
   #ask(node: string): void {
-    if (this.#hasAnswered(node) || this.#modules.framesLevel(node) === null) return;
+    if (this.#answered.has(node) || !this.#modules.isConnected(node)) return;
     const askedAt = this.#askedAt.get(node);
     if (askedAt === undefined && this.#askedAt.size >= ASKED_MAX) return;
     if (askedAt !== undefined && this.#ticks - askedAt < ASK_EVERY_TICKS) return;
@@ -197,9 +182,7 @@ export class RollbackCheck {
     // Do not report a term that is too large for a frame. See the limit on terms in raft/guard.ts.
     if (held.term >= TERM_LIMIT || !isBefore(this.#said, held)) return;
     this.#said = held;
-    for (const node of this.#modules.others()) {
-      if (this.#reads(node)) this.#modules.send(node, { kind: 'held', ...held });
-    }
+    for (const node of this.#modules.others()) this.#modules.send(node, { kind: 'held', ...held });
   }
 }
 

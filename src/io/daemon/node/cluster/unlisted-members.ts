@@ -1,21 +1,19 @@
 /**
  * Asks the leader to remove silent members that the peer list does not name (ADR 29).
  *
- * It asks only while every listed address answers as a voter, and for one member at a time. It never asks a leader
- * whose build cannot read the request. The leader checks again that the member is silent.
+ * It asks only while every listed address answers as a voter, and for one member at a time. The leader
+ * checks again that the member is silent.
  */
 
 import type { PeerListView } from '#base/ports/peer-list.ts';
 import { members } from '#raft/confchange.ts';
 import type { ConfState, NodeId, RaftStatus } from '#raft/types.ts';
-import { DEPARTURES_LEVEL } from '../consensus/wire.ts';
 import type { Contact } from './member-health.ts';
 
 export interface UnlistedMembersModules {
   readonly list: () => PeerListView | null;
   readonly raft: () => RaftStatus;
   readonly contactOf: (node: NodeId) => Contact;
-  readonly framesLevel: (node: NodeId) => number | null;
   readonly drop: (node: NodeId) => Promise<unknown>;
 }
 
@@ -40,13 +38,10 @@ export class UnlistedMembers {
 
   /** Returns the members of `config` that should be removed. */
   due(config: ConfState): readonly NodeId[] {
-    const { contactOf, framesLevel, list, raft } = this.#modules;
+    const { contactOf, list, raft } = this.#modules;
     const view = list();
     if (view === null || !view.isWanted || !view.allAnswered) return [];
-    const { id, leader } = raft();
-    if (leader === null || (leader !== id && (framesLevel(leader) ?? 0) < DEPARTURES_LEVEL)) {
-      return [];
-    }
+    if (raft().leader === null) return [];
     const all = members(config);
     if (!view.nodeIds.every((node) => all.includes(node))) return [];
     return all.filter((node) => {

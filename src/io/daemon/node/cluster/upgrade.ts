@@ -17,7 +17,7 @@ import type { NodeId } from '#raft/types.ts';
 import type { Build } from '#state/reducers.ts';
 import type { State } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
-import { UPGRADE_LEVEL, type Frame } from '../consensus/wire.ts';
+import { FRAMES_LEVEL, type Frame } from '../consensus/wire.ts';
 import { recordOf } from '../proposals/admin-records.ts';
 
 export interface UpgradeOptions {
@@ -93,9 +93,7 @@ export class Upgrade {
     if (reducersMax <= state().reducers.version) return;
     const leftMs = Math.max(0, Math.ceil(this.#dueAtMs - clock.monotonicMs()));
     const finalizeInMs = leftMs <= Number.MAX_SAFE_INTEGER ? leftMs : null;
-    for (const node of others()) {
-      if (this.#readsReports(node)) send(node, { kind: 'upgrade', reducersMax, finalizeInMs });
-    }
+    for (const node of others()) send(node, { kind: 'upgrade', reducersMax, finalizeInMs });
   }
 
   onReport(from: NodeId, { finalizeInMs, reducersMax }: Extract<Frame, { kind: 'upgrade' }>): void {
@@ -128,7 +126,7 @@ export class Upgrade {
       const { obstacles, version } = this.#survey();
       if (ready() && !this.#isPending()) return DONE;
       if (ready() && obstacles.length === 0) return answerOf(await this.#switch(version, actor));
-      const isCertain = obstacles.some(({ nodeId }) => this.#readsReports(nodeId) === false);
+      const isCertain = obstacles.some(({ nodeId }) => this.#hasEarlierRelease(nodeId));
       if (isCertain || clock.monotonicMs() >= untilMs) return this.#refusal(obstacles);
       await new Promise<void>((resolve) => clock.after(POLL_MS, resolve));
     }
@@ -175,21 +173,20 @@ export class Upgrade {
     return config !== null && this.#available() > reducers.version;
   }
 
-  /** Whether a member's build understands `upgrade` frames. Null while the member is not connected. */
-  #readsReports(node: NodeId): boolean | null {
-    const level = this.#modules.framesLevel(node);
-    return level === null ? null : level >= UPGRADE_LEVEL;
+  /** Whether a member is connected, and its hello shows an earlier release. */
+  #hasEarlierRelease(node: NodeId): boolean {
+    return (this.#modules.framesLevel(node) ?? FRAMES_LEVEL) < FRAMES_LEVEL;
   }
 
   /** Returns a member's report, or null if its current process has sent none recently. */
   #reportOf(node: NodeId): Report | null {
-    const { build, clock, nodeId } = this.#modules;
+    const { build, clock, framesLevel, nodeId } = this.#modules;
     const nowMs = clock.monotonicMs();
     if (node === nodeId) {
       return { reducersMax: build.reducersMax, dueAtMs: this.#dueAtMs, receivedAtMs: nowMs };
     }
     const report = this.#reports.get(node);
-    if (report === undefined || !this.#readsReports(node)) return null;
+    if (report === undefined || framesLevel(node) === null) return null;
     return nowMs - report.receivedAtMs <= REPORT_AGE_MS_MAX ? report : null;
   }
 
@@ -202,10 +199,7 @@ export class Upgrade {
       const report = this.#reportOf(nodeId);
       const supported = (report ?? get(members, nodeId))?.reducersMax ?? Infinity;
       const name = nameOf(nodeId);
-      if (
-        supported <= reducers.version ||
-        (report === null && this.#readsReports(nodeId) === false)
-      ) {
+      if (supported <= reducers.version || this.#hasEarlierRelease(nodeId)) {
         const message = `${name} runs an earlier release`;
         obstacles.push({ name, nodeId, reason: 'earlier-release', message });
       } else if (report === null) {

@@ -34,25 +34,12 @@ import type { ConfState, Message } from '#raft/types.ts';
 export const WIRE_VERSION = 1;
 
 /**
- * Which kinds of frames this build can read. Each level includes all lower levels:
- * - Level 1 has the kinds up to `time`.
- * - Level 2 adds the kinds up to `fitnessReport`.
- * - Level 3 adds `members`.
- * - Level 4 adds `upgrade`, `leaving`, `released` and the request `drop`.
- * - Level 5 adds `wantJournal` and `journal`.
- * - Level 6 adds `wantOlderLog` and `olderLog`.
- * - Level 7 adds the field `hasAccounts` to `fitnessReport`.
- * - Level 8 adds no frame. It tells that the member has a release after 0.7.0.
+ * Says in the hello which frames this build can read. Raise it in each release, so that the members can tell the releases
+ * apart. Send a new kind of frame, or a new field, only to a member of the level that has introduced it.
  */
 export const FRAMES_LEVEL = 8;
+/** The frames level of the previous release. A node exchanges no frames with a member of a lower level. */
 export const FRAMES_LEVEL_MIN = 7;
-export const FITNESS_LEVEL = 2;
-export const MEMBERS_LEVEL = 3;
-export const DEPARTURES_LEVEL = 4;
-export const UPGRADE_LEVEL = 4;
-export const JOURNAL_LEVEL = 5;
-export const OLDER_LOG_LEVEL = 6;
-export const ACCOUNTS_LEVEL = 7;
 
 const number = whole(0, Number.MAX_SAFE_INTEGER);
 /** The index of an entry. */
@@ -165,10 +152,7 @@ function messageSchema({ from, to }: Endpoints): Schema<Message> {
   };
 }
 
-/**
- * Wraps the schema of a record whose last field was added later. If that field has no value it is omitted, so that the
- * previous build can still read the record.
- */
+/** Wraps the schema of a record whose last field is left out on the wire if it has no value. */
 function withLaterField<T>(fieldCount: number, all: Schema<T>): Schema<T> {
   return {
     encode: (value, where) => {
@@ -237,23 +221,19 @@ const answerCode = oneOf(['ok', 'retry', 'refused', 'unknown']);
  * - `forward` carries a numbered request with commands to the leader, and `forwarded` returns its outcome.
  * - `ask` and `answer` do the same for membership requests.
  * - `offer`, `want`, `chunks`, `have` and `gone` transfer a snapshot. The receiver asks for the chunks that it lacks.
- * - `part` answers `want` or `wantPart` for a chunk that is too large for `chunks`. It needs no level, because a build
- *   that refuses it has no other way to get that chunk.
+ * - `part` answers `want` or `wantPart` for a chunk that is too large for `chunks`.
  * - `root` lets members compare their states.
- * - `time` carries the leader's log time. It needs reducer version 2 or {@link FITNESS_LEVEL}.
+ * - `time` carries the leader's log time.
  * - `held` says how far the sending node's durable log reaches. `recall` asks what the receiver knows about that
- *   position from before the asking node's current start, and `recalled` answers. They need {@link FITNESS_LEVEL} in
- *   the member's hello.
+ *   position from before the asking node's current start, and `recalled` answers.
  * - `fitnessRequest` asks whether another member would lead better. `fitnessReport` answers it, and is also sent
- *   unasked. They need {@link FITNESS_LEVEL} too.
- * - `members` is the leader's view of the other members, for display. It needs {@link MEMBERS_LEVEL}.
+ *   unasked.
+ * - `members` is the leader's view of the other members, for display.
  * - `upgrade` says that a member supports a newer reducer version, and how soon it agrees to the switch (null: only on
- *   request). It needs {@link UPGRADE_LEVEL}.
- * - `leaving` says that a member is stopping, and whether it waits for the leader's `released`. They need {@link
- *   DEPARTURES_LEVEL}.
- * - `wantJournal` asks for a piece of a journal file, and `journal` answers. They need {@link JOURNAL_LEVEL}.
- * - `wantOlderLog` asks for a piece of the log or of a snapshot, for a copy of the older log, and `olderLog` answers. They
- *   need {@link OLDER_LOG_LEVEL}.
+ *   request).
+ * - `leaving` says that a member is stopping, and whether it waits for the leader's `released`.
+ * - `wantJournal` asks for a piece of a journal file, and `journal` answers.
+ * - `wantOlderLog` asks for a piece of the log or of a snapshot, for a copy of the older log, and `olderLog` answers.
  */
 const FRAMES = {
   forward: [2, record({ sequence: number, settledBelow: number, batch: bytes(ENTRY_BYTES_MAX) })],

@@ -27,7 +27,6 @@ import { messageOfAttempt } from '#fold/alerting/bundles/bundles.ts';
 import { receiptFor } from '#fold/alerting/notifications/notifications.ts';
 import { isDetached } from '#fold/alerting/notifications/superseded.ts';
 import { keyOf } from '#fold/alerting/notifications/uncertain-deliveries.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import { routeLabelsOf } from '#state/match/route-labels.ts';
 import type { Notification, State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
@@ -111,7 +110,7 @@ export class Dispatcher {
         notification: id,
         try: notification.tries,
         result: 'unknown',
-        status: this.#ownFault(),
+        status: OWN_FAULT_STATUS,
         detail: interruptedDetail(notification.node),
         tookMs: 0,
       }));
@@ -164,10 +163,6 @@ export class Dispatcher {
     this.#waiting.shift()?.();
   }
 
-  #ownFault(): number {
-    return hasRule(this.#modules.state(), 'failures') ? OWN_FAULT_STATUS : 0;
-  }
-
   #isOpen(id: string, tries: number): boolean {
     const notification = get(this.#modules.state().notifications, id);
     return notification?.status === 'trying' && notification.tries === tries;
@@ -186,7 +181,7 @@ export class Dispatcher {
   async #send(id: string, notification: Notification, cancel: Canceller): Promise<void> {
     const { clock, onConnect } = this.#modules;
     const startedAt = clock.monotonicMs();
-    const result = this.#readable(await this.#deliver(id, notification, cancel));
+    const result = await this.#deliver(id, notification, cancel);
     this.#underWay.delete(attemptKey(id, notification.tries));
     if (result.connected !== undefined) onConnect(notification.integration, result.connected);
     const outcome: Outcome = {
@@ -200,15 +195,6 @@ export class Dispatcher {
       ...this.#answerOf(notification, result),
     };
     this.#outcomes.add(outcome, this.#underWay.size === 0);
-  }
-
-  /**
-   * Turns `accepted` into `delivered` until the upgrade is finalized, because earlier builds cannot read `accepted`.
-   */
-  #readable(sent: DeliveryResult): DeliveryResult {
-    if (sent.result !== 'accepted' || hasRule(this.#modules.state(), 'followedMessages'))
-      return sent;
-    return { ...sent, result: 'delivered', receipt: undefined };
   }
 
   /**
@@ -238,7 +224,7 @@ export class Dispatcher {
     const { clock, confirmLeadership, logger, notifiers, seriesId, state } = this.#modules;
     if (isDetached(notification)) {
       const detail = 'not sent, because an edit has replaced the notification';
-      return { result: 'retry', status: this.#ownFault(), detail };
+      return { result: 'retry', status: OWN_FAULT_STATUS, detail };
     }
     const command = state().config?.command;
     const integration = integrationAt(state(), notification.integration);
@@ -301,7 +287,7 @@ export class Dispatcher {
       const result = { ...sent, detail: withoutToken(sent.detail, secret) };
       // If the confirmation was stale, nothing was sent, so the failure does not count against the receiver.
       const isOurs = isStale && result.result === 'retry' && result.status === 0;
-      return isOurs ? { ...result, status: this.#ownFault() } : result;
+      return isOurs ? { ...result, status: OWN_FAULT_STATUS } : result;
     } catch (error) {
       // A notifier must never reject. If it does, that is a bug, and we do not know whether the message was sent.
       logger.error('notifier failed', { integration: notification.integration, error });

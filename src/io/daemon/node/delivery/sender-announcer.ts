@@ -34,8 +34,8 @@ const ANNOUNCEMENTS_PER_REFRESH = 4;
 const PERIOD_MS_MIN = 1_000;
 const GOODBYE_MS = 60_000;
 /**
- * How long after a reload to keep asking for moved series. The other shards may reload this much later, and a target of
- * an earlier release does not say when to ask. Each query makes the target walk over all its alerts.
+ * How long after a reload to keep asking for moved series. The other shards may reload this much later. Each query
+ * makes the target walk over all its alerts.
  */
 const ASKING_MS = 600_000;
 const QUERIES_PER_LEASE = 4;

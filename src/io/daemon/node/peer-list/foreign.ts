@@ -34,7 +34,7 @@ export function whyForeign(answer: SurveyAnswer, own: Installation): string | nu
     if (own.label === answer.label) return null;
     return `the peer has --cluster.label ${JSON.stringify(answer.label)}, and this node has ${JSON.stringify(own.label)}. ${IF_LABEL_CHANGES}.`;
   }
-  // A node of an earlier release does not report its list, and an upgraded node must still be able to join it.
+  // A node that is still starting has not reported its list.
   if (own.list === null || answer.list === null) return null;
   if (sharedNames(own.list, answer.list) > 0) return null;
   if (!answer.list.namesSelf) {

@@ -77,7 +77,7 @@ export class JoinGuard {
 
   /**
    * Returns why this node must not admit the applicant, or null if it may. It surveys the applicant for its label,
-   * because a join request carries no label, and an applicant of an earlier release does not compare labels itself.
+   * because a join request carries no label.
    */
   async refusalOf({ name, nodeId, peerAddress }: JoinRequest): Promise<string | null> {
     const { others } = this.#modules.store.facts;

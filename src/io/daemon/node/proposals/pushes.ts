@@ -18,7 +18,6 @@ import type { PushAlerts, PushedAlert, RefreshAlerts } from '#commands/input/ale
 import { fingerprint } from '#commands/labels.ts';
 import { isNearEnd } from '#fold/alerting/alerts/pushed-ends.ts';
 import { isRefreshOf, refreshEndOf } from '#fold/alerting/alerts/refreshes.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import type { Alert } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
 import { COPY_MS, isCopyIn, type PushTime } from './copies.ts';
@@ -178,7 +177,6 @@ export class Pushes {
   /** Returns the positions of the alerts that can be written as a refresh. */
   #unchanged({ alerts }: PushAlerts, keys: readonly string[]): readonly number[] {
     const { state } = this.#modules.view();
-    if (!hasRule(state, 'refreshes')) return [];
     const { at, offsetMs } = this.#modules.now();
     const positions: number[] = [];
     for (const [i, alert] of alerts.entries()) {

@@ -23,15 +23,13 @@ import type { MemberHealth } from '../cluster/member-health.ts';
 import type { SilentMembers } from '../cluster/silent-members.ts';
 import type { Peers } from '../consensus/peers.ts';
 import type { RaftDriver } from '../consensus/raft-driver.ts';
-import { JOURNAL_LEVEL, OLDER_LOG_LEVEL, type Frame } from '../consensus/wire.ts';
+import type { Frame } from '../consensus/wire.ts';
 
 /** Frames can be lost, so a request is repeated after this time, until it has been sent `TRIES_MAX` times. */
 const REPEAT_MS = 1_000;
 const TRIES_MAX = 8;
-/** The frames level that a member needs for each kind of request, and for the answer to it. */
-const LEVELS = { wantJournal: JOURNAL_LEVEL, wantOlderLog: OLDER_LOG_LEVEL } as const;
 
-type Request = Extract<Frame, { kind: keyof typeof LEVELS }>;
+type Request = Extract<Frame, { kind: 'wantJournal' | 'wantOlderLog' }>;
 type Answer = Extract<Frame, { kind: 'journal' | 'olderLog' }>;
 
 export interface JournalFramesModules {
@@ -60,9 +58,10 @@ export class JournalFrames implements JournalPeers, OlderLogPeers {
   }
 
   members(): readonly NodeId[] {
-    const { cluster, raft, silent } = this.#modules;
+    const { cluster, raft, silent, transport } = this.#modules;
     const { config, leader } = raft.status();
-    const rankOf = (node: NodeId): number => (this.#canRead(node) ? Number(node === leader) : 2);
+    const rankOf = (node: NodeId): number =>
+      transport.framesLevel(node) !== null ? Number(node === leader) : 2;
     // A node that is still catching up may not know this node yet. It would drop each request, and this node would wait.
     const caughtUp = cluster.others().filter((node) => !config.confState.promote.includes(node));
     return caughtUp
@@ -91,8 +90,7 @@ export class JournalFrames implements JournalPeers, OlderLogPeers {
     this.#served.add(key);
     void this.#answerTo(from, frame).then((answer) => {
       this.#served.delete(key);
-      if (answer !== undefined && this.#canRead(from, LEVELS[frame.kind]))
-        this.#modules.peers.send(from, answer, 'bulk');
+      if (answer !== undefined) this.#modules.peers.send(from, answer, 'bulk');
     });
   }
 
@@ -104,31 +102,21 @@ export class JournalFrames implements JournalPeers, OlderLogPeers {
   }
 
   async #ask(member: NodeId, request: Request): Promise<Answer | null> {
-    const [{ clock, peers }, level] = [this.#modules, LEVELS[request.kind]];
+    const { clock, health, lifecycle, peers } = this.#modules;
     let piece: Answer | null = null;
     for (let tries = 0; piece === null && tries < TRIES_MAX; tries++) {
-      if (!this.#mayAnswer(member, level)) break;
+      // Wait for a member that has not connected yet, because a new node may ask before all members know of it.
+      if (!lifecycle.isRunning() || health.contactOf(member).health === 'down') break;
       piece = await new Promise<Answer | null>((resolve) => {
         const cancel = clock.after(REPEAT_MS, () => resolve(null));
         this.#waiting.set(request.ref, (answer) => {
           cancel();
           resolve(answer);
         });
-        if (this.#canRead(member, level)) peers.send(member, request, 'control');
+        peers.send(member, request, 'control');
       });
     }
     this.#waiting.delete(request.ref);
     return piece;
-  }
-
-  /** A member that has not connected yet is waited for, because a new node may ask before all members know of it. */
-  #mayAnswer(node: NodeId, level: number): boolean {
-    const { health, lifecycle, transport } = this.#modules;
-    if (!lifecycle.isRunning() || health.contactOf(node).health === 'down') return false;
-    return transport.framesLevel(node) === null || this.#canRead(node, level);
-  }
-
-  #canRead(node: NodeId, level = JOURNAL_LEVEL): boolean {
-    return (this.#modules.transport.framesLevel(node) ?? 0) >= level;
   }
 }

@@ -12,8 +12,6 @@ import type { LogClock } from './log-clock.ts';
 
 export interface GapDetectorModules {
   readonly logClock: LogClock;
-  /** Whether all members can read the record of a jump in log time. */
-  readonly canRecordJumps: () => boolean;
 }
 
 export class GapDetector {
@@ -92,8 +90,7 @@ export class GapDetector {
 
   #lead(previousAt: number): Command {
     const lead = { kind: 'lead', node: this.#name, previousAt } as const;
-    const isSaid = this.#stepMs > 0 && this.#modules.canRecordJumps();
-    return isSaid ? { ...lead, stepMs: this.#stepMs } : lead;
+    return this.#stepMs > 0 ? { ...lead, stepMs: this.#stepMs } : lead;
   }
 
   #now(): number {

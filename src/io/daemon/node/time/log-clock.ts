@@ -25,25 +25,13 @@ const TOLERANCE_MS = 500;
  * second, so the next frame confirms it.
  */
 const CONFIRMED_MS = 500;
-/** How log time approaches the believed wall clock. */
-interface Correction {
-  /** The fraction by which log time runs faster while it is behind, and slower while it is ahead. */
-  readonly faster: number;
-  readonly slower: number;
-  /** If log time is behind by more than this, it jumps forward. It never jumps back. */
-  readonly slewedMsMax: number;
-}
-
 /**
- * The normal correction. A jump is harmless, because deadlines move with it. A slew changes the length of `for` by the
- * given fraction.
+ * The fraction by which log time runs faster while it is behind the believed wall clock. While it is ahead, it runs slower
+ * by `SLEW_RATE`. Such a slew changes the length of `for` by the same fraction.
  */
-const SLOW_CORRECTION: Correction = { faster: 0.01, slower: SLEW_RATE, slewedMsMax: 1_000 };
-/**
- * The correction for reducer version 1. There, deadlines do not move with a jump, and clients' times are compared
- * directly with log time, so log time must catch up quickly by slewing.
- */
-const FAST_CORRECTION: Correction = { faster: 1, slower: 0.5, slewedMsMax: 600_000 };
+const CATCH_UP_RATE = 0.01;
+/** If log time is behind by more than this, it jumps forward, and deadlines move with it. It never jumps back. */
+const SLEWED_MS_MAX = 1_000;
 
 /** The median of several clocks. For an even number of clocks, `low` and `high` are the two middle clocks. */
 export interface Median {
@@ -55,8 +43,6 @@ export interface LogClockModules {
   readonly clock: Clock;
   /** Returns how far the median clock of all voters is ahead of this node's clock. */
   readonly middle: () => Median;
-  /** Whether all members can read the record of a jump in log time. */
-  readonly canRecordJumps: () => boolean;
 }
 
 /**
@@ -90,7 +76,6 @@ export class LogClock implements Clock {
   #leads = false;
   /** False until there is a leader. Until then, log time simply follows the wall clock. */
   #isSettled = false;
-  #isAccepted = false;
 
   constructor(modules: LogClockModules, notBefore: number) {
     const { clock } = modules;
@@ -111,9 +96,8 @@ export class LogClock implements Clock {
       this.#time = Math.max(this.#floor, this.#believed + nowMs);
     } else if (this.#leads) {
       const behind = this.#believed + nowMs - this.#time;
-      const { faster, slower } = this.#correction();
-      if (behind > 0) this.#time += Math.min(behind, elapsed * faster);
-      else this.#time += Math.max(behind, -elapsed * slower);
+      if (behind > 0) this.#time += Math.min(behind, elapsed * CATCH_UP_RATE);
+      else this.#time += Math.max(behind, -elapsed * SLEW_RATE);
     }
     // Cap the time, because a majority of wrong clocks could show a time that no entry can hold.
     this.#time = Math.min(this.#time, LOG_TIME_LIMIT - 1);
@@ -149,10 +133,7 @@ export class LogClock implements Clock {
     else this.#candidate = null;
     this.#leads = leads;
     const behind = this.offsetMs();
-    const { slewedMsMax } = this.#isAccepted ? SLOW_CORRECTION : this.#correction();
-    const isFar = behind > slewedMsMax;
-    this.#isAccepted &&= !leads;
-    if (!leads || !isFar) return 0;
+    if (!leads || behind <= SLEWED_MS_MAX) return 0;
     this.#time += behind;
     return behind;
   }
@@ -203,12 +184,7 @@ export class LogClock implements Clock {
     const { clock } = this.#modules;
     this.#believed = clock.now() - clock.monotonicMs();
     this.#candidate = null;
-    this.#isAccepted = true;
     return this.offsetMs();
-  }
-
-  #correction(): Correction {
-    return this.#modules.canRecordJumps() ? SLOW_CORRECTION : FAST_CORRECTION;
   }
 
   #believe(): void {

@@ -3,17 +3,14 @@
  * members follow it.
  *
  * While this node leads, it sends log time to the other members every second, and records each forward jump and each
- * lasting offset in the log. The time is not sent to members whose build cannot read it.
+ * lasting offset in the log.
  */
 
 import type { LogTime } from '#base/ports/node.ts';
 import type { Clock, Logger } from '#base/ports/system.ts';
-import type { Transport } from '#base/ports/transport.ts';
 import type { Input } from '#raft/types.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { Peers } from '../consensus/peers.ts';
-import { FITNESS_LEVEL } from '../consensus/wire.ts';
 import { ClockCheck } from './clock-check.ts';
 import { GapDetector } from './gap-detector.ts';
 import { LogClock, medianOf } from './log-clock.ts';
@@ -28,7 +25,6 @@ export interface LogTimeKeeperModules extends OffsetRecorderModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly peers: Peers;
-  readonly transport: Pick<Transport, 'framesLevel'>;
   readonly cluster: ClusterView;
   readonly step: (input: Input) => void;
 }
@@ -43,13 +39,12 @@ export class LogTimeKeeper {
 
   constructor(name: string, appliedAt: number, modules: LogTimeKeeperModules) {
     this.#modules = modules;
-    const canRecordJumps = (): boolean => this.#isReadable();
     const { clock } = modules;
     // Returns how far the median clock of all voters is ahead of this node's clock.
     const middle = (): ReturnType<typeof medianOf> =>
       medianOf([0, ...this.#clockOffsets().filter((each) => each !== null)]);
-    this.clock = new LogClock({ clock, middle, canRecordJumps }, appliedAt);
-    this.gaps = new GapDetector(name, { logClock: this.clock, canRecordJumps }, appliedAt);
+    this.clock = new LogClock({ clock, middle }, appliedAt);
+    this.gaps = new GapDetector(name, { logClock: this.clock }, appliedAt);
     this.#clockCheck = new ClockCheck(modules);
     this.#offsets = new OffsetRecorder(name, modules);
   }
@@ -78,19 +73,14 @@ export class LogTimeKeeper {
     this.#broadcast();
   }
 
-  /** Sends log time to the members whose builds can read it. */
+  /** Sends log time to the other members. */
   #broadcast(): void {
     // Do not send a time that includes a jump which the log has not recorded yet.
     if (this.gaps.pendingGap().length > 0) return;
-    const { cluster, peers, transport } = this.#modules;
+    const { cluster, peers } = this.#modules;
     const offsetMs = this.clock.offsetMs();
     const at = this.clock.now();
-    for (const to of cluster.others()) {
-      // Use the frames level from the member's hello. Its record in the log still names the newer build just after a
-      // downgrade.
-      const reads = this.#isReadable() || (transport.framesLevel(to) ?? 0) >= FITNESS_LEVEL;
-      if (reads) peers.send(to, { kind: 'time', at, offsetMs }, 'control');
-    }
+    for (const to of cluster.others()) peers.send(to, { kind: 'time', at, offsetMs }, 'control');
   }
 
   /** Prevents this node from leading while its clock is far from the clocks of most voters. */
@@ -98,15 +88,10 @@ export class LogTimeKeeper {
     this.#clockCheck.check(this.#modules.cluster.voters().length, this.#clockOffsets());
   }
 
-  /** Returns the clock offset to put on clients' commands. It is always 0 with reducer version 1. */
+  /** Returns the clock offset to put on clients' commands. */
   clientOffsetMs(): number {
     const offsetMs = this.clock.offsetMs();
-    return this.#isReadable() && Math.abs(offsetMs) >= OFFSET_MS_MIN ? offsetMs : 0;
-  }
-
-  /** Whether all members can read clock offsets and the record of a jump in log time. */
-  #isReadable(): boolean {
-    return hasRule(this.#modules.state(), 'clockOffsets');
+    return Math.abs(offsetMs) >= OFFSET_MS_MIN ? offsetMs : 0;
   }
 
   /** Returns each other voter's clock minus this node's clock, or null for a voter without a recent frame. */

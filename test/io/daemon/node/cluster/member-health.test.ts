@@ -2,17 +2,13 @@
 
 import { expect, it } from 'vitest';
 import { MemberHealth } from '../../../../../src/io/daemon/node/cluster/member-health.ts';
-import {
-  decodeFrame,
-  encodeFrame,
-  FRAMES_LEVEL,
-} from '../../../../../src/io/daemon/node/consensus/wire.ts';
+import { decodeFrame, encodeFrame } from '../../../../../src/io/daemon/node/consensus/wire.ts';
 import type { PeerStatus } from '../../../../../src/raft/types.ts';
 
 const TICK_MS = 100;
 
 /** Member `a` leads, `b` follows, and `c` is the one that fails. */
-function cluster(level = FRAMES_LEVEL) {
+function cluster() {
   const world = {
     nowMs: 0,
     leader: 'a' as string | null,
@@ -21,7 +17,6 @@ function cluster(level = FRAMES_LEVEL) {
     heardOfCAtMs: 0,
     isCutOff: false,
     isCConnected: true,
-    sent: 0,
   };
   const peer = (known: typeof world.c): PeerStatus => known as PeerStatus;
   const member = (id: string): MemberHealth =>
@@ -34,9 +29,8 @@ function cluster(level = FRAMES_LEVEL) {
         peers: id === 'a' ? { b: peer({ match: 10, ticksSinceContact: 0 }), c: peer(world.c) } : {},
       }),
       heardAtMs: (node) => (node === 'c' ? world.heardOfCAtMs : world.nowMs),
-      framesLevel: (node) => (node === 'c' && !world.isCConnected ? null : level),
+      isConnected: (node) => node !== 'c' || world.isCConnected,
       send: (to, sent) => {
-        world.sent++;
         if (to !== 'b' || world.isCutOff) return;
         const bytes = encodeFrame({ clusterId: 'x', nodeId: id, incarnation: 1 }, to, 0, sent);
         const { frame } = decodeFrame({ clusterId: 'x', nodeId: to }, bytes);
@@ -123,10 +117,4 @@ it('without a leader a member is down once its own reports have stopped', () => 
     'up',
     'down',
   ]);
-});
-
-it('a member of an earlier build gets no report', () => {
-  const { world, pass } = cluster(2);
-  pass(5_000);
-  expect(world.sent).toBe(0);
 });

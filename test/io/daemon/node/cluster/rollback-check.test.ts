@@ -23,7 +23,7 @@ class Bench {
   readonly sent: (readonly [to: string, kind: Frame['kind']])[] = [];
   heldAsLeader: DurablePosition | null = null;
   readonly rolledBack: (readonly [position: DurablePosition, by: string])[] = [];
-  readonly levels = new Map<string, number>();
+  readonly connected = new Set<string>();
   overs = 0;
   readonly check: RollbackCheck;
 
@@ -31,13 +31,13 @@ class Bench {
 
   constructor(others: readonly string[], isDamaged = false) {
     this.others = others;
-    for (const other of others) this.levels.set(other, 2);
+    for (const other of others) this.connected.add(other);
     this.check = new RollbackCheck(
       { incarnation: INCARNATION, start: { term: 3, index: 40 }, isDamaged },
       {
         others: () => this.others,
         otherVoters: () => this.others,
-        framesLevel: (node) => this.levels.get(node) ?? null,
+        isConnected: (node) => this.connected.has(node),
         heldAsLeader: () => this.heldAsLeader,
         send: (to, frame) => {
           // Like the real transport: a message that cannot be encoded throws.
@@ -82,7 +82,7 @@ describe('a member that has just started', () => {
 
   test('waits one election timeout and no longer for members that are down', () => {
     const bench = new Bench(['a', 'b']);
-    bench.levels.delete('b');
+    bench.connected.delete('b');
     bench.tick();
     bench.answer('a', { term: 0, index: 0 });
     bench.tick(8);
@@ -95,20 +95,12 @@ describe('a member that has just started', () => {
 
   test('accepts an answer after that time, from a member that was down', () => {
     const bench = new Bench(['a', 'b']);
-    bench.levels.delete('b');
+    bench.connected.delete('b');
     bench.tick(50);
-    bench.levels.set('b', 2);
+    bench.connected.add('b');
     bench.tick(5);
     bench.answer('b', { term: 3, index: 41 });
     expect(bench.rolledBack).toEqual([[{ term: 3, index: 41 }, 'b']]);
-  });
-
-  test('sends no question to builds that do not know it, and does not wait for them', () => {
-    const bench = new Bench(['a', 'b']);
-    for (const other of bench.others) bench.levels.set(other, 1);
-    bench.tick();
-    expect(bench.sent).toEqual([]);
-    expect(bench.check.admits('a', VOTE)).toBe(true);
   });
 
   test('that leads in a term beyond all limits does not send it, and continues', () => {

@@ -35,11 +35,7 @@ async function follower() {
       clock,
       build: THIS_BUILD,
       state: () => INITIAL_STATE,
-      gapDetector: new GapDetector(
-        'b',
-        { logClock: { now: () => 0 } as LogClock, canRecordJumps: () => true },
-        0,
-      ),
+      gapDetector: new GapDetector('b', { logClock: { now: () => 0 } as LogClock }, 0),
       offsetMs: () => 0,
       leadership: {
         refusal: () => null,

@@ -15,7 +15,6 @@ import { entries, get } from '../../../../../src/projections/fold/state/store/ta
 import { freezeStates } from '../../../../../src/projections/fold/state/transaction.ts';
 import { alertView, isFiring } from '../../../../../src/projections/views/views.ts';
 import { check, config, route, span } from '../../../../support/scenario-config.ts';
-import { NEWEST_BUILD } from '../../../../support/simulator/builds.ts';
 import { EPOCH_MS, SimulatedCluster } from '../../../../support/simulator/cluster.ts';
 import { type Host } from '../../../../support/simulator/host.ts';
 import type { Process } from '../../../../support/simulator/process.ts';
@@ -258,28 +257,14 @@ describe('log time', () => {
     expect(one.notified()).toEqual([]);
     expect(await behind(one)).toBe(0);
   });
-
-  test('with reducer version 1, which has no steps, is slewed', async () => {
-    const cluster = await clusterOf(['n1'], 0);
-    const [host] = cluster.living();
-    host?.clock.stepWall(MINUTE_MS);
-    await cluster.time.run(20_000);
-    const node = host?.process?.node;
-    expect(node?.time().offsetMs ?? 0).toBe(0);
-    await cluster.time.run(40_000);
-    expect(node?.time().offsetMs).toBeGreaterThan(20_000);
-    await cluster.time.run(60_000);
-    expect(node?.time().offsetMs).toBe(0);
-  });
 });
 
 async function clusterOf(
   names: readonly string[],
-  founder = NEWEST_BUILD,
   onError: (message: string) => void = () => undefined,
 ): Promise<SimulatedCluster> {
   const cluster = new SimulatedCluster(
-    { seed: 1, config: CONFIG, snapshotEntries: 1_000, segmentBytesMax: 1 << 16, founder },
+    { seed: 1, config: CONFIG, snapshotEntries: 1_000, segmentBytesMax: 1 << 16 },
     {
       digest: nodeDigest,
       localTimeIn,
@@ -356,7 +341,7 @@ describe('the clock of one member of three', () => {
 
   test('of the leader is so wrong that it transfers leadership, with the reason', async () => {
     const said: string[] = [];
-    const cluster = await clusterOf(['n1', 'n2', 'n3'], NEWEST_BUILD, (line) => said.push(line));
+    const cluster = await clusterOf(['n1', 'n2', 'n3'], (line) => said.push(line));
     const old = leaderOf(cluster);
     const { term } = old.process?.node.status() ?? { term: 0 };
     old.clock.stepWall(HOUR_MS);

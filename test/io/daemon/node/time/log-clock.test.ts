@@ -18,7 +18,7 @@ test('wrong clocks of a majority cannot set log time beyond what entries can hol
   };
   const liar = 2 * LOG_TIME_LIMIT;
   const middle = () => ({ low: liar, high: liar });
-  const logClock = new LogClock({ clock, middle, canRecordJumps: () => true }, 0);
+  const logClock = new LogClock({ clock, middle }, 0);
   logClock.tick(true);
   for (nowMs = 1_000; nowMs < 120_000; nowMs += 1_000) {
     logClock.tick(true);
@@ -28,7 +28,7 @@ test('wrong clocks of a majority cannot set log time beyond what entries can hol
 
 function follower(clock: HandClock): LogClock {
   const middle = () => ({ low: 0, high: 0 });
-  const logClock = new LogClock({ clock, middle, canRecordJumps: () => true }, 0);
+  const logClock = new LogClock({ clock, middle }, 0);
   logClock.follow(clock.now(), 0);
   return logClock;
 }
