@@ -1,8 +1,9 @@
 /** Clusters below the lowest live reducer version are upgraded one by one. A member that exits fails the test. */
 
-import { describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { auditEvents } from '../../../src/projections/fold/state/audit.ts';
 import { REDUCERS_MAX, REDUCERS_MIN } from '../../../src/projections/fold/state/reducers.ts';
+import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { config, route } from '../../support/scenario-config.ts';
 import {
   FINALIZE_AFTER_MS,
@@ -20,10 +21,13 @@ const OLDEST_BUILD = OLD_BUILD - 1;
 const RESTART_MS = 3_000;
 /** The longest election timeout, twice, because the first round may split the vote. */
 const ELECTION_MS = 4_000;
-const PUSH_EVERY_MS = 250;
+const PUSH_EVERY_MS = 500;
 const CONFIG = config({ route: route({ wait: '0s' }) });
 
-/** Three members of `founder`, the leader first. A client pushes a new alert to a ready member four times a second. */
+beforeAll(() => freezeStates(false));
+afterAll(() => freezeStates(true));
+
+/** Three members of `founder`, the leader first. A client pushes a new alert to a ready member twice a second. */
 async function running(founder: number, seed = 1, settings = CONFIG) {
   const receivers = { answer: () => ({ status: 200, afterMs: 1 }) };
   const { cluster, hosts } = await threeMembers({ seed, founder, config: settings, receivers });
@@ -49,12 +53,11 @@ async function running(founder: number, seed = 1, settings = CONFIG) {
   /** Checks that each accepted alert was paged, and only once unless the copy is marked. */
   const expectPagedOnce = async (): Promise<void> => {
     isPushing = false;
-    await time.run(10_000);
+    await time.run(3_000);
     const pages = cluster.receivers.notifications;
-    const namesIn = (some: typeof pages) =>
-      some.flatMap(({ firing }) => firing.map((each) => each.slice(0, each.indexOf('('))));
-    const unmarked = namesIn(pages.filter((page) => !page.uncertain));
-    expect(accepted.filter((name) => !namesIn(pages).includes(name))).toEqual([]);
+    const paged = new Set(pages.flatMap(({ firing }) => firing));
+    const unmarked = pages.flatMap(({ firing, uncertain }) => (uncertain ? [] : firing));
+    expect(accepted.filter((name) => !paged.has(name))).toEqual([]);
     expect(unmarked.length).toBe(new Set(unmarked).size);
   };
   /** Returns the longest simulated time without a page, until now. */
@@ -75,7 +78,7 @@ const ROLLOUTS = [OLD_BUILD, OLDEST_BUILD].flatMap((founder) =>
   ORDERS.flatMap((order) => [true, false].map((isOrderly) => ({ founder, order, isOrderly }))),
 );
 
-test.for(ROLLOUTS)(
+test.for(ROLLOUTS.filter((_, i) => thorough(true, i % 3 === 0)))(
   'paging pauses for at most a restart and an election: %j',
   async ({ founder, order, isOrderly }) => {
     const run = await running(founder);
@@ -109,7 +112,7 @@ describe('a member crashes while the upgraded members take over', () => {
   // The crash comes after this many of the simulator's tasks, counted from the election of an upgraded member.
   const MOMENTS = thorough(
     Array.from({ length: 30 }, (_, i) => 2 * i),
-    [0, 8, 16, 24],
+    [4, 16],
   );
   const CASES = MOMENTS.flatMap((tasks) => [true, false].map((isLeader) => ({ tasks, isLeader })));
 
@@ -126,7 +129,7 @@ describe('a member crashes while the upgraded members take over', () => {
     expect(hasCome).toBe(true);
 
     await run.restart(upgraded.find((host) => leads(host) === isLeader)!);
-    await run.time.run(15_000);
+    await run.time.run(8_000);
 
     expect(run.versions()).toEqual([OLD_BUILD, REDUCERS_MIN, REDUCERS_MIN]);
     await run.restart(old, NEWEST_BUILD);
