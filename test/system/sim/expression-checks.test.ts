@@ -49,7 +49,6 @@ const STEP_SKETCHES: readonly ExpressionSketch[] = [
   { name: 'Smoothed', series: { all }, value: 'avg(max(all), 6s)', above: 50, step: '2s' },
 ];
 
-/** The index of the simulated build whose newest reducer version is 9. */
 const LAST_BUILD_WITHOUT_STEPS = 9;
 
 const SEEDS = thorough(seedsFrom(1, 40), [2]);

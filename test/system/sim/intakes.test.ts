@@ -17,7 +17,6 @@ const CONDITIONS = [
     (cause) => `alert of an intake resolved: ${cause}`,
   ),
   'alert of an intake deferred: max_alerts',
-  'event before the upgrade is finalized',
   'intake of the API removed',
   'intake of the API renamed',
   'intake of the file removed',

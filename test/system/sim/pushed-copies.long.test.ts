@@ -6,7 +6,7 @@ import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
 import type { LogEntry } from '../../../src/log/entry.ts';
 import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { nullWhatIf } from '../../io/replay/null-what-if.ts';
-import { firstBuildWith, NEWEST_BUILD } from '../../support/simulator/builds.ts';
+import { NEWEST_BUILD, OLD_BUILD } from '../../support/simulator/builds.ts';
 import { Coverage } from '../../support/simulator/coverage.ts';
 import { simulate } from '../../support/simulator/simulation.ts';
 import { CONFIG } from './runs.ts';
@@ -22,7 +22,7 @@ afterAll(() => freezeStates(true));
 
 test.for(SEEDS)('seed %i', { timeout: 600_000 }, async (seed) => {
   const log: LogEntry[] = [];
-  const founder = seed % 3 === 0 ? firstBuildWith(9) : NEWEST_BUILD;
+  const founder = seed % 3 === 0 ? OLD_BUILD : NEWEST_BUILD;
   const { coverage, problem } = await simulate(
     {
       seed,

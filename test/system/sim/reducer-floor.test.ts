@@ -92,7 +92,7 @@ test.for(ROLLOUTS.filter((_, i) => thorough(true, i % 3 === 0)))(
     expect(nodeOf(first).unreadiness()).toContain(waiting);
 
     await run.restart(second, NEWEST_BUILD, isOrderly);
-    await run.time.run(5_000);
+    await run.time.run(6_000);
     expect([first, second].map((host) => nodeOf(host).unreadiness())).toEqual([null, null]);
     expect(run.versions()).toEqual(
       run.hosts.map((host) => (host === last ? founder : REDUCERS_MIN)),

@@ -6,7 +6,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { SEED } from '../../support/seed.ts';
-import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
+import { NEWEST_BUILD, OLD_BUILD, PREVIOUS_BUILD } from '../../support/simulator/builds.ts';
 import { Coverage } from '../../support/simulator/coverage.ts';
 import { FIRST_ACTIONS } from '../../support/simulator/schedule.ts';
 import { thorough } from '../../support/thorough.ts';
@@ -18,19 +18,19 @@ import { reportOn } from './shortest.ts';
 /** Any seeds would do. These seeds reach rare rows of the coverage table, which saves further runs. */
 const FIXED = [20, 81, 96, ...thorough([5, 7, 8, 26, 30, 37, 44, 46, 48, 93, 97, 102], [])];
 /**
- * Runs that once failed, each for a reason of its own. They use the faults and the founding builds that there
- * were then, because others make a different run of the same seed.
+ * Runs that once failed, each for a reason of its own. They use the kinds of faults that there were then,
+ * because others make a different schedule of the same seed.
  */
 const ONCE_BROKEN = [
-  { seed: 7, founder: 2 },
-  { seed: 33, founder: 2 },
-  { seed: 45, founder: 0 },
-  { seed: 118, founder: 2 },
-  { seed: 172, founder: 2 },
-  { seed: 285, founder: 2 },
-  { seed: 1102, founder: 0 },
-  { seed: 1472, founder: 1 },
-  { seed: 454_054_591, founder: 0 },
+  { seed: 7, founder: PREVIOUS_BUILD },
+  { seed: 33, founder: PREVIOUS_BUILD },
+  { seed: 45, founder: OLD_BUILD },
+  { seed: 118, founder: PREVIOUS_BUILD },
+  { seed: 172, founder: PREVIOUS_BUILD },
+  { seed: 285, founder: PREVIOUS_BUILD },
+  { seed: 1102, founder: OLD_BUILD },
+  { seed: 1472, founder: OLD_BUILD },
+  { seed: 454_054_591, founder: OLD_BUILD },
 ];
 /** The same faults under the rules of today. */
 const WITH_NEWEST_BUILD = ONCE_BROKEN.map(({ seed }) => ({ seed, founder: NEWEST_BUILD }));

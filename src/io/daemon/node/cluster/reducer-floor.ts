@@ -45,12 +45,14 @@ const FOLLOWER_MESSAGES: ReadonlySet<Message['type']> = new Set([
   'readIndex',
 ]);
 
+/** The ticks before the first request for leadership. A member that has just started does not vote for a second. */
+const FIRST_ASK_TICKS = 15;
 /** The ticks between two requests for leadership. A transfer that fails stops the leader's writes for an election timeout. */
 const ASK_EVERY_TICKS = 100;
 
 export class ReducerFloor {
   readonly #modules: ReducerFloorModules;
-  #restTicks = 0;
+  #restTicks = FIRST_ASK_TICKS;
 
   constructor(modules: ReducerFloorModules) {
     this.#modules = modules;
@@ -85,8 +87,8 @@ export class ReducerFloor {
     // This node cannot report polls. A leader gives no monitors to a member that says that it is stopping.
     if (needsPollers(state()) && this.#isOld(leader))
       send(leader, { kind: 'leaving', waits: false });
-    this.#restTicks -= count;
-    if (this.#restTicks > 0 || this.#hasThisRelease(leader) || !this.#canWin()) return;
+    this.#restTicks = this.#shouldTakeOver(leader) ? this.#restTicks - count : FIRST_ASK_TICKS;
+    if (this.#restTicks > 0) return;
     this.#restTicks = ASK_EVERY_TICKS;
     void askToLead();
   }
@@ -106,6 +108,13 @@ export class ReducerFloor {
         'It takes no input until a majority of the voters has this release. Until then, only the members with the old release can notify.',
       remedy: 'Upgrade the next member now. Do not wait until this member is ready.',
     };
+  }
+
+  /** Of several upgraded voters, only the voter with the lowest id takes over. Two candidates would split the vote. */
+  #shouldTakeOver(leader: NodeId): boolean {
+    const { cluster, raft } = this.#modules;
+    const isPreferred = (node: NodeId): boolean => node < raft().id && this.#hasThisRelease(node);
+    return !this.#hasThisRelease(leader) && this.#canWin() && !cluster.voters().some(isPreferred);
   }
 
   /** Whether this node votes, and a majority of the voters is connected and not old. */
