@@ -18,6 +18,7 @@ import { encodeBatch } from '../../../src/log/codec.ts';
 import type { Digest } from '../../../src/log/disk.ts';
 import { VOTE_RECORD_FILE } from '../../../src/log/vote-record.ts';
 import type { LocalTimeIn } from '../../../src/projections/fold/alerting/muting/muting.ts';
+import { get } from '../../../src/projections/fold/state/store/table.ts';
 import {
   buildAt,
   FINALIZE_AFTER_MS,
@@ -295,11 +296,23 @@ export class SimulatedCluster {
 
   /** Whether `build` can be installed on a host without locking the host out of the cluster. */
   mayInstall(host: Host, build: number): boolean {
-    if (build >= host.build) return build > host.build && build <= NEWEST_BUILD;
+    if (build >= host.build) return build > host.build && !this.#hasUnknownOldMember();
     const isEarly = isBeforeFinalizing(this.time.nowMs - host.installedAtMs);
     // Downgrade only hosts that were upgraded as members. A host that was added later may have joined after finalizing.
     return (
       build === PREVIOUS_BUILD && this.founder === build && isEarly && this.#upgraded.has(host)
+    );
+  }
+
+  /**
+   * Whether a node of an old build has not announced itself yet. An upgraded leader would take it for the previous release,
+   * and it would exit, like an old node that joins after the upgrade.
+   */
+  #hasUnknownOldMember(): boolean {
+    const states = this.living().flatMap(({ process }) => process?.node.view().state ?? []);
+    return [...this.hosts.values()].some(
+      ({ build, nodeId }) =>
+        build < PREVIOUS_BUILD && states.every(({ members }) => get(members, nodeId) === undefined),
     );
   }
 

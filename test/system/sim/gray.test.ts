@@ -10,7 +10,6 @@ import {
 } from '../../../src/io/daemon/node/cluster/fitness.ts';
 import { freezeStates } from '../../../src/projections/fold/state/transaction.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
-import { NEWEST_BUILD } from '../../support/simulator/builds.ts';
 import type { SimulatedCluster } from '../../support/simulator/cluster.ts';
 import type { Host } from '../../support/simulator/host.ts';
 import { GRAY_ACTIONS } from '../../support/simulator/schedule.ts';
@@ -30,8 +29,6 @@ const TWO_RECEIVERS = config({
   }),
   receivers: [receiver('team'), receiver('other')],
 });
-/** The first build of the simulator that knows of fitness. */
-const FIRST_WITH_FITNESS = 2;
 const PUSH_EVERY_MS = thorough(250, 2_000);
 /** For how long it is watched, after the last push, what becomes of everything. */
 const AFTER_MS = thorough(30_000, 15_000);
@@ -45,17 +42,12 @@ interface Story {
   readonly warnings: string[];
 }
 
-async function story(
-  seed = 1,
-  founder = NEWEST_BUILD,
-  watched = config({ route: ROUTE }),
-): Promise<Story> {
+async function story(seed = 1, watched = config({ route: ROUTE })): Promise<Story> {
   const transfers: Story['transfers'] = [];
   const warnings: string[] = [];
   const { cluster, hosts } = await threeMembers(
     {
       seed,
-      founder,
       config: watched,
       receivers: { answer: { status: 200, afterMs: 5 } },
     },
@@ -147,7 +139,7 @@ describe('the outgoing connections of the leader fail', () => {
   });
 
   test('of two receivers for everybody, and members try them less and less often', async () => {
-    const { cluster, leader } = await story(1, NEWEST_BUILD, TWO_RECEIVERS);
+    const { cluster, leader } = await story(1, TWO_RECEIVERS);
     for (const host of cluster.hosts.values()) host.way = 'refused';
 
     await notify(cluster, leader, 120_000, thorough(5_000, 120_000));
@@ -169,40 +161,6 @@ describe('the outgoing connections of the leader fail', () => {
     await notify(cluster, leader, 20_000);
 
     expect(transfers).toEqual([]);
-  });
-
-  test('and the members whose builds do not know of fitness are sent nothing, and chosen for nothing', async () => {
-    const { cluster, transfers, leader } = await story(1, FIRST_WITH_FITNESS - 1);
-    leader.way = 'refused';
-
-    await notify(cluster, leader, 30_000, thorough(2_000, 10_000));
-
-    expect(transfers).toEqual([]);
-    expect(leaderOf(cluster)?.name).toBe(leader.name);
-  });
-
-  test('in a cluster that is being upgraded: the member that answers takes over', async () => {
-    const { cluster, transfers, leader, others } = await story(1, FIRST_WITH_FITNESS - 1);
-    const { time } = cluster;
-    const [old, upgraded] = others;
-    for (const host of [upgraded, leader]) {
-      cluster.kill(host);
-      cluster.install(host, FIRST_WITH_FITNESS);
-      await time.until(cluster.boot(host));
-      await time.run(5_000);
-    }
-    const leads = leaderOf(cluster);
-    if (leads === undefined) throw new Error('nobody leads');
-    if (leads === old) await time.until(handTo(old, leader));
-    await time.run(2_000);
-    const unfit = leaderOf(cluster);
-    if (unfit === undefined || unfit === old) throw new Error('the old member leads');
-    unfit.way = 'refused';
-
-    await notify(cluster, old, 20_000);
-
-    expect(transfers).toMatchObject([{ from: unfit.name, reason: 'receivers' }]);
-    expect([leader, upgraded].filter((host) => host !== unfit)).toContain(leaderOf(cluster));
   });
 });
 

@@ -134,7 +134,8 @@ export class ReducerFloor {
 
   /**
    * Whether `node` may run a release that does not support the floor. Releases 0.6.0 and 0.7.0 have the same frames level,
-   * so the member's record in the log decides between them. A member without a record supports the cluster's version.
+   * so the member's record in the log decides between them. A member without a record has only just joined, and is
+   * taken to support the cluster's version. If it does not, it exits with a message, as after a finalization.
    */
   #isOld(node: NodeId): boolean {
     const { build, state, transport } = this.#modules;
