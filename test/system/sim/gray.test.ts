@@ -285,10 +285,6 @@ test('a successor that cannot be reached is tried again, and not in a tight loop
   expect(others.map(({ name }) => name)).toContain(leaderOf(cluster)?.name);
 });
 
-async function handTo(from: Host, to: Host): Promise<void> {
-  await from.process?.node.changeMembership({ op: 'transfer', node: to.nodeId });
-}
-
 test('members show the fitness of all, and no more of one that has gone', async () => {
   const { cluster, leader, others } = await story();
   const { time } = cluster;
