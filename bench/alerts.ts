@@ -138,7 +138,6 @@ function foldCosts(): readonly Stage[] {
 function read(body: string): readonly Command[] {
   const posted = new PostedAlerts({
     classicNames: false,
-    keepsEmptyAnnotations: true,
     now: AT,
     resolveTimeoutMs: 300_000,
     over: () => undefined,

@@ -1,11 +1,7 @@
 /** Reads the flags that describe an aged installation. docs/internals/correctness.md lists them. */
 
 import { parseArgs } from 'node:util';
-import {
-  AGED_DEFAULTS,
-  EARLIER_RELEASES,
-  type AgedOptions,
-} from '../../src/io/tools/sample/installation.ts';
+import { AGED_DEFAULTS, type AgedOptions } from '../../src/io/tools/sample/installation.ts';
 import { DAYS_MIN } from '../../src/io/tools/sample/story/story.ts';
 
 export interface AgedFlags {
@@ -31,7 +27,7 @@ const NUMBERS = [
 
 /** Reads the command line, which may also have `ownFlags`. Exits if a flag is unknown or invalid. */
 export function readAgedFlags(ownFlags: readonly string[]): AgedFlags {
-  const values = parse([...NUMBERS.map(([flag]) => flag), 'release', 'end', ...ownFlags]);
+  const values = parse([...NUMBERS.map(([flag]) => flag), 'end', ...ownFlags]);
   const own = (flag: string): string | undefined => values[flag]?.toString();
   const options = { ...AGED_DEFAULTS };
   for (const [flag, key, min, max, kind] of NUMBERS) {
@@ -40,11 +36,7 @@ export function readAgedFlags(ownFlags: readonly string[]): AgedFlags {
       refuse(`--${flag} needs a ${kind} from ${min} to ${max}`);
     options[key] = value;
   }
-  const [release, end] = [own('release'), own('end')];
-  if (release !== undefined) {
-    const known = [...EARLIER_RELEASES.keys()].join(', ');
-    options.release = EARLIER_RELEASES.get(release) ?? refuse(`--release needs one of ${known}`);
-  }
+  const end = own('end');
   if (end !== undefined) {
     options.endsAt = Date.parse(end);
     if (Number.isNaN(options.endsAt)) refuse('--end needs a time such as 2026-03-02T10:00:00Z');

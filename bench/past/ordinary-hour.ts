@@ -13,7 +13,6 @@ import { delivering } from '../../src/io/replay/what-if/outcome-models.ts';
 import { VirtualLeader } from '../../src/io/replay/what-if/virtual-leader.ts';
 import { openSnapshotStore } from '../../src/io/storage/snapshots/open.ts';
 import { DataWriter, type DataOptions } from '../../src/io/tools/sample/data-writer.ts';
-import { AGED_DEFAULTS } from '../../src/io/tools/sample/installation.ts';
 import { freezeStates } from '../../src/projections/fold/state/transaction.ts';
 import { configFor, HOSTS, HostValues, INTERVAL_MS, METRICS } from '../footprint/load.ts';
 import type { ValueOptions } from '../footprint/values.ts';
@@ -50,7 +49,6 @@ export async function writeOrdinaryLoad(options: LoadOptions): Promise<void> {
   const writer = await DataWriter.open({
     ...options,
     identity: { clusterId: 'bench', nodeId: 'bench' },
-    release: { ...AGED_DEFAULTS.release, reducers: REDUCERS },
     retentionMs: 14 * DAY_MS,
   });
   writer.append(beginsAt, [

@@ -18,7 +18,6 @@ import {
 } from '#fold/alerting/notifications/attempt-queue.ts';
 import { canEscalate } from '#fold/alerting/on-call/directory.ts';
 import { OnCallNow } from '#fold/alerting/on-call/schedules/on-call-now.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 import { runToCompletion, type Interruptible } from '#state/store/interruptible.ts';
 import { existing, get } from '#state/store/table.ts';
@@ -216,11 +215,11 @@ export function nextWakeAt(
 
 /** Whether the leader must append an entry just to record that it is still listening. */
 export function owesSignOfLife(state: State, now: number, appliedAt: number): boolean {
-  if (!hasRule(state, 'gaps') || now - appliedAt < SIGN_OF_LIFE_MS) return false;
+  if (now - appliedAt < SIGN_OF_LIFE_MS) return false;
   // Heartbeats, the alerts of intakes and expression checks exclude gaps from all their durations, so they always need
   // to know when a gap began.
   if (state.heartbeats.size + state.intakeAlerts.size > 0) return true;
-  if (hasRule(state, 'resumedWaits') && hasMissingCheck(state)) return true;
+  if (hasMissingCheck(state)) return true;
   return state.config?.command.config.expressionChecks !== undefined || hasPending(state.breaches);
 }
 

@@ -4,7 +4,7 @@ import type { Actor } from '#commands/actor.ts';
 import type { Scope } from './sign-in.ts';
 
 export interface Principal {
-  /** What the audit trail records. It is undefined only for some answers, until an upgrade is finalized. */
+  /** What the audit trail records. It is undefined if the actor is unknown, as in a pipeline test. */
   readonly actor: Actor | undefined;
   /** The name that other people see, as in "Acknowledged by ana". It is empty if the action needs no author. */
   readonly author: string;

@@ -80,8 +80,6 @@ export interface DefinitionContext {
   readonly coming?: Partial<Record<DefinitionKind, readonly string[]>>;
   /** The names that the same command deletes. A renamed heartbeat or intake may take the key of its former name. */
   readonly going?: DefinitionContext['coming'];
-  /** If true, the stored text of a heartbeat or an intake gets the hash of the key in place of the key. */
-  readonly shouldHashKey?: boolean;
   /** Applies only to people. */
   readonly answers?: AnswersByDefault;
 }
@@ -134,7 +132,7 @@ export function readDefinition(
   const fault = faultOfJson({ name, ...rest });
   if (fault !== null) return refuse(fault.path, fault.message);
   const written = JSON.stringify({ name, ...rest, ...storedTwilioChannels(rest) });
-  const stored = context.shouldHashKey === true ? withHashedKey(kind, written) : written;
+  const stored = withHashedKey(kind, written);
   if (stored.length > DEFINITION_TEXT_MAX) {
     return refuse([], `has ${stored.length} characters; the limit is ${DEFINITION_TEXT_MAX}`);
   }

@@ -10,7 +10,6 @@ import type { Warning } from '#base/ports/forms.ts';
 import type { DefinitionChange } from '#commands/config/definitions.ts';
 import { labelsText } from '#commands/labels.ts';
 import { teamOf } from '#fold/admin/definitions/teams.ts';
-import { FINALIZE_COMMAND, hasRule } from '#state/fold-rules.ts';
 import { draftsIn, routingWithDrafts } from '#state/match/draft-subscriptions.ts';
 import { exampleAlert } from '#state/match/example-alerts.ts';
 import { configOf, routingOf, type RouteNode } from '#state/match/routing.ts';
@@ -20,13 +19,6 @@ import type { State } from '#state/state.ts';
 const EXAMINED_MAX = 50;
 /** The most subscriptions that the warnings name. */
 const NAMED_MAX = 3;
-const ALSO_YIELDS =
-  'also leaves alerts to a policy in which nobody is on call, and these alerts then page nobody';
-const NOT_FINALIZED = worded(
-  `until the upgrade is finalized, a subscription with "otherwise" ${ALSO_YIELDS}`,
-  `run \`${FINALIZE_COMMAND}\``,
-  { message: `until the upgrade is finalized, a catch-all ${ALSO_YIELDS}` },
-);
 
 /**
  * `takenOver` is the number of firing alerts that the change takes from subscriptions with `otherwise`. A change of several
@@ -40,9 +32,7 @@ export function yieldWarnings(
   const { config } = configOf(state).command;
   const written = changes.length === 1 ? draftsIn(changes) : [];
   const [draft] = written;
-  if (draft?.route === undefined) return [];
-  const ofVersion = hasRule(state, 'wakingTeams') ? [] : [NOT_FINALIZED];
-  if (draft.isOtherwise === true) return ofVersion;
+  if (draft?.route === undefined || draft.isOtherwise === true) return [];
   if (!routingOf(config).yielding.isInUse) return [];
   const routing = routingWithDrafts(config, written);
   const [own] = routing.drafts as readonly [RouteNode];
@@ -70,7 +60,7 @@ export function yieldWarnings(
       : [`the subscriptions ${listed} have`, `the subscriptions ${listed} are catch-alls`];
   const effect = `and will leave the matching alerts to this subscription, such as ${first.example}${moved}`;
   const inForm = { path: 'matchers', message: `${causeInForm}, ${effect}` };
-  return [worded(`${cause} "otherwise", ${effect}`, '', inForm), ...ofVersion];
+  return [worded(`${cause} "otherwise", ${effect}`, '', inForm)];
 }
 
 interface Overlap {

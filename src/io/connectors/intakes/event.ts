@@ -35,8 +35,6 @@ export interface EventRules {
   readonly key: string;
   /** Whether names may have only ASCII letters, digits and `_`. Other characters then become `_`. */
   readonly classicNames: boolean;
-  /** Set until an upgrade to reducer version 12 is finalized. Every message then keeps the id of the previous release. */
-  readonly isBeforeKinds?: boolean;
 }
 
 /** The draft must have an id. `render` renders the intake's label templates over the data of the draft. */
@@ -89,11 +87,20 @@ const CREDENTIALS_HASH_LENGTH = 4;
  * Returns the id under which an alert is stored. An id that is too long, or that has a URL with credentials, ends in a
  * hash of the whole id. So a trigger and its close get the same id, and two ids stay different.
  */
-export function storableId(written: string, { isBeforeKinds, key }: EventRules): string {
-  const whole = withoutKey(written, key).toWellFormed();
-  const shown = isBeforeKinds === true ? whole : withoutUrlCredentials(whole);
+function storableId(written: string, rules: EventRules): string {
+  const whole = wholeId(written, rules);
+  const shown = withoutUrlCredentials(whole);
   const hash = shown === whole ? '' : `~${fingerprint([whole]).slice(-CREDENTIALS_HASH_LENGTH)}`;
   return cutText(shown + hash, INTAKE_ID_MAX);
+}
+
+/** Returns the id under which an alert was stored before reducer version 12. Such an id keeps the credentials of a URL. */
+export function formerStorableId(written: string, rules: EventRules): string {
+  return cutText(wholeId(written, rules), INTAKE_ID_MAX);
+}
+
+function wholeId(written: string, { key }: EventRules): string {
+  return withoutKey(written, key).toWellFormed();
 }
 
 function storableName(written: string, rules: EventRules): string {

@@ -3,9 +3,6 @@
  * of flapping. Each function returns what differs from the sender's templates in `known-senders.ts`.
  *
  * A message closes an alert only if its kind is listed as an end. A test never has the id of a real alert.
- *
- * These rules apply from reducer version 12. Until then, all members of a cluster must give a message the same id as a
- * member of the previous release does.
  */
 
 import type { Mapping } from '#commands/input/intakes.ts';

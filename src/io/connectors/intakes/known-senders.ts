@@ -289,7 +289,7 @@ const ROWS = Object.entries(SENDERS).map(
 export function readKnownSender(
   body: Fields,
   rendererOf: (data: Fields) => Render,
-  { isBeforeKinds = false, nowMs }: { readonly isBeforeKinds?: boolean; readonly nowMs: number },
+  nowMs: number,
 ): Read | undefined {
   if (onCallIdOf(body) !== '') return undefined;
   const isPresent = (path: readonly string[]): boolean =>
@@ -306,7 +306,7 @@ export function readKnownSender(
   if (renderOwn('ignored', row.ignored) === 'true') return [];
   const printed = (key: keyof Mapping): string =>
     renderOwn(`mapping.${key}`, row.mapping[key] ?? '').trim();
-  const kind = (isBeforeKinds ? undefined : row.kindOf?.({ body, found, nowMs, printed })) ?? {};
+  const kind = row.kindOf?.({ body, found, nowMs, printed }) ?? {};
   if (kind.isIgnored) return [];
   const read = readTexts(body, (key) => String(kind[key] ?? printed(key)).trim());
   if ('refusal' in read)
@@ -317,7 +317,7 @@ export function readKnownSender(
     formerId: kind.formerId,
     mayBeFall: kind.mayBeFall,
     // Keep's script gives the severity `OK` to a host that is down.
-    severity: label === 'OK' && !isBeforeKinds ? '' : label,
+    severity: label === 'OK' ? '' : label,
     senderSeverity: severity,
     urls: urls.map(withoutSecretParameters),
     details: { ...kind.details, sender_severity: severity },

@@ -13,7 +13,7 @@ import { labelValue, type Labels } from '#commands/labels.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { hasAlertList, readAlertmanager } from './alertmanager.ts';
 import type { Draft, Fields, Read } from './draft.ts';
-import { eventOf, lengthOfEvent, storableId, type EventRules } from './event.ts';
+import { eventOf, lengthOfEvent, formerStorableId, type EventRules } from './event.ts';
 import {
   KIND_ANNOTATION,
   withKindOfApiSender,
@@ -44,11 +44,6 @@ export interface TranslationRules extends EventRules {
   readonly nowMs: number;
   /** Returns an id for a trigger that has none. `position` is the index of the event in its request. */
   readonly newId: (position: number) => string;
-  /**
-   * Set until an upgrade to reducer version 11 is finalized. Known senders are not recognized then, because an older fold
-   * would take their new and worse problems for repeats.
-   */
-  readonly isBeforeRenewals?: boolean;
   /** Returns the annotations of the intake's open alert with this id, or undefined if no such alert is open. */
   readonly annotationsOfOpen?: (id: string) => Labels | undefined;
 }
@@ -92,8 +87,8 @@ export function* translate(
   if (format === 'mapping' && intake.mapping) {
     const data = unwrapped(body);
     read = readMapping(data, intake.mapping, rendererOf(data));
-  } else if (format === 'oncall' && rules.isBeforeRenewals !== true) {
-    read = readKnownSender(body, rendererOf, rules);
+  } else if (format === 'oncall') {
+    read = readKnownSender(body, rendererOf, rules.nowMs);
   }
   read ??= readFormat(format, body, received);
   if ('refusal' in read) return refused(read.refusal);
@@ -101,7 +96,7 @@ export function* translate(
   let length = 0;
   for (const plain of read) {
     if (events.length > 0) yield;
-    const draft = rules.isBeforeKinds === true ? plain : withKind(plain, format, rules.nowMs);
+    const draft = withKind(plain, format, rules.nowMs);
     const identified = draft.id === '' ? { ...draft, id: rules.newId(events.length) } : draft;
     const own = eventOf(identified, intake, rendererOf(draft.data), rules);
     const event = own.action === 'trigger' ? own : withFormerId(own, draft, rules);
@@ -124,7 +119,7 @@ function withKind(draft: Draft, format: IntakeFormat, nowMs: number): Draft {
 
 /** Directs an event, such as a close, to the alert that was opened under another id before reducer version 12. */
 function withFormerId(event: IntakeEvent, draft: Draft, rules: TranslationRules): IntakeEvent {
-  const id = storableId(draft.formerId ?? draft.id, { ...rules, isBeforeKinds: true });
+  const id = formerStorableId(draft.formerId ?? draft.id, rules);
   if (id === event.id || rules.annotationsOfOpen?.(event.id) !== undefined) return event;
   const former = rules.annotationsOfOpen?.(id);
   const isFromBefore = former !== undefined && labelValue(former, KIND_ANNOTATION) === '';

@@ -14,7 +14,6 @@ import {
   type ReportedPoll,
 } from '#commands/input/polls.ts';
 import { pollChange } from '#fold/sources/monitors/polls.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import { get } from '#state/store/table.ts';
 
 export interface PollReportsModules {
@@ -67,7 +66,6 @@ export class PollReports {
   #isDue(key: string, result: ReportedPoll, isObserved: boolean): boolean {
     const { clock, node } = this.#modules;
     const { state } = node.view();
-    if (!hasRule(state, 'pollResults')) return false;
     const sent = this.#inFlight.get(key);
     if (sent !== undefined) return (sent.problem === null) !== (result.problem === null);
     const row = get(state.polls, result.monitor);

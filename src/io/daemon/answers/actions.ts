@@ -23,7 +23,6 @@ import { escalate } from '#service/actions/escalate.ts';
 import { commentCommands } from '#service/actions/note.ts';
 import { unacknowledge } from '#service/actions/unacknowledge.ts';
 import { ackInForce } from '#service/queries/on-call/acks.ts';
-import { hasRule, ruleRefusal } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { existing, get } from '#state/store/table.ts';
@@ -82,7 +81,7 @@ export function* planOf(action: PlannedAction, situation: Situation): Interrupti
   if (notes.length > 0) return withText(notes, 'The note is saved. It pages nobody.');
   const why =
     terms.comment.trim() === '' ? 'write a note first' : 'this link has no alerts any more';
-  return nothing(ruleRefusal(situation.state, 'notes', 'Not saved') ?? `Not saved: ${why}.`);
+  return nothing(`Not saved: ${why}.`);
 }
 
 function* planOfAction(action: PlannedAction, situation: Situation): Interruptible<Plan> {
@@ -168,9 +167,8 @@ function* planAcknowledge(situation: Situation): Interruptible<Plan> {
           : 'This has just resolved.';
       if (authors.length === 0) return `${ended} ${onReturn}${warning}`;
       if (others.length === 0) return `Acknowledged by ${namesText([author])}.${warning}`;
-      const hint = hasRule(after, 'ackTakeOvers') ? ` ${TAKE_OVER_HINTS[channel]}` : '';
       return others.length === authors.length
-        ? `Already acknowledged by ${namesText(others)}.${hint}${warning}`
+        ? `Already acknowledged by ${namesText(others)}. ${TAKE_OVER_HINTS[channel]}${warning}`
         : `Acknowledged by ${namesText([author, ...others])}.${warning}`;
     },
   };
@@ -180,8 +178,6 @@ function* planAcknowledge(situation: Situation): Interruptible<Plan> {
 function* planTake(situation: Situation): Interruptible<Plan> {
   const { coverage, now, principal, state } = situation;
   const { author } = principal;
-  const refusal = ruleRefusal(state, 'ackTakeOvers', 'Not taken over');
-  if (refusal !== null) return nothing(refusal);
   const alerts: string[] = [];
   for (const each of coverage.alerts) {
     const ack = ackInForce(state, now, each);

@@ -26,7 +26,6 @@ import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
 import { hasPerson } from '#fold/alerting/on-call/directory.ts';
 import type { AckTerms } from '#service/actions/acknowledge.ts';
 import { mayAct } from '#service/actions/may-act.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
 import { planOf, refusalText, type PlannedAction, type Situation } from './actions.ts';
@@ -58,8 +57,6 @@ export interface Answer {
   readonly terms?: AckTerms;
   /** The receipt of the message that was answered. */
   readonly receipt?: Receipt | undefined;
-  /** The actor to record until the upgrade is finalized, because earlier builds know no channels. */
-  readonly formerActor?: Actor | undefined;
 }
 
 export interface Answered extends Reply {
@@ -112,8 +109,7 @@ export async function takeAnswer(
   const coverage = { ...ofLink, alerts: ofLink.alerts.filter(isSeen) };
   const author = answer.author ?? coverage.author;
   const principal: Principal = {
-    actor:
-      answer.actor ?? (hasRule(state, 'answers') ? actorOf(channel, author) : answer.formerActor),
+    actor: answer.actor ?? actorOf(channel, author),
     author,
     person: hasPerson(state, author) ? author : null,
     // The token of a notification stands for this scope, but only for the alerts that the notification covers.

@@ -12,7 +12,6 @@ import { isOver } from '#fold/alerting/life-cycle/successors.ts';
 import { silenceStatus } from '#fold/alerting/muting/silences.ts';
 import { dipEndOf } from '#fold/alerting/on-call/dips.ts';
 import { ackInForce } from '#service/queries/on-call/acks.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import type { Alert, State } from '#state/state.ts';
 import { addToList } from '#state/store/collections.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
@@ -124,7 +123,7 @@ export function* viewOf(moment: Moment, id: string, message: Message): Interrupt
   const hasAuthor = acknowledged.length + held.length > 0;
   const offered: Readonly<Record<AnswerAction, boolean>> = {
     acknowledge: acknowledged.length < firing,
-    take: hasAuthor && hasRule(state, 'ackTakeOvers'),
+    take: hasAuthor,
     unacknowledge: hasAuthor,
     escalate: message.onCall?.escalation !== undefined && silenced.length < firing,
     silence: silenced.length < firing,

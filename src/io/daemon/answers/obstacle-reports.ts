@@ -7,7 +7,6 @@ import { integrationKey, type Integration } from '#commands/config/config.ts';
 import type { Obstacle, ReportObstacle } from '#commands/notifications/obstacles.ts';
 import { missedPhone } from '#fold/alerting/notifications/failures.ts';
 import { obstacleKeysOf, obstaclesOf } from '#fold/alerting/notifications/obstacles.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
 import { answerKey } from './answer.ts';
@@ -33,7 +32,7 @@ export async function reportObstacle(
   { id, isGone, obstacle }: ObstacleNews,
 ): Promise<Reply['result']> {
   const { state } = node.view();
-  if (concerned.length === 0 || !hasRule(state, 'obstacles')) return 'unchanged';
+  if (concerned.length === 0) return 'unchanged';
   const byRow = new Map<string, ReportObstacle>();
   for (const { integration, key } of concerned) {
     const row = obstacleKeysOf(integration).get(obstacle);
@@ -126,6 +125,5 @@ export async function reportTest(
     if (found === 'unconfirmed' && missedPhone(failure)) return [];
     return [{ kind: 'obstacle', integration: key, obstacle: null, isGone: true }];
   });
-  if (recoveries.length > 0 && hasRule(state, 'obstacles'))
-    await node.propose(recoveries.slice(0, COMMANDS_MAX));
+  if (recoveries.length > 0) await node.propose(recoveries.slice(0, COMMANDS_MAX));
 }

@@ -10,7 +10,6 @@ import { yamlItem } from '#config/definitions/yaml-text.ts';
 import { formOf } from '#config/forms/form.ts';
 import { parseMatcher, parseMatchers } from '#config/matcher-text.ts';
 import { redactSecrets } from '#config/redact.ts';
-import { backupOf } from '#storage/disk/backup-format.ts';
 import type { HttpModules } from '../http/modules.ts';
 import { createStatusPage } from '../ui/status/page.ts';
 
@@ -20,7 +19,6 @@ export function httpFormats(classicNames: boolean) {
     parseMatchers: (text) => parseMatchers(text, classicNames),
     parseMatcher: (text) => parseMatcher(text, classicNames),
     normalSeriesName,
-    backup: backupOf,
     redactConfig: redactSecrets,
     alertmanagerConfig,
     writtenDefinitions,

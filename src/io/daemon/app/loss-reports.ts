@@ -2,19 +2,17 @@
  * Records in the replicated log how many readings were lost. It appends at most one report a minute, and only if
  * readings were lost.
  *
- * If a report cannot be appended, its counts are included in the next report. Nothing is reported while a member runs a
- * build that cannot read the command.
+ * If a report cannot be appended, its counts are included in the next report.
  */
 
 import type { NodeHandle } from '#base/ports/node.ts';
 import type { Clock } from '#base/ports/system.ts';
-import { hasRule } from '#state/fold-rules.ts';
 
 const REPORT_EVERY_MS = 60_000;
 
 interface LossReportModules {
   readonly clock: Clock;
-  readonly node: Pick<NodeHandle, 'propose' | 'view'>;
+  readonly node: Pick<NodeHandle, 'propose'>;
   /** Returns the number of readings lost since startup, by reason. */
   readonly dropped: () => Readonly<Record<string, number>>;
 }
@@ -34,8 +32,7 @@ export function reportLosses(
     const losses = Object.entries(now)
       .map(([reason, count]) => ({ reason, count: count - (reported[reason] ?? 0) }))
       .filter(({ count }) => count > 0);
-    const isRead = hasRule(node.view().state, 'losses');
-    if (losses.length > 0 && isRead) {
+    if (losses.length > 0) {
       const withinMs = Math.round(nowMs - sinceMs);
       const proposed = await node.propose([{ kind: 'lost', node: name, withinMs, losses }]);
       if (!proposed.ok) return;

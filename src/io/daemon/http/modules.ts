@@ -85,10 +85,7 @@ export interface HttpModules {
   /** Returns a report for each monitor that runs on this node. */
   readonly monitors: () => readonly MonitorReport[];
   /** Generates the bytes of a backup of `view`, for `tocsin restore`. An empty chunk only lets the caller yield. */
-  readonly backup: (
-    view: KeptView,
-    clusterId: string,
-  ) => Iterator<Uint8Array> | AsyncIterator<Uint8Array>;
+  readonly backup: (view: KeptView, clusterId: string) => AsyncIterator<Uint8Array>;
   /** Absent for a past state. */
   readonly historyReach?: () => HistoryReach;
   readonly backupKey: BackupKey;

@@ -17,7 +17,6 @@ import {
 } from '#commands/input/heartbeats.ts';
 import { heartbeatsOf, heartbeatWithKey } from '#fold/sources/heartbeats/definitions.ts';
 import { durationReading } from '#fold/sources/heartbeats/heartbeats.ts';
-import { ruleRefusal } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 import { isPreflight } from './auth/auth.ts';
 import { ownPages } from './auth/origins.ts';
@@ -137,7 +136,7 @@ async function ping(
   commit: CommitPing,
 ): Promise<Response> {
   const heartbeat = c.get('ping')?.heartbeat ?? null;
-  if (heartbeat === null) return unknownHeartbeat(c, modules);
+  if (heartbeat === null) return unknownHeartbeat(c);
   const suffix = c.get('ping')?.suffix ?? '';
   const signal = signalOf(suffix);
   if (signal === null) return problem(c, /^\d+$/.test(suffix) ? 400 : 404, UNKNOWN_SIGNAL);
@@ -152,7 +151,7 @@ async function ping(
   };
   const refusal = await commit(command);
   if (refusal !== null) return refusalResponse(c, refusal);
-  if (!heartbeatsOf(modules.node.view().state).has(heartbeat)) return unknownHeartbeat(c, modules);
+  if (!heartbeatsOf(modules.node.view().state).has(heartbeat)) return unknownHeartbeat(c);
   return c.text('OK', 200, BODY_LIMIT_HEADER);
 }
 
@@ -180,10 +179,8 @@ export function pingCommitter(modules: HttpModules): CommitPing {
   };
 }
 
-function unknownHeartbeat(c: Context<HttpEnv>, { node }: HttpModules): Response {
+function unknownHeartbeat(c: Context<HttpEnv>): Response {
   const behind = c.get('ping')?.behind ?? null;
   if (behind !== null) return refusalResponse(c, behind);
-  const tooNew = ruleRefusal(node.view().state, 'heartbeats', 'a ping');
-  if (tooNew !== null) return problem(c, 409, tooNew);
   return problem(c, 404, 'no heartbeat has this name or key');
 }

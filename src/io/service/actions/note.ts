@@ -5,16 +5,9 @@ import type { Principal } from '#base/ports/principal.ts';
 import type { Command } from '#commands/command.ts';
 import { ACK_COMMENT_MAX } from '#commands/on-call/acks.ts';
 import { canGetNote } from '#fold/alerting/on-call/work/note-commands.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import { get } from '#state/store/table.ts';
 import { NOTED_PER_REQUEST } from '../api/acks.ts';
-import {
-  commandsFor,
-  refusal,
-  refusalIfTooEarly,
-  type Planned,
-  type SelectedAlerts,
-} from './action.ts';
+import { commandsFor, refusal, type Planned, type SelectedAlerts } from './action.ts';
 import { isAuthorOf, mayAct } from './may-act.ts';
 
 const HINT =
@@ -29,11 +22,6 @@ export function note(
 ): Planned<{ readonly alerts: readonly string[] }> {
   const denied = mayAct(principal, 'note', target);
   if (denied !== null) return denied;
-  const tooEarly =
-    past.length === 0
-      ? refusalIfTooEarly(target.state, 'notes', 'a note')
-      : refusalIfTooEarly(target.state, 'lateNotes', 'a note on an alert that has ended');
-  if (tooEarly !== null) return tooEarly;
   if (target.alerts.length > NOTED_PER_REQUEST) {
     const message = `filter: ${target.alerts.length} alerts match, and the limit for a note is ${NOTED_PER_REQUEST}: add a matcher`;
     return refusal('too-many', message);
@@ -112,15 +100,15 @@ function amendmentOf(
 
 /**
  * Returns the commands that keep the comment of an action as a note. An action never fails because of its comment: a long
- * comment is cut, only the first alerts get it, and it is dropped until the upgrade is finalized.
+ * comment is cut, and only the first alerts get it.
  */
 export function commentCommands(
   { actor, author }: Pick<Principal, 'actor' | 'author'>,
-  { alerts, before, state }: Pick<SelectedAlerts, 'alerts' | 'before' | 'state'>,
+  { alerts, before }: Pick<SelectedAlerts, 'alerts' | 'before'>,
   comment = '',
 ): readonly Command[] {
   const text = comment.trim().slice(0, ACK_COMMENT_MAX).toWellFormed();
-  if (text === '' || !hasRule(state, 'notes')) return [];
+  if (text === '') return [];
   const fields = { kind: 'note', before, text, author: author.toWellFormed(), actor } as const;
   return commandsFor(alerts.slice(0, NOTED_PER_REQUEST), (each) => ({ ...fields, alerts: each }));
 }

@@ -12,13 +12,7 @@ import type { Interruptible } from '#state/store/interruptible.ts';
 import { existing } from '#state/store/table.ts';
 import type { ReassignAnswer } from '../api/acks.ts';
 import { firingAmong } from '../queries/on-call/acks.ts';
-import {
-  commandsFor,
-  refusal,
-  refusalIfTooEarly,
-  type Planned,
-  type SelectedAlerts,
-} from './action.ts';
+import { commandsFor, refusal, type Planned, type SelectedAlerts } from './action.ts';
 import { mayAct } from './may-act.ts';
 import { commentCommands } from './note.ts';
 
@@ -31,8 +25,6 @@ export function* reassign(
   const denied = mayAct(principal, 'reassign', target);
   if (denied !== null) return denied;
   const { before, localTimeIn, now, state } = target;
-  const tooEarly = refusalIfTooEarly(state, 'reassignments', 'reassigning');
-  if (tooEarly !== null) return tooEarly;
   const policy = state.config && directoryOf(state.config.command.config).policies.get(to);
   if (!policy) return refusal('conflict', `not reassigned: there is no policy ${to}`);
   const alerts = yield* firingAmong(state, now, [...new Set(target.alerts)], before);

@@ -5,13 +5,7 @@ import { suspendedAck } from '#fold/alerting/on-call/dips.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { get } from '#state/store/table.ts';
 import { ackInForce } from '../queries/on-call/acks.ts';
-import {
-  commandsFor,
-  refusal,
-  refusalIfTooEarly,
-  type Planned,
-  type SelectedAlerts,
-} from './action.ts';
+import { commandsFor, refusal, type Planned, type SelectedAlerts } from './action.ts';
 import { mayAct } from './may-act.ts';
 
 export function* unacknowledge(
@@ -21,8 +15,6 @@ export function* unacknowledge(
   const denied = mayAct(principal, 'unacknowledge', target);
   if (denied !== null) return denied;
   const [{ actor }, { now, state }] = [principal, target];
-  const tooEarly = refusalIfTooEarly(state, 'acks', 'an acknowledgement');
-  if (tooEarly !== null) return tooEarly;
   const acknowledged: string[] = [];
   for (const each of target.alerts) {
     const ack = ackInForce(state, now, each) ?? suspendedAck(get(state.alerts, each)?.dip, now);

@@ -171,7 +171,7 @@ export const auditSchema = z.lazy(() =>
     recording: z
       .boolean()
       .describe(
-        'Whether actions are being recorded. After an upgrade from a release without an audit log, it is false until the upgrade is finalized.',
+        'Whether actions are being recorded. It is false only with `at`, for a time before reducer version 3, which introduced the audit log.',
       ),
     events: z
       .array(

@@ -229,7 +229,7 @@ const progressSchema = z.lazy(() =>
     omittedKeys: z
       .array(z.string())
       .describe(
-        'The keys that a new definition should not get by default: they need a finalized upgrade, the file has a value for them, or the cluster chooses their value itself.',
+        'The keys that a new definition should not get by default: the file has a value for them, or the cluster chooses their value itself.',
       ),
     fileUsers: z
       .array(z.object({ name: z.string(), person: z.string().nullable() }))

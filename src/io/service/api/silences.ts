@@ -29,7 +29,7 @@ export const listedSilenceSchema = silenceSchema.extend({
   withheld: withheldSchema
     .nullable()
     .describe(
-      'What the silence has muted. Null before reducer version 5, which introduced the counts.',
+      'What the silence has muted. Null only with `at`, for a time before reducer version 5, which introduced the counts.',
     ),
 });
 

@@ -6,8 +6,9 @@
  * and then comes one frame for each page of the state. The end frame has the number of pages and the SHA-256 of all
  * bytes before it. Numbers are big-endian.
  *
- * Format 1 ends there. Format 2 continues with a frame for each file of the journal and for each warning, and then with
- * an empty end frame. The state is complete before the journal begins, so damage to the journal never costs the state.
+ * A frame for each file of the journal and for each warning follows, and then an empty end frame. The state is complete
+ * before the journal begins, so damage to the journal never costs the state. This is format 2. Format 1, which earlier
+ * releases wrote, ends after the state.
  *
  * Writing and reading keep only one frame in memory at a time. Reading either returns what was written, or throws a
  * {@link BackupDamaged} that names the byte offset. The magic and the version keep their positions in every later
@@ -82,20 +83,15 @@ export type BackupPart =
   | JournalPart;
 
 /**
- * Yields the bytes of a backup of the view's state. The state never changes, so this may take any amount of time. An empty
- * part asks the caller to let other work run.
+ * Yields the bytes of a backup of the view's state and of the journal. The state never changes, so this may take any amount
+ * of time. An empty part asks the caller to let other work run.
  */
-export function backupOf(view: KeptView, clusterId: string): Generator<Uint8Array> {
-  return stateBytes(view, clusterId, FORMAT.stateOnly);
-}
-
-/** Like {@link backupOf}, but in format 2. */
-export async function* backupWithJournal(
+export async function* backupOf(
   view: KeptView,
   clusterId: string,
-  journal: AsyncIterable<JournalPart>,
+  journal: AsyncIterable<JournalPart> | Iterable<JournalPart>,
 ): AsyncGenerator<Uint8Array> {
-  yield* stateBytes(view, clusterId, FORMAT.withJournal);
+  yield* stateBytes(view, clusterId);
   for await (const part of journal) {
     const [kind, payload] = [
       KIND[part.kind],
@@ -106,16 +102,12 @@ export async function* backupWithJournal(
   yield frame(KIND.end, NOTHING);
 }
 
-function* stateBytes(
-  { state, ...view }: KeptView,
-  clusterId: string,
-  format: number,
-): Generator<Uint8Array> {
+function* stateBytes({ state, ...view }: KeptView, clusterId: string): Generator<Uint8Array> {
   const { index, term, at } = view;
   const sum = createHash('sha256');
   const start = Buffer.alloc(START_BYTES);
   start.set(MAGIC);
-  start.writeUInt32BE(format, MAGIC.length);
+  start.writeUInt32BE(FORMAT.withJournal, MAGIC.length);
   const given = (bytes: Uint8Array): Uint8Array => {
     sum.update(bytes);
     return bytes;

@@ -16,12 +16,7 @@ import { WITNESS_FOLDER } from '#daemon/app/data/storage.ts';
 import { dayBytesOf } from '#daemon/app/journal/limits.ts';
 import { DEFAULT_RETENTION } from '#daemon/app/options.ts';
 import { beginCluster, hex } from '#daemon/node/storage/restore.ts';
-import {
-  droppedFrom,
-  HOURLY_SLOTS,
-  keptOf,
-  READINGS_BETWEEN_MAX,
-} from '#daemon/node/storage/thinning.ts';
+import { droppedFrom, HOURLY_SLOTS, keptOf } from '#daemon/node/storage/thinning.ts';
 import { encodeBatch } from '#log/codec.ts';
 import { GENESIS, type LogEntry, type LogIdentity } from '#log/entry.ts';
 import { chainAfter } from '#log/group.ts';
@@ -32,7 +27,7 @@ import { pendingEntryOf } from '#replay/journal/recorder.ts';
 import { JournalWriter } from '#replay/journal/writer.ts';
 import { COMMANDS, Fold, type Folded } from '#replay/recording/fold.ts';
 import { INITIAL_STATE } from '#state/initial.ts';
-import { reducerVersionOf } from '#state/reducers.ts';
+import { REDUCERS_MAX, reducerVersionOf } from '#state/reducers.ts';
 import type { KeptState, State } from '#state/state.ts';
 import type { Transition } from '#state/transitions.ts';
 import { brotliCompressor } from '#storage/disk/compressor.ts';
@@ -42,19 +37,10 @@ import { createRealDisk } from '#storage/disk/real-disk.ts';
 import { openSnapshotStore } from '#storage/snapshots/open.ts';
 import type { StoryLog } from './story/stage.ts';
 
-/** What differs between the directories that two releases write. */
-export interface Release {
-  readonly reducers: number;
-  /** The most readings between two snapshots that thinning keeps. */
-  readonly readingsBetweenMax: number;
-  readonly hasJournal: boolean;
-}
-
 /** Times are in epoch milliseconds. */
 export interface DataOptions {
   readonly directory: string;
   readonly identity: LogIdentity;
-  readonly release: Release;
   readonly beginsAt: number;
   readonly endsAt: number;
   readonly busyFrom: number;
@@ -88,7 +74,7 @@ export class DataWriter implements StoryLog {
   readonly #options: DataOptions;
   readonly #log: Log;
   readonly #snapshots: SnapshotStore;
-  readonly #journal: JournalWriter | null;
+  readonly #journal: JournalWriter;
   readonly #fold = new Fold();
   #chain: Uint8Array;
   #waiting: Point[] = [];
@@ -103,19 +89,17 @@ export class DataWriter implements StoryLog {
     this.#chain = log.lastChain;
     this.#fold.resumeFrom(log.lastIndex, INITIAL_STATE);
     const start = { index: GENESIS.index, at: 0, state: INITIAL_STATE, leader: null };
-    this.#journal = options.release.hasJournal
-      ? new JournalWriter(start, {
-          dataDirectory: options.directory,
-          clusterId: options.identity.clusterId,
-          dayBytesMax: dayBytesOf(DEFAULT_RETENTION.bytes),
-          // The journal asks only for the last entry that it has recorded.
-          chainAt: () => this.#lastWritten?.chain ?? GENESIS.chain,
-        })
-      : null;
+    this.#journal = new JournalWriter(start, {
+      dataDirectory: options.directory,
+      clusterId: options.identity.clusterId,
+      dayBytesMax: dayBytesOf(DEFAULT_RETENTION.bytes),
+      // The journal asks only for the last entry that it has recorded.
+      chainAt: () => this.#lastWritten?.chain ?? GENESIS.chain,
+    });
   }
 
   static async open(options: DataOptions): Promise<DataWriter> {
-    const { beginsAt, directory, identity, release, segmentBytesMax = SEGMENT_BYTES_MAX } = options;
+    const { beginsAt, directory, identity, segmentBytesMax = SEGMENT_BYTES_MAX } = options;
     await mkdir(directory, { recursive: true, mode: 0o700 });
     const copies = path.join(directory, WITNESS_FOLDER);
     const opened = await openLog(
@@ -131,7 +115,7 @@ export class DataWriter implements StoryLog {
     await beginCluster(opened.log);
     const { clusterId, nodeId } = identity;
     const file = await NodeFile.open({ directory, copies }, { nodeId, starts: beginsAt });
-    const running = { reducersMax: release.reducers, since: beginsAt };
+    const running = { reducersMax: REDUCERS_MAX, since: beginsAt };
     await file.change({ clusterId, founds: true, release: running });
     const store = await openSnapshotStore({ folder: path.join(directory, 'snapshots') });
     if (!store.ok) throw new Error(store.message);
@@ -184,7 +168,7 @@ export class DataWriter implements StoryLog {
   async close(): Promise<void> {
     await this.flush();
     if (this.#lastWritten !== null) await this.#snapshot(this.#lastWritten);
-    await this.#journal?.close();
+    await this.#journal.close();
     await this.#snapshots.reclaim();
     await this.#log.compressClosed();
     await this.#log.close();
@@ -197,7 +181,7 @@ export class DataWriter implements StoryLog {
     const { beginsAt, endsAt, retentionMs } = this.#options;
     const { at } = point.folded.batch;
     const previousAt = this.#lastWritten?.folded.batch.at ?? beginsAt;
-    await this.#journal?.append([pendingEntryOf(point.folded, (name) => this.seriesId(name))]);
+    await this.#journal.append([pendingEntryOf(point.folded, (name) => this.seriesId(name))]);
     this.#lastWritten = point;
     const slotMs = this.#snapshotSlotMs(at);
     const slotAt = at - (at % slotMs);
@@ -233,11 +217,6 @@ export class DataWriter implements StoryLog {
 
   async #thin(): Promise<void> {
     const stock = await this.#snapshots.list();
-    // `keptOf` applies the limit of this build. Scaled counts make it apply the limit of the release instead.
-    const scale = READINGS_BETWEEN_MAX / this.#options.release.readingsBetweenMax;
-    const scaled = stock.good.map((each) => {
-      return { ...each, readings: each.readings === null ? null : each.readings * scale };
-    });
-    await this.#snapshots.drop(droppedFrom(stock, keptOf(scaled, this.#log.firstIndex)));
+    await this.#snapshots.drop(droppedFrom(stock, keptOf(stock.good, this.#log.firstIndex)));
   }
 }

@@ -5,9 +5,8 @@ import path from 'node:path';
 import { SeededRandom } from '#base/lib/seeded-random.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '#base/lib/time/durations.ts';
 import { RECORDED_OFFSET_MS_MIN } from '#commands/cluster/clock-records.ts';
-import { READINGS_BETWEEN_MAX } from '#daemon/node/storage/thinning.ts';
 import { REDUCERS_MAX } from '#state/reducers.ts';
-import { DataWriter, type Release } from './data-writer.ts';
+import { DataWriter } from './data-writer.ts';
 import { CONFIG_FILE } from './story/company.ts';
 import type { Ledger } from './story/ledger.ts';
 import type { StoryOptions } from './story/stage.ts';
@@ -31,7 +30,6 @@ export interface AgedOptions extends Pick<
   /** The port on 127.0.0.1 to which all receivers send. */
   readonly port: number;
   readonly seed: number;
-  readonly release: Release;
   /** When the history ends, in epoch milliseconds. Null means now. */
   readonly endsAt: number | null;
 }
@@ -63,14 +61,8 @@ export const AGED_DEFAULTS: AgedOptions = {
   keepDays: 14,
   port: 5001,
   seed: 1,
-  release: { reducers: REDUCERS_MAX, readingsBetweenMax: READINGS_BETWEEN_MAX, hasJournal: true },
   endsAt: null,
 };
-
-/** The earlier releases whose data directory can be written, by their commit. */
-export const EARLIER_RELEASES: ReadonlyMap<string, Release> = new Map([
-  ['575f8a6d', { reducers: 10, readingsBetweenMax: 10_000_000, hasJournal: false }],
-]);
 
 /**
  * The sample's last entry lies this far in the future, so that the node can start without recording an outage. With more
@@ -87,7 +79,7 @@ export async function writeInstallation(
   options: AgedOptions,
   onProgress?: (days: number) => void,
 ): Promise<Installation> {
-  const { keepDays, release, seed } = options;
+  const { keepDays, seed } = options;
   const storyOptions = storyOptionsOf(options);
   const { beginsAt } = storyOptions;
   const random = new SeededRandom(~seed);
@@ -95,12 +87,11 @@ export async function writeInstallation(
     ...storyOptions,
     directory: path.join(folder, DATA_FOLDER),
     identity: { clusterId: random.uuid(), nodeId: random.uuid() },
-    release,
     retentionMs: keepDays * DAY_MS,
   });
   writer.append(beginsAt, [
     { kind: 'lead', node: options.node, previousAt: 0 },
-    { kind: 'reducers', version: release.reducers },
+    { kind: 'reducers', version: REDUCERS_MAX },
   ]);
   const story = tellStory(storyOptions, writer);
   let step = story.next();

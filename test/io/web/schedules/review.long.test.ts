@@ -6,7 +6,6 @@ import { expect, it, onTestFinished } from 'vitest';
 import { DAY_MS } from '../../../../src/io/base/lib/time/durations.ts';
 import { reviewSchema } from '../../../../src/io/service/api/review.ts';
 import { DataWriter } from '../../../../src/io/tools/sample/data-writer.ts';
-import { AGED_DEFAULTS } from '../../../../src/io/tools/sample/installation.ts';
 import { decodeBatch } from '../../../../src/log/codec.ts';
 import {
   configFile,
@@ -33,7 +32,6 @@ async function startCompany() {
   const writer = await DataWriter.open({
     directory: dataDir,
     identity: { clusterId: crypto.randomUUID(), nodeId: crypto.randomUUID() },
-    release: AGED_DEFAULTS.release,
     beginsAt: batches[0]!.at,
     endsAt: scenario.now,
     busyFrom: scenario.now,

@@ -1,11 +1,9 @@
 /** The defaults that the forms and the guided setup give to new people, channels, schedules and policies. */
 
 import { expect, test } from 'vitest';
-import { reachOf } from '../../../../src/io/daemon/app/reach.ts';
 import {
   withSafeDefaults,
   withUpdatedDefaults,
-  type Surroundings,
 } from '../../../../src/io/web/views/definitions/forms/safe-defaults.ts';
 import {
   newPerson,
@@ -13,18 +11,16 @@ import {
   withPhone,
 } from '../../../../src/io/web/views/setup/person-definition.ts';
 
-const reach = (url: string) => reachOf(url, { http: '127.0.0.1:9093', carbon: '' }, []);
 const YES = { takesAnswers: true };
-const AROUND: Surroundings = {
+const AROUND = {
   omittedKeys: [],
   providers: { sms: YES, call: YES, pushover: null, ntfy: { url: 'https://ntfy.example/' } },
-  reach: reach('https://tocsin.example.com'),
 };
 const to = '+15005550009';
 const [SMS, CALL] = [{ to }, { to, type: 'call' }];
 
-const channelsOf = (person: object, around = AROUND): unknown =>
-  withSafeDefaults('people', { ...person }, around)['twilio_configs'];
+const channelsOf = (person: object): unknown =>
+  withSafeDefaults('people', { ...person }, AROUND)['twilio_configs'];
 
 test('the setup makes a push message, an SMS and a call of a topic and a number', () => {
   const phone = { server: 'https://ntfy.example', topic: 't' };
@@ -33,8 +29,8 @@ test('the setup makes a push message, an SMS and a call of a topic and a number'
     shift_notice: '12h',
     ntfy_configs: [{ topic: 't' }],
     twilio_configs: [
-      { to, urgency: 'high', interactive: true },
-      { to, type: 'call', after: '5m', interactive: true },
+      { to, urgency: 'high' },
+      { to, type: 'call', after: '5m' },
     ],
   });
 });
@@ -54,19 +50,6 @@ test.each([
   },
 );
 
-const NO = { takesAnswers: false };
-test.each([
-  ['an SMS from a name', { ...SMS, from: 'Tocsin' }, {}],
-  ['an SMS to a template', { to: '{{ .CommonLabels.phone }}' }, {}],
-  ['an SMS from only a messaging service', { ...SMS, messaging_service_sid: 'MG' }, {}],
-  ['an SMS whose provider takes no reply', SMS, { providers: { ...AROUND.providers, sms: NO } }],
-  ['a call whose provider takes no key', CALL, { providers: { ...AROUND.providers, call: NO } }],
-  ['a call with an API key', { ...CALL, api_key_sid: 'SK' }, {}],
-  ['a call with an external URL in the office', CALL, { reach: reach('http://10.0.0.7:9093') }],
-])('%s takes no answers', (_, channel, changed) => {
-  expect(channelsOf({ twilio_configs: [channel] }, { ...AROUND, ...changed })).toEqual([channel]);
-});
-
 test('an SMS takes the quiet messages again when the user removes the other channel', () => {
   const after = { twilio_configs: [{ to, urgency: 'high', interactive: false }] };
   const before = { ...after, ntfy_configs: [{}] };
@@ -85,7 +68,7 @@ test('a stored person and their channels stay as they are, but a new channel get
   expect(edit(withPush, renumbered)).toEqual(renumbered);
   expect(edit(withPush, { ...withPush, twilio_configs: [SMS, {}] })).toEqual({
     ...withPush,
-    twilio_configs: [SMS, { urgency: 'high', interactive: true }],
+    twilio_configs: [SMS, { urgency: 'high' }],
   });
 });
 

@@ -64,9 +64,6 @@ export async function away(person: string, flags: AwayFlags, io: Terminals): Pro
   if (!asked.ok) return asked;
   const { id = null, overrides, partlyCovered = [], warnings } = asked.value;
   await new Output(io.stderr).lines(warnings.map((each) => `warning: ${each}`));
-  // Before the upgrade is finalized, an absence without a shift is not stored.
-  if (overrides.length === 0 && id === null && !dryRun)
-    return { ok: true, value: [`${person} has no shift in that time, so no override is needed.`] };
   const lines = [
     `${person} is away ${spanText(times, flags.tz ?? zone)}${id === null ? '' : ` (absence ${id})`}.`,
     ...partlyCovered.map(

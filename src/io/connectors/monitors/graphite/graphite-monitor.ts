@@ -19,7 +19,6 @@ import { monitorSeriesName } from '#base/lib/text/series-name.ts';
 import { fromMsOf, graphiteFrom, longestBucketMs } from '#base/lib/time/graphite-spans.ts';
 import type { Monitor } from '#commands/config/config.ts';
 import { expressionChecksOf, type Feed } from '#fold/sources/conditions/compiled-checks.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import { asOnePart } from '#state/match/one-part.ts';
 import type { State } from '#state/state.ts';
 import { sendPoll, type PollResponse, type HttpPoll } from '../http-poll.ts';
@@ -73,7 +72,6 @@ function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> 
     bucketMs: longestBucketMs(settings.targets),
     conditionsOf,
     pastMsOf: (series) => neededHistoryMs(context.node.view().state, series),
-    logsTimes: () => hasRule(context.node.view().state, 'pointTimes'),
   });
   const attempt = (): Observable<PollResult> =>
     abortable(render).pipe(

@@ -43,11 +43,6 @@ export interface NewestPointsOptions {
   readonly bucketMs: number;
   /** Returns how much history a series needs at its first poll, to fill the windows of its checks. */
   readonly pastMsOf: (series: string) => number;
-  /**
-   * Returns whether the cluster's reducer version logs the times of points. If not, a poll gives only one reading per
-   * series.
-   */
-  readonly logsTimes: () => boolean;
 }
 
 /** The maximum number of points that one poll reports. Each series gets an equal share. */
@@ -191,8 +186,6 @@ export class NewestPoints {
     // Defer the newest point to the next poll. In the same poll, the alert would fire and resolve at one instant, and
     // notify nobody.
     if (missed !== undefined) seen.value = NaN;
-    if (!this.#options.logsTimes())
-      return missed === undefined ? (isNew ? [newest] : []) : [missed];
 
     const older = revisions ?? this.#unseenPast(polled, observed);
     if (older.length === 0 && held.length === 0) return isNew ? [newest] : [];

@@ -13,9 +13,7 @@ import { pause } from '#base/lib/time/within.ts';
 import { runInTurns } from '#base/lib/turns.ts';
 import type { Monitor } from '#commands/config/config.ts';
 import type { RuleGroup } from '#commands/config/rule-groups.ts';
-import type { ReplicaStatus } from '#commands/input/evaluation.ts';
 import { isFailing } from '#fold/sources/prometheus/replicas.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import type { GroupOutcome, RuleOutcome } from '#views/prometheus/changes.ts';
@@ -67,11 +65,6 @@ async function runGroup(
   const slots = slotsOf(group);
   const started = { at: node.time().at, lastAt: lastIn(node.view().state) };
   const groupCount = groupsOf(node.view().state, monitor.name).length;
-  /**
-   * The status of the replicas, by rule id. It is used only under a reducer version whose state does not hold it. A
-   * member that takes over the group then counts failures from zero.
-   */
-  const remembered = new Map<string, readonly ReplicaStatus[]>();
   let triedAt = 0;
   while (!signal.aborted) {
     const { state } = node.view();
@@ -90,8 +83,6 @@ async function runGroup(
       continue;
     }
     triedAt = at;
-    const statusOf = (id: string): readonly ReplicaStatus[] | undefined =>
-      hasRule(state, 'ruleReplicas') ? ruleStatus(state, id)?.replicas : remembered.get(id);
     const outcomes = evaluator.evaluate({
       group,
       at,
@@ -103,17 +94,15 @@ async function runGroup(
         const activeAt = alertOfRule(state, rule, key)?.activeAt;
         return activeAt === undefined ? undefined : activeAt + now.offsetMs;
       },
-      statuses: new Map(group.rules.map(({ id }) => [id, statusOf(id) ?? []])),
+      statuses: new Map(group.rules.map(({ id }) => [id, ruleStatus(state, id)?.replicas ?? []])),
       clock,
       signal,
     });
     const errors = new Map<string, string | null>();
     for await (const outcome of outcomes) {
       const wasReported = errors.size === group.rules.length;
-      for (const { error, replicas = [], rule } of (await record(outcome, context, signal)).rules) {
+      for (const { error, rule } of (await record(outcome, context, signal)).rules)
         errors.set(rule, error);
-        if (error === null) remembered.set(rule, replicas);
-      }
       if (wasReported || errors.size < group.rules.length) continue;
       const result = resultOf(monitor.name, group, { ...outcome, errors }, node.view().state);
       report({ ...result, problem: result.problem ?? replicaProblem(group, outcome.rules, urls) });

@@ -27,7 +27,6 @@ import type { Receiver } from '#commands/config/config.ts';
 import {
   definitionKey,
   hasIntegrations,
-  ON_CALL_KINDS,
   singular,
   type Define,
   type DefinitionChange,
@@ -60,7 +59,6 @@ import { movedStepWarnings } from '#service/queries/on-call/moved-steps.ts';
 import { quietedAlertWarnings } from '#service/queries/on-call/quieted-alerts.ts';
 import { returnedAlertWarnings } from '#service/queries/on-call/returned-alerts.ts';
 import { changedLists, fileConfigOf, isInFile, withLists } from '#state/config/lists.ts';
-import { hasRule, ruleRefusal } from '#state/fold-rules.ts';
 import { draftsIn } from '#state/match/draft-subscriptions.ts';
 import { configOf } from '#state/match/routing.ts';
 import type { State } from '#state/state.ts';
@@ -308,10 +306,6 @@ export class DefinitionChanges implements Definitions {
       const refusal = runToCompletion(refusalOfDefine(definitionsIn(state), removal));
       if (refusal !== null) return refusedByFold(refusal, wanted, state);
     }
-    const tooEarly = wanted.some(({ kind }) => ON_CALL_KINDS.includes(kind))
-      ? ruleRefusal(state, 'onCallDefinitions', 'a person, schedule or policy of the API')
-      : ruleRefusal(state, 'definitions', 'a definition of the API');
-    if (tooEarly !== null) return { ok: false, code: 'too-early', message: tooEarly };
     const applied = state.config.command;
     const coming = comingOf(wanted.filter(({ value }) => value !== null));
     const going = comingOf(wanted.filter(({ value }) => value === null));
@@ -319,16 +313,14 @@ export class DefinitionChanges implements Definitions {
       ? await globalOf(applied.source).catch((error: Error) => error)
       : undefined;
     if (global instanceof Error) return { ok: false, code: 'failed', message: global.message };
-    const shouldHashKey = hasRule(state, 'hashedKeys');
     const isUrlPublic = applied.externalUrl !== null && !isPrivateUrl(applied.externalUrl);
     const context = {
       applied,
       classicNames,
       coming,
       going,
-      shouldHashKey,
       ...(global && { global }),
-      ...(hasRule(state, 'answersByDefault') && { answers: { isUrlPublic } }),
+      answers: { isUrlPublic },
     };
     const read = await runInTurns(clock, readChanges(state, wanted, context));
     if (!read.ok) return read;

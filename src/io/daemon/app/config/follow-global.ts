@@ -1,6 +1,6 @@
 /**
  * Updates the receivers and people of the API when the `global` section of the configuration file changes. The external
- * URL and the reducer version count too, because they decide whether an SMS or a call of a person takes answers.
+ * URL counts too, because it decides whether an SMS or a call of a person takes answers.
  *
  * Soon after such a change or an election, the leader appends a new version of each receiver that the change affects.
  */
@@ -47,13 +47,13 @@ export function startDefinitions(
     settingsInForce(modules.web?.settings ?? withoutFile, node.view().state);
   const definitions = new DefinitionChanges({ ...modules, classicNames, globalOf, webSettings });
   const stopWatchingLogins = watchLogins(webSettings, modules);
-  const seen = { parsed: 0, followed: '', isBusy: false, isStopped: false };
+  const seen = { parsed: 0, followed: 0, isBusy: false, isStopped: false };
   const warnOfOtherServers = async (global: GlobalSettings): Promise<void> => {
     const found = await runInTurns(clock, otherServerWarningsOfApi(node.view().state, global));
     for (const warning of found) modules.logger.warn('configuration', { warning });
   };
   const check = (): void => {
-    const { config, reducers } = node.view().state;
+    const { config } = node.view().state;
     if (config === null || seen.isBusy || seen.isStopped) return;
     const { command, index } = config;
     if (seen.parsed !== index && node.ready()) {
@@ -63,11 +63,10 @@ export function startDefinitions(
         .then(warnOfOtherServers)
         .catch(() => undefined);
     }
-    const inputs = `${index} ${reducers.version}`;
-    if (seen.followed === inputs || !node.isServing()) return;
+    if (seen.followed === index || !node.isServing()) return;
     seen.isBusy = true;
     void follow(definitions, modules).then((isDone) => {
-      if (isDone) seen.followed = inputs;
+      if (isDone) seen.followed = index;
       const again = (): void => {
         seen.isBusy = false;
         check();

@@ -8,7 +8,6 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { proposeInTurn } from '#base/lib/proposals.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import { runToCompletion } from '#state/store/interruptible.ts';
 import { clientTime } from '../../http/modules.ts';
 import { importCommands } from '../../http/tocsin/import.ts';
@@ -18,7 +17,7 @@ import type { Storage } from './storage.ts';
 
 type ImportOptions = Pick<DaemonOptions, 'classicNames' | 'dataDirectory'>;
 
-/** How often the node checks whether all members can read an import. */
+/** How often an import checks whether the node is ready. */
 const POLL_MS = 50;
 
 export function hasPendingImports({ file, merges }: Storage): boolean {
@@ -53,14 +52,9 @@ async function importAlertmanager(
     logger.error('import from Alertmanager failed', { error: stored.message });
     return;
   }
-  while (!hasRule(node.view().state, 'imports')) await sleep(POLL_MS, undefined, { signal });
+  while (!node.ready()) await sleep(POLL_MS, undefined, { signal });
   const { state } = node.view();
-  const rules = {
-    classicNames,
-    keepsEmptyAnnotations: hasRule(state, 'emptyAnnotations'),
-    over: () => undefined,
-    now: clientTime(node),
-  };
+  const rules = { classicNames, over: () => undefined, now: clientTime(node) };
   const { commands, response } = runToCompletion(importCommands(stored, rules, state));
   const { groups, refused, silences } = response;
   for (const { id, reason } of refused) {

@@ -27,6 +27,9 @@ export function pastRoutesOf(
     logger: { debug: nothing, info: nothing, warn: nothing, error: nothing },
     lateness: () => 'late',
     monitors: () => [],
+    backup: () => {
+      throw new Error('nobody takes a backup of an earlier state');
+    },
     backupKey: { file: '', value: '' },
     reload: () => Promise.resolve(refused),
     definitions: {

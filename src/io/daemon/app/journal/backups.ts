@@ -11,26 +11,19 @@ import {
   type JournalFile,
 } from '#replay/journal/files.ts';
 import { stretchesOf } from '#replay/journal/stretches.ts';
-import { hasRule } from '#state/fold-rules.ts';
-import {
-  backupOf,
-  backupWithJournal,
-  type BackupPart,
-  type JournalPart,
-} from '#storage/disk/backup-format.ts';
+import { backupOf, type BackupPart, type JournalPart } from '#storage/disk/backup-format.ts';
 import { storeCopy, type CopiedJournal } from './copies.ts';
 
 /** How long a backup waits for the newest records. This is below the default `--timeout` of `tocsin backup`. */
 const FLUSH_WAIT_MS = 3_000;
 
-/** Yields the bytes of a backup, in the newest format that every member's release can restore. */
+/** Yields the bytes of a backup of the view, with the journal up to the view's index. */
 export function backupFor(
   view: KeptView,
   clusterId: string,
   journal: CopiedJournal,
-): Generator<Uint8Array> | AsyncGenerator<Uint8Array> {
-  if (!hasRule(view.state, 'journalInBackups')) return backupOf(view, clusterId);
-  return backupWithJournal(view, clusterId, journalUpTo(view, journal));
+): AsyncGenerator<Uint8Array> {
+  return backupOf(view, clusterId, journalUpTo(view, journal));
 }
 
 async function* journalUpTo(

@@ -25,7 +25,6 @@ import { keysOfUse } from '#fold/admin/definitions/references.ts';
 import { overridesOf } from '#fold/alerting/on-call/schedules/overrides.ts';
 import { auditEvents, oldestAudited } from '#state/audit.ts';
 import { definedIn } from '#state/config/lists.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
 import type { DefinitionRow } from '#state/tables/definitions.ts';
@@ -74,8 +73,13 @@ export function carriedDefinition(
   const known = get(states.present.definitions, key);
   if (known !== undefined && withHashedKey(kind, known.text) === hashed) return 'known';
   if (known === undefined && mayBeRemoved([key], at, states)) return 'stale';
-  const text = hasRule(states.present, 'hashedKeys') ? hashed : row.text;
-  const definition = { text, attachment, model, routes, ...(team !== undefined && { team }) };
+  const definition = {
+    text: hashed,
+    attachment,
+    model,
+    routes,
+    ...(team !== undefined && { team }),
+  };
   return { kind, name, expected: 0, definition };
 }
 
@@ -88,7 +92,6 @@ export function carriedOverride(
   const { endsAt, id, startsAt } = override;
   const known = overridesOf(states.present, schedule);
   if (endsAt <= states.now || known.some((each) => each.id === id)) return 'known';
-  if (schedule === ABSENCES && !hasRule(states.present, 'storedAbsences')) return 'stale';
   // If overrides overlap, the last override in the log wins. So do not carry an override that would undo a later
   // override of this cluster.
   const carried = new Set(overridesOf(states.old, schedule).map((each) => each.id));

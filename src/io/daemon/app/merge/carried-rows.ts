@@ -18,7 +18,6 @@ import { IMPORTED_NOTIFICATION_ID } from '#fold/alerting/notifications/imported.
 import { labelHash } from '#fold/alerting/notifications/label-hash.ts';
 import { certainlyNotified } from '#fold/alerting/notifications/uncertain-deliveries.ts';
 import { auditEvents } from '#state/audit.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import type { Alert, Group, Silence, State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { get } from '#state/store/table.ts';
@@ -63,7 +62,7 @@ export function carriedSilence(
       return known.endsAt > now ? { kind: 'expireSilence', id, actor } : 'known';
     }
     // Carry an expired silence too, because a member that merges later may still have it as active.
-    if (endsAt + EXPIRED_KEEP_MS <= now || !hasRule(present, 'importedTimes')) return 'known';
+    if (endsAt + EXPIRED_KEEP_MS <= now) return 'known';
   } else if (known === undefined && mayBeForgotten(updatedAt, EXPIRED_KEEP_MS, states)) {
     return 'stale';
   }
@@ -91,7 +90,7 @@ export function carriedAlert(
   // The alert has expired, but its sender could not renew it during the merge, so it may still be firing.
   if (!resolved && endsAt <= states.now) return 'stale';
   if (known === undefined && isStale(alert, states)) return resolved ? 'known' : 'stale';
-  if (page !== undefined && hasRule(states.present, 'pages'))
+  if (page !== undefined)
     return { kind: 'page', labels, ...page, summary: labelValue(annotations, 'summary') };
   return { labels, annotations, startsAt, endsAt, generatorUrl };
 }

@@ -29,7 +29,6 @@ import { peopleNamedBy, refusalIfNoChannel } from '#fold/alerting/on-call/withou
 import { epochOf } from '#log/epoch.ts';
 import { auditEvents } from '#state/audit.ts';
 import { intakesOf } from '#state/config/intakes.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { entries, get } from '#state/store/table.ts';
@@ -187,10 +186,7 @@ export async function carryState(
     ) => logger.error('silence not carried over', { silence, problem }),
   });
   const notifiedGroups = await carryRows(entries(old.groups), modules, {
-    *select(entry) {
-      const each = states();
-      return hasRule(each.present, 'imports') ? yield* carriedNotifications(entry, each) : 'stale';
-    },
+    select: (entry) => carriedNotifications(entry, states()),
     commands: (items) => items,
   });
   const ofSchedules = [...entries(old.overrides)].flatMap(([schedule, { list }]) =>
@@ -421,11 +417,7 @@ function* refusalOfFold(
   commands: readonly Command[],
   now: number,
 ): Interruptible<string | null> {
-  // Without its field `people`, an override would put the wrong people on call.
-  const losesPeople =
-    !hasRule(state, 'overridePeople') &&
-    commands.some((each) => each.kind === 'override' && each.people !== undefined);
-  if (losesPeople || readableCommands(state, commands).length < commands.length) {
+  if (readableCommands(state, commands).length < commands.length) {
     return 'the upgrade of this cluster is not finalized';
   }
   if (state.tokens.size + commands.filter(({ kind }) => kind === 'token').length > TOKENS_MAX)
@@ -469,10 +461,8 @@ async function audit(merge: Merge, outcome: string, modules: CarryOverModules): 
     if (events.some((each) => each.detail.startsWith(head) && each.actor?.name === actor.name)) {
       return [];
     }
-    // Use `addMember` until the upgrade is finalized, because earlier releases cannot read the action `mergeCluster`.
-    const action = hasRule(state, 'merges') ? 'mergeCluster' : 'addMember';
     const detail = auditText(`${head}; ${outcome}`);
-    return [{ kind: 'admin', action, subject: merge.from, detail, actor }];
+    return [{ kind: 'admin', action: 'mergeCluster', subject: merge.from, detail, actor }];
   });
 }
 

@@ -20,7 +20,6 @@ import {
 } from '#service/api/people/accounts.ts';
 import { lastAdminWarnings, tokensMadeBy, voidedLinkWarnings } from '#service/queries/accounts.ts';
 import { peopleOf, unknownPerson } from '#service/queries/on-call/schedules.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { get } from '#state/store/table.ts';
@@ -113,7 +112,7 @@ function* endedLinkWarnings(
   now: number,
 ): Interruptible<readonly string[]> {
   const [was, is] = [before, after].map(({ accounts }) => get(accounts, person)?.role);
-  const isDemoted = was === 'admin' && is !== 'admin' && hasRule(after, 'linksEndWithRole');
+  const isDemoted = was === 'admin' && is !== 'admin';
   if (is !== undefined && !isDemoted) return [];
   return yield* voidedLinkWarnings(before, (each) => each === person, now);
 }

@@ -186,7 +186,7 @@ async function commit(
   if (account?.password?.id !== id) return null;
   if (session !== null) {
     logger.info('user signed in', { user: person, address: c.get('clientAddress') });
-    setSessionCookie(c, node, session.token, accountCookie(c, options, node));
+    setSessionCookie(c, session.token, accountCookie(c, options, node));
   }
   return c.json({
     person,

@@ -4,7 +4,6 @@ import type { Context } from 'hono';
 import type { Operation } from '#service/api/operation.ts';
 import { API } from '#service/api/operations.ts';
 import { accountRows, tokenRows } from '#service/queries/accounts.ts';
-import { ruleRefusal } from '#state/fold-rules.ts';
 import { hasKey, isFromHere, KEY_ACTOR, offerKey } from '../auth/local-key.ts';
 import { requiresAuthentication } from '../auth/web-settings.ts';
 import { jsonList, problem } from '../body/responses.ts';
@@ -24,9 +23,7 @@ export function accountRoutes(serve: Serve, modules: AccountModules): void {
     serve(operation, (c) => {
       const denied =
         operation.makesCredentials === true ? refusalOfNewCredentials(c, modules) : null;
-      if (denied !== null) return problem(c, 403, denied);
-      const tooEarly = ruleRefusal(node.view().state, 'accounts', 'an account or a token');
-      return tooEarly === null ? handler(c, modules) : problem(c, 409, tooEarly);
+      return denied === null ? handler(c, modules) : problem(c, 403, denied);
     });
   serve(API.accounts.list, async (c) =>
     jsonList(c, await c.get('work').steps(accountRows(node.view().state, clientTime(node)))),

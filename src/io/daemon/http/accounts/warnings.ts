@@ -3,7 +3,6 @@
 import { DAY_MS } from '#base/lib/time/durations.ts';
 import { timeText } from '#base/lib/time/time-text.ts';
 import { expiringTokens, hasAdminAccount } from '#service/queries/accounts.ts';
-import { FINALIZE_COMMAND, hasRule } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 import { requiresAuthentication, type WebSettings } from '../auth/web-settings.ts';
 
@@ -22,10 +21,6 @@ export function accessWarnings(
       'there are accounts, but this member lets everybody in without a login: restart it with --accounts',
     ];
   if (!settings.hasAccounts || state.config === null) return [];
-  if (!hasRule(state, 'accounts'))
-    return [
-      `--accounts refuses senders without a token, and no token or account can be made before the upgrade is finalized: run \`${FINALIZE_COMMAND}\`, or remove the flag`,
-    ];
   return expiringTokens(state)
     .filter(({ expiresAt }) => Math.abs(expiresAt - now) < NOTICE_MS)
     .slice(0, TOKENS_NAMED_MAX)

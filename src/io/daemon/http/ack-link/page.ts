@@ -22,7 +22,6 @@ import { canClose } from '#service/queries/alerts/closing.ts';
 import { ackInForce } from '#service/queries/on-call/acks.ts';
 import type { NextSteps } from '#service/queries/on-call/next-steps.ts';
 import { ackSentence } from '#service/queries/wording/sentences.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
 import { existing } from '#state/store/table.ts';
@@ -156,7 +155,7 @@ export function* ackPage(data: PageData): Interruptible<string> {
     }),
   );
   const canAcknowledge = open.length + held.length + silenced.length > 0;
-  const canTakeOver = others.size > 0 && hasRule(state, 'ackTakeOvers');
+  const canTakeOver = others.size > 0;
   const hasForm = canAcknowledge || own !== undefined;
   const lead = `${withSeverity(summaries[0] ?? '', shownAlerts[0]?.labels ?? [])}${rest > 0 ? `, and ${rest} more` : ''}`;
   const { main = '', rare = commentField(data) } = hasForm
@@ -247,16 +246,14 @@ function answerForm(data: PageData, canAcknowledge: boolean, content: Markup): M
   </form>`;
 }
 
-function commentField({ draft, state }: PageData): Markup {
-  const button = html`<button name="action" value="note">Add note</button>`;
-  const hasNotes = hasRule(state, 'notes');
+function commentField({ draft }: PageData): Markup {
   return html`<label for="comment">Comment (optional)</label>
     <div class="comment">
       <input id="comment" name="comment" maxlength="${ACK_COMMENT_MAX}" value="${draft}" />
-      ${hasNotes ? button : ''}
+      <button name="action" value="note">Add note</button>
     </div>
     ${draft === '' ? '' : html`<p class="bad">This comment is not saved.</p>`}
-    ${hasNotes ? html`<p class="dim">Every button saves your comment as a note.</p>` : ''}`;
+    <p class="dim">Every button saves your comment as a note.</p>`;
 }
 
 function takeOverButton(author: string, formerAuthors: string): Markup {
@@ -322,11 +319,11 @@ export interface AnswerInDip {
 
 /** Renders the page for a link whose alerts have all resolved or expired. */
 export function endedPage(data: PageData, answer: AnswerInDip | undefined): string {
-  const { draft, inDip, isPaused, outcome, reassigned, resolved, state } = data;
+  const { draft, inDip, isPaused, outcome, reassigned, resolved } = data;
   const [title, text] = answer === undefined ? endedTexts(data) : answeredTexts(data, answer);
   const alerts = inDip.slice(0, ALERTS_SHOWN);
   const noted = [...reassigned, ...resolved].slice(0, ALERTS_SHOWN);
-  const hasField = draft !== '' || (noted.length > 0 && hasRule(state, 'notes'));
+  const hasField = draft !== '' || noted.length > 0;
   const field = hasField ? commentField(data) : '';
   const ack =
     isPaused && ackFields({ ...data, alerts, hasOpen: true, own: undefined }, commentField(data));

@@ -13,7 +13,6 @@ import { ACK_COMMENT_MAX } from '#commands/on-call/acks.ts';
 import { hasPerson } from '#fold/alerting/on-call/directory.ts';
 import { notesOf } from '#fold/alerting/on-call/work/notes.ts';
 import { nextSteps } from '#service/queries/on-call/next-steps.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { get } from '#state/store/table.ts';
@@ -158,10 +157,7 @@ async function answer(
   if (action === 'close') {
     const [outcome, status] = await takeOtherAction(c, modules, action, posted);
     const isAllClosed = 'done' in outcome && (await covered()).alerts.length === 0;
-    const losesComment = comment !== '' && !hasRule(node.view().state, 'notes');
-    return isAllClosed && !losesComment
-      ? notice(c, 200, 'Closed', outcome.done)
-      : show(outcome, status);
+    return isAllClosed ? notice(c, 200, 'Closed', outcome.done) : show(outcome, status);
   }
   if (action !== '' && action !== 'acknowledge')
     return show(
@@ -181,7 +177,6 @@ async function answer(
     action: 'acknowledge',
     channel: 'link',
     terms: terms.value,
-    formerActor: c.get('actor'),
   });
   if (refusal !== undefined) {
     const { status } = refusalResponse(c, refusal);
@@ -234,8 +229,7 @@ async function takeOtherAction(
     action,
     channel: 'link',
     terms: { comment, durationMs: null },
-    ...(hasRule(modules.node.view().state, 'answers') && { id }),
-    formerActor: c.get('actor'),
+    id,
   });
   if (refusal !== undefined)
     return [{ problem: text }, refusalResponse(c, refusal).status as ContentfulStatusCode];

@@ -20,8 +20,6 @@ import { wellFormed } from './posted-fields.ts';
 
 export interface LabelRules {
   readonly classicNames: boolean;
-  /** False while the cluster's reducer version does not support annotations with an empty value. */
-  readonly keepsEmptyAnnotations: boolean;
   /** Called with the name of each limit that is exceeded. */
   readonly over: (limit: LimitName) => void;
 }
@@ -47,8 +45,7 @@ export function readAnnotations(
 ): Labels | string {
   const pairs = readPairs(posted, rules, true);
   if (typeof pairs === 'string') return pairs;
-  const all = rules.keepsEmptyAnnotations ? annotationsFromList(pairs) : labelsFromList(pairs);
-  return fitLabels(all, LIMITS.labelValue, textMax, rules);
+  return fitLabels(annotationsFromList(pairs), LIMITS.labelValue, textMax, rules);
 }
 
 /** Returns `[name, value, …]` in the posted order, or an error message. */

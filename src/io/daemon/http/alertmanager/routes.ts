@@ -17,7 +17,6 @@ import { isPushedEnd } from '#fold/alerting/alerts/pushed-ends.ts';
 import { EXPIRED_KEEP_MS, silenceStatus } from '#fold/alerting/muting/silences.ts';
 import type { ClusterStatusAnswer, SilenceIdAnswer } from '#service/api/alertmanager.ts';
 import { silenceWarnings } from '#service/queries/shards/shard-writes.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import { get } from '#state/store/table.ts';
 import { labelsObject } from '#views/views.ts';
 import { cors, sameSiteChanges } from '../auth/origins.ts';
@@ -166,7 +165,6 @@ async function postAlerts(
   const now = clientTime(node);
   const posted = new PostedAlerts({
     classicNames,
-    keepsEmptyAnnotations: hasRule(view.state, 'emptyAnnotations'),
     now,
     resolveTimeoutMs,
     over: (limit) => c.get('work').over(limit),
@@ -226,14 +224,7 @@ async function postSilence(
   const denied = forbidden(c, modules, 'silence');
   if (denied !== null) return denied;
   const now = clientTime(node);
-  const view = node.view();
-  const keepsEmptyAnnotations = hasRule(view.state, 'emptyAnnotations');
-  const rules = {
-    classicNames,
-    keepsEmptyAnnotations,
-    now,
-    over: (limit: LimitName) => c.get('work').over(limit),
-  };
+  const rules = { classicNames, now, over: (limit: LimitName) => c.get('work').over(limit) };
   const silence = await compileRegexesInTurn(c, () => readPostedSilence(body.value, rules));
   if (!silence.ok) return problem(c, 400, silence.message);
   const { id } = silence.value;

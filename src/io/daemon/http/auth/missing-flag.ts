@@ -4,8 +4,7 @@
  *
  * The state can only close a port. A member that has the flag is closed whatever its state says, even with an empty disk.
  *
- * A required client certificate does not count as a login here. Release 0.6.0 did not record the flag, so a cluster
- * remembers the flag only once its upgrade is finalized and a member runs with the flag.
+ * A required client certificate does not count as a login here.
  */
 
 import type { Clock } from '#base/ports/system.ts';

@@ -18,7 +18,6 @@ import {
 } from '#service/api/intakes.ts';
 import { API } from '#service/api/operations.ts';
 import { intakesOf } from '#state/config/intakes.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import { problem } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { clientTime, type HttpModules, type HttpOptions } from '../modules.ts';
@@ -69,8 +68,7 @@ export function intakePreviewRoutes(
       return problem(c, 409, `this member ${lack} for the intake: give an example in "body"`);
     }
     const route = asked.route ?? last?.route ?? 'webhook';
-    const isBeforeKinds = !hasRule(node.view().state, 'senderKinds');
-    const rules = { classicNames, isBeforeKinds, nowMs: clientTime(node) };
+    const rules = { classicNames, nowMs: clientTime(node) };
     return c.json(await preview(c, intake, { route, text }, rules));
   });
 }
@@ -86,7 +84,7 @@ async function preview(
   c: Context<HttpEnv>,
   intake: Intake,
   { route, text }: { readonly route: IntakeRoute; readonly text: string },
-  rules: Pick<TranslationRules, 'classicNames' | 'isBeforeKinds' | 'nowMs'>,
+  rules: Pick<TranslationRules, 'classicNames' | 'nowMs'>,
 ): Promise<IntakePreview> {
   const work = c.get('work');
   const parsed = await work.steps(readBody(Buffer.from(text)));

@@ -20,7 +20,6 @@ import {
 } from '#connectors/intakes/translate.ts';
 import { heartbeatsOf } from '#fold/sources/heartbeats/definitions.ts';
 import { intakesOf, openAlertKey } from '#state/config/intakes.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import { get } from '#state/store/table.ts';
 import { failureOfProposal, type Failure } from '../body/responses.ts';
 import type { IntakeResult } from '../counters.ts';
@@ -170,8 +169,6 @@ export class IntakeRequests {
       key,
       classicNames: this.#classicNames,
       nowMs: clientTime(node),
-      isBeforeRenewals: !hasRule(node.view().state, 'intakeRenewals'),
-      isBeforeKinds: !hasRule(node.view().state, 'senderKinds'),
       annotationsOfOpen: (id: string) =>
         get(node.view().state.intakeAlerts, openAlertKey(request.intake.name, id))?.annotations,
       newId: (position: number) =>

@@ -17,7 +17,6 @@ import {
 } from '#commands/on-call/channel-codes.ts';
 import { recentCodes } from '#fold/admin/definitions/channel-codes.ts';
 import { codeSchema, type ChangedChannels, type OwnChannel } from '#service/api/people/me.ts';
-import { ruleRefusal } from '#state/fold-rules.ts';
 import { get } from '#state/store/table.ts';
 import { badRequest, problem, refusalResponse, refusedChange } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
@@ -43,9 +42,7 @@ const UNCONFIRMED = `Twilio has not confirmed that the code has arrived. If it d
 /** Returns the client's person if the client may change their channels, or else the response that refuses the request. */
 async function personToChange(c: Context<HttpEnv>, modules: HttpModules): Promise<Own | Response> {
   const denied = forbidden(c, modules, 'changeOwnChannels');
-  if (denied !== null) return denied;
-  const tooEarly = ruleRefusal(modules.node.view().state, 'channelCodes', 'changing your channels');
-  return tooEarly === null ? ownPersonOfApi(c, modules) : problem(c, 409, tooEarly);
+  return denied ?? ownPersonOfApi(c, modules);
 }
 
 export async function putChannels(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {

@@ -12,7 +12,6 @@ import { linkKeyOf } from '#fold/alerting/on-call/acks.ts';
 import { noPersonText } from '#service/actions/may-act.ts';
 import type { OwnChannel, OwnChannels, OwnOverview, PendingCode } from '#service/api/people/me.ts';
 import { settingsOf } from '#state/config/settings.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
 import type { ChannelCode } from '#state/tables/on-call/channel-codes.ts';
@@ -46,7 +45,7 @@ export async function ownPerson(
   const providers = await modules.definitions.providers();
   const { state } = modules.node.view();
   const { actor, matchedPerson, person } = principalOf(c, modules);
-  const { config, externalUrl } = state.config?.command ?? {};
+  const config = state.config?.command.config;
   const people = config?.receivers.filter(({ isPerson }) => isPerson === true) ?? [];
   const model = people.find((each) => each.name === (person ?? matchedPerson));
   if (model === undefined) return problem(c, 403, noPersonText(actor));
@@ -59,8 +58,6 @@ export async function ownPerson(
     person: JSON.parse(row?.text ?? '{}') as Written,
     others: people.filter((each) => each !== model),
     providers,
-    isUrlPublic: modules.reach?.(externalUrl ?? modules.externalUrl()).isUrlPublic === true,
-    answersByDefault: hasRule(state, 'answersByDefault'),
     tagKey: linkKeyOf(state) ?? '',
   };
 }
@@ -121,8 +118,8 @@ export async function getOverview(
 ): Promise<Response> {
   const own = await ownPerson(c, modules);
   if (own instanceof Response) return own;
-  const { model, name, person, providers, state, tagKey, version } = own;
-  const canChange = version !== null && tagKey !== '' && hasRule(state, 'channelCodes');
+  const { model, name, person, providers, tagKey, version } = own;
+  const canChange = version !== null && tagKey !== '';
   const stored = canChange ? storedChannels(person, providers) : [];
   const integrations = model.integrations
     .toSorted((a, b) => (a.afterMs ?? 0) - (b.afterMs ?? 0))

@@ -23,10 +23,6 @@ export interface Situation {
   /** All other people of the configuration. */
   readonly others: readonly Receiver[];
   readonly providers: Providers;
-  /** Whether Twilio can reach the external URL, to which it posts a key that is pressed in a call. */
-  readonly isUrlPublic: boolean;
-  /** Whether a channel without the key `interactive` takes answers whenever they can arrive. */
-  readonly answersByDefault: boolean;
   readonly tagKey: string;
 }
 
@@ -151,7 +147,7 @@ function withChannels(
     for (const { position } of stored.filter(isHere)) list[position] = null;
     for (const channel of wanted.filter(isHere)) {
       const origin = origins.get(channel);
-      const written = writtenChannel(channel, origin, situation);
+      const written = writtenChannel(channel, origin);
       list[origin?.position ?? list.length] = written;
       if (channel.type === 'sms' && origin?.to !== channel.to && channel.urgency === undefined)
         undecided.push(written);
@@ -189,22 +185,10 @@ function originsOf(
 function writtenChannel(
   channel: WantedChannel,
   origin: StoredChannel | undefined,
-  { answersByDefault, isUrlPublic, providers }: Situation,
 ): Record<string, unknown> {
   const timing = { after: channel.after ?? undefined, urgency: channel.urgency ?? undefined };
   if (origin?.to === channel.to) return { ...origin.written, ...timing };
-  const { type } = channel;
-  const canAnswer = type === 'sms' || (type === 'call' && isUrlPublic);
-  // The provider says nothing about a sender that the channel names itself.
-  const hasSender = ['from', 'messaging_service_sid'].some((key) => key in (origin?.written ?? {}));
-  const isInteractive = canAnswer && !hasSender && providers[type]?.takesAnswers === true;
-  return {
-    ...(isInteractive && !answersByDefault && { interactive: true }),
-    ...origin?.written,
-    ...KEYS_OF_DESTINATION,
-    ...destinationFields(channel),
-    ...timing,
-  };
+  return { ...origin?.written, ...KEYS_OF_DESTINATION, ...destinationFields(channel), ...timing };
 }
 
 /** Returns the keys with which a channel of a definition names this destination. */

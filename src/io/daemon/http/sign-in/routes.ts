@@ -16,7 +16,6 @@ import { html, type Markup } from '#base/template/markup.ts';
 import { teamsByGroup } from '#fold/admin/definitions/teams.ts';
 import type { SignInMethods } from '#service/api/administration.ts';
 import { hasAdminAccount } from '#service/queries/accounts.ts';
-import { ruleRefusal } from '#state/fold-rules.ts';
 import { accountCookie, type RootOptions } from '../accounts/client-root.ts';
 import { page, POLICY } from '../ack-link/page.ts';
 import { sameSiteChanges } from '../auth/origins.ts';
@@ -132,10 +131,6 @@ class SignInFlow {
     oidc: OidcSettings,
     round: Pick<Attempt, 'next' | 'refused'>,
   ): Promise<Response> {
-    const { node } = this.#modules;
-    // A member that is not ready may not have folded the switch of the reducer version yet. The callback checks again.
-    const tooEarly = node.ready() ? this.#upgradeRefusal() : null;
-    if (tooEarly !== null) return this.#loggedFailure(c, 409, tooEarly);
     const attempt = {
       ...round,
       verifier: randomToken(),
@@ -242,18 +237,12 @@ class SignInFlow {
       );
     const behind = await node.linearizableRead();
     if (behind !== null) return notStored(behind.message);
-    const tooEarly = this.#upgradeRefusal();
-    if (tooEarly !== null) return this.#loggedFailure(c, 409, tooEarly, user.name);
     const { commands, token } = newSession(c, node, user);
     const proposed = await node.propose(commands);
     if (!proposed.ok) return notStored(proposed.message);
     logger.info('user signed in', { user: user.name, address: c.get('clientAddress') });
-    setSessionCookie(c, node, token, { name: cookieName(node), options: this.#cookieOptions(c) });
+    setSessionCookie(c, token, { name: cookieName(node), options: this.#cookieOptions(c) });
     return c.redirect(new URL(next, this.#root()).href);
-  }
-
-  #upgradeRefusal(): string | null {
-    return ruleRefusal(this.#modules.node.view().state, 'sessions', 'Signing in');
   }
 
   /** Returns the URL at which browsers reach the web interface, with a trailing slash. */

@@ -13,7 +13,6 @@ import { within } from '#base/lib/time/within.ts';
 import type { NodeHandle } from '#base/ports/node.ts';
 import { SESSION_MS, type SignOut } from '#commands/actor.ts';
 import type { Command } from '#commands/command.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import { get } from '#state/store/table.ts';
 import { isOfAccount } from '#state/tables/accounts.ts';
 import type { Session } from '#state/tables/sessions.ts';
@@ -77,11 +76,10 @@ export function cookieName(node: NodeHandle): string {
  */
 export function setSessionCookie(
   c: Context<HttpEnv>,
-  node: NodeHandle,
   token: string,
   { name, options }: CookieSettings,
 ): void {
-  const hasPrefix = options.secure === true && hasRule(node.view().state, 'secureCookieName');
+  const hasPrefix = options.secure === true;
   const prefix = options.path === '/' ? '__Host-' : '__Secure-';
   setCookie(c, hasPrefix ? prefix + name : name, token, { ...options, maxAge: SESSION_MS / 1_000 });
 }

@@ -22,7 +22,6 @@ import {
 } from '#service/api/calendar-links.ts';
 import { API } from '#service/api/operations.ts';
 import { peopleOf, unknownName } from '#service/queries/on-call/schedules.ts';
-import { ruleRefusal } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 import { compareStrings } from '#state/store/compare-strings.ts';
 import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
@@ -119,8 +118,6 @@ async function postLink(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   const denied = forbidden(c, modules, 'createCalendarLink', { schedule });
   if (denied !== null) return denied;
   const { state } = node.view();
-  const tooEarly = ruleRefusal(state, 'calendarLinks', 'a calendar link');
-  if (tooEarly !== null) return problem(c, 409, tooEarly);
   if (rostersOf(modules, schedule).length === 0) return noSchedule(c, modules, schedule);
   const people = peopleOf(state);
   if (person !== null && !people.includes(person)) {

@@ -24,7 +24,6 @@ import {
 } from '#service/queries/checks/forgetting.ts';
 import { nearestSeries } from '#service/queries/checks/series-search.ts';
 import { alertName } from '#service/queries/wording/names.ts';
-import { ruleRefusal } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
 import { NoDataFinder } from '#views/census/no-data.ts';
@@ -63,8 +62,6 @@ export async function postForget(c: Context<HttpEnv>, modules: HttpModules): Pro
   );
   if (denied !== null) return denied;
   const [{ state }, now] = [node.view(), logTimeNow(node)];
-  const tooEarly = ruleRefusal(state, 'forgettingByHand', 'forgetting series');
-  if (tooEarly !== null) return problem(c, 409, tooEarly);
   const selection =
     alert === undefined
       ? await selectMatching(c, state, request.value)

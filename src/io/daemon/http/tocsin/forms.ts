@@ -2,18 +2,16 @@
 
 import type { Context } from 'hono';
 import { timeText } from '#base/lib/time/time-text.ts';
-import type { FormField, FormKind } from '#base/ports/forms.ts';
+import type { FormField } from '#base/ports/forms.ts';
 import type { OnCallSchedule } from '#commands/on-call/schedules.ts';
 import { storedIn } from '#fold/alerting/on-call/schedules/overrides.ts';
 import { rosterOf } from '#fold/alerting/on-call/schedules/shifts.ts';
-import type { policyKeys } from '#replay/file-keys.ts';
 import { readInstant } from '#service/actions/posted-fields.ts';
 import { FORM_KINDS, schedulePreviewSchema, type SetupProgress } from '#service/api/forms.ts';
 import { API } from '#service/api/operations.ts';
 import { shiftJson, shiftsBetween } from '#service/queries/on-call/schedules.ts';
 import { setupSigns } from '#service/queries/setup-signs.ts';
 import { setupOf } from '#service/queries/setup.ts';
-import { hasRule, type FoldRule } from '#state/fold-rules.ts';
 import { configOf } from '#state/match/routing.ts';
 import type { State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
@@ -26,30 +24,10 @@ import { personMatchingUser, personWithLogin } from '../sign-in/users.ts';
 import { validatedDraft } from './definition-changes.ts';
 import { postOnCallPreview } from './on-call-preview.ts';
 
-/** The keys that policies have gained since reducer version 10. Each needs a fold rule, or an older member would exit. */
-type NewPolicyKey = Exclude<
-  keyof ReturnType<typeof policyKeys>,
-  'name' | 'steps' | 'urgency' | 'ack_hold' | 'resume_within'
->;
-
-/** The keys of each kind that need a fold rule. Until the cluster has that fold rule, the form omits the key. */
-const RULES_OF_KEYS: Partial<Record<FormKind, Readonly<Record<string, FoldRule>>>> = {
-  escalations: { ack_timeout: 'policyAckTimeouts', setup: 'setupMarks' } satisfies Record<
-    NewPolicyKey,
-    FoldRule
-  >,
-  subscriptions: { otherwise: 'yieldingSubscriptions' },
-  schedules: { announce: 'shiftAnnouncements', backs_up: 'backupSchedules' },
-  people: { bundle: 'bundles', login: 'logins', urgency: 'urgency' },
-};
-
-/** Omits the keys that the cluster would refuse. The key `team` is refused as long as no team exists. */
-function withAcceptedKeys(form: FormField, kind: FormKind, state: State): FormField {
-  const fields = form.fields?.filter(({ key = '' }) => {
-    if (key === 'team') return state.config?.command.config.teams !== undefined;
-    const rule = RULES_OF_KEYS[kind]?.[key];
-    return rule === undefined || hasRule(state, rule);
-  });
+/** Omits the key `team` as long as no team exists, because the cluster would refuse that key. */
+function withAcceptedKeys(form: FormField, state: State): FormField {
+  if (state.config?.command.config.teams !== undefined) return form;
+  const fields = form.fields?.filter(({ key }) => key !== 'team');
   return { ...form, ...(fields && { fields }) };
 }
 
@@ -58,12 +36,8 @@ function withAcceptedKeys(form: FormField, kind: FormKind, state: State): FormFi
  * a channel without `interactive` takes answers whenever they can arrive.
  */
 function omittedKeys(state: State): string[] {
-  const refused = Object.values(RULES_OF_KEYS)
-    .flatMap((rules) => Object.entries(rules))
-    .flatMap(([key, rule]) => (hasRule(state, rule) ? [] : [key]));
   const hasTimeout = state.config?.command.config.ackTimeoutMs !== undefined;
-  const answers = hasRule(state, 'answersByDefault') ? ['interactive'] : [];
-  return [...new Set([...refused, ...(hasTimeout ? ['ack_timeout'] : []), ...answers])];
+  return hasTimeout ? ['ack_timeout', 'interactive'] : ['interactive'];
 }
 
 /** Moves the field `login` out of the folded fields. */
@@ -99,7 +73,7 @@ export function formRoutes(
     const usual = modules.formOf(kind, await modules.definitions.providers());
     const form = kind === 'people' && webSettings().users.size > 0 ? withOpenLogin(usual) : usual;
     const { state } = modules.node.view();
-    return c.json({ ...withAcceptedKeys(form, kind, state), canRename: true } as object);
+    return c.json({ ...withAcceptedKeys(form, state), canRename: true } as object);
   });
   serve(API.forms.previewSchedule, postSchedulePreview);
   serve(API.forms.previewOnCall, postOnCallPreview);

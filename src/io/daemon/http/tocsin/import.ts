@@ -11,7 +11,6 @@ import { readTime, storedTime } from '#base/lib/time/alertmanager-times.ts';
 import type { Command } from '#commands/command.ts';
 import type { Imported } from '#commands/notifications/imported.ts';
 import { importSchema, type ImportAnswer, type ImportRequest } from '#service/api/import.ts';
-import { hasRule, ruleRefusal } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { get } from '#state/store/table.ts';
@@ -37,11 +36,8 @@ export async function postImport(
   const request = await work.steps(readImport(body.value));
   if (typeof request === 'string') return problem(c, 400, request);
   const { state } = node.view();
-  const tooNew = ruleRefusal(state, 'imports', 'import of sent notifications');
-  if (request.notifications.length > 0 && tooNew !== null) return problem(c, 409, tooNew);
   const rules = {
     classicNames,
-    keepsEmptyAnnotations: hasRule(state, 'emptyAnnotations'),
     over: (limit) => work.over(limit),
     now: clientTime(node),
   } satisfies PostedSilenceRules;

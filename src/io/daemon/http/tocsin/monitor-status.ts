@@ -30,15 +30,14 @@ import { unreachableOf } from './schedules.ts';
  */
 export function monitorStatuses(
   state: State,
-  { monitors, node }: HttpModules,
+  { node }: HttpModules,
 ): (name: string) => DefinitionItem<'monitors'>['status'] | null {
   const { leader } = node.status();
-  const reports = new Map(monitors().map((report) => [report.name, report]));
   const byName = new Map(state.config?.command.config.monitors.map((each) => [each.name, each]));
   return (name) => {
     const monitor = byName.get(name);
     if (monitor === undefined) return null;
-    const status = monitorStatus(state, monitor, { leader, local: reports.get(name) });
+    const status = monitorStatus(state, monitor, leader);
     const [lastPollAt, failingSince] = [status.lastPollAt ?? 0, status.failingSince ?? 0];
     return {
       ...status,

@@ -34,7 +34,6 @@ import {
 } from '#service/api/acks.ts';
 import { API } from '#service/api/operations.ts';
 import { ackRefusal } from '#service/queries/shards/shard-writes.ts';
-import { hasRule, ruleRefusal } from '#state/fold-rules.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { get } from '#state/store/table.ts';
 import { isFiring, labelsObject } from '#views/views.ts';
@@ -87,8 +86,7 @@ async function postNote(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
     body.incident === undefined && get(target.state.alerts, key) !== undefined;
   const present = target.alerts.filter(isInState);
   const gone = [...new Set(target.alerts)].filter((key) => !isInState(key));
-  const needsHistory =
-    present.length === 0 || (gone.length > 0 && hasRule(target.state, 'lateNotes'));
+  const needsHistory = present.length === 0 || gone.length > 0;
   const alerts = 'matchers' in selected ? selected : { fingerprints: gone };
   const found = needsHistory
     ? await findFirings(c, modules, body, { alerts, text: text.value })
@@ -120,8 +118,6 @@ async function postWithdrawal(c: Context<HttpEnv>, modules: HttpModules): Promis
   const { body, principal, selected, target } = request;
   const denied = forbidden(c, modules, 'withdrawNote');
   if (denied !== null) return denied;
-  const tooEarly = ruleRefusal(target.state, 'withdrawnNotes', 'withdrawing a note');
-  if (tooEarly !== null) return problem(c, 409, tooEarly);
   const withdrawal = { writtenAt: body.at === undefined ? undefined : Date.parse(body.at) };
   const found = await findFirings(c, modules, body, {
     alerts: selected,

@@ -34,7 +34,6 @@ import {
   storedPages,
   targetProblem,
 } from '#service/queries/on-call/pages.ts';
-import { ruleRefusal } from '#state/fold-rules.ts';
 import { isFiring } from '#views/views.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { badRequest, problem, refusalResponse, refusedAction } from '../body/responses.ts';
@@ -69,8 +68,6 @@ async function postPage(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   const { state } = node.view();
   const unknown = targetProblem(state, posted.value.to);
   if (unknown !== null) return problem(c, 400, unknown);
-  const tooEarly = ruleRefusal(state, 'pages', 'a page by hand');
-  if (tooEarly !== null) return problem(c, 409, tooEarly);
   if ((await c.get('work').steps(storedPages(state))).length >= PAGES_MAX) {
     const message = `not accepted: the cluster has ${PAGES_MAX} open or recently closed pages; close some, and retry later`;
     return problem(c, 429, message);

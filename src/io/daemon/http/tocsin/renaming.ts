@@ -23,7 +23,6 @@ import {
 } from '#service/queries/renames/matchers.ts';
 import { followPatterns } from '#service/queries/renames/patterns.ts';
 import { hasItem } from '#state/config/lists.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { entries, get } from '#state/store/table.ts';
@@ -108,7 +107,7 @@ export function* planRename(
       return { declined: `${titleOf(kind, from)} is used by ${users}: rename it in the file` };
     }
   }
-  const mayHaveCredentials = (kind === 'people' || kind === 'teams') && hasRule(state, 'accounts');
+  const mayHaveCredentials = kind === 'people' || kind === 'teams';
   changes.push(mayHaveCredentials ? { ...deletion, renamedTo: to } : deletion);
   return { changes, warnings: findings.shownWarnings() };
 }

@@ -9,7 +9,6 @@ import { SENDERS_MAX, type SenderSignal } from '#commands/input/senders.ts';
 import { API } from '#service/api/operations.ts';
 import { movedSeries, shouldAsk } from '#service/queries/shards/moved-series.ts';
 import { senderRows } from '#service/queries/shards/senders.ts';
-import { hasRule, ruleRefusal } from '#state/fold-rules.ts';
 import { get } from '#state/store/table.ts';
 import { problem, refusalResponse } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
@@ -38,14 +37,11 @@ export function announcements({ node }: HttpModules): MiddlewareHandler<HttpEnv>
   return async (c: Context<HttpEnv>, next) => {
     const header = c.req.header(SENDER_HEADER);
     if (header === undefined) return next();
-    const before = node.view().state;
-    if (!hasRule(before, 'senders') || before.senders.size >= SENDERS_MAX) {
+    if (node.view().state.senders.size >= SENDERS_MAX) {
       const behind = await node.linearizableRead();
       if (behind !== null) return refusalResponse(c, behind);
     }
     const { state } = node.view();
-    const tooEarly = ruleRefusal(state, 'senders', 'the announcement of a sender');
-    if (tooEarly !== null) return problem(c, 409, tooEarly);
     const query = new URLSearchParams(header);
     const read = announcementSchema.safeParse({
       ...Object.fromEntries(query),

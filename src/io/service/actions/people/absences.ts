@@ -29,7 +29,6 @@ import {
   type Roster,
 } from '#fold/alerting/on-call/schedules/shifts.ts';
 import { absentPerson, type Span } from '#fold/alerting/on-call/schedules/stand-ins.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import { configOf } from '#state/match/routing.ts';
 import type { State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
@@ -63,16 +62,11 @@ import {
 } from '../../queries/on-call/resulting-shifts.ts';
 import { unknownPerson } from '../../queries/on-call/schedules.ts';
 import { unopenedInvitationWarnings } from '../../queries/on-call/unopened-invitations.ts';
-import { invalid, refusal, refusalIfTooEarly, type Planned } from '../action.ts';
+import { invalid, refusal, type Planned } from '../action.ts';
 import type { ActionInput, PlannedChange, Situation } from '../change.ts';
 import { mayAct } from '../may-act.ts';
 import { bodyProblem, readAuthor, readInstant, readText } from '../posted-fields.ts';
-import {
-  planReplacement,
-  refusalIfUnpageable,
-  storeOverrides,
-  type NewOverrides,
-} from './overrides.ts';
+import { refusalIfUnpageable, type NewOverrides } from './overrides.ts';
 
 const FORM = 'write {"startsAt"?: TIME, "endsAt": TIME, "cover": NAME, "author": TEXT}';
 /** The most policies that a warning names. */
@@ -90,7 +84,7 @@ interface AwayRequest extends Absence {
 
 /** An absence as it will be stored. `ids` has the id of the override for each of the periods. */
 interface Entered extends NewOverrides {
-  /** Null if nothing will be stored. */
+  /** Null in a dry run. */
   readonly id: string | null;
   readonly periods: readonly CoveredPeriod[];
 }
@@ -100,9 +94,8 @@ export function* enterAbsence(
   situation: Situation,
 ): Interruptible<PlannedChange<Enter>> {
   const { principal, state, wallTime } = situation;
-  const refused =
-    mayAct(principal, 'override', { state }) ?? refusalIfTooEarly(state, 'absences', 'an absence');
-  if (refused !== null) return refused;
+  const denied = mayAct(principal, 'override', { state });
+  if (denied !== null) return denied;
   if (!hasPerson(state, person)) return refusal('not-found', unknownPerson(state, person));
   const read = readAbsence(body, person, wallTime);
   if (!read.ok) return invalid(read);
@@ -111,8 +104,7 @@ export function* enterAbsence(
   if (!hasPerson(state, cover)) return refusal('invalid', `cover: ${unknownPerson(state, cover)}`);
   const unpageable = refusalIfUnpageable(state, [cover, person]);
   if (unpageable !== null) return unpageable;
-  const store = hasRule(state, 'storedAbsences') ? storeAbsence : storeAsOverrides;
-  const entered = yield* store(absence, situation);
+  const entered = yield* storeAbsence(absence, situation);
   if (!entered.ok) return entered;
   return { ...entered, answer: yield* answerOf(state, absence, entered, wallTime) };
 }
@@ -190,26 +182,6 @@ function* storeAbsence(
         ? null
         : (refusalIfUnpageable(after, [cover, person]) ?? full),
   };
-}
-
-/** Enters an absence in the form that members before reducer version 12 know: one override for each shift. */
-function* storeAsOverrides(
-  request: AwayRequest,
-  situation: Situation,
-): Interruptible<Planned<Entered>> {
-  const [{ cover, endsAt, person, startsAt }, { state }] = [request, situation];
-  const own = yield* rostersNaming(
-    configOf(state).command.config,
-    storedIn(state),
-    new Set([person]),
-  );
-  const plan = yield* planReplacement(own, person, { ...request, people: [cover] });
-  if (!plan.ok) return invalid(plan);
-  const absence = { person, startsAt, endsAt };
-  const change = storeOverrides(plan.value, { ...request, absence }, situation);
-  if (!change.ok) return change;
-  const periods = plan.value.map((each) => ({ ...each, cover }));
-  return { ...change, id: change.ids[0] ?? null, periods };
 }
 
 function readAbsence(
@@ -309,7 +281,7 @@ function* answerOf(
       ...unopenedInvitationWarnings(before, [cover]),
       ...standInWarnings(config, earlier, cover, absence),
       ...ownBackupTexts(ownBackups, 'choose another cover, or add an override for the backup'),
-      ...directStepWarnings(config, person, hasRule(before, 'storedAbsences')),
+      ...directStepWarnings(config, person),
     ]),
     ...backupOffersField(ownBackups),
   };
@@ -319,11 +291,7 @@ function spanJson({ endsAt, startsAt }: Span): { startsAt: string; endsAt: strin
   return { startsAt: timeText(startsAt), endsAt: timeText(endsAt) };
 }
 
-function directStepWarnings(
-  { escalations = [] }: Config,
-  person: string,
-  isStored: boolean,
-): readonly string[] {
+function directStepWarnings({ escalations = [] }: Config, person: string): readonly string[] {
   const policies = escalations
     .filter(({ steps }) => steps.some(({ notify }) => notify.includes(person)))
     .map(({ name }) => JSON.stringify(name));
@@ -331,8 +299,7 @@ function directStepWarnings(
   const names = listText(policies.slice(0, NAMED_MAX), policies.length);
   const subject =
     policies.length === 1 ? `the policy ${names} names` : `the policies ${names} name`;
-  const effect = isStored
-    ? 'so the cover is paged in these steps too, and no shift notice says so (hint: tell the cover)'
-    : 'so they are still paged while they are away (hint: finalize the upgrade before you enter the absence)';
+  const effect =
+    'so the cover is paged in these steps too, and no shift notice says so (hint: tell the cover)';
   return [`${subject} ${JSON.stringify(person)} directly, ${effect}`];
 }

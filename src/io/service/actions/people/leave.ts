@@ -61,7 +61,7 @@ import {
 } from '../../queries/on-call/resulting-shifts.ts';
 import { unknownPerson } from '../../queries/on-call/schedules.ts';
 import { unopenedInvitationWarnings } from '../../queries/on-call/unopened-invitations.ts';
-import { commandsFor, refusal, refusalIfTooEarly, type Refusal } from '../action.ts';
+import { commandsFor, refusal, type Refusal } from '../action.ts';
 import type { ActionInput, ChangedDefinitions, PlannedChange, Situation } from '../change.ts';
 import { bodyProblem } from '../posted-fields.ts';
 import { silenceWarnings } from './leaver-silences.ts';
@@ -115,8 +115,6 @@ function* planLeaving(
   situation: Situation,
 ): Interruptible<readonly WantedChange[] | Refusal> {
   const { state, wallTime } = situation;
-  const tooEarly = refusalIfTooEarly(state, 'leavers', 'a person who leaves with a successor');
-  if (tooEarly !== null) return tooEarly;
   if (!hasPerson(state, leaver)) return refusal('not-found', unknownPerson(state, leaver));
   const key = definitionKey('people', leaver);
   // The file can refer only to its own people. So for a person of the API, the API owns every reference.

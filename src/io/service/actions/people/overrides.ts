@@ -29,7 +29,7 @@ import { overrideEffects } from '../../queries/on-call/override-effects.ts';
 import { replacing, type Period } from '../../queries/on-call/replacement.ts';
 import { editedOverrides, rostersIn } from '../../queries/on-call/resulting-shifts.ts';
 import { shiftsBetween, unknownPerson, unknownSchedule } from '../../queries/on-call/schedules.ts';
-import { invalid, refusal, refusalIfTooEarly, type Planned, type Refusal } from '../action.ts';
+import { invalid, refusal, type Planned, type Refusal } from '../action.ts';
 import type { ActionInput, CommandsChange, Dropped, PlannedChange, Situation } from '../change.ts';
 import { mayAct } from '../may-act.ts';
 import { readPostedOverride } from './posted-override.ts';
@@ -46,10 +46,8 @@ export function* createOverride(
   situation: Situation,
 ): Interruptible<PlannedChange<Create>> {
   const { principal, state, wallTime } = situation;
-  const refused =
-    mayAct(principal, 'override', { state, schedule }) ??
-    refusalIfTooEarly(state, 'overrides', 'an override');
-  if (refused !== null) return refused;
+  const denied = mayAct(principal, 'override', { state, schedule });
+  if (denied !== null) return denied;
   const before = rosterNamed(state, schedule);
   if (before === undefined) return refusal('not-found', unknownSchedule(state, schedule));
   const posted = readPostedOverride(body, wallTime);
@@ -60,20 +58,16 @@ export function* createOverride(
   const plan =
     replaces === undefined
       ? good([{ schedule, ...wanted }])
-      : yield* planReplacement([before], replaces, wanted);
+      : yield* planReplacement(before, replaces, wanted);
   if (!plan.ok) return invalid(plan);
   const planned = plan.value;
-  const tooEarly = planned.some((each) => each.people.length !== 1)
-    ? refusalIfTooEarly(state, 'overridePeople', 'an override with several people or nobody')
-    : null;
-  if (tooEarly !== null) return tooEarly;
   const unknown = [people, replaces ?? []].flat().find((person) => !hasPerson(state, person));
   if (unknown !== undefined) return refusal('invalid', unknownPerson(state, unknown));
   const unpageable = refusalIfUnpageable(state, people);
   if (unpageable !== null) return unpageable;
   if (planned.length === 0)
     return refusal('invalid', `${JSON.stringify(replaces)} is not on call in this time`);
-  const change = storeOverrides(planned, posted.value, situation);
+  const change = storeOverrides(schedule, planned, posted.value, situation);
   if (!change.ok) return change;
   const { ids, stored } = change;
   const effects = yield* overrideEffects(state, { before, wanted, planned, stored }, wallTime);
@@ -118,23 +112,21 @@ export function refusalIfUnpageable(state: State, people: readonly string[]): Re
 }
 
 /** Returns the overrides that put `wanted.people` in the place of `replaced`, during the period `wanted`. */
-export function* planReplacement(
-  rosters: readonly Roster[],
+function* planReplacement(
+  roster: Roster,
   replaced: string,
   wanted: Period,
 ): Interruptible<Parsed<readonly PlannedOverride[]>> {
+  const { name: schedule } = roster.schedule;
+  const shifts = yield* shiftsBetween(roster, wanted.startsAt, wanted.endsAt);
+  if (!shifts.ok)
+    return bad(`in ${JSON.stringify(schedule)}, ${shifts.message}`, 'give an earlier end');
   const planned: PlannedOverride[] = [];
-  for (const roster of rosters) {
-    const { name: schedule } = roster.schedule;
-    const shifts = yield* shiftsBetween(roster, wanted.startsAt, wanted.endsAt);
-    if (!shifts.ok)
-      return bad(`in ${JSON.stringify(schedule)}, ${shifts.message}`, 'give an earlier end');
-    for (const period of yield* replacing(shifts.value, replaced, wanted.people)) {
-      if (period.people.length > PEOPLE_ON_CALL_MAX)
-        return bad(`over ${PEOPLE_ON_CALL_MAX} people would be on call`, 'name fewer people');
-      if (planned.push({ schedule, ...period }) > COVERED_SHIFTS_MAX)
-        return bad(`this needs over ${COVERED_SHIFTS_MAX} overrides`, 'give an earlier end');
-    }
+  for (const period of yield* replacing(shifts.value, replaced, wanted.people)) {
+    if (period.people.length > PEOPLE_ON_CALL_MAX)
+      return bad(`over ${PEOPLE_ON_CALL_MAX} people would be on call`, 'name fewer people');
+    if (planned.push({ schedule, ...period }) > COVERED_SHIFTS_MAX)
+      return bad(`this needs over ${COVERED_SHIFTS_MAX} overrides`, 'give an earlier end');
   }
   return good(planned);
 }
@@ -170,22 +162,18 @@ export interface NewOverrides extends Pick<CommandsChange<never>, 'refusalIfDrop
 }
 
 /** Returns the commands that store the planned overrides. Either all these overrides stay, or none. */
-export function storeOverrides(
+function storeOverrides(
+  schedule: string,
   planned: readonly PlannedOverride[],
   {
-    absence,
     author,
     comment,
     isDryRun,
-  }: Pick<SetOverride, 'absence' | 'author' | 'comment'> & { readonly isDryRun: boolean },
+  }: Pick<SetOverride, 'author' | 'comment'> & { readonly isDryRun: boolean },
   { newId, now, principal: { actor }, state, wallTime }: Situation,
 ): Planned<NewOverrides> {
-  const counts = new Map<string, number>();
-  for (const { schedule } of planned) {
-    const count = (counts.get(schedule) ?? overridesOf(state, schedule).length) + 1;
-    if (count > OVERRIDES_PER_SCHEDULE_MAX) return scheduleIsFull(schedule);
-    counts.set(schedule, count);
-  }
+  if (overridesOf(state, schedule).length + planned.length > OVERRIDES_PER_SCHEDULE_MAX)
+    return scheduleIsFull(schedule);
   const commands = planned.map(({ people, ...period }): SetOverride => ({
     kind: 'override',
     id: newId(),
@@ -195,7 +183,6 @@ export function storeOverrides(
     author,
     comment,
     actor,
-    ...(absence && { absence }),
   }));
   const ids = isDryRun ? [] : commands.map(({ id }) => id);
   return {

@@ -7,7 +7,6 @@ import { escalatingRoutesOf, policyOf } from '#fold/alerting/on-call/directory.t
 import { continuedEscalation, StepRequests } from '#fold/alerting/on-call/requested-steps.ts';
 import { OnCallNow } from '#fold/alerting/on-call/schedules/on-call-now.ts';
 import { hasAnybody, notifiedBy, stepAfter } from '#fold/alerting/on-call/step-targets.ts';
-import { ruleRefusal } from '#state/fold-rules.ts';
 import { configOf } from '#state/match/routing.ts';
 import type { Alert } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
@@ -26,7 +25,7 @@ export interface NextStep {
   readonly notifies: readonly string[];
 }
 
-type Obstacle = 'not firing' | 'no policy' | 'muted' | 'nobody is on call' | 'not finalized';
+type Obstacle = 'not firing' | 'no policy' | 'muted' | 'nobody is on call';
 
 export type NextSteps =
   | {
@@ -95,9 +94,6 @@ export function* nextSteps(
     if (escalatingRoutesOf(state, alert).length === 0) inDip.delete(fingerprint);
   }
   if (requests.byGroup.size + inDip.size === 0) return refusal('no policy');
-  const notFinalized = ruleRefusal(state, 'requestedSteps', 'escalating by hand');
-  if (notFinalized !== null)
-    return { canEscalate: false, obstacle: 'not finalized', why: notFinalized };
 
   const staff = { state, onCall: new OnCallNow(state, now, at.localTimeIn) };
   const { config } = configOf(state).command;

@@ -2,11 +2,8 @@
 
 import { labelsText } from '#commands/labels.ts';
 import { teamOf } from '#fold/admin/definitions/teams.ts';
-import { withChatMark } from '#state/config/chats.ts';
-import { FINALIZE_COMMAND } from '#state/fold-rules.ts';
 import { exampleAlert } from '#state/match/example-alerts.ts';
 import { configOf, routesOf, routingOf, type RouteNode } from '#state/match/routing.ts';
-import { REDUCERS_MAX } from '#state/reducers.ts';
 import type { State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { NAMED_MAX } from './moved-shifts.ts';
@@ -20,7 +17,6 @@ export function* returnedAlertWarnings(
   const hasOtherChats = former.yieldsToChats && former.receivers !== edited.receivers;
   if (former.escalations === edited.escalations && !hasOtherChats) return [];
   const [old, routing] = [routingOf(former), routingOf(edited)];
-  const finalized = routingOf(withChatMark(REDUCERS_MAX, edited));
   const catchAlls = routing.subscriptions.nodes.filter((node) =>
     routing.yielding.isOtherwise(node),
   );
@@ -37,14 +33,12 @@ export function* returnedAlertWarnings(
       const team =
         teamOf(after, 'escalations', escalation) ?? teamOf(after, 'subscriptions', subscription);
       const ofTeam = team === undefined ? '' : ` of the team ${JSON.stringify(team)}`;
-      const isChatTaker = finalized.yielding.isChatTaker(own);
+      const isChatTaker = routing.yielding.isChatTaker(own);
       const cause =
         routing.yielding.isTaker(own) && !isChatTaker
           ? 'has low urgency'
           : 'names no person and no schedule';
-      const remedy = finalized.yielding.yieldsTo(catchAll, own)
-        ? `this lasts until the upgrade is finalized with \`${FINALIZE_COMMAND}\``
-        : `to prevent that, first add ${exclusionText(own)} to the subscription ${JSON.stringify(subscription)}`;
+      const remedy = `to prevent that, first add ${exclusionText(own)} to the subscription ${JSON.stringify(subscription)}`;
       warnings.set(
         catchAll,
         `after this change, the catch-all ${JSON.stringify(subscription)}${ofTeam} also gets alerts such as ${labelsText(labels)}, ` +

@@ -7,7 +7,6 @@ import { OVERRIDE_KEEP_MS } from '#commands/on-call/overrides.ts';
 import { readDefinition } from '#config/definitions/read.ts';
 import { readConfig } from '#config/read.ts';
 import { wasDefined } from '#fold/admin/definitions/define.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import {
   checkDraft,
   CONFIG_FILE,
@@ -32,8 +31,8 @@ export function setUp(stage: Stage): void {
   for (const team of stage.teams) {
     define(stage, team, [
       ...team.people.map((name) => personDraft(name, stage.options.receiverUrl)),
-      ...(stage.hasTeams ? [teamDraft(team)] : []),
-      ...scheduleDrafts(team, stage.now, stage.hasBackups),
+      teamDraft(team),
+      ...scheduleDrafts(team, stage.now),
       ...pagingDrafts(team, stage.hasSlowGroups),
       ...sourceDrafts(team, stage.options.jobs),
     ]);
@@ -100,14 +99,13 @@ function define(stage: Stage, team: Team, drafts: readonly Draft[]): void {
 }
 
 function definitionOf(stage: Stage, team: Team, { kind, name, value }: Draft): Definition | null {
-  const { hasTeams, state } = stage;
+  const { state } = stage;
   if (value === null) return null;
   if (state.config === null) throw new Error('apply the file before the first definition');
   const context = { applied: state.config.command, classicNames: false, localZone: 'UTC' };
-  const isOwned = hasTeams && kind !== 'people' && kind !== 'teams';
+  const isOwned = kind !== 'people' && kind !== 'teams';
   const text = JSON.stringify(isOwned ? { ...value, team: team.name } : value);
-  const shouldHashKey = hasRule(state, 'hashedKeys');
-  const read = readDefinition(kind, name, text, { ...context, shouldHashKey });
+  const read = readDefinition(kind, name, text, context);
   if (!read.ok) throw new Error(`${kind}/${name} is invalid: ${read.message}`);
   return read.definition;
 }
@@ -165,8 +163,8 @@ function* replacePerson(
   const { beginsAt, receiverUrl } = stage.options;
   define(stage, team, [
     personDraft(successor, receiverUrl),
-    ...(stage.hasTeams ? [teamDraft(team)] : []),
-    ...scheduleDrafts(team, beginsAt, stage.hasBackups),
+    teamDraft(team),
+    ...scheduleDrafts(team, beginsAt),
   ]);
   // The API refuses to delete a person who has an override, so wait longer than any override lasts.
   yield shortened(stage, DAY_MS);

@@ -120,11 +120,7 @@ export function teamDraft({ name, people }: Team): Draft {
  * Returns the two schedules of a team. Their weekly shifts follow the start of the story, and not the calendar, so that
  * each incident pages the same people on every date.
  */
-export function scheduleDrafts(
-  { name, people, zone }: Team,
-  beginsAt: number,
-  hasBackups: boolean,
-): readonly Draft[] {
+export function scheduleDrafts({ name, people, zone }: Team, beginsAt: number): readonly Draft[] {
   const fourthShiftAt = beginsAt + FOURTH_SHIFT_AFTER_MS;
   const localStart = fourthShiftAt + offsetAt(fourthShiftAt, zone) - 3 * 7 * DAY_MS;
   const start = new Date(Math.round(localStart / HOUR_MS) * HOUR_MS)
@@ -133,7 +129,7 @@ export function scheduleDrafts(
   return ['primary', 'secondary'].map((role, ahead) => {
     const turns = [...people.slice(ahead), ...people.slice(0, ahead)];
     const value = { location: zone, rotations: [{ people: turns, start, shift: '1w' }] };
-    const backup = hasBackups && role === 'secondary' && { backs_up: `${name}-primary` };
+    const backup = role === 'secondary' && { backs_up: `${name}-primary` };
     return { kind: 'schedules', name: `${name}-${role}`, value: { ...value, ...backup } };
   });
 }

@@ -12,7 +12,6 @@ import { isNotice } from '#commands/notifications/decisions.ts';
 import { isQuiet } from '#fold/alerting/on-call/urgency.ts';
 import type { ModelledAttempt, ModelledOutcome } from '#replay/what-if/outcome-models.ts';
 import { VirtualLeader, type VirtualLog } from '#replay/what-if/virtual-leader.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 import type { Transition } from '#state/transitions.ts';
 import { foundingTeams, type Job, type Team } from './company.ts';
@@ -89,16 +88,6 @@ export class Stage implements VirtualLog {
 
   get state(): State {
     return this.log.state;
-  }
-
-  /** Whether the log's release knows the key `backs_up` of a schedule. */
-  get hasBackups(): boolean {
-    return hasRule(this.state, 'backupSchedules');
-  }
-
-  /** Whether the log's release knows teams, which then own their definitions. */
-  get hasTeams(): boolean {
-    return hasRule(this.state, 'teams');
   }
 
   get hasSlowGroups(): boolean {

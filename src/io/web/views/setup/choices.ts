@@ -5,7 +5,7 @@ import type { Warning } from '#service/api/problems.ts';
 import { warningsIn } from '../definitions/warnings/words.ts';
 import type { Cluster } from './cluster.ts';
 import { GAPS, URGENT, WARNINGS } from './matchers.ts';
-import { nameInRun, ownerKeys, setupMark, unusedName } from './names.ts';
+import { nameInRun, ownerKeys, unusedName } from './names.ts';
 import { exclusionsOf, matchersOf, selectorOf, stepsOf, type Item } from './own.ts';
 import { selectorFor } from './selector.ts';
 
@@ -90,7 +90,7 @@ export async function saveChoice(
     const definition = {
       ...(over?.definition ?? ownerKeys(cluster)),
       ...keys,
-      ...setupMark(cluster),
+      setup: cluster.run,
     };
     const name = over?.name ?? unusedName(wanted, subscriptions);
     return cluster.write('subscriptions', name, definition, over ?? null);
@@ -124,7 +124,7 @@ function gapMatchers(policy: DefinitionItem, { run }: Cluster): readonly string[
 export function newQuietPolicy(policy: DefinitionItem, cluster: Cluster): Item {
   const steps = [{ notify: stepsOf(policy)[0]?.notify, wait: '4h' }];
   const name = unusedName(nameInRun(cluster, QUIET_NAME), cluster.policies);
-  const definition = { urgency: 'low', steps, ...ownerKeys(cluster), ...setupMark(cluster) };
+  const definition = { urgency: 'low', steps, ...ownerKeys(cluster), setup: cluster.run };
   return { name, owner: 'api', version: 0, definition };
 }
 

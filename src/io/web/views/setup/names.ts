@@ -1,7 +1,6 @@
 /** Finds a definition by its name, and gives a new definition its name, its team and the mark of the setup. */
 
 import type { DefinitionItem } from '#service/api/definitions.ts';
-import type { SetupProgress } from '#service/api/forms.ts';
 import type { Own } from './own.ts';
 
 type Items = readonly DefinitionItem[];
@@ -9,7 +8,6 @@ type Items = readonly DefinitionItem[];
 /** The parts of the cluster that say which run of the setup makes a definition. */
 interface Run extends Pick<Own<DefinitionItem>, 'run'> {
   readonly team: DefinitionItem | undefined;
-  readonly progress: Pick<SetupProgress, 'omittedKeys'>;
 }
 
 export function named(items: Items, name: unknown): DefinitionItem | undefined {
@@ -26,11 +24,6 @@ export function unusedName(wanted: string, items: Items): string {
 /** Returns the key `team` for a definition that the setup makes, if the setup is about a team. */
 export function ownerKeys({ team }: Run): { readonly team?: string } {
   return team === undefined ? {} : { team: team.name };
-}
-
-/** Returns the key by which the setup finds its policy or subscription again. Before an upgrade is finalized, there is none. */
-export function setupMark({ progress, run }: Run): { readonly setup?: string } {
-  return progress.omittedKeys.includes('setup') ? {} : { setup: run };
 }
 
 /** Returns the name for a new definition. The names of a further team begin with the name of that team. */

@@ -1,13 +1,11 @@
 /** Builds the definition of a person from the few fields of the setup. */
 
 import type { SetupProgress } from '#service/api/forms.ts';
-import {
-  withSafeDefaults,
-  withUpdatedDefaults,
-  type Surroundings,
-} from '../definitions/forms/safe-defaults.ts';
+import { withSafeDefaults, withUpdatedDefaults } from '../definitions/forms/safe-defaults.ts';
 import type { Definition } from '../definitions/words.ts';
 import { PUBLIC_SERVER } from './ntfy.ts';
+
+type Surroundings = Pick<SetupProgress, 'omittedKeys' | 'providers'>;
 
 export type Providers = SetupProgress['providers'];
 

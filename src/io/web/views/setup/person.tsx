@@ -93,9 +93,8 @@ export function PersonForm({
   const [typedName, setName] = useState(known?.name ?? '');
   const [email, setEmail] = useState(known?.email ?? '');
   const [typedNumber, setNumber] = useState('');
-  const { fileUsers = [], omittedKeys, providers } = cluster.progress;
-  const asksForLogin =
-    fileUsers.length > 0 && !omittedKeys.includes('login') && existing === undefined;
+  const { fileUsers = [], providers } = cluster.progress;
+  const asksForLogin = fileUsers.length > 0 && existing === undefined;
   const [login = known?.login ?? proposedLogin(typedName, email, fileUsers), setLogin] =
     useState<string>();
   const isUnknownLogin =

@@ -46,7 +46,7 @@ export function PhoneStep({ cluster }: { readonly cluster: Cluster }) {
           cluster={cluster}
           step="phone"
           words={{ name: 'Your name', save: 'Connect my phone' }}
-          known={{ ...knownOfUser(cluster), login: ownLogin(cluster.progress) }}
+          known={{ ...knownOfUser(cluster), login: ownLogin() }}
           onAdded={(name) => {
             author.value = name;
             choose(name);

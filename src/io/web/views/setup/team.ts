@@ -5,7 +5,7 @@ import { namesText } from '../../core/names.ts';
 import { withSafeDefaults } from '../definitions/forms/safe-defaults.ts';
 import { textsOf } from '../definitions/sentences.ts';
 import type { Cluster } from './cluster.ts';
-import { named, nameInRun, ownerKeys, setupMark, unusedName } from './names.ts';
+import { named, nameInRun, ownerKeys, unusedName } from './names.ts';
 import { pagingStepsOf, stepsOf, type Step } from './own.ts';
 import {
   lastHandOver,
@@ -73,17 +73,17 @@ export function storedTeam(cluster: Cluster, at: number): StoredTeam | null {
 }
 
 /**
- * Whether saving gives the secondary schedule the key `backs_up` with the primary schedule. The server refuses the key until
- * the upgrade is finalized, and in a chain of backups. A key that names another schedule stays.
+ * Whether saving gives the secondary schedule the key `backs_up` with the primary schedule. The server refuses the key in a
+ * chain of backups. A key that names another schedule stays.
  */
 export function takesBackupKey(
   [primary, secondary]: readonly string[],
-  { progress, schedules }: Cluster,
+  { schedules }: Cluster,
 ): boolean {
   const isInTheWay = ({ definition: { backs_up: backedUp }, name }: DefinitionItem): boolean =>
     backedUp !== undefined &&
     (name === primary || backedUp === secondary || (name === secondary && backedUp !== primary));
-  return !progress.omittedKeys.includes('backs_up') && !schedules.some(isInTheWay);
+  return !schedules.some(isInTheWay);
 }
 
 /** Returns the rotation that the setup proposes at the instant `at`. In the first run, the user has the first shift. */
@@ -168,7 +168,7 @@ export async function saveTeam(
   const keys =
     policy?.definition ??
     withSafeDefaults('escalations', { ack_hold: ACK_HOLD, ...ownerKeys(cluster) }, progress);
-  const mark = (policy === undefined || cluster.isSetupPolicy) && setupMark(cluster);
+  const mark = (policy === undefined || cluster.isSetupPolicy) && { setup: cluster.run };
   const definition = { ...keys, steps: stepsAfter(stepsOf(policy), used, wait), ...mark };
   await cluster.writeChecked('escalations', policyName(cluster), definition, policy ?? null);
   for (const name of last) await saveSchedule(name);

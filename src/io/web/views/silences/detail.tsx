@@ -104,8 +104,8 @@ function Silenced({ latest, withheld }: SilenceDetails) {
       <h2>Silenced so far</h2>
       {withheld === null ? (
         <p class="soft">
-          Not counted until the upgrade is finalized (<code>tocsin members finalize</code>). The log
-          has every silenced notification: <code>tocsin replay</code> shows them.
+          At that time, Tocsin did not count what a silence muted. The log has every silenced
+          notification: <code>tocsin replay</code> shows them.
         </p>
       ) : (
         <>

@@ -6,7 +6,6 @@ import { timeText } from '#base/lib/time/time-text.ts';
 import { auditText } from '#commands/cluster/admin.ts';
 import type { EndedSessions, SignedInUser } from '#service/api/people/sessions.ts';
 import { personOf, sessionsWhere } from '#service/queries/accounts.ts';
-import { ruleRefusal } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 import { compareStrings } from '#state/store/compare-strings.ts';
 import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
@@ -47,8 +46,6 @@ export async function deleteSessions(
   settings: WebSettings,
 ): Promise<Response> {
   const [{ state }, name] = [node.view(), c.req.param('user') ?? ''];
-  const tooEarly = ruleRefusal(state, 'endedSessions', "ending a user's sessions");
-  if (tooEarly !== null) return problem(c, 409, tooEarly);
   // The session of an account has no address, so find its person by the address.
   const person = personOf(state, { name, email: name });
   const isOwn = (session: Session): boolean =>

@@ -95,7 +95,7 @@ function Loaded({ copy, form: given, item, kind, tool, trimmed }: LoadedProps) {
   const proposed = proposalOf(given) as Definition;
   // The step Phone of the guided setup leads here if the user wants another channel for themself.
   const isOwnPerson = kind === 'people' && route.peek().query.get('step') === 'phone';
-  const login = isOwnPerson && around !== null ? ownLogin(around) : undefined;
+  const login = isOwnPerson ? ownLogin() : undefined;
   const first = trimmed ??
     item?.definition ??
     copy ?? {

@@ -10,7 +10,7 @@ import { isMap, type Definition } from '../words.ts';
 import { listOf, valueAt, withValue, type Path } from './values.ts';
 
 /** What the defaults need to know of the cluster. */
-export type Surroundings = Pick<SetupProgress, 'omittedKeys' | 'providers' | 'reach'>;
+export type Surroundings = Pick<SetupProgress, 'omittedKeys'>;
 
 /** The value that a key should have. Undefined means that the key should be absent. */
 type Default = readonly [path: Path, value: unknown];
@@ -93,7 +93,7 @@ function defaultsOf(
   if (kind === 'schedules') defaults.push([['announce', 'people'], true]);
   if (kind === 'receivers') defaults.push(...receiverDefaults(definition));
   if (kind === 'people')
-    defaults.push([['shift_notice'], DEFAULT_SHIFT_NOTICE], ...twilioDefaults(definition, around));
+    defaults.push([['shift_notice'], DEFAULT_SHIFT_NOTICE], ...twilioDefaults(definition));
   return defaults.filter(([path]) => !around.omittedKeys.some((key) => path.includes(key)));
 }
 
@@ -112,18 +112,12 @@ function receiverDefaults(receiver: Definition): readonly Default[] {
   return [...ofChannels, [['resolved_contract'], contract]];
 }
 
-function twilioDefaults(person: Definition, around: Surroundings): readonly Default[] {
+function twilioDefaults(person: Definition): readonly Default[] {
   // An SMS always makes a sound. But if no other channel takes the quiet messages, the SMS must take them.
   const smsUrgency = hasChannelForQuietMessages(person) ? 'high' : undefined;
   return listOf(person[TWILIO]).flatMap((channel, i): readonly Default[] => {
     if (!isMap(channel)) return [];
-    const isCall = channel['type'] === 'call';
-    const takesAnswers = isCall ? takesKeys(channel, around) : takesReplies(channel, around);
-    return [
-      [[TWILIO, i, 'urgency'], isCall ? undefined : smsUrgency],
-      // A finalized cluster omits this key. It decides by itself, also after the provider or the external URL has changed.
-      [[TWILIO, i, 'interactive'], takesAnswers || undefined],
-    ];
+    return [[[TWILIO, i, 'urgency'], channel['type'] === 'call' ? undefined : smsUrgency]];
   });
 }
 
@@ -137,18 +131,4 @@ function hasChannelForQuietMessages(person: Definition): boolean {
 export function takesQuietMessages(channel: unknown): boolean {
   if (!isMap(channel) || channel['type'] === 'call') return false;
   return !channel['after'] && channel['urgency'] !== 'high';
-}
-
-/** Whether a person can reply to an SMS. That needs a number as the sender, and a number as the destination. */
-function takesReplies(sms: Definition, { providers }: Surroundings): boolean {
-  const isNumber = (key: string): boolean => !/[a-z{]/i.test(JSON.stringify(sms[key] ?? ''));
-  if (!isNumber('to')) return false;
-  if (sms['from'] !== undefined) return isNumber('from');
-  return sms['messaging_service_sid'] === undefined && providers.sms?.takesAnswers !== false;
-}
-
-/** Whether Twilio can report a pressed key. It signs the key with the auth token, and posts it to the external URL. */
-function takesKeys(call: Definition, { providers, reach }: Surroundings): boolean {
-  if (reach?.isUrlPublic !== true || call['api_key_sid'] !== undefined) return false;
-  return call['auth_token'] !== undefined || providers.call?.takesAnswers !== false;
 }

@@ -20,9 +20,6 @@ import { useOnCall } from '../data.ts';
 import { cancelAbsence } from './absences.tsx';
 import { ColleagueField, PAUSE_MS, ResultingCalendars, Warnings } from './preview.tsx';
 
-const NOT_STORED =
-  'Nothing is saved: an absence without a shift can be stored only once the upgrade is finalized.';
-
 type Span = readonly [startsAt: number, endsAt: number];
 
 interface AwayDialogProps {
@@ -48,11 +45,9 @@ export function AwayDialog({ onClose, person, span }: AwayDialogProps) {
   });
   const save = async (author: string): Promise<void> => {
     const body = { ...times, cover, author };
-    const { id, overrides } = await call('POST /people/{name}/away', { name: person, body });
+    const { id } = await call('POST /people/{name}/away', { name: person, body });
     const text = `${cover} covers for ${person} from ${momentText(start)} until ${momentText(end)}.`;
     if (id) showMessage(text, { undo: () => cancelAbsence({ id, person }) });
-    else if (overrides.length > 0) showMessage(text);
-    else showMessage(NOT_STORED, { isProblem: true });
     onClose();
   };
   return (
