@@ -1,8 +1,6 @@
 /** `delivery_failures`: who is notified when a receiver cannot be reached. */
 
 import { expect, test } from 'vitest';
-import { heldBackBy } from '../../../src/io/daemon/app/config/versioned-settings.ts';
-import { openHarness } from '../daemon/http/harness.ts';
 import { BASE, configOf, problemsOf } from './reading.ts';
 
 test('a section becomes a check and the first route', () => {
@@ -31,23 +29,3 @@ test('its alert is not that of another check', () => {
     expect.stringContaining('the name TocsinDeliveryFailing is taken'),
   ]);
 });
-
-test.for([
-  ['delivery_failures: {severity: warning}', 10, true],
-  ['delivery_failures: {severity: warning}', 11, false],
-  ['delivery_failures: {receiver: team}', 10, false],
-  [
-    "checks: [{name: TocsinDeliveryFailing, series: 'tocsin.delivery_failures;integration=*', above: 0}]",
-    10,
-    false,
-  ],
-] as const)(
-  '%s is held back in reducer version %i: %s',
-  async ([section, reducers, isHeldBack]) => {
-    const { state } = (await openHarness({}, {}, reducers)).node.view();
-    const source = `${BASE}${section}\n`;
-    const file = { origin: 'tocsin.yml', source, externalUrl: null, config: configOf(source) };
-    const reasons = heldBackBy({ kind: 'config', ...file }, state);
-    expect(reasons).toEqual(isHeldBack ? [expect.stringContaining('without receiver')] : []);
-  },
-);

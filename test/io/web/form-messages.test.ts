@@ -22,7 +22,6 @@ import { CHECK_FORM } from '../../../src/io/web/views/definitions/editor/check-f
 import { problemsOf } from '../../../src/io/web/views/definitions/editor/problems.ts';
 import { faultOf } from '../../../src/io/web/views/definitions/forms/faults.ts';
 import { warningOf, warningsIn } from '../../../src/io/web/views/definitions/warnings/words.ts';
-import { FOLD_RULES } from '../../../src/projections/fold/state/fold-rules.ts';
 import { Company, person, weekly } from '../daemon/http/people/company.ts';
 
 type Kind = FormKind | 'checks';
@@ -100,14 +99,13 @@ const WARNED: readonly Change[] = [
   ],
 ];
 
-const WARNED_BEFORE_FINALIZING: readonly Change[] = [
-  ['subscriptions/x', { matchers: ['a="b"'], escalation: 'ops', otherwise: true }],
+const WARNED_WITH_PROVIDER: readonly Change[] = [
   ['people/x', { ntfy_configs: [{ topic: 'pages', token: 'tk_x' }] }],
 ];
 
-/** Opens a company whose upgrade is not finalized, and whose file names a server of ntfy. */
-async function openEarlierCompany(): Promise<Company> {
-  const company = await Company.open(FOLD_RULES.wakingTeams.since - 1);
+/** Opens a company whose file names a server of ntfy. */
+async function openWithProvider(): Promise<Company> {
+  const company = await Company.open();
   const source = `global: {ntfy_api_url: '${url}'}\nroute: {receiver: team}\nreceivers: [{name: team}]`;
   const read = readConfig(source, { file: 'tocsin.yml' });
   if (read.ok) company.harness.node.fold([{ kind: 'config', ...read.command }]);
@@ -207,15 +205,15 @@ function caseOfWarnings(heading: unknown, path: string, messages: readonly FormM
 }
 
 async function allCases(): Promise<readonly Case[]> {
-  const [company, earlier] = [await openCompany(), await openEarlierCompany()];
+  const [company, withProvider] = [await openCompany(), await openWithProvider()];
   const cases: Case[] = [];
   for (const change of REFUSED) {
     const { problems = [] } = await ask<ProblemParts>(company, 'PUT', change[0], change[1]);
     cases.push({ heading: change, messages: problems, show: (all) => shownErrors(change, all) });
   }
-  for (const change of [...WARNED, ...WARNED_BEFORE_FINALIZING]) {
+  for (const change of [...WARNED, ...WARNED_WITH_PROVIDER]) {
     const [path, definition, name] = change;
-    const asked = WARNED.includes(change) ? company : earlier;
+    const asked = WARNED.includes(change) ? company : withProvider;
     const answer = await ask<ChangeWarnings>(asked, 'POST', `${path}/dry-run`, {
       definition,
       name,

@@ -1,8 +1,7 @@
 /** Each kind of message of each known sender and format, from the body to the page. Ana acknowledges every page. */
 
-import { describe, expect, it } from 'vitest';
-import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
-import { translated } from '../../io/connectors/intakes/fixtures.ts';
+import { describe, it } from 'vitest';
+import { FORMER } from '../../io/connectors/intakes/former-events.ts';
 import * as sent from '../../io/connectors/intakes/kind-bodies.ts';
 import { Site } from '../reload/site.ts';
 import { FILE, play, type Step } from './play.ts';
@@ -203,7 +202,7 @@ describe('an upgrade to reducer version 12', () => {
   it.each<readonly [string, readonly Step[], readonly Step[]]>([
     [
       "an event of Checkmk's Event Console",
-      [[consoleEvent('PROBLEM', 1), 'pages 1']],
+      [[FORMER.consoleEvent, 'pages 1']],
       [
         [consoleEvent('PROBLEM', 2, 'link is down'), 'pages 2'],
         [consoleEvent('RECOVERY', 2), 'quiet 1'],
@@ -212,19 +211,19 @@ describe('an upgrade to reducer version 12', () => {
     ],
     [
       "a rule of Grafana's legacy alerting",
-      [[legacyGrafana('alerting'), 'pages 1']],
+      [[FORMER.legacyGrafana, 'pages 1']],
       [[legacyGrafana('ok'), 'quiet 0']],
     ],
     [
       'an id with credentials',
-      [[pagerDuty('trigger', WITH_PASSWORD), 'pages 1']],
+      [[FORMER.idWithPassword, 'pages 1']],
       [[pagerDuty('resolve', WITH_PASSWORD), 'quiet 0']],
     ],
     [
       'a monitor of Datadog, which an older fold would page for at a fall',
       [
-        [datadog('[Triggered] Load'), 'pages 1'],
-        [datadog('[No data] Load'), 'quiet 1'],
+        [FORMER.datadogTriggered, 'pages 1'],
+        [FORMER.datadogNoData, 'quiet 1'],
       ],
       [
         [datadog('[No data] Load'), 'pages 1'],
@@ -239,20 +238,10 @@ describe('an upgrade to reducer version 12', () => {
 
   it("pages again for an incident of Azure's Service Health, whose earlier alert stays open", () => {
     const site = new Site(FILE, 11);
-    play(site, [[serviceHealth('Active'), 'pages 1']]);
+    play(site, [[FORMER.serviceHealth, 'pages 1']]);
     play(site.append({ kind: 'reducers', version: 12 }), [
       [serviceHealth('Active'), 'pages 2'],
       [serviceHealth('Resolved'), 'quiet 1'],
     ]);
-  });
-
-  it('strips the mark of a possible fall until it is finalized', () => {
-    const { event } = translated(datadog('[Warn] Load')(Date.UTC(2026, 0, 5)));
-    if (event === undefined) throw new Error('the body has no event');
-    const events = [{ ...event, labels: [], annotations: [] }];
-    const request = { kind: 'intake', intake: 'zabbix', format: 'oncall', events } as const;
-    expect(JSON.stringify(request)).toContain('mayBeFall');
-    const readable = readableCommands({ reducers: { version: 11 } }, [request]);
-    expect(JSON.stringify(readable)).not.toContain('mayBeFall');
   });
 });

@@ -2,13 +2,17 @@
 
 import { expect } from 'vitest';
 import { fingerprint } from '../../../src/commands/labels.ts';
-import { translate } from '../../../src/io/connectors/intakes/translate.ts';
+import {
+  translate,
+  type Received,
+  type Translation,
+} from '../../../src/io/connectors/intakes/translate.ts';
 import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
 import { intakesOf, openAlertKey } from '../../../src/projections/fold/state/config/intakes.ts';
-import { hasRule } from '../../../src/projections/fold/state/fold-rules.ts';
 import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
 import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { RULES } from '../../io/connectors/intakes/fixtures.ts';
+import type { Stored } from '../../io/connectors/intakes/former-events.ts';
 import type { Sent } from '../../io/connectors/intakes/kind-bodies.ts';
 import { edited, type Site } from '../reload/site.ts';
 import { BASE, ZABBIX } from './tools.ts';
@@ -16,14 +20,29 @@ import { BASE, ZABBIX } from './tools.ts';
 /** Ana is always on call. */
 export const FILE = `${edited(BASE, ['people: [ana, cem]', 'people: [ana]'])}intakes: [${ZABBIX}]\n`;
 
-/** A message, and its outcome: whether it pages, and how many alerts are then open. */
-export type Step = readonly [message: Sent, outcome: `${'pages' | 'quiet'} ${number}`];
+/** A message or the event that an earlier release has stored for it, and its outcome: whether it pages, and how many alerts are then open. */
+export type Step = readonly [message: Sent | Stored, outcome: `${'pages' | 'quiet'} ${number}`];
 
 interface Times {
   /** The pause before each message. The default is longer than a dip. */
   readonly pause?: string;
   /** The duration of each acknowledgement. By default, it lasts until its alert ends. */
   readonly ackMs?: number | null;
+}
+
+function translated({ now, state }: Site, received: Received): Translation {
+  const intake = intakesOf(state).get('zabbix');
+  if (intake === undefined) throw new Error('the site has no intake');
+  const translation = runToCompletion(
+    translate(intake, received, {
+      ...RULES,
+      nowMs: now,
+      newId: () => `new-${now}`,
+      annotationsOfOpen: (id) => get(state.intakeAlerts, openAlertKey('zabbix', id))?.annotations,
+    }),
+  );
+  expect(translation.failures).toEqual([]);
+  return translation;
 }
 
 /** Sends each message after a pause, and expects its outcome. */
@@ -34,18 +53,9 @@ export function play(
 ): void {
   const outcomes = steps.map(([message]) => {
     const { now, state } = site.wait(pause);
-    const intake = intakesOf(state).get('zabbix');
-    if (intake === undefined) throw new Error('the site has no intake');
-    const { events, failures, format } = runToCompletion(
-      translate(intake, message(now), {
-        ...RULES,
-        nowMs: now,
-        newId: () => `new-${now}`,
-        isBeforeKinds: !hasRule(state, 'senderKinds'),
-        annotationsOfOpen: (id) => get(state.intakeAlerts, openAlertKey('zabbix', id))?.annotations,
-      }),
-    );
-    expect(failures).toEqual([]);
+    const sent = message(now);
+    const { events, format } =
+      'action' in sent ? { events: [sent], format: 'oncall' as const } : translated(site, sent);
     const known = site.messages.length;
     const request = { kind: 'intake', intake: 'zabbix', format, events } as const;
     for (const command of readableCommands(state, [request])) site.append(command);

@@ -15,8 +15,6 @@ const DISK: Problem = {
   isOver: false,
 };
 const read = (body: object) => translated({ route: 'webhook', body });
-const readAsUnknown = (body: object) =>
-  translated({ route: 'webhook', body }, {}, { ...RULES, isBeforeRenewals: true });
 
 describe.each(Object.entries<Sender>(KNOWN_SENDERS))('%s', (_, { body, neverCloses }) => {
   it('gets an id and a readable summary, and no other label than an unknown body gets', () => {
@@ -24,7 +22,7 @@ describe.each(Object.entries<Sender>(KNOWN_SENDERS))('%s', (_, { body, neverClos
     expect([event?.action, event?.hasNewId, failures]).toEqual(['trigger', undefined, []]);
     expect(event?.annotations['summary']).toMatch(/^[^"]*disk[^"]*$/);
     expect(event?.labels).toEqual({
-      ...readAsUnknown(body(DISK)).event?.labels,
+      ...read({ title: 'disk' }).event?.labels,
       intake_id: event?.id,
     });
   });

@@ -19,10 +19,14 @@ interface Story extends Partial<NewestPointsOptions> {
   readonly shift?: number;
   /** Seconds from the time of the last point to the poll. */
   readonly age?: number;
+  readonly showsSteps?: boolean;
 }
 
-/** `answers` are separated by `|` and `-` is null; the result has `-` for a poll without a reading. With `logsTimes`, a reading is shown with the number of its step. */
-function readingsOf(answers: string, { age = 1, shift = 0, ...options }: Story = {}): string {
+/** `answers` are separated by `|` and `-` is null; the result has `-` for a poll without a reading. With `showsSteps`, a reading is shown with the number of its step. */
+function readingsOf(
+  answers: string,
+  { age = 1, shift = 0, showsSteps = false, ...options }: Story = {},
+): string {
   const newest = new NewestPoints({
     ownName: 'g.up',
     intervalMs: 1_000,
@@ -32,7 +36,6 @@ function readingsOf(answers: string, { age = 1, shift = 0, ...options }: Story =
     conditionsOf: () => [ABOVE],
     bucketMs: 0,
     pastMsOf: () => 0,
-    logsTimes: () => false,
     ...options,
   });
   const polls = answers.split(' | ').map((answer, poll) => {
@@ -43,7 +46,7 @@ function readingsOf(answers: string, { age = 1, shift = 0, ...options }: Story =
     const nowMs = ((points.at(-1)?.seconds ?? T) + age) * 1_000;
     const { readings } = newest.take({ series: [{ target: 'errors', points }], odd: [] }, nowMs);
     const shown = readings.map(([, value, seconds = NaN]) =>
-      options.logsTimes === undefined ? value : `${value}@${(seconds - T) / STEP}`,
+      showsSteps ? `${value}@${(seconds - T) / STEP}` : value,
     );
     return shown.join('+') || '-';
   });
@@ -110,9 +113,7 @@ describe('the only point of an answer, 45 minutes after the start of its bucket'
   });
 });
 
-describe('once the log takes the times of points', () => {
-  const logsTimes = (): boolean => true;
-
+describe('the times of points', () => {
   it.each([
     ['every new point, oldest first', '1 | 1 2 - 4 | 1 2 - 4', '1@0 | 2@1+4@3 | -'],
     ['a bucket that fills', '10 | 20 | 30 5', '10@0 | 20@0 | 30@0+5@1'],
@@ -130,21 +131,23 @@ describe('once the log takes the times of points', () => {
     ['a series that was absent from an answer', '1 | - | 1 2 3', '1@0 | - | 2@1+3@2'],
     ['a replica that is behind', '1 2 3 | 1 - - | 1 2 3 4', '3@2 | - | 4@3'],
   ])('a poll gives %s', (_, answers, readings) => {
-    expect(readingsOf(answers, { logsTimes })).toBe(readings);
+    expect(readingsOf(answers, { showsSteps: true })).toBe(readings);
   });
 
   it('the first poll gives the past that the longest window needs', () => {
-    const story = { logsTimes, pastMsOf: () => 2_000 * STEP };
+    const story = { showsSteps: true, pastMsOf: () => 2_000 * STEP };
     expect(readingsOf('1 2 150 4 5 | 1 2 150 4 5', story)).toBe('150@2+4@3+5@4 | -');
     expect(readingsOf('1 2 150 4 5', { ...story, age: 3_600 })).toBe('-');
   });
 
   it('steps that move with the window are not added twice', () => {
-    expect(readingsOf('1 2 3 | 1 2 4', { logsTimes, shift: STEP / 5 })).toBe('3@2 | 4@2.2');
+    expect(readingsOf('1 2 3 | 1 2 4', { showsSteps: true, shift: STEP / 5 })).toBe('3@2 | 4@2.2');
   });
 
   it('a series gives no more points than fit into one command', () => {
-    const [, second = ''] = readingsOf(`1 | ${'2 '.repeat(9_000)}3`, { logsTimes }).split(' | ');
+    const [, second = ''] = readingsOf(`1 | ${'2 '.repeat(9_000)}3`, { showsSteps: true }).split(
+      ' | ',
+    );
     expect(second.split('+')).toHaveLength(8_192);
     expect(second).toMatch(/\+3@9000$/);
   });

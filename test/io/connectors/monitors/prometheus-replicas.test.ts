@@ -41,9 +41,9 @@ async function pair(settings: object = {}, group: object = { rules: rules('q') }
   return { ...made, a, b, evaluates, handOver, replyWith, after: (ms: number) => poller.after(ms) };
 }
 
-describe.each([8, 9])('at reducer version %i', (reducers) => {
+describe('two replicas', () => {
   test('any replica begins an alert, and a replica that comes back empty ends none', async () => {
-    const { evaluates } = await pair({ reducers });
+    const { evaluates } = await pair({});
     expect(await evaluates(has('1'), has('2'))).toEqual(['1', '2']);
     expect(await evaluates(has('1', '2'), has('1', '2'))).toEqual(['1', '2']);
     expect(await evaluates(DOWN, has('1', '2'))).toEqual(['1', '2']);
@@ -60,7 +60,7 @@ describe.each([8, 9])('at reducer version %i', (reducers) => {
     has('2', '3', '4'),
     has('2', '2'),
   ])('a replica that answers %j keeps its alerts for four intervals', async (reply) => {
-    const { evaluates, results } = await pair({ reducers }, { limit: 2, rules: rules('q') });
+    const { evaluates, results } = await pair({}, { limit: 2, rules: rules('q') });
     await evaluates(has('1'), has());
     expect(await evaluates(reply, has('5'), 4)).toEqual(['1', '5']);
     expect(results()).toMatchObject([{ error: null }]);
@@ -68,7 +68,7 @@ describe.each([8, 9])('at reducer version %i', (reducers) => {
   });
 
   test('an alert goes on while the incomplete answer of its replica has it', async () => {
-    const { evaluates } = await pair({ reducers });
+    const { evaluates } = await pair({});
     const incomplete = (...names: readonly string[]): Reply => [206, has(...names)?.[1]];
     await evaluates(has(), has('1', '2'));
     expect(await evaluates(has(), incomplete('1', '3'), 6)).toEqual(['1']);
@@ -76,7 +76,7 @@ describe.each([8, 9])('at reducer version %i', (reducers) => {
   });
 
   test('time in which no replica answers does not count', async () => {
-    const { evaluates } = await pair({ reducers });
+    const { evaluates } = await pair({});
     await evaluates(has('1'), has('1'));
     await evaluates(DOWN, DOWN, 8);
     expect(await evaluates(has(), DOWN, 4)).toEqual(['1']);
@@ -85,7 +85,7 @@ describe.each([8, 9])('at reducer version %i', (reducers) => {
   });
 
   test('a reload that reorders or renames the URLs ends nothing', async () => {
-    const { a, b, evaluates, handOver, reload } = await pair({ reducers });
+    const { a, b, evaluates, handOver, reload } = await pair({});
     await evaluates(has(), has('1'));
     for (const url of [
       [b.url, a.url],
@@ -100,7 +100,7 @@ describe.each([8, 9])('at reducer version %i', (reducers) => {
 
   test('a replica that hangs holds back no result and no evaluation', async () => {
     const { a, after, b, clock, firing, node, replyWith } = await pair(
-      { reducers, timeout: null },
+      { timeout: null },
       { rules: rules('q', 'r') },
     );
     replyWith(null, has('1'));
@@ -125,7 +125,7 @@ describe.each([8, 9])('at reducer version %i', (reducers) => {
   });
 
   test('a slow replica still begins an alert', async () => {
-    const { after, clock, firing, replyWith } = await pair({ reducers, timeout: null });
+    const { after, clock, firing, replyWith } = await pair({ timeout: null });
     let answer: (reply: Reply) => void = () => undefined;
     replyWith(has(), new Promise((resolve) => (answer = resolve)));
     const timers = vi.spyOn(clock, 'after');
@@ -135,13 +135,6 @@ describe.each([8, 9])('at reducer version %i', (reducers) => {
     answer(has('1'));
     await expect.poll(firing).toEqual(['1']);
   });
-});
-
-test('before version 9 an evaluation has only what earlier builds read', async () => {
-  const { evaluates, node } = await pair({ reducers: 8 });
-  await evaluates(has('1'), has());
-  await evaluates(DOWN, has('2'));
-  expect(JSON.stringify(node.evaluations)).not.toMatch(/lackedBy|replicas/);
 });
 
 test('a failing replica does not hold an alert that it never had', async () => {

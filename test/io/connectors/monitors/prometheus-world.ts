@@ -21,7 +21,6 @@ import { readConfigFile } from '../../../../src/io/config/files/file.ts';
 import type { PollResult } from '../../../../src/io/connectors/monitors/polling.ts';
 import { prometheusMonitor } from '../../../../src/io/connectors/monitors/prometheus/prometheus-monitor.ts';
 import { slotAfter, slotsOf } from '../../../../src/io/connectors/monitors/prometheus/schedule.ts';
-import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
 import { entries } from '../../../../src/projections/fold/state/store/table.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
 import { InstantNode } from '../../../support/instant-node.ts';
@@ -114,11 +113,11 @@ async function commandOf(settings: object, groups: readonly object[]) {
 
 /** A node with one monitor, whose groups are evaluated each 10 s of a clock that the test moves. */
 export async function world(
-  { reducers = REDUCERS_MAX, ...settings }: Readonly<Record<string, unknown>>,
+  settings: Readonly<Record<string, unknown>>,
   ...groups: readonly object[]
 ) {
   const clock = new HandClock(START);
-  const node = new RecordingNode(clock, Number(reducers));
+  const node = new RecordingNode(clock);
   let monitor: Monitor;
   /** Pollers that run keep their settings. */
   const reload = async (changed: object) => {

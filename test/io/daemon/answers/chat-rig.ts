@@ -63,8 +63,8 @@ export class ChatRig {
   #connection: { readonly modules: ConnectionModules; end: (why: string) => void } | null = null;
   #presses = 0;
 
-  constructor(config = CONFIG, key = 'the key', reducers?: number) {
-    this.node = new InstantNode(this.clock, reducers);
+  constructor(config = CONFIG, key = 'the key') {
+    this.node = new InstantNode(this.clock);
     const log = (): void => undefined;
     const errors: unknown[] = [];
     let uuids = 0;

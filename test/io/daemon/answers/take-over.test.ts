@@ -34,16 +34,6 @@ describe('in a chat', () => {
     expect((await rig.deliver(late)).text).toBe('Acknowledged by cem.');
   });
 
-  it('Take over is neither offered nor mentioned at reducer version 9', async () => {
-    const rig = new ChatRig(CONFIG, 'the key', 9);
-    rig.fire('A');
-    await rig.pass();
-    const late = rig.pressOf(0, 'Acknowledge', BY_CEM);
-    await rig.press(0, 'Acknowledge');
-    expect(rig.look(0)).not.toContain('Take over');
-    expect((await rig.deliver(late)).text).toBe('Already acknowledged by ana.');
-  });
-
   it.for(['Acknowledge', 'Take over'])(
     'a held alert shows its hold, which %s replaces',
     async (label) => {

@@ -161,13 +161,3 @@ test('a namesake gets no account, a taken name keeps its token, and the log name
   expect(working(present)).toBe(`${BEN}, prom`);
   expect(get(present.state.tokens, 'prom')?.hash).toBe(token('prom', 'own').hash);
 });
-
-test('a cluster that is not finalized gets no credential, and the log says why', async () => {
-  const present = new Scenario({ reducers: 11 }).at('5:00');
-  const { errors } = await merge(shared(), present);
-  expect(errors).toContainEqual({
-    token: 'prom',
-    problem: 'the upgrade of this cluster is not finalized',
-  });
-  expect(working(present)).toBe('');
-});

@@ -244,13 +244,6 @@ describe('definitions', () => {
     });
     expect(defined(present)).toEqual(['receivers/web']);
   });
-
-  test('a cluster that is not finalized reports them', async () => {
-    const { errors } = await merge(scenario().append(define(WEB)), scenario(7));
-    expect(errors).toEqual([
-      { definition: 'receivers/web', problem: expect.stringContaining('not finalized') },
-    ]);
-  });
 });
 
 describe('acknowledgements', () => {
@@ -329,16 +322,12 @@ test('an absence is carried over, and an override that was created after it stil
   ]);
 });
 
-test('an override with several people is carried over whole, or not at all before version 10', async () => {
+test('an override with several people is carried over whole', async () => {
   const { now } = scenario();
   const old = scenario().append(overrideOf('both', ['ann', 'bo'], now, now + 3_600_000));
-  const [present, earlier] = [scenario(), scenario(9)];
+  const present = scenario();
   await merge(old, present);
   expect(overridesOf(present.state, 'primary')).toMatchObject([{ people: ['ann', 'bo'] }]);
-  expect(await merge(old, earlier)).toMatchObject({
-    overrides: { carried: 0, refused: 1 },
-    errors: [{ override: 'both', problem: 'the upgrade of this cluster is not finalized' }],
-  });
 });
 
 test('calendar links are carried over, and a link that either side has revoked stays revoked', async () => {

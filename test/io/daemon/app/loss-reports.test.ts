@@ -4,17 +4,14 @@ import { expect, test } from 'vitest';
 import type { Command } from '../../../../src/commands/command.ts';
 import type { Proposed } from '../../../../src/io/base/ports/ingest.ts';
 import { reportLosses } from '../../../../src/io/daemon/app/loss-reports.ts';
-import { INITIAL_STATE } from '../../../../src/projections/fold/state/initial.ts';
-import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
 
-function world(version: number) {
+function world() {
   const clock = new HandClock(1_767_571_200_000);
   const dropped: Record<string, number> = { 'queue-full': 5, late: 0 };
   const reports: Command[] = [];
   const answers: Proposed[] = [];
   const node = {
-    view: () => ({ state: { ...INITIAL_STATE, reducers: { version } }, index: 1, term: 1, at: 1 }),
     propose: async (commands: readonly Command[]): Promise<Proposed> => {
       reports.push(...commands);
       return answers.shift() ?? { ok: true, index: 2, at: 0 };
@@ -36,7 +33,7 @@ const lost = (withinMs: number, reason: string, count: number) => ({
 });
 
 test('once a minute at most, and only if there were any', async () => {
-  const { answers, dropped, end, minute, reports } = world(REDUCERS_MAX);
+  const { answers, dropped, end, minute, reports } = world();
   await minute();
   expect(reports).toEqual([]);
   dropped['late'] = 7;
@@ -56,11 +53,4 @@ test('once a minute at most, and only if there were any', async () => {
   dropped['late'] = 9;
   await minute();
   expect(reports).toHaveLength(3);
-});
-
-test('nothing while a member may run a build that cannot read it', async () => {
-  const { dropped, minute, reports } = world(4);
-  dropped['late'] = 7;
-  await minute();
-  expect(reports).toEqual([]);
 });

@@ -11,7 +11,6 @@ import { MERGES_KEPT, type Merge } from '../../../../src/io/daemon/app/merge/mer
 import { canMerge } from '../../../../src/io/daemon/app/merge/restart.ts';
 import { realClock, realRandom } from '../../../../src/io/daemon/app/process/system-ports.ts';
 import { auditEvents } from '../../../../src/projections/fold/state/audit.ts';
-import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
 import { InstantNode } from '../../../support/instant-node.ts';
 
 const PARTS = ['log', 'snapshots', 'acknowledged', 'node.json'];
@@ -86,14 +85,11 @@ test('merges that follow each other are all carried over, and then only the newe
   expect(await readdir(path.join(directory, 'merged'))).toHaveLength(MERGES_KEPT);
 });
 
-test.each([
-  [REDUCERS_MAX, 'mergeCluster'],
-  [7, 'addMember'],
-])('lost old data is an error in the log; version %i audits one %s', async (version, action) => {
+test('lost old data is an error in the log, and the merge is audited once', async () => {
   const directory = await scratch();
   const merge = await ordered(directory);
   await opened(directory, () => rm(path.join(merge.folder, 'log'), { recursive: true }));
-  const node = new InstantNode(realClock, version);
+  const node = new InstantNode(realClock);
   const errors: string[] = [];
   const reporting = { ...logger, error: (message: string) => void errors.push(message) };
 
@@ -103,7 +99,7 @@ test.each([
 
   expect(errors[0]).toContain('old data is unreadable');
   const events = auditEvents(node.view().state, { before: Infinity, limit: 9 });
-  expect(events).toMatchObject([{ action, subject: 'old' }]);
+  expect(events).toMatchObject([{ action: 'mergeCluster', subject: 'old' }]);
 });
 
 test('a shadow and production never merge', () => {

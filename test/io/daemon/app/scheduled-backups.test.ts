@@ -2,6 +2,7 @@
 
 import { mkdir, readdir, readFile, rm, stat, statfs, truncate, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -41,8 +42,9 @@ async function machine() {
           status: () => ({ clusterId: 'cluster', nodeId: 'node', name: 'n1' }),
         },
         isAwaitingJournal: () => node.isAwaitingJournal,
-        *backup(view, clusterId) {
-          yield* [...backupOf(view, clusterId)].slice(0, node.isDamaging ? -1 : undefined);
+        async *backup(view, clusterId) {
+          const bytes = await buffer(backupOf(view, clusterId, []));
+          yield bytes.subarray(0, node.isDamaging ? -20 : undefined);
         },
         process: {
           run(order, bytes) {
@@ -86,7 +88,7 @@ describe('the schedule', () => {
     node.isReady = true;
     await pass(1_000);
     const file = path.join(directory, 'tocsin-2027-01-04T03-00-01Z-cluster-node-1.backup');
-    expect(await readFile(file)).toEqual(Buffer.concat([...backupOf(VIEW, 'cluster')]));
+    expect(await readFile(file)).toEqual(await buffer(backupOf(VIEW, 'cluster', [])));
     expect([(await stat(directory)).mode & 0o777, (await stat(file)).mode & 0o777]).toEqual([
       0o700, 0o600,
     ]);

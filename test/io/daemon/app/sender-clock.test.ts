@@ -36,7 +36,6 @@ async function intakes() {
     conditionsOf: () => [],
     bucketMs: 0,
     pastMsOf: () => 0,
-    logsTimes: () => true,
   });
   let points = 0;
   /** Whether a point with the present time of its sender is judged. */

@@ -243,7 +243,7 @@ function modulesOf(classicNames: boolean, parts: Parts): HttpModules {
     normalSeriesName,
     lateness: (time) => lateness(time, { nowMs: clock.now(), limitMs: parts.lateAfterMs() }),
     monitors: parts.monitors,
-    backup: backupOf,
+    backup: (view, clusterId) => backupOf(view, clusterId, []),
     backupKey: BACKUP_KEY,
     redactConfig: redactSecrets,
     alertmanagerConfig,

@@ -19,7 +19,6 @@ import { NOON } from './harness.ts';
 
 const rules = {
   classicNames: false,
-  keepsEmptyAnnotations: true,
   now: NOON,
   resolveTimeoutMs: 300_000,
   over: () => undefined,

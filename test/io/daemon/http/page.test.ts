@@ -80,7 +80,6 @@ describe('GET /status', () => {
 
   it('shows an integration that fails, with its last answer', async () => {
     const harness = await openHarness({}, config({ checks: [check({})] }));
-    harness.node.fold([{ kind: 'reducers', version: 4 }]);
     await harness.post('/tocsin/v1/observations', 'servers.a.cpu 99');
     harness.clock.advance(30_000);
     harness.node.decide();

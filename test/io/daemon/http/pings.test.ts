@@ -31,8 +31,7 @@ const MODEL = {
 /** The API lists the heartbeats that the text of the configuration names. */
 const SOURCE = 'heartbeats: [{name: backup, interval: 10m, grace: 2m}]';
 
-const open = (options: Partial<HttpOptions> = {}, reducers?: number) =>
-  openHarness(options, MODEL, reducers, SOURCE);
+const open = (options: Partial<HttpOptions> = {}) => openHarness(options, MODEL, undefined, SOURCE);
 const stateOf = ({ node }: ApiHarness) => heartbeatStatus(node.view().state, 'backup')?.state;
 const alertsOf = ({ node }: ApiHarness) =>
   [...entries(node.view().state.alerts)].map(([, row]) => row);
@@ -161,26 +160,12 @@ describe('a ping', () => {
     expect((await harness.get('/tocsin/v1/heartbeats')).text).not.toContain('pings');
   });
 
-  it('works as in version 8 until the upgrade is finalized', async () => {
-    const harness = await open({}, 8);
-    await harness.get(`/ping/backup/start?rid=${RUN_A}`);
-    expect((await harness.get(`/ping/backup?rid=${RUN_B}`)).status).toBe(200);
-    expect(heartbeatStatus(harness.node.view().state, 'backup')).toMatchObject({ startedAt: null });
-    expect(await pingsOf(harness)).toEqual([]);
-  });
-
   it('is 503 without a commit, also for a name that an unready node does not know', async () => {
     const harness = await open();
     harness.node.isReady = false;
     harness.node.refusal = { ok: false, code: 'not-leader', message: 'no leader' };
     expect((await harness.get('/ping/backup')).status).toBe(503);
     expect((await harness.get('/ping/other')).status).toBe(503);
-  });
-
-  it('says what to do before the upgrade is finalized', async () => {
-    const harness = await openHarness({}, {}, 7);
-    const text = expect.stringContaining('tocsin members finalize');
-    expect(await harness.get('/ping/backup')).toMatchObject({ status: 409, text });
   });
 });
 

@@ -13,7 +13,6 @@ import type { Range } from '../../../../src/io/replay/recording/point.ts';
 import type { Recording } from '../../../../src/io/replay/recording/recording.ts';
 import { isAuthorOf } from '../../../../src/io/service/actions/may-act.ts';
 import { NOTED_PER_REQUEST } from '../../../../src/io/service/api/acks.ts';
-import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
 import { fingerprintOf, MINUTE, onCall } from '../../../projections/on-call/scenario.ts';
 import { thorough } from '../../../support/thorough.ts';
 import { temporaryFolder } from '../../cli/recording.ts';
@@ -64,8 +63,7 @@ async function firing(
   for (const ms of [10 * MINUTE, 60 * MINUTE, 3 * DAY - 75 * MINUTE]) wait(harness, ms);
 }
 
-const quietHarness = (reducers = REDUCERS_MAX) =>
-  openHarness({}, { receivers: [{ name: 'team', integrations: [] }] }, reducers);
+const quietHarness = () => openHarness({}, { receivers: [{ name: 'team', integrations: [] }] });
 
 async function notesIn(recording: Recording, range: Range, query = ''): Promise<readonly string[]> {
   const terms = parseSearchTerms(new URLSearchParams(query));
@@ -256,14 +254,12 @@ it('counts a signed-in person as the author of a note from a link, and of a note
 });
 
 it.for([
-  [NOTES, REDUCERS_MAX, { incident: iso(NOON + DAY) }, 404, 'tocsin incidents'],
-  [NOTES, REDUCERS_MAX, { incident: 'yesterday' }, 400, 'incident: write a time such as'],
-  [NOTES, 11, {}, 409, 'tocsin members finalize'],
-  [WITHDRAW, 11, {}, 409, 'tocsin members finalize'],
-] as const)('refuses %s at version %i with %j', async ([path, reducers, body, status, words]) => {
-  const harness = await quietHarness(reducers);
+  [{ incident: iso(NOON + DAY) }, 404, 'tocsin incidents'],
+  [{ incident: 'yesterday' }, 400, 'incident: write a time such as'],
+] as const)('refuses a note with %j', async ([body, status, words]) => {
+  const harness = await quietHarness();
   await firing(harness);
-  const answer = await harness.post(path, { ...CAUSE, ...body });
+  const answer = await harness.post(NOTES, { ...CAUSE, ...body });
   expect([answer.status, answer.text]).toEqual([status, expect.stringContaining(words)]);
 });
 

@@ -76,7 +76,9 @@ it('a backup has a row of 68 MB in small parts, and can be restored', async () =
   const url = 'x'.repeat(34_000);
   const state = withUrls(() => url);
 
-  const parts = [...backupOf({ state, index: 9, term: 1, at: scenario.now }, 'cluster')];
+  const parts: Uint8Array[] = [];
+  for await (const part of backupOf({ state, index: 9, term: 1, at: scenario.now }, 'cluster', []))
+    parts.push(part);
 
   const pages: StatePage[] = [];
   for await (const part of readBackup(Readable.from(parts)))

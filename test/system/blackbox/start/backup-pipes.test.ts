@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { readdir, readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { buffer } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
 import { backupCommand } from '../../../../src/io/cli/client/backup.ts';
 import { backupOf } from '../../../../src/io/storage/disk/backup-format.ts';
@@ -11,9 +12,7 @@ import { INITIAL_STATE } from '../../../../src/projections/fold/state/initial.ts
 import { Captured, Leaving } from '../../../io/cli/recording.ts';
 import { command, PROGRAM, scratch } from '../program.ts';
 
-const BACKUP = Buffer.concat([
-  ...backupOf({ state: INITIAL_STATE, index: 7, term: 1, at: 1 }, 'c'),
-]);
+const BACKUP = await buffer(backupOf({ state: INITIAL_STATE, index: 7, term: 1, at: 1 }, 'c', []));
 
 async function serving(bytes: Buffer): Promise<string> {
   const server = createServer((_, response) => response.end(bytes)).listen(0, '127.0.0.1');

@@ -7,8 +7,8 @@ import { NOON } from '../../http/harness.ts';
 import { ANA, EXTERNAL, PhoneHarness } from './phone-harness.ts';
 
 /** Five single pages have used up ana's allowance. Then these alerts fire, and a minute passes. */
-async function bundled(alerts: readonly object[], keys = '', answered = 'V-Z', reducers?: number) {
-  const phone = await PhoneHarness.open(keys, reducers);
+async function bundled(alerts: readonly object[], keys = '', answered = 'V-Z') {
+  const phone = await PhoneHarness.open(keys);
   for (const name of 'VWXYZ') await phone.fire(name);
   const acked = await phone.harness.post('/tocsin/v1/acks', {
     filter: `{alertname=~"[${answered}]"}`,
@@ -159,10 +159,6 @@ describe('a bundle answers only the problems that its lines name', () => {
     await phone.lead();
     expect(await phone.text(ANA, phone.twilio.codeOf(ANA))).toContain('8 other alerts keep');
     expect(await acknowledged()).toHaveLength(5);
-  });
-
-  test('but in reducer version 11 it answers all alerts of the intake', async () => {
-    expect(covered((await bundled(STORM, '', 'V-Z', 11)).phone)).toHaveLength(13);
   });
 
   test('and so does the button of a set on its page', async () => {

@@ -1,10 +1,15 @@
 /** The SMS and calls of a person of the API take answers whenever they can arrive, however old the person is. */
 
 import { expect, onTestFinished, test } from 'vitest';
+import { definitionKey } from '../../../../../src/commands/config/definitions.ts';
+import { readDefinition } from '../../../../../src/io/config/definitions/read.ts';
 import { globalIn, readConfig } from '../../../../../src/io/config/read.ts';
 import { startDefinitions } from '../../../../../src/io/daemon/app/config/follow-global.ts';
 import { realClock, realRandom } from '../../../../../src/io/daemon/app/process/system-ports.ts';
 import { interactiveIntegrations } from '../../../../../src/projections/fold/alerting/answers/interactive.ts';
+import { configOf } from '../../../../../src/projections/fold/state/match/routing.ts';
+import { existing } from '../../../../../src/projections/fold/state/store/table.ts';
+import { define } from '../../../../support/scenario-definitions.ts';
 import { twilioProvider } from '../../http/me/rig.ts';
 import { ANA, BEN, EXTERNAL, PhoneHarness, settled } from './phone-harness.ts';
 import { OUR_NUMBER, type Call } from './twilio-mock.ts';
@@ -13,8 +18,8 @@ const OFFICE = 'http://10.0.0.7:9093';
 const [SMS, CALL] = ['ana/twilio[0]', 'ana/twilio[1]'];
 
 /** ana is a person of the API, and ben is a person of the file. Each has an SMS and a call, and both are paged. */
-async function open(keys: object = {}, reducers?: number) {
-  const phone = await PhoneHarness.open('', reducers);
+async function open(keys: object = {}) {
+  const phone = await PhoneHarness.open();
   const { harness, logger, twilio } = phone;
   const apply = (externalUrl: string, from = OUR_NUMBER): void => {
     const source = `global: {${twilioProvider(twilio).replace(OUR_NUMBER, from)}}
@@ -80,15 +85,24 @@ test('interactive: false stays off', async () => {
   expect(answering()).toEqual([]);
 });
 
-test('a person whom 0.5.0 has stored takes answers once the upgrade is finalized, and a page under way still arrives', async () => {
-  const { answering, apply, phone, until } = await open({}, 11);
+test('a person whom 0.5.0 has stored takes answers after the upgrade, and a page under way still arrives', async () => {
+  const { answering, apply, phone, until } = await open();
+  const { node } = phone.harness;
+  node.isLeading = false;
   apply(EXTERNAL);
-  await settled(() => !JSON.stringify(phone.state.config?.command.config).includes('Tocsin\\"'));
+  // Without the option `answers`, a person is read as in release 0.5.0.
+  const applied = configOf(phone.state).command;
+  const context = { applied, classicNames: false, global: globalIn(applied.source, null) };
+  const { text } = existing(phone.state.definitions, definitionKey('people', 'ana'));
+  const read = readDefinition('people', 'ana', text, context);
+  if (!read.ok) throw new Error(read.message);
+  node.fold([define({ kind: 'people', name: 'ana', expected: null, definition: read.definition })]);
   expect(answering()).toEqual([]);
   await phone.harness.post('/api/v2/alerts', [{ labels: { alertname: 'A' } }]);
   phone.harness.node.decide(['twilio']);
 
-  phone.harness.node.fold([{ kind: 'reducers', version: 12 }]);
+  node.isLeading = true;
+  node.fold([{ kind: 'clock' }]);
   await until(SMS, CALL);
   await phone.notify();
 

@@ -205,25 +205,19 @@ test.each([
   }
 });
 
-test.each([
-  [9, [1, 2, 3]],
-  [10, [1, 0, 1]],
-])(
-  'reducer version %i counts a failed, an unanswered and a failed call as %j',
-  async (reducers, expected) => {
-    const phone = await PhoneHarness.open('type: call', reducers);
-    phone.configure('type: call', withoutPolicy);
-    const counts: number[] = [];
-    for (const [i, status] of ['failed', 'no-answer', 'failed'].entries()) {
-      await phone.fire(`A${i}`);
-      (phone.twilio.calls[i] as Call).status = status;
-      await follow(phone);
-      const [[, failure] = []] = entries(phone.state.failures);
-      counts.push(failure?.count ?? 0);
-    }
-    expect(counts).toEqual(expected);
-  },
-);
+test('an unanswered call resets the count of failed calls', async () => {
+  const phone = await PhoneHarness.open('type: call');
+  phone.configure('type: call', withoutPolicy);
+  const counts: number[] = [];
+  for (const [i, status] of ['failed', 'no-answer', 'failed'].entries()) {
+    await phone.fire(`A${i}`);
+    (phone.twilio.calls[i] as Call).status = status;
+    await follow(phone);
+    const [[, failure] = []] = entries(phone.state.failures);
+    counts.push(failure?.count ?? 0);
+  }
+  expect(counts).toEqual([1, 0, 1]);
+});
 
 test('an unanswered call notifies the fallback at once', async () => {
   const { call, phone, twilio } = await called((source) =>

@@ -39,8 +39,8 @@ export class PhoneHarness {
   problem: string | undefined;
 
   /** `keys` are further keys of the integrations of ana and ben, who are steps 1 and 2 of a policy. */
-  static async open(keys = '', reducers?: number): Promise<PhoneHarness> {
-    const harness = await openHarness({}, {}, reducers);
+  static async open(keys = ''): Promise<PhoneHarness> {
+    const harness = await openHarness();
     const twilio = await new TwilioMock(() => harness.clock.now()).start();
     const phone = new PhoneHarness(harness, twilio);
     onTestFinished(() => {

@@ -6,7 +6,6 @@ import { alertmanagerConfig } from '../../../../../src/io/config/alertmanager-te
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import { redactSecrets } from '../../../../../src/io/config/redact.ts';
 import { otherServerWarningsOfApi } from '../../../../../src/io/daemon/app/config/other-servers.ts';
-import { heldBackBy } from '../../../../../src/io/daemon/app/config/versioned-settings.ts';
 import { runToCompletion } from '../../../../../src/projections/fold/state/store/interruptible.ts';
 import { BASE, configOf, problemsOf, warningsOf } from '../../../config/reading.ts';
 import { openHarness } from '../../http/harness.ts';
@@ -129,19 +128,6 @@ describe('global', () => {
     expect(alertmanagerConfig(sourceOf(ALL))).not.toMatch(/twilio|ntfy|pushover/);
     const pushing = `global: {${PUSHOVER}}\n${BASE}    pushover_configs: [{user_key: planted}]\n`;
     expect(alertmanagerConfig(pushing)).toMatch(/- user_key: <secret>\n +token: <secret>\n/);
-  });
-
-  test('can have a provider only when the upgrade is finalized', async () => {
-    const { state } = (await openHarness({}, {}, 10)).node.view();
-    const heldBack = (source: string) => heldBackBy(commandOf(source), state).join();
-    for (const global of [`{${NTFY}}`, '\n  pushover_token_file: f', '\n  twilio_from: Ops'])
-      expect(heldBack(`global: ${global}\n${BASE}`)).toContain('tocsin members finalize');
-    expect(heldBack(`# global:\n#   twilio_from: Ops\n${BASE}`)).toBe('');
-    expect(heldBack(`global: {smtp_auth_password: 'a#b', pushover_token: t}\n${BASE}`)).not.toBe(
-      '',
-    );
-    const webhook = `{url: '${OWN_URL}', payload: {twilio_from: Ops}}`;
-    expect(heldBack(`${BASE}  - name: gateway\n    webhook_configs: [${webhook}]\n`)).toBe('');
   });
 });
 

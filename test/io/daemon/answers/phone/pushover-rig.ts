@@ -12,7 +12,6 @@ import { createNotifiers } from '../../../../../src/io/connectors/notify/notifie
 import { runAnswers } from '../../../../../src/io/daemon/answers/run-answers.ts';
 import { integrationAt } from '../../../../../src/io/daemon/node/delivery/integrations.ts';
 import { messageOfAttempt } from '../../../../../src/projections/fold/alerting/bundles/bundles.ts';
-import { REDUCERS_MAX } from '../../../../../src/projections/fold/state/reducers.ts';
 import type { State } from '../../../../../src/projections/fold/state/state.ts';
 import { entries, existing } from '../../../../../src/projections/fold/state/store/table.ts';
 import { checkTimers } from '../../../../support/invariants/state.ts';
@@ -31,8 +30,8 @@ export class PushoverRig {
   #request: Promise<unknown> | undefined;
   #stopLeader: (() => Promise<void>) | undefined;
 
-  static async open({ isShadow = false, reducers = REDUCERS_MAX } = {}): Promise<PushoverRig> {
-    const harness = await openHarness({}, {}, reducers);
+  static async open({ isShadow = false } = {}): Promise<PushoverRig> {
+    const harness = await openHarness();
     const rig = new PushoverRig(
       harness,
       await new PushoverMock(() => harness.clock.now()).start(),

@@ -123,13 +123,6 @@ describe('with default settings', () => {
     expect(rig.pushover.ringing()).toEqual(left);
   });
 
-  it('no siren is remembered at reducer version 9', async () => {
-    const rig = await PushoverRig.open({ reducers: 9 });
-    rig.configure();
-    await fire(rig, 'A');
-    expect([rig.pushover.ringing(), rig.state.messages.size]).toEqual([['ANA'], 0]);
-  });
-
   it("a receiver's siren rings on, as with Alertmanager", async () => {
     const rig = await PushoverRig.open();
     const team = `name: team, pushover_configs: [{${rig.pushover.keys('TEAM')}}]`;

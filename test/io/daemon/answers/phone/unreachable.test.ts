@@ -20,8 +20,8 @@ const SCHEDULE = `
 schedules: [{name: primary, rotations: [{people: [ben, ana], start: '${new Date(NOON).toISOString().slice(0, 10)}T00:00', shift: 1w}]}]`;
 
 /** Runs a leader's real work for answers. `edit` changes the file, in which ben is on call now and ana next. */
-async function open(edit = (source: string) => source, reducers?: number) {
-  const phone = await PhoneHarness.open('', reducers);
+async function open(edit = (source: string) => source) {
+  const phone = await PhoneHarness.open();
   const { clock, node } = phone.harness;
   const { logger, notifiers, twilio } = phone;
   const lead = () =>
@@ -151,13 +151,6 @@ describe('STOP', () => {
     );
     await until(() => phone.state.obstacles.size === 0);
     expect(phone.state.failures.size).toBe(0);
-  });
-
-  test('is not recorded before the upgrade is finalized', async () => {
-    const { phone, polled, twilio } = await open(undefined, 9);
-    twilio.reply(ANA, 'STOP');
-    await polled();
-    expect([phone.state.obstacles.size, twilio.textsTo(ANA)]).toEqual([0, []]);
   });
 });
 

@@ -30,12 +30,11 @@ it('signs out behind a proxy that does not say that it serves HTTPS', async () =
   expect(await status(secure, 'POST /logout')).toBe(204);
 });
 
-it('keeps the old name until the upgrade is finalized, and reads it afterwards', async () => {
-  const { join, node, send, status } = await openSite({}, {}, 12);
+it('reads a cookie without a prefix, which release 0.6.0 has set over HTTPS too', async () => {
+  const { join, send, status } = await openSite();
   await join('ana');
-  const old = cookieOf(await send(HTTPS, 'POST sign-in', ANA));
-  expect(old['cookie']).toMatch(/^tocsin_session_/);
-  node.fold([{ kind: 'reducers', version: 13 }]);
+  const { cookie = '' } = cookieOf(await send(HTTPS, 'POST sign-in', ANA));
+  expect(cookie).toMatch(/^__Host-tocsin_session_/);
+  const old = { cookie: cookie.replace('__Host-', '') };
   expect(await status({ ...HTTPS, ...old }, 'GET me')).toBe(200);
-  expect(cookieOf(await send(HTTPS, 'POST sign-in', ANA))['cookie']).toMatch(/^__Host-/);
 });

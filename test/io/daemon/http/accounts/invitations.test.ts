@@ -113,11 +113,6 @@ it('makes no credentials for a stored token, a wrong key, or a key behind a prox
   }
 });
 
-it('answers 409 until the upgrade is finalized', async () => {
-  const { status } = await openSite({}, {}, 11);
-  for (const [request, body] of MAKERS) expect(await status(KEY, request, body)).toBe(409);
-});
-
 it('names the mistake in a request, and commits nothing', async () => {
   const { node, send } = await openSite();
   const { index } = node.view();

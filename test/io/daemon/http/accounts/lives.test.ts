@@ -126,12 +126,8 @@ it('catches up before a change, but not before input', async () => {
   expect(await status(script, 'DELETE definitions/people/ben')).toBe(401);
 });
 
-it('warns of a token that expires, of a lost flag, and of the flag before the end of an upgrade', async () => {
-  const [closed, open, early] = [
-    await openSite(),
-    await openSite({ hasAccounts: false }),
-    await openSite({}, {}, 11),
-  ];
+it('warns of a token that expires, and of a lost flag', async () => {
+  const [closed, open] = [await openSite(), await openSite({ hasAccounts: false })];
   await closed.token({ name: 'later', scopes: ['push'], expiresAt: '2024-04-01T00:00:00Z' });
   await closed.token({ name: 'soon', scopes: ['push'], expiresAt: '2024-03-12T00:00:00Z' });
   expect(await open.ok({}, 'GET status')).not.toHaveProperty('accessWarnings');
@@ -139,7 +135,6 @@ it('warns of a token that expires, of a lost flag, and of the flag before the en
   for (const [site, text] of [
     [closed, '"soon" expires'],
     [open, 'lets everybody in'],
-    [early, 'members finalize'],
   ] as const)
     expect(await site.ok(KEY, 'GET status')).toMatchObject({
       accessWarnings: [expect.stringContaining(text)],

@@ -22,12 +22,8 @@ export const cookieOf = ({ headers }: ApiResponse): Client => ({
 });
 
 /** ana and ben are people of the API, and have no accounts yet. */
-export async function openSite(
-  web: Partial<WebSettings> = {},
-  options: Partial<HttpOptions> = {},
-  reducers?: number,
-) {
-  const harness = await openHarness(options, {}, reducers);
+export async function openSite(web: Partial<WebSettings> = {}, options: Partial<HttpOptions> = {}) {
+  const harness = await openHarness(options);
   const reload = (more = ''): void => {
     const read = readConfig(FILE + more, { file: 'tocsin.yml' });
     if (!read.ok) throw new Error(JSON.stringify(read.problems));

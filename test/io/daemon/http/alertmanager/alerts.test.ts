@@ -94,13 +94,6 @@ describe('POST /api/v2/alerts: valid and invalid alerts', () => {
     expect(shown?.annotations).toEqual({ b: '', c: '', d: '2' });
   });
 
-  it('an empty annotation is dropped while a member of the cluster cannot read it', async () => {
-    const harness = await openHarness({}, {}, 1);
-    const alert = { labels: { a: '1' }, annotations: { c: '', d: '2' } };
-    expect(await harness.post('/api/v2/alerts', [alert])).toMatchObject({ status: 200 });
-    expect((await alertsOf(harness))[0]?.annotations).toEqual({ d: '2' });
-  });
-
   it('null and the names of fields are read as Go reads them', async () => {
     const harness = await openHarness();
     expect(await harness.post('/api/v2/alerts', 'null')).toMatchObject({ status: 200 });

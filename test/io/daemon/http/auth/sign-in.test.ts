@@ -49,7 +49,7 @@ const ANA = {
   person: 'Ana Lopes',
 };
 
-async function openSite({ externalUrl = 'http://tocsin.test', prefix = '', reducers = 9 } = {}) {
+async function openSite({ externalUrl = 'http://tocsin.test', prefix = '' } = {}) {
   const provider = await startProvider(`${externalUrl}/login/callback`);
   const { issuer } = provider;
   const client = { clientId: CLIENT_ID, clientSecret: CLIENT_SECRET };
@@ -62,7 +62,7 @@ async function openSite({ externalUrl = 'http://tocsin.test', prefix = '', reduc
     grants: GRANTS,
   };
   const web: WebSettings = { ...OPEN, oidc };
-  const harness = await openHarness({ web, externalUrl, prefix }, MODEL, reducers);
+  const harness = await openHarness({ web, externalUrl, prefix }, MODEL);
   const url = (path: string): string => `${harness.url}${prefix}${path}`;
   const signIn = async (account: string, query = '', browser = new CookieClient()) => {
     const callback = await browser.authorize(url(`/login${query}`), account);
@@ -126,7 +126,7 @@ describe('oidc', () => {
 
   it('sets a protected cookie below the external URL, and stores only its hash', async () => {
     const externalUrl = 'https://tocsin.test/ops';
-    const { harness, signIn } = await openSite({ externalUrl, prefix: '/ops', reducers: 13 });
+    const { harness, signIn } = await openSite({ externalUrl, prefix: '/ops' });
     const ana = await signIn('ana', '?next=%23/on-call');
     expect(ana.answer.headers.get('location')).toBe(`${externalUrl}/#/on-call`);
     expect(ana.answer.headers.getSetCookie().at(-1)).toMatch(
@@ -309,12 +309,6 @@ describe('oidc', () => {
     expect((await signIn('ben')).answer.status).toBe(503);
     harness.node.isReady = true;
     expect(await status()).toBe(200);
-  });
-
-  it('refuses to sign in until the upgrade is finalized', async () => {
-    const { harness } = await openSite({ reducers: 8 });
-    const { status, text } = await harness.get('/login');
-    expect([status, text]).toEqual([409, expect.stringContaining('tocsin members finalize')]);
   });
 
   it.each([

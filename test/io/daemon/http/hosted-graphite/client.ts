@@ -2,7 +2,6 @@
 
 import { expect } from 'vitest';
 import { readConfig } from '../../../../../src/io/config/read.ts';
-import { REDUCERS_MAX } from '../../../../../src/projections/fold/state/reducers.ts';
 import { openHarness, type ApiResponse } from '../harness.ts';
 
 /** No test here sends a notification or polls. */
@@ -27,8 +26,8 @@ export const HOOK = {
   destination: 'http://127.0.0.1:1/s3cr3t',
 };
 
-export async function openClient(source = FILE, reducers = REDUCERS_MAX) {
-  const harness = await openHarness({}, {}, reducers);
+export async function openClient(source = FILE) {
+  const harness = await openHarness();
   const apply = (text: string): void => {
     const read = readConfig(text, { file: 'tocsin.yml' });
     if (!read.ok) throw new Error(JSON.stringify(read.problems));

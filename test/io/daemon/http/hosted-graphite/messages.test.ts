@@ -10,15 +10,15 @@ import { INTEGRATIONS } from '../../../../../src/io/connectors/notify/registry.t
 import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { alert, notification } from '../../../connectors/notify/notifications.ts';
 import { sendThrough } from '../../../connectors/notify/send-through.ts';
-import { FILE, HOOK, LOAD, openClient } from './client.ts';
+import { HOOK, LOAD, openClient } from './client.ts';
 
 interface Message {
   readonly text: string;
   readonly readable: { readonly title: string; readonly text: string };
 }
 
-async function openChannels(reducers?: number) {
-  const client = await openClient(FILE, reducers);
+async function openChannels() {
+  const client = await openClient();
   const { harness, get, pass } = client;
   /** Delivers what is due after the next tick of the groups. */
   const sent = async (): Promise<readonly Message[]> => {
@@ -159,8 +159,8 @@ describe('a metric with functions', () => {
 });
 
 describe('a composite alert', () => {
-  async function composite(expression: string, b: object, reducers?: number) {
-    const client = await openChannels(reducers);
+  async function composite(expression: string, b: object) {
+    const client = await openChannels();
     await client.create('notifications', HOOK);
     const id = await client.create('alerts', {
       ...LOAD,
@@ -244,11 +244,5 @@ describe('a composite alert', () => {
     }
     await observe({ [`hg.${id}.a.v2-x`]: 1, b: 1 });
     expect(await told()).toContain('Load x recovered 1');
-  });
-
-  test('has its first criterion in reducer version 8', async () => {
-    const { observe, told } = await composite('a || b', above(5, { metric: 'b' }), 8);
-    await observe({ a: 1, b: 9 });
-    expect(await told()).toEqual(['Load a alerting 1']);
   });
 });

@@ -21,7 +21,7 @@ function passwordOf(user: string): string {
 }
 
 /** Opens a server with the users `root`, `a.silva` and `shared`, and a token that is also named `a.silva`. */
-async function open(reducers?: number) {
+async function open() {
   const scopes = ['read', 'silence'] as const;
   const users = new Map([
     ['root', { hash: HASH, scopes: ['admin'] as const, hasDefaultScopes: true }],
@@ -31,7 +31,7 @@ async function open(reducers?: number) {
   ] as const);
   const digest = createHash('sha256').update('token').digest('hex');
   const tokens = new Map([[digest, { name: 'a.silva', scopes }]]);
-  const harness = await openHarness({ web: { ...OPEN, users, tokens } }, MODEL, reducers);
+  const harness = await openHarness({ web: { ...OPEN, users, tokens } }, MODEL);
   const send = (authorization: string, method: string, path: string, body?: object) =>
     harness.request(`/tocsin/v1${path}`, {
       method,
@@ -68,34 +68,28 @@ it('makes the person the author, while other passwords keep the author that they
   expect(text.match(/"author":"\w+"/g)?.toSorted()).toEqual(['"author":"ana"', '"author":"mona"']);
 });
 
-it.each([
-  [11, 'a.silva'],
-  [10, undefined],
-])(
-  'at version %d, a silence and an override keep their author, beside the user %s',
-  async (version, user) => {
-    const { harness, send } = await open(version);
-    const authorization = passwordOf('a.silva');
-    const [startsAt, endsAt] = [NOON, NOON + 60_000].map((at) => new Date(at).toISOString());
-    const matchers = [{ name: 'a', value: 'b', isRegex: false }];
-    const body = JSON.stringify({ matchers, startsAt, endsAt, createdBy: 'mona', comment: 'why' });
+it('a silence and an override keep their author, beside the user', async () => {
+  const { harness, send } = await open();
+  const authorization = passwordOf('a.silva');
+  const [startsAt, endsAt] = [NOON, NOON + 60_000].map((at) => new Date(at).toISOString());
+  const matchers = [{ name: 'a', value: 'b', isRegex: false }];
+  const body = JSON.stringify({ matchers, startsAt, endsAt, createdBy: 'mona', comment: 'why' });
 
-    await harness.request('/api/v2/silences', { method: 'POST', headers: { authorization }, body });
-    await send(authorization, 'POST', '/schedules/week/overrides', {
-      person: 'cy',
-      endsAt,
-      author: 'mona',
-    });
+  await harness.request('/api/v2/silences', { method: 'POST', headers: { authorization }, body });
+  await send(authorization, 'POST', '/schedules/week/overrides', {
+    person: 'cy',
+    endsAt,
+    author: 'mona',
+  });
 
-    const beside = user === undefined ? '' : `"user":"${user}",`;
-    expect((await send(authorization, 'GET', '/silences')).text).toContain(
-      `"createdBy":"mona",${beside}"endsAt"`,
-    );
-    expect((await send(authorization, 'GET', '/on-call')).text).toContain(
-      `"author":"mona",${beside}"comment"`,
-    );
-  },
-);
+  const beside = '"user":"a.silva",';
+  expect((await send(authorization, 'GET', '/silences')).text).toContain(
+    `"createdBy":"mona",${beside}"endsAt"`,
+  );
+  expect((await send(authorization, 'GET', '/on-call')).text).toContain(
+    `"author":"mona",${beside}"comment"`,
+  );
+});
 
 it.each([
   ['shared', { shared: {} }, 'shared'],
@@ -149,11 +143,4 @@ it.each([
   const answer = (await putPerson('ana', login)).json() as { warnings?: readonly string[] };
 
   expect(answer.warnings).toEqual(warnings);
-});
-
-it('is refused, and left out of the form, until the upgrade is finalized', async () => {
-  const { putPerson, send } = await open(10);
-
-  expect((await putPerson('ana', 'a.silva')).status).toBe(409);
-  expect((await send(passwordOf('root'), 'GET', '/forms/people')).text).not.toContain('"login"');
 });

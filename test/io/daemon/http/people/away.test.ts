@@ -1,23 +1,28 @@
 /** A person who is away, an override that replaces one person, and a person who joins the rotations. */
 
 import { describe, expect, it } from 'vitest';
-import {
-  ABSENCES,
-  OVERRIDES_PER_SCHEDULE_MAX,
-} from '../../../../../src/commands/on-call/overrides.ts';
 import type { OnCallPreview } from '../../../../../src/io/service/api/forms.ts';
 import type { PageList } from '../../../../../src/io/service/api/pages.ts';
 import type { AwayAnswer, LeaveAnswer } from '../../../../../src/io/service/api/people/absences.ts';
 import type { OnCallAnswer } from '../../../../../src/io/service/api/schedules.ts';
-import { overridesOf } from '../../../../../src/projections/fold/alerting/on-call/schedules/overrides.ts';
 import { override } from '../../../../support/schedules.ts';
-import { NOON } from '../harness.ts';
 import { Company, day, shiftsText, weekly } from './company.ts';
 
 const HOLIDAY = { startsAt: day(3), endsAt: day(17), cover: 'dan', author: 'ana' };
 
 const away = (company: Company, more: object = {}) =>
   company.ok<AwayAnswer>('POST', 'people/ana/away', { ...HOLIDAY, ...more });
+
+/** Stores the holiday as release 0.5.0 did: one override for each shift. Returns the id of the first override. */
+function storeAsOverrides({ harness }: Company): string {
+  const at = (days: number): number => Date.parse(day(days));
+  const absence = { person: 'ana', startsAt: at(3), endsAt: at(17) };
+  harness.node.fold([
+    { ...override('first', 'dan', at(3), at(7)), absence },
+    { ...override('second', 'dan', at(14), at(17)), schedule: 'secondary', absence },
+  ]);
+  return 'first';
+}
 
 describe('an absence', () => {
   it('replaces the person and nobody else in every schedule, in one entry', async () => {
@@ -244,9 +249,8 @@ describe('an absence', () => {
   });
 
   it('from before the upgrade covers a new shift once it is entered again, without being ended', async () => {
-    const company = await Company.open(11);
-    await away(company);
-    company.harness.node.fold([{ kind: 'reducers', version: 12 }]);
+    const company = await Company.open();
+    storeAsOverrides(company);
     expect(await company.put('schedules/third', weekly('ana'))).toContainEqual(
       expect.stringContaining('keep the absence, and enter it again'),
     );
@@ -255,11 +259,9 @@ describe('an absence', () => {
     expect(await company.shifts('primary')).toBe('0 ana, 3 dan, 7 ben, 14 cem');
   });
 
-  it('consists of overrides until the upgrade is finalized, and can be listed and ended afterwards', async () => {
-    const company = await Company.open(11);
-    const { id } = await away(company);
-    expect(overridesOf(company.harness.node.view().state, ABSENCES)).toEqual([]);
-    company.harness.node.fold([{ kind: 'reducers', version: 12 }]);
+  it('from before the upgrade consists of overrides, and can be listed and ended', async () => {
+    const company = await Company.open();
+    const id = storeAsOverrides(company);
     expect(await company.shifts('primary')).toBe('0 ana, 3 dan, 7 ben, 14 cem');
     expect(await company.put('schedules/third', weekly('ana'))).toContainEqual(
       expect.stringMatching(/^"ana" is away .* but is on call in "third" .*enter it again/),
@@ -277,19 +279,6 @@ describe('an absence', () => {
     expect((await away(company, { startsAt: day(0) })).overrides[0]?.startsAt).toBe(day(2));
   });
 
-  it('creates no override if one schedule has no room, until the upgrade is finalized', async () => {
-    const company = await Company.open(11);
-    company.harness.node.fold(
-      Array.from({ length: OVERRIDES_PER_SCHEDULE_MAX }, (_, i) => ({
-        ...override(`o${i}`, 'cem', NOON, NOON + 60_000),
-        schedule: 'secondary',
-      })),
-    );
-    const { index } = company;
-    const [status] = await company.send('POST', 'people/ana/away', HOLIDAY);
-    expect([status, company.index]).toEqual([429, index]);
-  });
-
   it.each([
     ['ana', { cover: undefined }, 400, 'cover must be a text'],
     ['ana', { cover: 'ana' }, 400, 'cover is the person who is away'],
@@ -303,11 +292,6 @@ describe('an absence', () => {
     const { index } = company;
     const answer = await company.send('POST', `people/${name}/away`, { ...HOLIDAY, ...more });
     expect([...answer, company.index]).toEqual([status, expect.stringContaining(text), index]);
-  });
-
-  it('gets 409 until the upgrade is finalized', async () => {
-    const [status] = await (await Company.open(10)).send('POST', 'people/ana/away', HOLIDAY);
-    expect(status).toBe(409);
   });
 });
 

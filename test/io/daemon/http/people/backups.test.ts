@@ -49,13 +49,6 @@ describe('the key backs_up', () => {
       expect.stringContaining('is used by the schedule "secondary"'),
     ]);
   });
-
-  it('is refused, and left out of the form, until the upgrade is finalized', async () => {
-    const company = await Company.open(11);
-    const [status, body] = await company.send('PUT', 'definitions/schedules/secondary', SECONDARY);
-    expect([status, JSON.stringify(body)]).toEqual([409, expect.stringContaining('finalize')]);
-    expect(JSON.stringify(await company.ok('GET', 'forms/schedules'))).not.toContain('backs_up');
-  });
 });
 
 describe('a schedule with backs_up', () => {

@@ -35,8 +35,8 @@ export class Company {
   }
 
   /** In each week, the person who is primary next is secondary. Dan is in no rotation. */
-  static async open(reducers?: number): Promise<Company> {
-    const company = new Company(await openHarness({}, {}, reducers));
+  static async open(): Promise<Company> {
+    const company = new Company(await openHarness());
     const read = readConfig(FILE, { file: 'tocsin.yml' });
     if (!read.ok) throw new Error(JSON.stringify(read.problems));
     company.harness.node.fold([{ kind: 'config', ...read.command }]);

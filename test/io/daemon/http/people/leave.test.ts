@@ -246,13 +246,6 @@ describe('a person who leaves', () => {
     const answer = await company.send('POST', `people/${name}/leave`, body);
     expect([...answer, company.index]).toEqual([status, expect.stringContaining(text), index]);
   });
-
-  it('gets 409 until the upgrade is finalized', async () => {
-    const [status] = await (
-      await Company.open(10)
-    ).send('POST', 'people/ben/leave', { successor: 'dan' });
-    expect(status).toBe(409);
-  });
 });
 
 describe('a person who leaves without a successor', () => {
@@ -383,14 +376,11 @@ it.each([{}, { successor: 'dan' }])(
 );
 
 describe('sessions', () => {
-  it.each([
-    [11, []],
-    [10, ['laptop']],
-  ])('after a plain deletion at reducer version %i are %j', async (reducers, left) => {
-    const company = await Company.open(reducers);
+  it('end with a plain deletion too', async () => {
+    const company = await Company.open();
     signIn(company, 'laptop', 'dan@example.com');
     await company.ok('DELETE', 'definitions/people/dan');
-    expect(sessionsOf(company)).toEqual(left);
+    expect(sessionsOf(company)).toEqual([]);
   });
 
   it('outlast the rename of their person', async () => {

@@ -8,8 +8,8 @@ import { basic, KEY, openSite, type Client } from '../accounts/site.ts';
 import { HOOK } from './company.ts';
 
 /** Pages a policy whose step 1 has a schedule and a chat. ana is on call from `start` on. */
-async function paged(start = '2020-01-06T09:00', reducers?: number) {
-  const site = await openSite({}, {}, reducers);
+async function paged(start = '2020-01-06T09:00') {
+  const site = await openSite();
   const { harness, node, ok, send } = site;
   const webhook_configs = HOOK.webhook_configs.map((each) => ({
     ...each,
@@ -143,30 +143,23 @@ it('a policy that keeps only its chat warns of the catch-all, until the catch-al
   expect(await preview(policy('room'))).not.toContain('catch-all');
 });
 
-it.each([
-  [12, [expect.stringMatching(/catch-all "rest" also gets .* until the upgrade is finalized/)]],
-  [13, []],
-])(
-  'a quiet policy that keeps only its chat gets these warnings at version %i',
-  async (version, expected) => {
-    const { ok } = await paged(undefined, version);
-    const quiet = (...notify: string[]) => ({ urgency: 'low', steps: [{ notify }] });
-    await ok(KEY, 'PUT definitions/escalations/others', quiet('east'));
-    await ok(KEY, 'PUT definitions/escalations/quiet', quiet('first', 'room'));
-    const matchers = ['severity="warning"'];
-    await ok(KEY, 'PUT definitions/subscriptions/rest', {
-      matchers,
-      escalation: 'others',
-      otherwise: true,
-    });
-    await ok(KEY, 'PUT definitions/subscriptions/pay', {
-      matchers: [...matchers, 'team="pay"'],
-      escalation: 'quiet',
-    });
-    const answer = await ok(KEY, 'POST definitions/escalations/quiet/dry-run', {
-      definition: quiet('room'),
-    });
-    const warnings = (answer['warnings'] ?? []) as readonly unknown[];
-    expect(warnings.map((each) => JSON.stringify(each).replaceAll('\\', ''))).toEqual(expected);
-  },
-);
+it('a quiet policy that keeps only its chat gets no warning', async () => {
+  const { ok } = await paged();
+  const quiet = (...notify: string[]) => ({ urgency: 'low', steps: [{ notify }] });
+  await ok(KEY, 'PUT definitions/escalations/others', quiet('east'));
+  await ok(KEY, 'PUT definitions/escalations/quiet', quiet('first', 'room'));
+  const matchers = ['severity="warning"'];
+  await ok(KEY, 'PUT definitions/subscriptions/rest', {
+    matchers,
+    escalation: 'others',
+    otherwise: true,
+  });
+  await ok(KEY, 'PUT definitions/subscriptions/pay', {
+    matchers: [...matchers, 'team="pay"'],
+    escalation: 'quiet',
+  });
+  const answer = await ok(KEY, 'POST definitions/escalations/quiet/dry-run', {
+    definition: quiet('room'),
+  });
+  expect(answer['warnings'] ?? []).toEqual([]);
+});

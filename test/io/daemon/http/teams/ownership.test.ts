@@ -8,7 +8,7 @@ import { readWebFile } from '../../../../../src/io/config/web.ts';
 import { changesBetween } from '../../../../../src/io/replay/timeline/configuration-changes.ts';
 import { openVendorSite } from '../auth/vendor.ts';
 import { openHarness } from '../harness.ts';
-import { FILE, HOOK, openCompany, type Client } from './company.ts';
+import { FILE, openCompany, type Client } from './company.ts';
 
 const CHECK = { series: 'load.*', above: 5 };
 const OWNED = { ...CHECK, team: 'payments' };
@@ -268,18 +268,6 @@ describe('a cluster without teams', () => {
       await harness.get('/tocsin/v1/access'),
     ])
       expect(answer.text).not.toContain('team');
-  });
-
-  it('refuses the first team until its upgrade is finalized', async () => {
-    const harness = await openHarness({}, {}, 10);
-    const put = (path: string, body: object) =>
-      harness.request(`/tocsin/v1/definitions/${path}`, {
-        method: 'PUT',
-        body: JSON.stringify(body),
-      });
-    expect((await put('people/ana', HOOK)).status).toBe(201);
-    const answer = await put('teams/payments', { people: ['ana'] });
-    expect([answer.status, answer.json()]).toEqual([409, expect.stringContaining('finalize')]);
   });
 });
 

@@ -19,7 +19,7 @@ const schedule = (name: string, zone: string, person: string) => ({
 });
 
 /** Opens a cluster in which step 1, which names `notify`, has paged ana. It is 12:00 UTC. */
-async function paged(schedules: Config['schedules'] = [], notify = 'ana', reducers = 11) {
+async function paged(schedules: Config['schedules'] = [], notify = 'ana') {
   const model: Partial<Config> = {
     resolveTimeoutMs: 100 * HOUR,
     route: {
@@ -34,7 +34,7 @@ async function paged(schedules: Config['schedules'] = [], notify = 'ana', reduce
     schedules,
     escalations: [{ name: 'ops', steps: [{ notify: [notify], waitMs: 10 * MINUTE }] }],
   };
-  const harness = await openHarness({}, model, reducers);
+  const harness = await openHarness({}, model);
   harness.node.fold([{ kind: 'linkKey', key: 'the key' }]);
   const push = async (more = {}) => {
     await harness.post('/api/v2/alerts', [{ labels: { alertname: 'A' }, ...more }]);
@@ -122,13 +122,12 @@ it.for([
 });
 
 it.for([
-  [11, true, [false, true, true]],
-  [11, false, [false, false, false]],
-  [10, true, [false, false, false]],
+  [true, [false, true, true]],
+  [false, [false, false, false]],
 ] as const)(
-  'in reducer version %i, with an acknowledgement: %s, offers 09:00 first after three returns: %j',
-  async ([reducers, isAcknowledged, expected]) => {
-    const { harness, dip, show, submit } = await paged([], 'ana', reducers);
+  'with an acknowledgement: %s, offers 09:00 first after three returns: %j',
+  async ([isAcknowledged, expected]) => {
+    const { harness, dip, show, submit } = await paged();
     if (isAcknowledged) await submit({});
     for (const isFirst of expected) {
       await dip();

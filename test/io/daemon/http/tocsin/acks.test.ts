@@ -103,15 +103,6 @@ describe('the API', () => {
       expect((await withdraw(wrong)).status).toBe(400);
   });
 
-  it('refuses a take-over until the upgrade is finalized', async () => {
-    const harness = await openHarness({}, MODEL, 9);
-    const refused = await harness.post(ACKS, { alerts: [print('A')], author: 'cy', take: true });
-    expect([refused.status, JSON.stringify(refused.json())]).toEqual([
-      409,
-      expect.stringContaining('tocsin members finalize'),
-    ]);
-  });
-
   it('keeps the first author, who may change comment and duration, until it is deleted', async () => {
     const harness = await escalating();
     const ack = { fingerprint: print('A'), labels: { alertname: 'A' }, author: 'ben', at: time(0) };
@@ -155,12 +146,6 @@ describe('the API', () => {
       expect([answer.status, answer.json()]).toEqual([status, expect.stringContaining(text)]);
     }
     expect(await authors(harness)).toEqual({});
-  });
-
-  it('is refused until the upgrade is finalized', async () => {
-    const harness = await openHarness({}, {}, 7);
-    await push(harness, 'A');
-    expect((await harness.post(ACKS, { alerts: [print('A')], author: 'ben' })).status).toBe(409);
   });
 
   it('lists an escalation until all its alerts are acknowledged or muted', async () => {

@@ -215,7 +215,7 @@ describe('GET /tocsin/v1/audit', () => {
     },
   );
 
-  it('says that nothing is recorded while members of an earlier build may be in the cluster', async () => {
+  it('says that nothing is recorded in a past state from before reducer version 3', async () => {
     const harness = await openHarness({}, {}, 2);
     await silence(harness, {});
     expect(await audit(harness)).toEqual({ recording: false, events: [], next: null });

@@ -120,8 +120,8 @@ describe('the creation of a calendar link', () => {
 
   it('is refused with the reason', async () => {
     const harness = await openHarness({}, MODEL);
-    const expectRefusal = async (body: object, status: number, reason: string, at = harness) =>
-      expect(await at.post(LINKS, body)).toMatchObject({
+    const expectRefusal = async (body: object, status: number, reason: string) =>
+      expect(await harness.post(LINKS, body)).toMatchObject({
         status,
         text: expect.stringContaining(reason) as string,
       });
@@ -130,7 +130,6 @@ describe('the creation of a calendar link', () => {
     await expectRefusal({ ...BODY, people: 'ben' }, 400, 'unknown key');
     await expectRefusal({ ...BODY, author: ' ' }, 400, 'author is empty');
     await expectRefusal({ ...BODY, comment: 'x'.repeat(257) }, 400, 'comment is too long');
-    await expectRefusal(BODY, 409, 'tocsin members finalize', await openHarness({}, MODEL, 8));
     for (let first = 0; first < CALENDAR_LINKS_MAX; first += 1_000) {
       harness.node.fold(Array.from({ length: 1_000 }, (_, i) => calendarLink(`l${first + i}`)));
     }

@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { readConfig, whyUnstorable } from '../../../../../src/io/config/read.ts';
 import { FOLD_RULES } from '../../../../../src/projections/fold/state/fold-rules.ts';
-import { REDUCERS_MAX } from '../../../../../src/projections/fold/state/reducers.ts';
 import { config, receiver } from '../../../../support/scenario-config.ts';
 import { define, put as putModel } from '../../../../support/scenario-definitions.ts';
 import { openHarness, type ApiResponse, type ApiHarness } from '../harness.ts';
@@ -20,8 +19,8 @@ function apply(harness: ApiHarness, source: string): void {
   harness.node.fold([{ kind: 'config', ...read.command }]);
 }
 
-async function open(reducers = REDUCERS_MAX) {
-  const harness = await openHarness({}, {}, reducers);
+async function open() {
+  const harness = await openHarness();
   apply(harness, FILE);
   const send =
     (method: string) =>
@@ -62,7 +61,7 @@ describe('PUT and DELETE', () => {
     expect(await statuses({ 'If-Match': '"22"' })).toEqual([200, ...Array<number>(19).fill(412)]);
   });
 
-  test('409 for a name of the file, for what is in use, and before the upgrade', async () => {
+  test('409 for a name of the file, and for what is in use', async () => {
     const { put, remove } = await open();
     expect((await put('checks/Disk', {})).status).toBe(409);
     expect((await remove('receivers/team')).status).toBe(409);
@@ -70,21 +69,10 @@ describe('PUT and DELETE', () => {
     await put('checks/Load', { ...LOAD, routes: [{ receiver: 'web' }] });
     const used = await remove('receivers/web');
     expect([used.status, used.json()]).toEqual([409, expect.stringContaining('"Load"')]);
-    const early = await (await open(7)).put('checks/Load', LOAD);
-    expect([early.status, early.json()]).toEqual([409, expect.stringContaining('finalize')]);
   });
 
-  test('exclude is refused until the upgrade is finalized', async () => {
+  test('a check can exclude series', async () => {
     const excluding = { ...LOAD, exclude: ['load.b'] };
-    const { put } = await open(FOLD_RULES.exclusions.since - 1);
-    for (const body of [excluding, { ...excluding, value: 'avg(series, 1m)' }]) {
-      const early = await put('checks/Load', body);
-      expect([early.status, early.json()]).toEqual([
-        409,
-        expect.stringMatching(/^exclude of a check: .*finalize/),
-      ]);
-    }
-    expect((await put('checks/Load', { ...LOAD, exclude: [] })).status).toBe(201);
     expect((await (await open()).put('checks/Load', excluding)).json()).toMatchObject({
       definition: excluding,
     });

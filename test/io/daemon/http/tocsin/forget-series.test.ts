@@ -20,11 +20,11 @@ const SINGLE = "series: '*.disk', above: {critical: 90}";
 const NAMED = "series: {disk: '<host>.disk', size: '<host>.size'}, value: disk * size, above: 90";
 const TOTAL = "series: {disk: 'a.*'}, value: max(disk), above: 90";
 
-function harnessWith(check: string, reducers?: number): Promise<ApiHarness> {
+function harnessWith(check: string): Promise<ApiHarness> {
   const text = `route: {receiver: team}\nreceivers: [{name: team}]\nchecks: [{name: Full, ${check}}]`;
   const read = readConfig(text, { file: 'c.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
-  return openHarness({}, read.command.config, reducers);
+  return openHarness({}, read.command.config);
 }
 
 async function report(
@@ -219,13 +219,6 @@ it.each([
     status,
     text: expect.stringContaining(words) as string,
   });
-});
-
-it('a cluster whose upgrade is not finalized refuses', async () => {
-  const harness = await harnessWith(PLAIN, 9);
-  await report(harness, { 'a.disk': 95 });
-  const { status, text } = await forget(harness, { match: 'a.disk' });
-  expect([status, text]).toEqual([409, expect.stringContaining('tocsin members finalize')]);
 });
 
 describe('a host whose series have paths of different depths', () => {

@@ -60,21 +60,6 @@ describe('a form', () => {
     expect(JSON.stringify(form)).not.toMatch(/"key":"\w+_file"/);
   });
 
-  test.each([
-    ['escalations', 'ack_timeout'],
-    ['schedules', 'announce'],
-  ])('for %s omits %s until the upgrade is finalized', async (kind, key) => {
-    const harness = await openHarness({}, {}, 10);
-    const keysOf = async () =>
-      ((await harness.get(`/tocsin/v1/forms/${kind}`)).json() as FormField).fields?.map(
-        (each) => each.key,
-      );
-    expect(await keysOf()).toContain('name');
-    expect(await keysOf()).not.toContain(key);
-    harness.node.fold([{ kind: 'reducers', version: 11 }]);
-    expect(await keysOf()).toContain(key);
-  });
-
   test('exists only for some kinds, and the error lists them', async () => {
     const answer = await (await open()).harness.get('/tocsin/v1/forms/constructor');
     expect([answer.status, answer.text]).toEqual([404, expect.stringContaining('people')]);
@@ -249,14 +234,10 @@ describe('the facts for the setup', () => {
   });
 });
 
-test('a new policy gets no ack_timeout by default if the file has one, or before the upgrade is finalized', async () => {
+test('a new policy gets no ack_timeout by default if the file has one', async () => {
   expect(await (await open()).setup()).toMatchObject({ omittedKeys: ['interactive'] });
   const { setup } = await open(`${EMPTY}ack_timeout: 2h`);
   expect(await setup()).toMatchObject({ omittedKeys: ['ack_timeout', 'interactive'] });
-  const upgraded = await openHarness({}, {}, 10);
-  expect((await upgraded.get('/tocsin/v1/setup')).json()).toMatchObject({
-    omittedKeys: expect.arrayContaining(['ack_timeout', 'announce', 'bundle', 'login']),
-  });
 });
 
 test('the setup knows of paging, of a pushed alert, and of a page that was answered and closed', async () => {

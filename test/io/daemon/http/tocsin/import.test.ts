@@ -54,11 +54,9 @@ describe('an import', () => {
     expect(answers).toMatchObject([{ groups: 1 }]);
   });
 
-  it.each([
-    [8, { startsAt: '2020-01-02T03:04:05.678Z', updatedAt: '2021-01-01T00:00:00.000Z' }],
-    [7, { startsAt: new Date(NOON).toISOString(), updatedAt: new Date(NOON).toISOString() }],
-  ])('by version %i of the fold gives a silence the times %j', async (version, times) => {
-    const harness = await openHarness({}, {}, version);
+  it('keeps the times of a silence', async () => {
+    const harness = await openHarness();
+    const times = { startsAt: '2020-01-02T03:04:05.678Z', updatedAt: '2021-01-01T00:00:00.000Z' };
     const theirs = { startsAt: '2020-01-02T03:04:05.678Z', updatedAt: '2021-01-01T00:00:00Z' };
     await harness.post(PATH, { silences: [{ ...silence(0), ...theirs }] });
     const shown = (await harness.get('/api/v2/silence/silence-0')).json() as object;

@@ -174,9 +174,4 @@ describe('an intake of the API', () => {
       ],
     });
   });
-
-  test('is refused until the upgrade is finalized', async () => {
-    const answer = await send(await openHarness({}, {}, 9), 'PUT', 'intakes/kuma', { key: KEY });
-    expect(answer).toMatchObject({ status: 409, text: expect.stringContaining('finalize') });
-  });
 });

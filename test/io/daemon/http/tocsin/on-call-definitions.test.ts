@@ -3,7 +3,6 @@
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readConfig } from '../../../../../src/io/config/read.ts';
-import { REDUCERS_MAX } from '../../../../../src/projections/fold/state/reducers.ts';
 import { faultsOfDefinitions } from '../../../../support/invariants/definitions.ts';
 import { NOON, openHarness, type ApiResponse, type ApiHarness } from '../harness.ts';
 
@@ -29,8 +28,8 @@ function apply(harness: ApiHarness, source: string): boolean {
   return harness.node.view().state.config?.command.source === source;
 }
 
-async function open(reducers = REDUCERS_MAX) {
-  const harness = await openHarness({}, {}, reducers);
+async function open() {
+  const harness = await openHarness();
   apply(harness, FILE);
   const send =
     (method: string) =>
@@ -251,17 +250,8 @@ describe('people, schedules and escalations', () => {
         { ...ROTATION, people: ['fay'], together: true },
       ],
     ],
-  ])('with %s are refused before reducer version 10', async (setting, rotations) => {
-    const [earlier, newest] = [await open(9), await open()];
-    expect(outcome(await earlier.put('definitions/schedules/s', { rotations }))).toEqual(
-      refusal(409, setting),
-    );
-    expect((await newest.put('definitions/schedules/s', { rotations })).status).toBe(201);
-  });
-
-  test('are refused until the upgrade is finalized', async () => {
-    const { put } = await open(8);
-    expect(outcome(await put('definitions/people/ann', ANN))).toEqual(refusal(409, 'finalize'));
-    expect((await put('definitions/receivers/web', {})).status).toBe(201);
+  ])('can have %s', async (_, rotations) => {
+    const { put } = await open();
+    expect((await put('definitions/schedules/s', { rotations })).status).toBe(201);
   });
 });

@@ -26,8 +26,8 @@ const MODEL = onCall({
   ],
 });
 
-async function firing(model: Partial<Config> = MODEL, reducers?: number): Promise<ApiHarness> {
-  const harness = await openHarness({}, model, reducers);
+async function firing(model: Partial<Config> = MODEL): Promise<ApiHarness> {
+  const harness = await openHarness({}, model);
   await harness.post('/api/v2/alerts', [{ labels: { alertname: 'A' } }]);
   harness.node.decide();
   harness.node.takesRequestedSteps();
@@ -44,18 +44,14 @@ const silence = (harness: ApiHarness) =>
   });
 
 it.each([
-  [TEST_PAGE_SUMMARY, 13, 10],
-  [TEST_PAGE_SUMMARY, 12, 24 * 60],
-  ['Test cluster is down', 13, 24 * 60],
-])(
-  'a page with the text "%s" at reducer version %i expires after %i minutes',
-  async (summary, reducers, minutes) => {
-    const harness = await firing(MODEL, reducers);
-    await harness.post(PAGES, { ...PAGE, summary });
-    const { pages } = (await harness.get(PAGES)).json() as PageList;
-    expect(pages.map(({ expiresAt }) => Date.parse(expiresAt))).toEqual([NOON + minutes * 60_000]);
-  },
-);
+  [TEST_PAGE_SUMMARY, 10],
+  ['Test cluster is down', 24 * 60],
+])('a page with the text "%s" expires after %i minutes', async (summary, minutes) => {
+  const harness = await firing();
+  await harness.post(PAGES, { ...PAGE, summary });
+  const { pages } = (await harness.get(PAGES)).json() as PageList;
+  expect(pages.map(({ expiresAt }) => Date.parse(expiresAt))).toEqual([NOON + minutes * 60_000]);
+});
 
 describe('POST /escalations/next', () => {
   it('ends the acknowledgement, and answers with the step that was taken', async () => {
@@ -80,7 +76,6 @@ describe('POST /escalations/next', () => {
       [muted, { ...good, alerts: ['0'.repeat(16)] }, 404, 'is firing'],
       [muted, good, 409, 'muted'],
       [await firing({ receivers: [receiver('team')] }), good, 404, 'policy'],
-      [await firing(MODEL, 8), good, 409, 'finalize'],
     ] as const) {
       const answer = await harness.post(NEXT, body);
       expect([answer.status, answer.json()]).toEqual([status, expect.stringContaining(text)]);
@@ -173,7 +168,7 @@ describe('/pages', () => {
     expect((await harness.post(PAGES, PAGE)).text).toContain('mutes the page');
   });
 
-  it('refuses a bad body, a receiver, a page beyond the limit, and a page before the upgrade', async () => {
+  it('refuses a bad body, a receiver, and a page beyond the limit', async () => {
     const harness = await firing();
     for (const [change, text] of [
       [{ to: 'team' }, 'use one of ops, primary, ana'],
@@ -189,6 +184,5 @@ describe('/pages', () => {
     const ids = Array.from({ length: PAGES_MAX }, (_, id) => String(id));
     harness.node.fold(ids.map((id) => ({ kind: 'page', labels: ['id', id], ...PAGE })));
     expect((await harness.post(PAGES, PAGE)).status).toBe(429);
-    expect((await (await firing(MODEL, 8)).post(PAGES, PAGE)).status).toBe(409);
   });
 });

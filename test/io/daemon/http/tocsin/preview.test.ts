@@ -47,7 +47,7 @@ describe('POST /preview', () => {
     expect(await response.json()).toBe(`up to ${committed}`);
   });
 
-  it('needs no name and no finalized upgrade, and is cancelled when its client leaves', async () => {
+  it('needs no name, and is cancelled when its client leaves', async () => {
     const client = new AbortController();
     let left: (query: HistoryQuery) => void = () => undefined;
     const cancelled = new Promise<HistoryQuery>((resolve) => (left = resolve));

@@ -106,7 +106,7 @@ describe('the routes of schedules', () => {
     expect(await read(harness, `${BASE}/primary/shifts?to=${hours(3)}`)).toHaveLength(1);
   });
 
-  it('take an override with several people or nobody, but only from reducer version 10 on', async () => {
+  it('take an override with several people or nobody', async () => {
     const post = (harness: ApiHarness, people: readonly string[], end: number) =>
       harness.post(`${BASE}/primary/overrides`, { people, endsAt: hours(end), author: 'ana' });
     const harness = await open();
@@ -124,11 +124,6 @@ describe('the routes of schedules', () => {
         { person: 'cy', people: ['cy', 'ben'], ignored: false },
       ],
     });
-    const earlier = await openHarness({}, { receivers: PEOPLE, schedules: SCHEDULES }, 9);
-    const statuses = [];
-    for (const people of [[], ['cy', 'ben'], ['cy']])
-      statuses.push((await post(earlier, people, 1)).status);
-    expect(statuses).toEqual([409, 409, 200]);
   });
 
   it('name the people of an override who have left, and so does the warning of a reload', async () => {
@@ -194,8 +189,6 @@ describe('the routes of schedules', () => {
       Array.from({ length: 1_000 }, (_, i) => override(`o${i}`, 'cy', NOON, NOON + 1)),
     );
     expect((await harness.post(`${BASE}/primary/overrides`, BODY)).status).toBe(429);
-    const earlier = await openHarness({}, {}, 7);
-    expect((await earlier.post(`${BASE}/primary/overrides`, BODY)).status).toBe(409);
   });
 });
 

@@ -1,4 +1,4 @@
-/** The key of a heartbeat or an intake of the API is stored only as a hash, once the upgrade is finalized. */
+/** The key of a heartbeat or an intake of the API is stored only as a hash. */
 
 import { describe, expect, test } from 'vitest';
 import { keyHashOf, storedKeyOf } from '../../../../../src/io/base/lib/key-hash.ts';
@@ -7,7 +7,7 @@ import {
   carriedDefinition,
   definitionsToCarry,
 } from '../../../../../src/io/daemon/app/merge/carried-changes.ts';
-import { REDUCERS_MAX } from '../../../../../src/projections/fold/state/reducers.ts';
+import { define } from '../../../../support/scenario-definitions.ts';
 import { NOON, openHarness } from '../harness.ts';
 
 const KEY = 'a-key-that-nobody-can-guess';
@@ -16,9 +16,9 @@ const FILE = 'route: {receiver: team}\nreceivers: [{name: team}]\n';
 describe.each([
   ['heartbeats', { interval: '1h', grace: '1m' }, '/ping'],
   ['intakes', {}, '/in/webhook'],
-])('the key of one of the %s', (kind, rest, route) => {
-  async function open(reducers = REDUCERS_MAX) {
-    const harness = await openHarness({}, {}, reducers);
+] as const)('the key of one of the %s', (kind, rest, route) => {
+  async function open() {
+    const harness = await openHarness();
     const send = (method: string, path: string, body?: unknown) =>
       harness.request(`/tocsin/v1/definitions/${kind}/${path}`, {
         method,
@@ -36,6 +36,19 @@ describe.each([
         (await harness.post(`${route}/${encodeURIComponent(key)}`, { title: 'Down' })).status ===
         200,
     };
+  }
+
+  /** Like `open`, but the key is stored whole, as release 0.4.0 stored it. */
+  async function openWithWholeKey() {
+    const opened = await open();
+    const { node } = opened.harness;
+    const [first] = definitionsToCarry(node.view().state);
+    if (first === undefined) throw new Error('the state has no definition');
+    const [, { attachment, routes, text }, model] = first;
+    const definition = { attachment, routes, model, text: text.replace(storedKeyOf(KEY), KEY) };
+    node.fold([define({ kind, name: 'job', expected: null, definition })]);
+    expect(opened.isStored()).toBe(true);
+    return opened;
   }
 
   test('is not stored, and works after a masked PUT, a rename and a reload', async () => {
@@ -57,25 +70,23 @@ describe.each([
     expect((await send('POST', 'job/rename', { name: KEY })).text).toContain('same as the name');
   });
 
-  test('is stored whole before the upgrade is finalized, and hashed by the next change', async () => {
-    const { harness, isStored, put, works } = await open(10);
+  test('stays whole if an earlier release has stored it, until the next change', async () => {
+    const { isStored, put, works } = await openWithWholeKey();
     const tagOf = async (key: string) =>
       (await put(key, 'job?onlyIfChanged=true')).headers.get('ETag');
     const tag = await tagOf(KEY);
-    harness.node.fold([{ kind: 'reducers', version: 11 }]);
     expect([await tagOf(KEY), await tagOf('<secret>'), isStored()]).toEqual([tag, tag, true]);
     await put('<secret>');
     expect([await works(), isStored()]).toEqual([true, false]);
   });
 
   test('is hashed when a merge carries it over, and is known to a cluster that has its hash', async () => {
-    const stateOf = async (reducers: number) => (await open(reducers)).harness.node.view().state;
-    const old = await stateOf(10);
+    const old = (await openWithWholeKey()).harness.node.view().state;
     const carriedInto = (present: typeof old) =>
       [...definitionsToCarry(old)].map((each) =>
         carriedDefinition(each, { old, oldAt: NOON, present, now: NOON, isRelated: false }),
       );
-    expect(carriedInto(await stateOf(11))).toEqual(['known']);
+    expect(carriedInto((await open()).harness.node.view().state)).toEqual(['known']);
     expect(carriedInto((await openHarness()).node.view().state)).toMatchObject([
       { definition: { text: expect.stringContaining(storedKeyOf(KEY)) } },
     ]);

@@ -2,7 +2,6 @@
 
 import { describe, expect, test } from 'vitest';
 import { readConfig } from '../../../../../src/io/config/read.ts';
-import { REDUCERS_MAX } from '../../../../../src/projections/fold/state/reducers.ts';
 import { problemsOf, warningsOf } from '../../../config/reading.ts';
 import { openHarness, type ApiResponse } from '../harness.ts';
 
@@ -15,8 +14,8 @@ escalations: [{name: slow, steps: [{notify: [fay]}]}, {name: urgent, steps: [{no
 const PATH = 'definitions/subscriptions/production';
 const CRITICAL = { matchers: ['severity="critical"'], escalation: 'urgent' };
 
-async function open(reducers = REDUCERS_MAX, file = FILE) {
-  const harness = await openHarness({}, {}, reducers);
+async function open(file = FILE) {
+  const harness = await openHarness();
   const read = readConfig(file, { file: 'tocsin.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
   harness.node.fold([{ kind: 'config', ...read.command }]);
@@ -52,11 +51,6 @@ describe('a subscription of the API', () => {
     expect(outcome(await put(PATH, body))).toEqual(refusal(400, message));
   });
 
-  test('is refused until the upgrade is finalized', async () => {
-    const { put } = await open(9);
-    expect(outcome(await put(PATH, CRITICAL))).toEqual(refusal(409, 'tocsin members finalize'));
-  });
-
   test('appears in API v2, in the routing and in the export', async () => {
     const { get, post, put } = await open();
     await post('/api/v2/alerts', [{ labels: { alertname: 'Down', severity: 'critical' } }]);
@@ -88,7 +82,6 @@ describe('a subscription of the API', () => {
 
   test('says before and after its deletion which alerts will reach nobody', async () => {
     const { get, post, put, remove } = await open(
-      REDUCERS_MAX,
       'route: {receiver: team}\nreceivers: [{name: team}]',
     );
     await put('definitions/people/ann', { webhook_configs: [{ url: 'http://127.0.0.1:1/' }] });
@@ -146,7 +139,7 @@ describe('the preview of a subscription, before any alert has fired,', () => {
       'receivers: [',
       "receivers: [{name: 'null'}, ",
     );
-    const { post } = await open(REDUCERS_MAX, file);
+    const { post } = await open(file);
     return (await post('subscription-preview', { subscription, onlyFiring: true })).json();
   };
 
@@ -286,19 +279,12 @@ escalations:
   const YIELDS = expect.stringMatching(/"production" has "otherwise".*team="payments"/);
 
   async function openWithCatchAll() {
-    const api = await open(REDUCERS_MAX, TEAMS);
+    const api = await open(TEAMS);
     await api.put(PATH, { ...CRITICAL, otherwise: true });
     const labels = { alertname: 'Down', severity: 'critical', team: 'payments' };
     await api.post('/api/v2/alerts', [{ labels }]);
     return api;
   }
-
-  test('is refused until the upgrade is finalized, and the form omits it', async () => {
-    const { get, put } = await open(10);
-    const answer = await put(PATH, { ...CRITICAL, otherwise: true });
-    expect(outcome(answer)).toEqual(refusal(409, 'otherwise of a subscription'));
-    expect(JSON.stringify((await get('forms/subscriptions')).json())).not.toContain('"otherwise"');
-  });
 
   test('saving a subscription that takes alerts from a catch-all warns of that', async () => {
     const { put } = await openWithCatchAll();
@@ -353,14 +339,6 @@ escalations:
       newlyPaging: ['New'],
     });
     expect(await preview({ escalation: 'always' })).toMatchObject({ newlyPaging: ['Paging'] });
-  });
-
-  test('until the upgrade is finalized, both subscriptions warn of times with nobody on call', async () => {
-    const { put } = await open(11, TEAMS);
-    const ofVersion = expect.stringContaining('these alerts then page nobody');
-    const catchAll = await put(PATH, { ...CRITICAL, otherwise: true });
-    expect(catchAll.json()).toMatchObject({ warnings: [ofVersion] });
-    expect((await put(OWN, PAYMENTS)).json()).toMatchObject({ warnings: [YIELDS, ofVersion] });
   });
 
   test('the views show the catch-all beside a team that can wake nobody', async () => {

@@ -92,7 +92,7 @@ describe('the list of silences', () => {
     expect(details.latest).toMatchObject([{ labels: '{alertname="Down", host="a"}' }]);
   });
 
-  it('says that nothing is counted while members of an earlier build may be in the cluster', async () => {
+  it('says that nothing is counted in a past state from before reducer version 5', async () => {
     const harness = await openHarness({}, {}, 4);
     await silence(harness, 'host', 'a');
     expect(await listed(harness)).toMatchObject([{ matching: 0, withheld: null }]);

@@ -278,7 +278,6 @@ describe('GET /tocsin/v1/explain', () => {
 
   it('a breach whose alert has no room is deferred, without a time at which it fires', async () => {
     const harness = await openHarness({}, config({ checks: [check()] }));
-    await harness.node.propose([{ kind: 'reducers', version: 7 }]);
     await harness.node.propose([{ kind: 'room', rows: 0 }]);
     await harness.post('/tocsin/v1/observations', 'servers.a.cpu 99');
     const { pending } = await explain(harness, 'series="servers.a.cpu"');

@@ -32,8 +32,8 @@ function readFile(people: readonly object[], onCall = 'fay') {
   return readConfig(JSON.stringify(file), { file: 'tocsin.yml' });
 }
 
-async function open(reducers?: number) {
-  const harness = await openHarness({}, {}, reducers);
+async function open() {
+  const harness = await openHarness();
   /** Folds a file with these further people, and returns whether the fold has applied the file. */
   const reload = (...people: object[]): boolean => {
     const read = readFile(people);
@@ -118,10 +118,4 @@ it('a file is refused at the place that names the person', () => {
   expect(readFile([{ name: 'ann' }], 'ann')).toMatchObject({
     problems: [{ path: 'schedules[0].rotations[0].people[0]' }],
   });
-});
-
-it('is refused until the upgrade is finalized', async () => {
-  const { send } = await open(11);
-
-  expect(await send('PUT', ANN, {})).toMatch(/^409 .*a person without a channel/);
 });

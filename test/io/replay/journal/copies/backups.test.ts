@@ -16,17 +16,14 @@ async function restored(backup: Buffer) {
   return { code, dataDir, warnings, ranges: await rangesIn(dataDir) };
 }
 
-it.each([
-  [10, 1, []],
-  [11, 2, ['1-10', '11-15']],
-])(
-  'at reducer version %i, a backup at entry 15 has format %i and the journal %j',
-  async (version, format, ranges) => {
-    const backup = await backupAt(await journalOf(3), 15, version);
-    expect(backup.readUInt32BE(8)).toBe(format);
-    expect(await restored(backup)).toMatchObject({ code: 0, warnings: [], ranges });
-  },
-);
+it('a backup has the journal up to its own entry', async () => {
+  const backup = await backupAt(await journalOf(3), 15);
+  expect(await restored(backup)).toMatchObject({
+    code: 0,
+    warnings: [],
+    ranges: ['1-10', '11-15'],
+  });
+});
 
 it('a damaged file is left out of a backup, with warnings', async () => {
   const directory = await journalOf(3);

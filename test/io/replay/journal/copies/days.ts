@@ -73,12 +73,13 @@ export async function damageDay(directory: string, day: number): Promise<void> {
 }
 
 /** Returns the backup of an empty state at `index`, with the journal of `dataDirectory`. */
-export function backupAt(
-  dataDirectory: string,
-  index: number,
-  version = REDUCERS_MAX,
-): Promise<Buffer> {
-  const view = { state: { ...INITIAL_STATE, reducers: { version } }, index, term: 1, at: NOW };
+export function backupAt(dataDirectory: string, index: number): Promise<Buffer> {
+  const view = {
+    state: { ...INITIAL_STATE, reducers: { version: REDUCERS_MAX } },
+    index,
+    term: 1,
+    at: NOW,
+  };
   return buffer(
     Readable.from(backupFor(view, CLUSTER, { dataDirectory, flush: () => Promise.resolve() })),
   );
