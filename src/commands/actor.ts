@@ -20,7 +20,7 @@ import {
   type TypeOf,
 } from './schema.ts';
 
-/** The ways in which a person can answer a notification. They need reducer version 9, and `pushover` needs version 10. */
+/** The ways in which a person can answer a notification. */
 export const ANSWER_CHANNELS = ['link', 'slack', 'telegram', 'sms', 'call', 'pushover'] as const;
 
 export type AnswerChannel = (typeof ANSWER_CHANNELS)[number];
@@ -41,7 +41,7 @@ const CHANNEL_TEXTS: Readonly<Record<string, string>> = {
  * - `address`: the address of the client, if no authentication is required.
  * - `signal`: a signal that was sent to the process.
  * - `node`: a node that acts without a request.
- * - `intake`: the intake whose sender has acknowledged an alert. It needs reducer version 10.
+ * - `intake`: the intake whose sender has acknowledged an alert.
  * - one of the {@link ANSWER_CHANNELS}: the person who has answered a notification through that channel.
  */
 export const ACTOR_KINDS = [

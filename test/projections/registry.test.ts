@@ -1,13 +1,9 @@
 /** Every table of the registry is stored in snapshots; and rows change by recipes. */
 
 import { describe, expect, it, test } from 'vitest';
-import { FOLD_RULES } from '../../src/projections/fold/state/fold-rules.ts';
+import { NEW_RULES } from '../../src/projections/fold/state/fold-rules.ts';
 import { INITIAL_STATE } from '../../src/projections/fold/state/initial.ts';
-import { RULES_UP_TO_8 } from '../../src/projections/fold/state/released-rules/up-to-8.ts';
-import { RULES_OF_9 } from '../../src/projections/fold/state/released-rules/version-9.ts';
-import { RULES_OF_10 } from '../../src/projections/fold/state/released-rules/version-10.ts';
-import { RULES_OF_11 } from '../../src/projections/fold/state/released-rules/version-11.ts';
-import { RULES_OF_12 } from '../../src/projections/fold/state/released-rules/version-12.ts';
+import { RELEASED_RULES } from '../../src/projections/fold/state/released-rules.ts';
 import { IdSet } from '../../src/projections/fold/state/store/id-set.ts';
 import { runToCompletion } from '../../src/projections/fold/state/store/interruptible.ts';
 import { NameIndex } from '../../src/projections/fold/state/store/name-index.ts';
@@ -21,10 +17,7 @@ import { Transaction } from '../../src/projections/fold/state/transaction.ts';
 import { reloaded } from '../support/scenario-fold.ts';
 
 test('no fold rule takes the name of a released rule', () => {
-  const released = [RULES_UP_TO_8, RULES_OF_9, RULES_OF_10, RULES_OF_11, RULES_OF_12].flatMap(
-    (each) => Object.entries(each),
-  );
-  expect(released.filter(([name, rule]) => FOLD_RULES[name] !== rule)).toEqual([]);
+  expect(Object.keys(NEW_RULES).filter((name) => name in RELEASED_RULES)).toEqual([]);
 });
 
 const ROW = { text: 'a', number: 1, list: [null, true], alerts: ['f1', 'f2'] };

@@ -18,9 +18,9 @@ import type { Command } from '../../src/commands/command.ts';
 import { toLogEntry } from '../../src/io/daemon/node/consensus/entries.ts';
 import { COMMANDS } from '../../src/io/replay/recording/fold.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
-import { readableCommands } from '../../src/projections/decisions/readable-commands.ts';
 import { REDUCERS_MAX } from '../../src/projections/fold/state/reducers.ts';
 import { InstantNode } from '../support/instant-node.ts';
+import { commandsAt } from '../support/old-versions.ts';
 import { Scenario } from '../support/scenario.ts';
 import { Checker } from '../support/simulator/checker.ts';
 import { buildFromGit, type Release } from './from-git.ts';
@@ -72,7 +72,7 @@ const spies = [
   vi.spyOn(Scenario.prototype, 'commit').mockImplementation(function (this: Scenario, ...commands) {
     written.set(this, this.log);
     // Like a node, leave out the commands and fields that the release cannot decode.
-    commit.apply(this, [...readableCommands({ reducers: { version: REDUCERS_MAX } }, commands)]);
+    commit.apply(this, [...commandsAt(REDUCERS_MAX, commands)]);
   }),
   vi.spyOn(InstantNode.prototype, 'fold').mockImplementation(function (this: InstantNode, batch) {
     // This node has its reducer version from the start, but a log must switch to it.

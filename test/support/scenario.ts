@@ -216,7 +216,8 @@ export class Scenario {
       names: [...names.keys()],
       ids: Int32Array.from(ids),
       values: Float64Array.from(points, ([, value]) => value),
-      ...(hasRule(this.state, 'pointTimes') && {
+      // Readings have had timestamps since reducer version 9.
+      ...(this.state.reducers.version >= 9 && {
         ...timesField(times),
         ...(replaces && { replaces }),
       }),

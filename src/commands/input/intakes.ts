@@ -157,27 +157,5 @@ export const intakeRequestSchema = record(
   },
 );
 
-/** Returns a request without the fields of its events that need reducer version 11, or the same object if it has none. */
-export function withoutSenderFields(request: IntakeRequest): IntakeRequest {
-  if (request.events.every((each) => (each.hasNewId ?? each.senderRank ?? each.note) === undefined))
-    return request;
-  const events = request.events.map(
-    ({ hasNewId: _hasNewId, note: _note, senderRank: _rank, ...rest }) => rest,
-  );
-  return { ...request, events };
-}
-
-/** Returns a request without the marks `mayBeFall`, which need reducer version 12, or the same object if it has none. */
-export function withoutFallMarks(request: IntakeRequest): IntakeRequest {
-  if (request.events.every(({ mayBeFall }) => mayBeFall === undefined)) return request;
-  return { ...request, events: request.events.map(({ mayBeFall: _mayBeFall, ...rest }) => rest) };
-}
-
-/** Returns a request without the `members` of groups, which need reducer version 13, or the same object if it has none. */
-export function withoutGroupMembers(request: IntakeRequest): IntakeRequest {
-  if (request.events.every(({ members }) => members === undefined)) return request;
-  return { ...request, events: request.events.map(({ members: _members, ...rest }) => rest) };
-}
-
 /** The member that receives the request appends this command. It appends refusals at a limited rate. */
 export type IntakeRequest = { readonly kind: 'intake' } & TypeOf<typeof intakeRequestSchema>;

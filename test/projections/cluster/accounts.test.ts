@@ -5,7 +5,6 @@ import { ACCOUNTS_MAX, TOKENS_MAX } from '../../../src/commands/cluster/accounts
 import type { Command } from '../../../src/commands/command.ts';
 import { parseMatchers } from '../../../src/io/config/matcher-text.ts';
 import { planRename } from '../../../src/io/daemon/http/tocsin/renaming.ts';
-import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
 import { Projection } from '../../../src/projections/fold/projection.ts';
 import type { State } from '../../../src/projections/fold/state/state.ts';
 import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
@@ -172,12 +171,6 @@ it('a member that has loaded a snapshot ends many accounts in the same order', (
   expect(pageBytes(folded(reloaded(site.state), site.now, reload))).toEqual(pageBytes(live));
 });
 
-it('before version 12, a node proposes none of the commands', () => {
-  const commands = credentials('ana', 'p1').filter(({ kind }) => kind !== 'signIn');
-  expect(readableCommands({ reducers: { version: 11 } }, commands)).toEqual([]);
-  expect(readableCommands({ reducers: { version: 12 } }, commands)).toEqual(commands);
-});
-
 it.each([
   [11, undefined],
   [12, 'anna'],
@@ -228,11 +221,4 @@ it('the state remembers a member with --accounts, also after that member has gon
   scenario.append(memberWithAccounts('node-2')).append(withoutFlag);
   scenario.append({ kind: 'forgetMember', node: 'node-2' });
   expect(scenario.state.facts.hasRunWithAccounts).toBe(true);
-});
-
-it('a member announces no flag --accounts before version 13', () => {
-  const scenario = withLinkOfAna(12);
-  const readable = readableCommands(scenario.state, [memberWithAccounts()]);
-  expect(scenario.append(...readable).state.facts).not.toHaveProperty('hasRunWithAccounts');
-  expect(readable).toEqual([expect.not.objectContaining({ hasAccounts: true })]);
 });

@@ -3,10 +3,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Actor } from '../../../src/commands/actor.ts';
-import { batchToWire, type Batch, type Command } from '../../../src/commands/command.ts';
+import type { Command } from '../../../src/commands/command.ts';
 import { LIMITS } from '../../../src/commands/limits.ts';
 import type { SetSilence } from '../../../src/commands/notifications/silences.ts';
-import { readableCommands, without } from '../../../src/projections/decisions/readable-commands.ts';
 import { Projection } from '../../../src/projections/fold/projection.ts';
 import { auditEvents, oldestAudited } from '../../../src/projections/fold/state/audit.ts';
 import { INITIAL_STATE } from '../../../src/projections/fold/state/initial.ts';
@@ -14,7 +13,7 @@ import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
 import type { State } from '../../../src/projections/fold/state/state.ts';
 import { rowsOf } from '../../../src/projections/fold/state/store/paged-table.ts';
 import { pagesOf, stateFrom } from '../../../src/projections/fold/state/tables/snapshot-pages.ts';
-import { batches } from '../../commands/arbitraries.ts';
+import { commandsAt } from '../../support/old-versions.ts';
 import { config } from '../../support/scenario-config.ts';
 
 const NOON = 1_700_000_000_000;
@@ -162,155 +161,11 @@ describe('an action', () => {
   });
 });
 
-describe('while members of an earlier build may be in the cluster', () => {
-  /** The newest version of each tag that the build before reads. */
-  const KNOWN = new Map([
-    [1, 1],
-    [2, 2],
-    [3, 1],
-    [4, 2],
-    [5, 1],
-    [6, 1],
-    [7, 1],
-    [8, 1],
-    [9, 1],
-    [10, 2],
-    [11, 1],
-    [12, 1],
-    [13, 1],
-    [14, 1],
-  ]);
-
-  it.each([1, 2])('with version %i nothing is written that they cannot read', (version) => {
-    const state = { reducers: { version } };
-    fc.assert(
-      fc.property(batches, (batch: Batch) => {
-        const commands = readableCommands(state, batch.commands);
-        const wire = batchToWire({ ...batch, commands }) as [number, number, [number, number][]];
-        for (const [tag, written] of wire[2]) {
-          expect(written).toBeLessThanOrEqual(KNOWN.get(tag) ?? 0);
-        }
-      }),
-    );
-  });
-
-  const KINDS_SINCE_8 = [
-    'refresh',
-    'evaluation',
-    'ping',
-    'schedule',
-    'pollers',
-    'polls',
-    'ack',
-    'unack',
-    'override',
-    'cancelOverride',
-    'calendarLink',
-    'revokeCalendarLink',
-    'issueCode',
-    'tryCode',
-    'linkKey',
-    'signIn',
-    'signOut',
-    'invite',
-    'password',
-    'role',
-    'token',
-    'revokeToken',
-    'sender',
-    'takeOver',
-    'digest',
-    'define',
-    'escalate',
-    'page',
-    'closePage',
-    'answer',
-    'edited',
-    'connections',
-    'obstacle',
-    'scheduleReview',
-    'intake',
-    'note',
-    'lateNote',
-    'withdrawNote',
-    'reassign',
-  ];
-
-  it('with version 3 nothing is written that needs version 4', () => {
-    fc.assert(
-      fc.property(batches, ({ commands }: Batch) => {
-        const readable = readableCommands({ reducers: { version: 3 } }, commands);
-        const later = {
-          templates: undefined,
-          retryAfterMs: undefined,
-          receipt: undefined,
-          obstacle: undefined,
-          limits: undefined,
-          generation: undefined,
-          routeLabels: undefined,
-          updatedAt: undefined,
-          times: undefined,
-          replaces: undefined,
-          hasAccounts: undefined,
-        };
-        const news = new Set(['imported', 'forgetSeries', 'lost', 'room', ...KINDS_SINCE_8]);
-        const known = commands.filter(({ kind }) => !news.has(kind));
-        expect(readable.map((each) => ({ ...each, ...later }))).toEqual(
-          known.map((each) => ({ ...each, ...later })),
-        );
-        expect(readable.some((each) => Object.keys(later).some((key) => key in each))).toBe(false);
-      }),
-    );
-  });
-
-  const before8 = (commands: readonly Command[]): readonly Command[] =>
-    commands
-      .filter(({ kind }) => !KINDS_SINCE_8.includes(kind))
-      .map((each) =>
-        without(each, [
-          'routeLabels',
-          'updatedAt',
-          'times',
-          'replaces',
-          'byHand',
-          'obstacle',
-          'hasAccounts',
-        ]),
-      );
-
-  it('with version 4 nothing is written that needs version 5', () => {
-    fc.assert(
-      fc.property(batches, ({ commands }: Batch) => {
-        const known = commands.filter(({ kind }) => kind !== 'lost' && kind !== 'room');
-        expect(readableCommands({ reducers: { version: 4 } }, commands)).toEqual(before8(known));
-      }),
-    );
-  });
-
-  it('with version 6 nothing is written that needs version 7', () => {
-    fc.assert(
-      fc.property(batches, ({ commands }: Batch) => {
-        const known = commands.filter(({ kind }) => kind !== 'room');
-        expect(readableCommands({ reducers: { version: 6 } }, commands)).toEqual(before8(known));
-      }),
-    );
-  });
-
-  it('with version 7 nothing is written that needs version 8, and with the newest everything', () => {
-    fc.assert(
-      fc.property(batches, ({ commands }: Batch) => {
-        expect(readableCommands({ reducers: { version: 7 } }, commands)).toEqual(before8(commands));
-        expect(readableCommands({ reducers: { version: REDUCERS_MAX } }, commands)).toBe(commands);
-      }),
-    );
-  });
-
+describe('before reducer version 3', () => {
   it.each([1, 2])('with version %i the fold is unchanged: it records nothing', (version) => {
     const commands = [apply, silence('s1'), silence('s2', { id: 's1', actor: TOKEN })];
     const state = folded(version, ...commands);
-    const anonymous = commands.flatMap((each) =>
-      readableCommands({ reducers: { version } }, [each]),
-    );
+    const anonymous = commandsAt(version, commands);
     expect(state).toEqual(folded(version, ...anonymous));
     expect(all(state)).toEqual([]);
     expect('audited' in state.facts).toBe(false);

@@ -7,7 +7,6 @@ import {
   heartbeatStatus,
   recentPingsOf,
 } from '../../../src/io/service/queries/sources/heartbeats.ts';
-import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
 import { durationReading } from '../../../src/projections/fold/sources/heartbeats/heartbeats.ts';
 import { withRecentPing } from '../../../src/projections/fold/sources/heartbeats/recent-pings.ts';
 import { OPEN_RUNS_MAX } from '../../../src/projections/fold/sources/heartbeats/runs.ts';
@@ -89,11 +88,9 @@ describe('overlapping runs', () => {
     expect(lastDurationOf(scenario.append(pingOf('success 1')))).toBe(10_000);
   });
 
-  it('end a run that started before the upgrade was finalized', () => {
+  it('end a run that started under reducer version 8', () => {
     const scenario = new Scenario({ reducers: 8, config: configWith() });
-    const readable = readableCommands(scenario.state, [pingOf('start a', 'output')]);
-    expect(readable).toEqual([pingOf('start')]);
-    expect(recentPingsOf(scenario.append(...readable).state, 'backup')).toEqual([]);
+    expect(recentPingsOf(scenario.append(pingOf('start')).state, 'backup')).toEqual([]);
     scenario.at('0:10').append({ kind: 'reducers', version: 9 }).append(pingOf('success a'));
     expect(lastDurationOf(scenario)).toBe(10_000);
     expect(eventsOf(scenario.at('30:00'))).toEqual([]);

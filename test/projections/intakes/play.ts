@@ -7,13 +7,13 @@ import {
   type Received,
   type Translation,
 } from '../../../src/io/connectors/intakes/translate.ts';
-import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
 import { intakesOf, openAlertKey } from '../../../src/projections/fold/state/config/intakes.ts';
 import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
 import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { RULES } from '../../io/connectors/intakes/fixtures.ts';
 import type { Stored } from '../../io/connectors/intakes/former-events.ts';
 import type { Sent } from '../../io/connectors/intakes/kind-bodies.ts';
+import { commandsAt } from '../../support/old-versions.ts';
 import { edited, type Site } from '../reload/site.ts';
 import { BASE, ZABBIX } from './tools.ts';
 
@@ -58,7 +58,7 @@ export function play(
       'action' in sent ? { events: [sent], format: 'oncall' as const } : translated(site, sent);
     const known = site.messages.length;
     const request = { kind: 'intake', intake: 'zabbix', format, events } as const;
-    for (const command of readableCommands(state, [request])) site.append(command);
+    for (const command of commandsAt(state.reducers.version, [request])) site.append(command);
     site.wait('1m');
     const paged = site.messages
       .slice(known)

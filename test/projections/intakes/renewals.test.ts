@@ -4,7 +4,6 @@ import { describe, expect, it } from 'vitest';
 import { fingerprint } from '../../../src/commands/labels.ts';
 import { intakeText } from '../../../src/io/service/queries/explain/intakes.ts';
 import { intakeStatus } from '../../../src/io/service/queries/sources/intakes.ts';
-import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
 import { trigger } from '../../support/intake-commands.ts';
 import { edited } from '../reload/site.ts';
 import { BASE, KEY, Tools, ZABBIX } from './tools.ts';
@@ -181,10 +180,5 @@ describe('an event that had no id', () => {
     expect(
       intakeStatus(site.sends('trigger', 'disk').state, 'zabbix')?.lastEvent,
     ).not.toHaveProperty('warning');
-  });
-
-  it('loses its new fields before the upgrade is finalized', () => {
-    const reducers = { ...new Tools('file').state.reducers, version: 10 };
-    expect(readableCommands({ reducers }, [marked])).toEqual([request]);
   });
 });

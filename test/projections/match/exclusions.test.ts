@@ -9,7 +9,6 @@ import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { versionRefusal } from '../../../src/io/daemon/app/config/versioned-settings.ts';
 import { checkStatuses } from '../../../src/io/service/queries/checks/check-status.ts';
 import {
   checksNamed,
@@ -181,13 +180,6 @@ describe('the reader', () => {
     ["series: '*.cpu', exclude: ['*.cpu;dc=eu']", /the series of the check have none/],
   ])('warns of a pattern that can exclude nothing: %s', (keys, expected) => {
     expect(warningsOf(fileWith(`${keys}, above: 1`))).toEqual([expect.stringMatching(expected)]);
-  });
-
-  it.each(KINDS)('is refused by a cluster that is not finalized: %s', (keys) => {
-    const before = commandOf(fileWith(keys));
-    const { state } = new Scenario({ config: null, reducers: 8 }).append(before);
-    const after = commandOf(fileWith(`${keys}, exclude: [a.b.c]`));
-    expect(versionRefusal(after, before, state)).toMatch(/^exclude of a check: .*finalize/);
   });
 });
 

@@ -7,7 +7,6 @@ import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { relayExpression } from '../../../src/io/config/sharding/series-paths.ts';
-import { versionRefusal } from '../../../src/io/daemon/app/config/versioned-settings.ts';
 import { Captured, temporaryFolder } from '../../io/cli/recording.ts';
 import { BASE, configOf, problemsOf } from '../../io/config/reading.ts';
 import { ask, recorded } from '../../io/replay/incident.ts';
@@ -94,17 +93,6 @@ describe('a partial capture', () => {
     expect(firing(scenario, 'mount')).toEqual(['root']);
     expect(scenario.firing()[0]?.startsAt).toBe(old?.startsAt);
     expect(scenario.timeline('resolved')).toEqual([expect.stringMatching(/replaced$/)]);
-  });
-
-  it('is refused until the upgrade is finalized', () => {
-    const refusalOf = (check: string, reducers: number) => {
-      const { state } = new Scenario({ config: null, reducers }).append(commandOf());
-      return versionRefusal(commandOf(check), commandOf(), state);
-    };
-    expect(refusalOf(DISK, 9)).toMatch(/df-<mount>: this needs reducer version 10.*finalize/);
-    expect(refusalOf(DISK, 10)).toBeNull();
-    expect(refusalOf(DISK.replaceAll('df-', ''), 9)).toBeNull();
-    expect(refusalOf("series: 'a.df-<mount>', value: series + 1, above: 1", 9)).toBeNull();
   });
 });
 

@@ -3,8 +3,6 @@
 import { expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
-import { heldBackBy } from '../../../src/io/daemon/app/config/versioned-settings.ts';
-import { configOf } from '../../../src/projections/fold/state/match/routing.ts';
 import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { matchers } from '../../support/scenario-config.ts';
 import { Scenario } from '../../support/scenario.ts';
@@ -80,12 +78,4 @@ it('does not end the acknowledgement of a page by hand', () => {
   const page = { to: 'policy-0', summary: 'Help', author: 'ana' };
   scenario.append({ kind: 'page', labels: labelsFrom(Object.entries(labels)), ...page });
   expect(minutesLeft(ack(scenario, labels), labels)).toBe(Infinity);
-});
-
-it('is refused for a policy until the cluster has reducer version 11', () => {
-  const { command } = configOf(scenarioOf(timed([20])).state);
-  const refusalsAt = (reducers: number) =>
-    heldBackBy({ ...command, kind: 'config' }, new Scenario({ config: onCall(), reducers }).state);
-  expect(refusalsAt(10)).toEqual([expect.stringContaining('ack_timeout of an escalation')]);
-  expect(refusalsAt(11)).toEqual([]);
 });

@@ -2,7 +2,6 @@
 
 import { expect, it } from 'vitest';
 import { CALENDAR_LINKS_MAX } from '../../../src/commands/on-call/schedules.ts';
-import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
 import { auditEvents } from '../../../src/projections/fold/state/audit.ts';
 import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { config } from '../../support/scenario-config.ts';
@@ -37,8 +36,4 @@ it('the limit of calendar links holds within one entry', () => {
     scenario.append(...Array.from({ length: 999 }, (_, i) => calendarLink(`l${first + i}`)));
   }
   expect(scenario.state.calendarLinks.size).toBe(CALENDAR_LINKS_MAX);
-});
-
-it('a cluster of version 8 appends no command about calendar links', () => {
-  expect(readableCommands({ reducers: { version: 8 } }, [calendarLink('a'), REVOKE])).toEqual([]);
 });

@@ -3,8 +3,6 @@
 import { expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import type { OnCallSchedule, Rotation } from '../../../src/commands/on-call/schedules.ts';
-import { heldBackBy } from '../../../src/io/daemon/app/config/versioned-settings.ts';
-import { configOf } from '../../../src/projections/fold/state/match/routing.ts';
 import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { noticeText } from '../../../src/projections/views/shift-notice-text.ts';
 import { Scenario } from '../../support/scenario.ts';
@@ -114,12 +112,4 @@ it('takes a renamed person for the same person', () => {
   const before = { ...rest, receivers: withOwnUrls };
   const after = JSON.parse(JSON.stringify(before).replaceAll('"ana"', '"anna"')) as Config;
   expect(notices(scenarioOf(before).at('10:00').config(after).at('50:00'))).toEqual([]);
-});
-
-it('is refused until the cluster has reducer version 11', () => {
-  const { command } = configOf(scenarioOf(announcing()).state);
-  const refusalsAt = (reducers: number) =>
-    heldBackBy({ ...command, kind: 'config' }, new Scenario({ config: onCall(), reducers }).state);
-  expect(refusalsAt(10)).toEqual([expect.stringContaining('announce of a schedule')]);
-  expect(refusalsAt(11)).toEqual([]);
 });

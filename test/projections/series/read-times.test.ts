@@ -5,8 +5,6 @@ import { describe, expect, it } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import type { ApplyConfig } from '../../../src/commands/config/config.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { commandFor, configHash } from '../../../src/io/daemon/app/config/configuration.ts';
-import { readableCommands } from '../../../src/projections/decisions/readable-commands.ts';
 import { Projection } from '../../../src/projections/fold/projection.ts';
 import { checksByName } from '../../../src/projections/fold/sources/conditions/check-census.ts';
 import { seriesGenerationOf } from '../../../src/projections/fold/sources/series/series-ids.ts';
@@ -162,25 +160,6 @@ describe('in version 8', () => {
     expect(history.verdict(0)).toBe('ok');
     history.fold({ kind: 'reducers', version: 9 }, history.readings([1]));
     expect([history.verdict(0), history.verdict(1)]).toEqual(['not-evaluated', 'ok']);
-  });
-
-  it('stale_after of a plain check is left out, and a file that has it is applied again at the switch', () => {
-    const history = new History(8);
-    const file = fileWith("{name: C, series: 's.*', above: 5, stale_after: 1h}");
-    const [check] = file.config.checks;
-    const early = commandFor(file, history.restarted, null);
-    expect(early?.config.checks).toEqual(above(5).config.checks);
-    const definition = { text: '{}', attachment: '', model: { checks: check }, routes: [] };
-    const changes = [{ kind: 'checks', name: 'C', expected: null, definition }];
-    const define = { kind: 'define', request: 'r', readWith: null, changes } as Command;
-    expect(JSON.stringify(define)).toContain('staleAfterMs');
-    expect(JSON.stringify(readableCommands(history.restarted, [define]))).not.toContain(
-      'staleAfterMs',
-    );
-    history.fold(early as ApplyConfig);
-    const announced = configHash(file, history.restarted);
-    history.fold({ kind: 'reducers', version: 9 });
-    expect(commandFor(file, history.restarted, announced)).toBe(file);
   });
 });
 

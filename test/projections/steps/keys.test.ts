@@ -2,7 +2,6 @@
 
 import { expect, it } from 'vitest';
 import { readConfig } from '../../../src/io/config/read.ts';
-import { withoutKeptValues } from '../../../src/projections/fold/state/config/written-stale-after.ts';
 import { BASE } from '../../io/config/reading.ts';
 
 const read = (keys: string) =>
@@ -35,14 +34,11 @@ it('warns of a step that is longer than a window', () => {
   expect(read(`${WINDOW}, step: 1m, delay: 2m`)).toMatchObject({ ok: true, warnings: [] });
 });
 
-it('marks a `stale_after` that is written with its default value, except for members that cannot read the mark', () => {
+it('marks a `stale_after` that is written with its default value', () => {
   const [written, absent] = [read(`${WINDOW}, stale_after: 10m`), read(WINDOW)];
   if (!written.ok || !absent.ok) throw new Error('the checks are valid');
   expect(written.command.config.expressionChecks).toMatchObject([{ keepsLastValue: true }]);
-  expect(withoutKeptValues({ kind: 'config', ...written.command })).toHaveProperty(
-    'config',
-    absent.command.config,
-  );
+  expect(absent.command.config.expressionChecks?.[0]).not.toHaveProperty('keepsLastValue');
 });
 
 it('warns of a capture in a single pattern, but not of escaped angle brackets', () => {

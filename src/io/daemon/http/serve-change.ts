@@ -4,7 +4,7 @@ import type { Context } from 'hono';
 import type { z } from 'zod';
 import type { WantedChange } from '#base/ports/definitions.ts';
 import type { Command } from '#commands/command.ts';
-import { refusalIfTooEarly, type Refusal } from '#service/actions/action.ts';
+import { refusal, type Refusal } from '#service/actions/action.ts';
 import type {
   ActionInput,
   CommandsChange,
@@ -13,8 +13,7 @@ import type {
   Situation,
 } from '#service/actions/change.ts';
 import type { Operation } from '#service/api/operation.ts';
-import type { FoldRuleDefinition } from '#state/fold-rule-definition.ts';
-import { FOLD_RULES, type FoldRule } from '#state/fold-rules.ts';
+import { pendingRules, ruleRefusal } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { refusalResponse, refusedAction, refusedChange } from './body/responses.ts';
@@ -83,11 +82,9 @@ async function commitCommands(
  * command out of the log, and the client would be told of a change that never happened.
  */
 function refusalIfUnreadable(state: State, commands: readonly Command[]): Refusal | null {
-  const kinds = new Set<string | undefined>(commands.map(({ kind }) => kind));
-  const refusals = Object.entries<FoldRuleDefinition>(FOLD_RULES)
-    .filter(([, { kind }]) => kinds.has(kind))
-    .map(([rule]) => refusalIfTooEarly(state, rule as FoldRule, 'not changed'));
-  return refusals.find((each) => each !== null) ?? null;
+  const rule = pendingRules(state).find(({ kind }) => commands.some((each) => each.kind === kind));
+  const message = rule === undefined ? null : ruleRefusal(state, rule, 'not changed');
+  return message === null ? null : refusal('conflict', message);
 }
 
 async function commitDefinitions(

@@ -8,8 +8,6 @@ import type { FormMessage } from '#base/ports/forms.ts';
 import type { Command } from '#commands/command.ts';
 import { ACKS_PER_COMMAND } from '#commands/on-call/acks.ts';
 import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
-import { ruleRefusal, type FoldRule } from '#state/fold-rules.ts';
-import type { State } from '#state/state.ts';
 
 /** The alerts that a person has selected, in the state in which the action is planned. */
 export interface SelectedAlerts extends StateAtTime {
@@ -43,12 +41,6 @@ export function refusal(code: Refusal['code'], message: string): Refusal {
 /** Refuses input that could not be parsed, and says how to fix it. */
 export function invalid({ hint, message }: Extract<Parsed<never>, { ok: false }>): Refusal {
   return refusal('invalid', `${message}; ${hint}`);
-}
-
-/** Refuses `what` until the cluster has the fold rule. Returns null if the cluster has the fold rule. */
-export function refusalIfTooEarly(state: State, rule: FoldRule, what: string): Refusal | null {
-  const message = ruleRefusal(state, rule, what);
-  return message === null ? null : refusal('conflict', message);
 }
 
 /** Splits the alerts into lists that each fit into one command, and returns the command for each list. */

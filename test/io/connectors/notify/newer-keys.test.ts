@@ -6,11 +6,6 @@ import type { Delivery } from '../../../../src/io/base/ports/notifier.ts';
 import { readConfig } from '../../../../src/io/config/read.ts';
 import { notificationTexts } from '../../../../src/io/connectors/notify/notification-texts.ts';
 import { renderedTree } from '../../../../src/io/connectors/notify/template-tree.ts';
-import {
-  callsAddDuration,
-  hasNewerIntegrationKey,
-  withoutReceiverLabels,
-} from '../../../../src/projections/fold/state/config/alertmanager-settings.ts';
 import { patientClock } from '../../../support/patient-clock.ts';
 import { notification, STARTED } from './notifications.ts';
 import { sendThrough } from './send-through.ts';
@@ -150,24 +145,7 @@ describe('a template', () => {
   });
 });
 
-describe('before an upgrade is finalized', () => {
-  it('only the settings that an earlier build cannot apply are found', () => {
-    const slack = (keys: string) => commandOf(`slack_configs: [{${SLACK}, ${keys}}]`);
-    const found = [
-      'post_updates_to_thread: true',
-      'post_updates_to_thread: false, message_text: a',
-      `text: '{{ now | addDuration "1h" }}'`,
-    ].map((keys) => [hasNewerIntegrationKey(slack(keys)), callsAddDuration(slack(keys))]);
-    expect(found).toEqual([
-      [true, false],
-      [false, false],
-      [false, true],
-    ]);
-  });
-
-  it('the labels of a receiver can be left out', () => {
-    const command = commandOf('labels: {team: db, name: team}');
-    expect(command.config.receivers[0]?.labels).toEqual(['team', 'db']);
-    expect(withoutReceiverLabels(command)).toEqual({ ...command, config: commandOf('').config });
-  });
+it('a receiver stores its labels', () => {
+  const command = commandOf('labels: {team: db, name: team}');
+  expect(command.config.receivers[0]?.labels).toEqual(['team', 'db']);
 });

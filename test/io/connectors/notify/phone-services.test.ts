@@ -8,7 +8,6 @@ import type { Delivery } from '../../../../src/io/base/ports/notifier.ts';
 import { alertmanagerConfig } from '../../../../src/io/config/alertmanager-text.ts';
 import { readConfig } from '../../../../src/io/config/read.ts';
 import { redactSecrets } from '../../../../src/io/config/redact.ts';
-import { FOLD_RULES } from '../../../../src/projections/fold/state/fold-rules.ts';
 import { alert, notification } from './notifications.ts';
 import { sendThrough } from './send-through.ts';
 import type { Answer } from './sink.ts';
@@ -393,14 +392,10 @@ describe('the configuration', () => {
   test.each([
     ['twilio', SMS],
     ['ntfy', NTFY],
-  ])('of %s shows no secret, is not for amtool, and waits for an upgrade', (type, keys) => {
+  ])('of %s shows no secret, and is not for amtool', (type, keys) => {
     const source = sourceOf(type, keys);
     expect(redactSecrets(source)).not.toMatch(/planted|7Qx2mK/);
     expect(alertmanagerConfig(source)).not.toContain(type);
-    const read = readConfig(source, { file: 'c.yml' });
-    expect(read.ok && FOLD_RULES.phoneChannels.usedBy({ kind: 'config', ...read.command })).toBe(
-      true,
-    );
   });
 
   test('of ntfy warns of a path in api_url', () => {

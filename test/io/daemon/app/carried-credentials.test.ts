@@ -13,6 +13,7 @@ import {
   setRole,
   token,
 } from '../../../support/accounts.ts';
+import { addNewRule, NOT_FINALIZED } from '../../../support/new-rule.ts';
 import { receiver } from '../../../support/scenario-config.ts';
 import { define, put, remove } from '../../../support/scenario-definitions.ts';
 import { Scenario } from '../../../support/scenario.ts';
@@ -160,4 +161,15 @@ test('a namesake gets no account, a taken name keeps its token, and the log name
   expect(errors).toMatchObject([{ token: 'prom' }, { account: 'ana' }]);
   expect(working(present)).toBe(`${BEN}, prom`);
   expect(get(present.state.tokens, 'prom')?.hash).toBe(token('prom', 'own').hash);
+});
+
+test('a row that needs a new kind of command is not carried over before the upgrade is finalized, and the log says why', async () => {
+  addNewRule({ kind: 'token' });
+  const present = new Scenario({ reducers: NOT_FINALIZED }).at('5:00');
+  const { errors } = await merge(shared(), present);
+  expect(errors).toContainEqual({
+    token: 'prom',
+    problem: 'the upgrade of this cluster is not finalized',
+  });
+  expect(present.state.tokens.size).toBe(0);
 });

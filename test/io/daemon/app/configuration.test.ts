@@ -1,160 +1,111 @@
-/**
- * When the configuration file of a node is applied, while members of the previous build may run and
- * afterwards.
- */
+/** Until an upgrade is finalized, a node holds back the commands, fields and settings of the new fold rules. */
 
+import { writeFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
-import type { ApplyConfig } from '../../../../src/commands/config/config.ts';
-import {
-  asReadBy,
-  commandFor,
-  configHash,
-} from '../../../../src/io/daemon/app/config/configuration.ts';
-import {
-  ignoredWarnings,
-  versionRefusal,
-} from '../../../../src/io/daemon/app/config/versioned-settings.ts';
+import { actorOf } from '../../../../src/commands/actor.ts';
+import type { Command } from '../../../../src/commands/command.ts';
+import { ConfigFile } from '../../../../src/io/daemon/app/config/config-file.ts';
+import { inParts } from '../../../../src/io/daemon/app/config/config-parts.ts';
+import type { ConfigThread } from '../../../../src/io/daemon/app/config/config-thread.ts';
+import { readConfiguration } from '../../../../src/io/daemon/app/config/configuration.ts';
+import { realClock } from '../../../../src/io/daemon/app/process/system-ports.ts';
 import { readableCommands } from '../../../../src/projections/decisions/readable-commands.ts';
-import { Projection } from '../../../../src/projections/fold/projection.ts';
 import { INITIAL_STATE } from '../../../../src/projections/fold/state/initial.ts';
-import type { State } from '../../../../src/projections/fold/state/state.ts';
-import { config } from '../../../support/scenario-config.ts';
-import { configOf } from '../../config/reading.ts';
+import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
+import { InstantNode } from '../../../support/instant-node.ts';
+import { addNewRule, NOT_FINALIZED } from '../../../support/new-rule.ts';
+import { scratch } from '../../../system/blackbox/program.ts';
 
-const page = { name: 'page.tmpl', text: '{{ define "page" }}!{{ end }}' };
+const ACTOR = actorOf('signal', 'SIGHUP');
+const PLAIN = 'route: {receiver: team}\nreceivers: [{name: team}]\n';
+const ignore = (): void => undefined;
 
-function file(source: string, templates?: ApplyConfig['templates']): ApplyConfig {
-  const command = { origin: 'a.yml', source, externalUrl: null, config: config() };
-  return { kind: 'config', ...command, ...(templates === undefined ? {} : { templates }) };
-}
-
-/** The state of a cluster with a reducer version and an applied file. */
-function applied(version: number, command: ApplyConfig): State {
-  const projection = new Projection({ ...INITIAL_STATE, reducers: { version } });
-  projection.apply(1, { at: 1, commands: [command] });
-  return projection.state;
-}
-
-describe('a file with templates', () => {
-  const given = file('x', [page]);
-
-  it('is applied without them while a member may not be able to read them, and the reload says so', () => {
-    const state = applied(3, file('old'));
-    expect(asReadBy(given, state)).toEqual(file('x'));
-    expect(ignoredWarnings(given, state)).toHaveLength(1);
-    expect(commandFor(given, applied(3, file('x')), null)).toBeNull();
-  });
-
-  it('has the hash of the previous build, so that an upgrade applies nothing', () => {
-    const state = applied(3, file('x'));
-    expect(configHash(given, state)).toBe(configHash(file('x'), state));
-  });
-
-  it('is applied with them once all members can read them', () => {
-    const state = applied(4, file('x'));
-    const before = configHash(file('x'), state);
-    expect(configHash(given, state)).not.toBe(before);
-    expect(commandFor(given, state, before)).toEqual(given);
-    expect(commandFor(given, applied(4, given), before)).toBeNull();
-    expect(ignoredWarnings(given, state)).toEqual([]);
-  });
-
-  it('does not restore a file that a reload on another member has replaced', () => {
-    const state = applied(4, file('newer'));
-    expect(commandFor(given, state, configHash(file('x'), state))).toBeNull();
-    expect(commandFor(given, state, 'that of an earlier file')).toEqual(given);
-  });
-});
-
-describe('a file with labels of routes', () => {
-  const before = file('x', [page]);
-  const given = { ...before, routeLabels: [{ route: 0, labels: ['owner', 'ops'] }] };
-
-  it('is the file of the previous build until every member reads them, and the reload says so', () => {
-    const state = applied(7, before);
-    expect(configHash(given, state)).toBe(configHash(before, state));
-    expect(commandFor(given, state, null)).toBeNull();
-    expect(readableCommands(state, [given])).toEqual([before]);
-    expect(ignoredWarnings(given, state)).toEqual([
-      expect.stringMatching(/^labels of routes .*tocsin members finalize/),
-    ]);
-  });
-
-  it('is then applied with them, unless another member has reloaded', () => {
-    const announced = configHash(given, applied(7, before));
-    expect(commandFor(given, applied(8, before), announced)).toEqual(given);
-    expect(commandFor(given, applied(8, given), announced)).toBeNull();
-    expect(commandFor(given, applied(8, file('other')), announced)).toBeNull();
-  });
-});
-
-describe('a file with settings that earlier releases ignore', () => {
-  const given = { ...file('x', [page]), routeLabels: [{ route: 0, labels: ['owner', 'ops'] }] };
-  const state = applied(1, file('x'));
-
-  it('can be reloaded if it had them already, but cannot get them before the switch', () => {
-    expect(versionRefusal({ ...given, source: 'edited' }, given, state)).toBeNull();
-    expect(versionRefusal(given, file('x', [page]), state)).toMatch(
-      /^labels of routes: this needs reducer version 8, .*`tocsin members finalize`[^\n]*$/,
-    );
-    expect(versionRefusal(given, file('x'), applied(8, file('x')))).toBeNull();
-  });
-
-  it('gets all of them after a switch that skips versions, unless another member has reloaded', () => {
-    const announced = configHash(given, state);
-    expect(commandFor(given, applied(8, file('x')), announced)).toEqual(given);
-    expect(commandFor(given, applied(8, file('other')), announced)).toBeNull();
-  });
-});
-
-describe('a file with settings that earlier releases refuse', () => {
-  const limits = { maxSeries: 10, seriesExpiryMs: 60_000, maxAlerts: 10, maxSilences: 10 };
-  const given = { ...file('new'), limits };
-  const state = applied(1, file('old'));
-
-  it('is refused at a reload, also if the node was started with it', () => {
-    expect(versionRefusal(given, given, state)).toMatch(/^max_series.*tocsin members finalize/);
-  });
-
-  it('is held back at a start, and applied after the switch', () => {
-    expect(commandFor(given, state, configHash(file('old'), state))).toBeNull();
-    const [announced, after] = [configHash(given, state), applied(8, file('old'))];
-    expect(configHash(given, after)).not.toBe(announced);
-    expect(commandFor(given, after, announced)).toEqual(given);
-  });
-
-  it('creates a new cluster', () => {
-    expect(commandFor(given, INITIAL_STATE, null)).toEqual(given);
-  });
-});
-
-describe('settings that an earlier leader would not use', () => {
-  const url = 'url: "http://127.0.0.1:1/"';
-  const graphite = `graphite: {${url}, targets: [a]`;
-  const fileWith = (webhook: string, monitor: string): ApplyConfig => ({
-    ...file('x'),
-    config: configOf(
-      `route: {receiver: a}\nreceivers: [{name: a, webhook_configs: [{${url}${webhook}}]}]\n` +
-        `monitors: [{name: m, ${monitor}}}]`,
-    ),
-  });
-  const plain = fileWith('', graphite);
+describe('a proposal', () => {
+  const expiry: Command = { kind: 'expireSilence', id: 's1' };
+  const commands: readonly Command[] = [{ kind: 'clock' }, { ...expiry, actor: ACTOR }];
+  const strip = (each: Command): Command => (each.kind === 'expireSilence' ? expiry : each);
 
   it.each([
-    [4, 'payload', fileWith(', payload: {text: hi}', graphite)],
-    [8, 'skip_open_step', fileWith('', `${graphite}, skip_open_step: true`)],
-    [8, 'http_config', fileWith('', `${graphite}, http_config: {bearer_token: t}`)],
-    [8, 'http_config', fileWith('', `http: {${url}, http_config: {bearer_token: t}`)],
-  ])('wait for version %i: %s', (version, key, given) => {
-    expect(versionRefusal(given, plain, applied(version - 1, plain))).toMatch(
-      new RegExp(`${key}.*tocsin members finalize`),
-    );
-    expect(versionRefusal(given, plain, applied(version, plain))).toBeNull();
-  });
-
-  it('are not implied by defaults', () => {
-    for (const given of [plain, fileWith('', `http: {${url}`)]) {
-      expect(versionRefusal(given, plain, applied(1, plain))).toBeNull();
-    }
-  });
+    ['kind', { kind: 'expireSilence' }, [{ kind: 'clock' }]],
+    ['fields', { fields: ['actor'] }, [{ kind: 'clock' }, expiry]],
+    ['strip', { strip }, [{ kind: 'clock' }, expiry]],
+  ] as const)(
+    'loses what a new rule names in `%s`, until the upgrade is finalized',
+    (_, rule, left) => {
+      addNewRule(rule);
+      expect(readableCommands({ reducers: { version: NOT_FINALIZED } }, commands)).toEqual(left);
+      expect(readableCommands({ reducers: { version: REDUCERS_MAX } }, commands)).toBe(commands);
+    },
+  );
 });
+
+/** Opens a file with `source`, in a cluster that runs the plain file and has not finalized its upgrade. */
+async function startWith(source: string) {
+  const file = `${await scratch()}/tocsin.yml`;
+  const options = { file, externalUrl: null, classicNames: false, environment: null };
+  const read = async () => {
+    const result = await readConfiguration(options);
+    if (!result.ok) throw new Error(result.message);
+    return result;
+  };
+  const node = new InstantNode(realClock, NOT_FINALIZED);
+  await writeFile(file, PLAIN);
+  node.fold([(await read()).command]);
+  await writeFile(file, source);
+  const ask = () => read().then((result) => ({ ...result, command: inParts(result.command) }));
+  const configFile = await ConfigFile.open(options, {
+    clock: realClock,
+    logger: { debug: ignore, info: ignore, warn: ignore, error: ignore },
+    metrics: { configReloaded: ignore },
+    thread: { ask } as Pick<ConfigThread, 'ask'>,
+  });
+  const finalize = () => node.fold([{ kind: 'reducers', version: REDUCERS_MAX }]);
+  return { configFile, file, finalize, node, state: () => node.view().state };
+}
+
+describe.each([
+  ['fields', 'max_series: 5000', { fields: ['limits'] }],
+  ['usedBy', 'ack_timeout: 2h', { usedBy: ({ config }) => config.ackTimeoutMs !== undefined }],
+] satisfies [string, string, Parameters<typeof addNewRule>[0]][])(
+  'a setting that a new rule finds by `%s`',
+  (_, line, rule) => {
+    const tooNew = expect.stringMatching(
+      /^the new key: this needs reducer version .*tocsin members finalize/,
+    ) as string;
+
+    it('is refused at a reload until the upgrade is finalized', async () => {
+      addNewRule({ setting: 'the new key', ...rule });
+      const { configFile, file, finalize, node, state } = await startWith(PLAIN);
+      expect(await configFile.reload(node, ACTOR)).toEqual({ ok: true });
+      await writeFile(file, PLAIN + line);
+
+      expect(await configFile.reload(node, ACTOR)).toEqual({ ok: false, message: tooNew });
+      expect(state().config?.command.source).toBe(PLAIN);
+
+      finalize();
+      expect(await configFile.reload(node, ACTOR)).toEqual({ ok: true });
+      expect(state().config?.command.source).toBe(PLAIN + line);
+    });
+
+    it('is held back at a start, and applied when the upgrade is finalized', async () => {
+      addNewRule({ setting: 'the new key', ...rule });
+      const { configFile, finalize, state } = await startWith(PLAIN + line);
+
+      const announced = configFile.hash(state());
+      expect(configFile.commandFor(state(), null)).toBeNull();
+      configFile.onAnnounced(state());
+      expect(configFile.failedReload).toMatchObject({ problems: tooNew });
+
+      finalize();
+      // The node applies its file only if the hash of the file has changed.
+      expect(configFile.hash(state())).not.toBe(announced);
+      expect(configFile.commandFor(state(), announced)).toMatchObject({ source: PLAIN + line });
+    });
+
+    it('is applied at once by a new cluster', async () => {
+      addNewRule({ setting: 'the new key', ...rule });
+      const { configFile } = await startWith(PLAIN + line);
+      expect(configFile.commandFor(INITIAL_STATE, null)).toMatchObject({ source: PLAIN + line });
+    });
+  },
+);

@@ -9,7 +9,7 @@ import { serveChange } from '../../../../src/io/daemon/http/serve-change.ts';
 import { serveOn } from '../../../../src/io/daemon/http/serve.ts';
 import { refusal } from '../../../../src/io/service/actions/action.ts';
 import { json } from '../../../../src/io/service/api/operation.ts';
-import { FOLD_RULES } from '../../../../src/projections/fold/state/fold-rules.ts';
+import { addNewRule, NOT_FINALIZED } from '../../../support/new-rule.ts';
 import { openHarness } from './harness.ts';
 
 const OPERATION = {
@@ -56,9 +56,10 @@ describe('serveChange', () => {
   it.for([false, true])(
     'refuses a command that needs a finalized upgrade (dry run: %s)',
     async (dryRun) => {
-      const { since } = FOLD_RULES.cancelledOverrides;
-      const message = expect.stringContaining(`not changed: this needs reducer version ${since},`);
-      expect(await post({ dryRun }, since - 1)).toEqual([409, message, 0]);
+      addNewRule({ kind: 'cancelOverride' });
+      const message = expect.stringContaining('not changed: this needs reducer version');
+      expect(await post({ dryRun }, NOT_FINALIZED)).toEqual([409, message, 0]);
+      expect(await post({ dryRun })).toEqual([200, { id: '7' }, dryRun ? 0 : 1]);
     },
   );
 });

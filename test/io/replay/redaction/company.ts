@@ -8,11 +8,9 @@ import type { DefinitionKind } from '../../../../src/commands/config/definitions
 import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
 import type { WantedChange } from '../../../../src/io/base/ports/definitions.ts';
 import { readDefinition } from '../../../../src/io/config/definitions/read.ts';
-import { definitionRefusal } from '../../../../src/io/daemon/app/config/versioned-settings.ts';
-import { readableCommands } from '../../../../src/projections/decisions/readable-commands.ts';
-import { hasRule } from '../../../../src/projections/fold/state/fold-rules.ts';
 import { configOf as appliedConfigOf } from '../../../../src/projections/fold/state/match/routing.ts';
 import { entries } from '../../../../src/projections/fold/state/store/table.ts';
+import { commandsAt } from '../../../support/old-versions.ts';
 import { ruleMonitors } from '../../../support/rule-groups.ts';
 import { define } from '../../../support/scenario-definitions.ts';
 import { Scenario } from '../../../support/scenario.ts';
@@ -87,7 +85,7 @@ export class Company {
 
   /** Appends what the cluster's reducer version allows of the commands. */
   append(...commands: readonly Command[]): void {
-    this.scenario.append(...readableCommands(this.scenario.state, commands));
+    this.scenario.append(...commandsAt(this.scenario.state.reducers.version, commands));
   }
 
   /** Applies a random form of the file. Some forms rename its receiver, its person or its policy. */
@@ -156,13 +154,13 @@ export class Company {
       const read = readDefinition(kind, name, JSON.stringify(value), context);
       return read.ok ? { ...change, definition: read.definition } : [];
     });
-    if (changes.length < wanted.length || definitionRefusal(changes, state) !== null) return;
+    if (changes.length < wanted.length) return;
     this.append({ ...define(...changes), request: this.random.uuid(), actor: ACTOR });
   }
 
   /** Like `maybe`, for keys that need reducer version 11. */
   #maybeNew(fields: object): object {
-    return hasRule(this.scenario.state, 'teams') ? this.maybe(fields) : {};
+    return this.scenario.state.reducers.version >= 11 ? this.maybe(fields) : {};
   }
 
   #form(kind: DefinitionKind, name: string): object {

@@ -20,7 +20,6 @@ import { parseMatchers } from '../../../../src/io/config/matcher-text.ts';
 import { planRename } from '../../../../src/io/daemon/http/tocsin/renaming.ts';
 import { planSuccession } from '../../../../src/io/service/actions/people/succession.ts';
 import { labelHash } from '../../../../src/projections/fold/alerting/notifications/label-hash.ts';
-import { hasRule } from '../../../../src/projections/fold/state/fold-rules.ts';
 import { configOf } from '../../../../src/projections/fold/state/match/routing.ts';
 import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
 import { runToCompletion } from '../../../../src/projections/fold/state/store/interruptible.ts';
@@ -108,7 +107,7 @@ function override(company: Company): void {
 }
 
 function absence(company: Company): void {
-  if (!hasRule(company.scenario.state, 'storedAbsences')) return;
+  if (company.scenario.state.reducers.version < 12) return;
   const times = { startsAt: company.scenario.now, endsAt: company.scenario.now + 90 * MINUTE };
   const cover = { person: company.name('people'), ...times };
   company.append({
@@ -171,7 +170,7 @@ function rename(company: Company): void {
 function leave(company: Company): void {
   const { state } = company.scenario;
   const [leaver, successor] = [company.name('people'), company.name('people')];
-  if (leaver === successor || !hasRule(state, 'leavers')) return;
+  if (leaver === successor || state.reducers.version < 11) return;
   const plan = runToCompletion(planSuccession(state, leaver, successor, 0));
   if (!('declined' in plan)) company.change(plan.changes);
 }

@@ -37,9 +37,8 @@ import { StartupError } from '../process/startup-error.ts';
 import { fromParts } from './config-parts.ts';
 import type { ConfigThread } from './config-thread.ts';
 import {
-  asReadBy,
-  commandFor,
   configHash,
+  isDue,
   isOutdated,
   readConfiguration,
   type ConfigurationOptions,
@@ -51,7 +50,7 @@ import { movedTopicWarnings } from './moved-topics.ts';
 import { otherServerWarningsOfApi } from './other-servers.ts';
 import { strandedOverrideWarnings } from './stranded-overrides.ts';
 import { storedTokenTeamWarnings } from './token-teams.ts';
-import { heldBackBy, ignoredWarnings, versionRefusal } from './versioned-settings.ts';
+import { versionRefusal } from './versioned-settings.ts';
 
 export interface ConfigFileModules {
   readonly clock: Clock;
@@ -203,9 +202,8 @@ export class ConfigFile implements NodeConfiguration {
   }
 
   commandFor(state: State, announced: string | null, isUpgraded = false): ApplyConfig | null {
-    const command = commandFor(this.#command, state, announced);
-    if (command === null) return null;
-    return isUpgraded && isOutdated(this.#command, state, announced) ? null : command;
+    if (!isDue(this.#command, state)) return null;
+    return isUpgraded && isOutdated(this.#command, state, announced) ? null : this.#command;
   }
 
   /**
@@ -223,14 +221,13 @@ export class ConfigFile implements NodeConfiguration {
 
   onAnnounced(state: State): void {
     if (!this.#isStartOpen) return;
-    const needs = heldBackBy(this.#command, state);
-    if (needs.length === 0) {
+    const tooNew = versionRefusal(this.#command, state);
+    if (tooNew === null) {
       // The node has joined the cluster with another file, or it has missed a reload on another member.
       if (state.config?.command.source !== this.#command.source) this.#warn([OUTDATED]);
-      this.#warn(ignoredWarnings(this.#command, state));
       this.#accept();
     } else if (this.#failedReload === null) {
-      this.#refuse([...needs, HELD_BACK].join('\n'));
+      this.#refuse(`${tooNew}\n${HELD_BACK}`);
     }
   }
 
@@ -344,7 +341,7 @@ export class ConfigFile implements NodeConfiguration {
       logger.warn('configuration', { warning: BLOCKS_START });
       return refusal;
     }
-    // Catch up with the leader first. The state determines which fields every member can read and whether the new
+    // Catch up with the leader first. The state determines which settings the cluster can apply and whether the new
     // groups fit, and a stale state could be wrong about both.
     if (!node.ready()) this.#waiting ??= this.#waitFor(node);
     if (this.#waiting !== null) await this.#waiting;
@@ -352,15 +349,15 @@ export class ConfigFile implements NodeConfiguration {
       return { ...this.#refuse(NOT_READY), isTemporary: true };
     }
     const { state } = node.view();
-    const tooNew = versionRefusal(config.command, this.#command, state);
+    const tooNew = versionRefusal(config.command, state);
     if (tooNew !== null) {
       // If the file read at startup is held back, it is still applied when the reducer version switches. That clears
       // this failure.
-      this.#isStartOpen = heldBackBy(this.#command, state).length > 0;
+      this.#isStartOpen = versionRefusal(this.#command, state) !== null;
       return this.#refuse(tooNew);
     }
     this.#keep(config.command, config.details);
-    const result = await node.propose([{ ...asReadBy(config.command, state), actor }]);
+    const result = await node.propose([{ ...config.command, actor }]);
     if (!result.ok) {
       const refusal = this.#refuse(result.message, result.code === 'indeterminate');
       return TEMPORARY.includes(result.code) ? { ...refusal, isTemporary: true } : refusal;
@@ -370,7 +367,7 @@ export class ConfigFile implements NodeConfiguration {
     if (!reloaded.ok) return this.#refuse(reloaded.message);
     this.#accept();
     this.#command = config.command;
-    this.#warn([...config.warnings, ...ignoredWarnings(config.command, state)]);
+    this.#warn(config.warnings);
     logger.info('configuration applied', { file: this.#options.file });
     const missing = missingRuleWarnings(config.command.config, config.warnings);
     const ofApi = otherServerWarningsOfApi(node.view().state, config.details.global);

@@ -7,17 +7,14 @@
 import { createHash } from 'node:crypto';
 import type { GlobalSettings } from '#base/schema/global.ts';
 import type { ApplyConfig } from '#commands/config/config.ts';
-import { labelPairs, labelsFrom } from '#commands/labels.ts';
 import type { MaskedSecret } from '#config/definitions/masks.ts';
 import { readConfigFile } from '#config/files/file.ts';
 import { problemText } from '#config/problems.ts';
 import type { Environment } from '#config/secrets-of-environment.ts';
-import { withoutRule } from '#decisions/readable-commands.ts';
 import { encodeBatch } from '#log/codec.ts';
 import { fileCommandOf } from '#state/config/lists.ts';
-import { hasRule } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
-import { earlierForms, heldBackBy, withoutIgnored } from './versioned-settings.ts';
+import { versionRefusal } from './versioned-settings.ts';
 
 export interface ConfigurationOptions {
   readonly file: string;
@@ -53,43 +50,9 @@ export async function readConfiguration(options: ConfigurationOptions): Promise<
   };
 }
 
-/**
- * Returns `command` in a form that every member can read. Until an upgrade is finalized, empty annotations and the
- * settings that earlier releases ignore are left out. A new cluster has no older members, so nothing is left out for
- * it.
- */
-export function asReadBy(command: ApplyConfig, state: State): ApplyConfig {
-  const readable = withoutIgnored(command, state);
-  const isRead = state.config === null || hasRule(state, 'emptyAnnotations');
-  return isRead ? readable : withoutEmptyAnnotations(readable);
-}
-
-function withoutEmptyAnnotations(command: ApplyConfig): ApplyConfig {
-  const checks = command.config.checks.map((check) => {
-    return { ...check, annotations: labelsFrom(labelPairs(check.annotations)) };
-  });
-  return { ...command, config: { ...command.config, checks } };
-}
-
-/**
- * Returns the command that applies this node's `file`, or null if there is nothing to apply now. `announced` is the
- * hash that the log holds for this node's file.
- */
-export function commandFor(
-  file: ApplyConfig,
-  state: State,
-  announced: string | null,
-): ApplyConfig | null {
-  const said = asReadBy(file, state);
-  if (heldBackBy(file, state).length > 0 || isApplied(said, state)) return null;
-  if (state.config === null) return said;
-  // The file may be unchanged, with a new hash only because the cluster now supports more of its fields. If a reload on
-  // another member has replaced the file meanwhile, do not apply it again.
-  const form = earlierForms(file, state).find(({ command }) => hashOf(command) === announced);
-  if (form === undefined) return said;
-  const applied = form.ignored.reduce(withoutRule<ApplyConfig>, fileCommandOf(state.config));
-  const hash = hashOf(applied);
-  return hash === announced || hash === hashOf(withoutEmptyAnnotations(form.command)) ? said : null;
+/** Whether the cluster can apply this node's `file` now, and has not applied it yet. */
+export function isDue(file: ApplyConfig, state: State): boolean {
+  return versionRefusal(file, state) === null && !isApplied(file, state);
 }
 
 /**
@@ -113,12 +76,12 @@ function isApplied(command: ApplyConfig, { config }: State): boolean {
 /**
  * Returns the SHA-256 of a file's content in hex. Equal configurations have equal hashes.
  *
- * Newer fields enter the hash only once the cluster can apply them, and a file that is held back has a different hash
- * until then. So the hash changes when the upgrade is finalized, which makes each member apply its file.
+ * A file with a setting that the cluster cannot apply yet has another hash. So its hash changes when the upgrade is
+ * finalized, which makes the member apply the file.
  */
 export function configHash(file: ApplyConfig, state: State): string {
-  const hash = hashOf(withoutIgnored(file, state));
-  if (heldBackBy(file, state).length === 0) return hash;
+  const hash = hashOf(file);
+  if (versionRefusal(file, state) === null) return hash;
   return createHash('sha256').update(`held back ${hash}`).digest('hex');
 }
 

@@ -1,6 +1,6 @@
 /** Creates the parts that keep the state within its limits. */
 
-import { readableCommands, readableReadings } from '#decisions/readable-commands.ts';
+import { readableCommands } from '#decisions/readable-commands.ts';
 import { namesInBreach } from '#views/conditions/first-readings.ts';
 import type { NodeParts, PartsContext } from '../parts.ts';
 import { Pushes } from '../proposals/pushes.ts';
@@ -71,7 +71,7 @@ export function createAdmission(
       const readable = readableCommands(machine.state, commands);
       return waitingNames.propose(readable, () => proposer.propose(readable));
     },
-    offer: (readings, lost) => waitingNames.offer(readableReadings(machine.state, readings), lost),
+    offer: (readings, lost) => waitingNames.offer(readings, lost),
   });
   const alertCapacity = new AlertCapacity({ clock, logger, budget, state, propose: proposeOwn });
   const seriesExpiry = new SeriesExpiry({

@@ -83,9 +83,6 @@ export interface Formula {
    * steps.
    */
   readonly countsSteps: boolean;
-  /** Whether the formula uses a feature that reducer version 8 cannot evaluate. */
-  readonly needsPointTimes: boolean;
-  readonly usesPercentile: boolean;
   /**
    * The longest window, the longest `missing`, and the longest function over time of any kind. Each is 0 if there is
    * none.
@@ -130,16 +127,6 @@ export function isNumber(term: Term): boolean {
   return term.kind === 'number' || (term.kind === 'negate' && term.of.kind === 'number');
 }
 
-export function usesPercentile(source: FormulaSource): boolean {
-  const compiled = compileFormula(source);
-  return compiled.ok && compiled.formula.usesPercentile;
-}
-
-export function needsPointTimes(source: FormulaSource): boolean {
-  const compiled = compileFormula(source);
-  return compiled.ok && compiled.formula.needsPointTimes;
-}
-
 /** The inputs that the argument of a function over series reads, not counting nested functions over series. */
 interface Reads {
   readonly inputs: Set<number>;
@@ -168,8 +155,6 @@ class Compiler {
   #longPoints = 0;
   /** The total duration of the windows over expressions that enclose the term being compiled. */
   #enclosingMs = 0;
-  #needsPointTimes = false;
-  #usesPercentile = false;
 
   constructor(source: FormulaSource) {
     this.#source = source;
@@ -198,8 +183,6 @@ class Compiler {
       stepWindows: this.#stepWindows,
       stepPoints: this.#stepPoints,
       countsSteps,
-      needsPointTimes: this.#needsPointTimes || countsSteps || this.#stepWindows > 0,
-      usesPercentile: this.#usesPercentile,
       captures,
       value,
       when,
@@ -218,7 +201,6 @@ class Compiler {
   #commonCaptures(): readonly string[] {
     const lists = this.#inputs.map(({ captures }) => captures.map(({ name }) => name));
     const all = [...new Set(lists.flat())].sort();
-    this.#needsPointTimes ||= lists.some((own) => own.length > 0 && own.length < all.length);
     const longest = lists.reduce((most, own) => (own.length > most.length ? own : most), []);
     const absent = all.find((name) => !longest.includes(name));
     if (absent !== undefined) {
@@ -245,9 +227,6 @@ class Compiler {
 
   #term(node: Expression, reads: Reads | null): Term {
     this.#terms++;
-    this.#usesPercentile ||= 'percent' in node;
-    this.#needsPointTimes ||=
-      node.kind === 'abs' || (node.kind !== 'input' && 'name' in node && node.name === 'median');
     switch (node.kind) {
       case 'number':
         return { kind: 'number', value: node.value };

@@ -3,7 +3,6 @@
  * A partial capture has plain text before or after it, as in `df-<mount>`, and takes the rest of the part.
  */
 
-import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
 import { parseGlob, tagValues, type Glob, type Part } from '#state/match/glob.ts';
 import { compareStrings } from '#state/store/compare-strings.ts';
 import { Mistake } from './expression.ts';
@@ -80,11 +79,6 @@ export function captureIn(part: string): CaptureInPart | null {
 /** Whether a capture has text beside it, and so takes less than a whole part or tag value. */
 export function isPartial({ after, before }: CaptureInPart): boolean {
   return before !== '' || after !== '';
-}
-
-/** Whether some input of a check has a partial capture, such as `df-<mount>`. */
-export function hasPartialCaptures({ inputs, isNamed }: ExpressionCheck): boolean {
-  return isNamed && inputs.some(({ pattern }) => namedPattern(pattern).captures.some(isPartial));
 }
 
 /** Throws a {@link Mistake} if a part without a valid capture has angle brackets. The part starts at `position`. */

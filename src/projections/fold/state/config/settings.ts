@@ -17,10 +17,6 @@ export function settingsOf({ settings }: HasSettings): Readonly<Record<string, u
   }
 }
 
-export function hasSetting(item: HasSettings, key: string): boolean {
-  return key in settingsOf(item);
-}
-
 /** Returns a string setting, or the empty string if it is absent. */
 export function textSetting(item: HasSettings, key: string): string {
   const value = settingsOf(item)[key];

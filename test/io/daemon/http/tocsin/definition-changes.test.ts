@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { readConfig, whyUnstorable } from '../../../../../src/io/config/read.ts';
-import { FOLD_RULES } from '../../../../../src/projections/fold/state/fold-rules.ts';
+import { addNewRule, NOT_FINALIZED } from '../../../../support/new-rule.ts';
 import { config, receiver } from '../../../../support/scenario-config.ts';
 import { define, put as putModel } from '../../../../support/scenario-definitions.ts';
 import { openHarness, type ApiResponse, type ApiHarness } from '../harness.ts';
@@ -128,6 +128,30 @@ describe('PUT and DELETE', () => {
   });
 });
 
+test('a definition with a setting of a new fold rule gets 409 until the upgrade is finalized', async () => {
+  addNewRule({
+    setting: 'exclude of a check',
+    usedBy: (command) => command.config.checks.some(({ exclude }) => exclude !== undefined),
+  });
+  const harness = await openHarness({}, {}, NOT_FINALIZED);
+  const put = (body: object) =>
+    harness.request('/tocsin/v1/definitions/checks/Load', {
+      method: 'PUT',
+      body: JSON.stringify(body),
+    });
+  const excluding = { ...LOAD, exclude: ['load.b'] };
+
+  const early = await put(excluding);
+  expect([early.status, early.json()]).toEqual([
+    409,
+    expect.stringMatching(/^exclude of a check: .*finalize/),
+  ]);
+  expect((await put(LOAD)).status).toBe(201);
+
+  harness.node.fold([{ kind: 'reducers', version: NOT_FINALIZED + 1 }]);
+  expect((await put(excluding)).status).toBe(200);
+});
+
 test('a follower that is behind catches up before it refuses', async () => {
   const { harness, put } = await open();
   harness.node.linearizableRead = () => {
@@ -137,7 +161,7 @@ test('a follower that is behind catches up before it refuses', async () => {
   expect((await put('checks/Load', { ...LOAD, routes: [{ receiver: 'web' }] })).status).toBe(201);
 });
 
-test('a file can have more routes and time intervals than an earlier member decodes', () => {
+test('a file can have over 4,096 routes and time intervals', () => {
   const many = Array.from({ length: 4_097 }, (_, i) => `t${i}`);
   const lists = [
     { timeIntervals: many.map((name) => ({ name, parts: [] })) },
@@ -146,7 +170,6 @@ test('a file can have more routes and time intervals than an earlier member deco
   for (const list of lists) {
     const command = { origin: '', source: '', externalUrl: null, config: { ...config(), ...list } };
     expect(whyUnstorable(command)).toBeNull();
-    expect(FOLD_RULES.longLists.usedBy({ kind: 'config', ...command })).toBe(true);
   }
 });
 
