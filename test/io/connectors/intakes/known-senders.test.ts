@@ -22,7 +22,7 @@ describe.each(Object.entries<Sender>(KNOWN_SENDERS))('%s', (_, { body, neverClos
     expect([event?.action, event?.hasNewId, failures]).toEqual(['trigger', undefined, []]);
     expect(event?.annotations['summary']).toMatch(/^[^"]*disk[^"]*$/);
     expect(event?.labels).toEqual({
-      ...read({ title: 'disk' }).event?.labels,
+      ...read({ title: 'disk', severity: Reflect.get(body(DISK), 'severity') }).event?.labels,
       intake_id: event?.id,
     });
   });

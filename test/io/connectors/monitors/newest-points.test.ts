@@ -63,13 +63,17 @@ it.each([
   [
     'an older bucket that grows into a breach',
     '90 10 | 150 10 | 160 10 | 170 10',
-    '10 | 150 | 10 | -',
+    '10 | 150 | 160+10 | 170+10',
   ],
   ['a gap that is filled with a breach', '1 - 3 | 1 150 3 | 1 150 3', '3 | 150 | 3'],
-  ['a breach between two polls', '1 | 1 150 2 3 | 1 150 2 3', '1 | 150 | 3'],
+  ['a breach between two polls', '1 | 1 150 2 3 | 1 150 2 3', '1 | 150 | 2+3'],
   ['the first values of a series', '- - | 150 3 | 150 3', '- | 150 | 3'],
-  ['an older bucket that changes under a breach', '10 150 | 20 150 | 120 150', '150 | - | -'],
-  ['a breach of the newest point, which does not wait', '10 | 20 150', '10 | 150'],
+  [
+    'an older bucket that changes under a breach',
+    '10 150 | 20 150 | 120 150',
+    '150 | 20+150 | 120+150',
+  ],
+  ['a breach of the newest point, which does not wait', '10 | 20 150', '10 | 20+150'],
   ['a breach from before the first poll', '150 3 | 150 3', '3 | -'],
   ['a replica that is behind', '1 150 3 | 2 - - | - - - | 1 150 3', '3 | - | - | -'],
 ])('%s', (_, answers, readings) => {
@@ -77,7 +81,7 @@ it.each([
 });
 
 it('an older breach of one check does not end the breach of another', () => {
-  expect(readingsOf('50 150 | 1 150', { conditionsOf: () => [ABOVE, BELOW] })).toBe('150 | -');
+  expect(readingsOf('50 150 | 1 150', { conditionsOf: () => [ABOVE, BELOW] })).toBe('150 | 1+150');
 });
 
 it('the first bucket is not judged again while the window cuts it', () => {
