@@ -24,15 +24,6 @@ const PROJECTIONS = [
 
 /** The only imports against that order. No exception may lead into decisions/ or views/. */
 const EXCEPTIONS = {
-  // A fold rule says whether a configuration needs the rule.
-  'fold/state/released-rules/version-9.ts': [
-    'fold/alerting/answers/interactive.ts',
-    'fold/sources/conditions/formula.ts',
-  ],
-  'fold/state/released-rules/version-10.ts': [
-    'fold/alerting/answers/interactive.ts',
-    'fold/sources/conditions/(formula|input-patterns).ts',
-  ],
   // Failed deliveries are a series, which checks can watch.
   'fold/alerting/notifications/failures.ts': [
     'fold/sources/(conditions/compiled-checks|series/series).ts',

@@ -8,7 +8,7 @@ import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
 import type { KeptView } from '../../../src/io/base/ports/node.ts';
 import { stateAfter } from '../../../src/io/daemon/app/config/dry-run.ts';
 import { Fold } from '../../../src/io/replay/recording/fold.ts';
-import { backupOf } from '../../../src/io/storage/disk/backup-format.ts';
+import { stateBytes } from '../../../src/io/storage/disk/backup-format.ts';
 import { PageHashes, rootOf } from '../../../src/io/storage/snapshots/root.ts';
 import type { LogEntry } from '../../../src/log/entry.ts';
 import { newestTime } from '../../../src/projections/fold/sources/windows/layout.ts';
@@ -111,7 +111,7 @@ export class SteadyWindowLaws {
 
   #expectKept(name: string, view: KeptView): void {
     const resultsOf = (each: KeptView): string =>
-      Buffer.concat([...backupOf(each, 'cluster')]).toString('hex') +
+      Buffer.concat([...stateBytes(each, 'cluster')]).toString('hex') +
       rootOf(runToCompletion(stateAfter(each, NO_CHANGE)) as KeptState);
     this.#world.count('backup and dry run compared');
     if (resultsOf(view) === resultsOf({ ...view, state: this.#states[view.index]! })) return;

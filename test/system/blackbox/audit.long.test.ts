@@ -14,16 +14,7 @@ import {
   TOKEN,
   webConfig,
 } from './audit-client.ts';
-import {
-  buildWith,
-  configFile,
-  scratch,
-  start,
-  tocsin,
-  together,
-  until,
-  type Daemon,
-} from './program.ts';
+import { configFile, scratch, start, tocsin, until, type Daemon } from './program.ts';
 
 it('a cluster records who acted, whichever member got the request, also after its leader crashed; replay shows the same', async () => {
   const folder = await scratch();
@@ -117,48 +108,3 @@ it('a cluster records who acted, whichever member got the request, also after it
     expect(table.stdout + json.stdout).not.toContain(secret);
   }
 }, 120_000);
-
-it('a cluster with members of the previous build records no actors until all of its members can read them', async () => {
-  const folder = await scratch();
-  const config = await configFile(folder, CONFIG);
-  // Reducer version 3 records actors.
-  const before = await buildWith('0.0.9', { REDUCERS_MAX: 2 });
-  const next = await buildWith('0.2.0', { REDUCERS_MAX: 3 });
-  const options = (name: string) => ({ config, dataDir: `${folder}/${name}`, name });
-  const n1 = await start({ ...options('n1'), main: before, flags: await lasting('--peer') });
-  const joining = async () => ['--join', n1.addresses.peer, ...(await lasting('--peer'))];
-  const n2 = await start({ ...options('n2'), main: before, flags: await joining() });
-  const n3 = await start({ ...options('n3'), main: before, flags: await joining() });
-  const daemons: Daemon[] = [n1, n2, n3];
-  const roll = async (i: number, main: string): Promise<void> => {
-    const peer = daemons[i]?.addresses.peer ?? '';
-    await together(daemons);
-    expect(await daemons[i]?.kill('SIGTERM')).toBe(0);
-    daemons[i] = await start({ ...options(`n${i + 1}`), main, flags: ['--peer', peer] });
-    await together(daemons);
-  };
-
-  for (const i of [0, 1, 2]) {
-    await roll(i, next);
-    for (const daemon of daemons) await silence(daemon);
-    const body = JSON.stringify({ to: null });
-    // While leadership changes, the answer is 503, and the test repeats the request.
-    await until(async () => {
-      return (await ask(daemons[i] ?? n1, 'POST', '/tocsin/v1/leader', '', body)).status === 200;
-    });
-    await together(daemons);
-  }
-  expect(await audit(daemons[0] ?? n1)).toMatchObject({ recording: false, events: [] });
-  await roll(1, before);
-  await silence(daemons[1] ?? n2);
-  await roll(1, next);
-  await until(
-    async () => (await ask(daemons[2] ?? n3, 'POST', '/tocsin/v1/finalize', '')).status === 200,
-  );
-  await until(async () => (await audit(daemons[2] ?? n3)).recording);
-  await silence(daemons[2] ?? n3);
-  expect(named(await audit(daemons[2] ?? n3))).toEqual([
-    'createSilence address 127.0.0.1',
-    'finalizeUpgrade address 127.0.0.1',
-  ]);
-}, 180_000);

@@ -102,7 +102,11 @@ export async function* backupOf(
   yield frame(KIND.end, NOTHING);
 }
 
-function* stateBytes({ state, ...view }: KeptView, clusterId: string): Generator<Uint8Array> {
+/** Yields the part of a backup that comes before the journal. */
+export function* stateBytes(
+  { state, ...view }: KeptView,
+  clusterId: string,
+): Generator<Uint8Array> {
   const { index, term, at } = view;
   const sum = createHash('sha256');
   const start = Buffer.alloc(START_BYTES);

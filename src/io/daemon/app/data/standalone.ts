@@ -110,8 +110,8 @@ export function lastRecovery({ clusterId, recovery }: NodeFacts): NodeFacts['rec
 }
 
 /**
- * Adds the latest recovery to the audit, as soon as the reducer version supports audit records. No user is
- * authenticated, so the node is the actor. If `signal` aborts, rejects with its reason.
+ * Adds the latest recovery to the audit. No user is authenticated, so the node is the actor. If `signal` aborts, rejects
+ * with its reason.
  */
 export async function recordRecovery(
   node: Pick<Node, 'propose' | 'status' | 'whenLeading'>,
