@@ -1,4 +1,4 @@
-/** The engine of reducer version 9, which a cluster uses until its upgrade is finalized, and the upgrade to that version. */
+/** The engine of reducer version 9, and the upgrade to that version. */
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -164,9 +164,8 @@ describe('a request for the next step', () => {
     expect(scenario.append(escalateCommand(A)).state.acks.size).toBe(1);
   });
 
-  it('is refused until the upgrade is finalized, and acknowledgements are stored as before', () => {
+  it('has no last steps in an acknowledgement before reducer version 9', () => {
     const scenario = ack(new Scenario({ config: onCall(), reducers: 8 }).push(A), A);
-    expect(outlook(scenario)).toMatchObject({ obstacle: 'not finalized' });
     expect(get(scenario.state.acks, fingerprintOf(A))).toEqual({
       author: 'ana',
       comment: '',

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import type { NodeStatusAnswer } from '../../../../src/io/service/api/status.ts';
 import { REDUCERS_MAX, REDUCERS_MIN } from '../../../../src/projections/fold/state/reducers.ts';
-import { buildWith, configFile, scratch, start, tocsin, until } from '../program.ts';
+import { buildWith, configFile, scratch, start, tocsin } from '../program.ts';
 
 const CONFIG = 'route: {receiver: team}\nreceivers: [{name: team}]\n';
 const COMMAND = 'tocsin members finalize';

@@ -1,6 +1,6 @@
 /**
- * The engine of expression checks under reducer versions 8 and 9. It serves replays of old logs, and clusters whose
- * upgrade is not finalized. Its results must never change.
+ * The engine of expression checks under reducer versions 8 and 9. It folds the old logs that a replay or an upgraded node
+ * reads. Its results must never change.
  */
 
 import type { Engine } from '../conditions/engine.ts';
