@@ -1,11 +1,11 @@
 /** How the tests run. */
 
-import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { defineConfig, type Plugin } from 'vitest/config';
 import { OPTIMIZE_LATER } from './test/support/node-flags.ts';
+import { CostlyFirst } from './test/support/sequencer.ts';
 import { thorough } from './test/support/thorough.ts';
-import { WORKERS } from './test/support/workers.ts';
+import { SHARED_WORKERS, WORKERS } from './test/support/workers.ts';
 
 const below = (...folders: string[]) => folders.map((folder) => `test/${folder}/**/*.test.ts`);
 const files = (...names: string[]) => names.map((name) => `test/${name}.test.ts`);
@@ -41,10 +41,16 @@ const ALONE = files(
 );
 /** These need the files of `release`, and only `npm run test:packages` runs them. */
 const PACKAGES = below('system/packages');
-/** The group `shared` seldom waits, so further workers would only compile the program again. It runs last. */
-const ONE_WORKER_FOR_EACH_CORE = {
-  maxWorkers: availableParallelism(),
+/**
+ * The short form of the group `shared`. Within one process of vitest, the group runs last. `test:all` gives it a second
+ * process, which runs beside the other groups.
+ */
+const SHARED_SHORT = {
+  maxWorkers: SHARED_WORKERS,
   sequence: { groupOrder: 1 },
+  env: { TOCSIN_TEST_WORKER_OFFSET: `${WORKERS}` },
+  // Beside a cluster and a browser, a test of this group may get only a quarter of a core.
+  testTimeout: 300_000,
 };
 const LONG = thorough([], ['test/**/*.long.test.ts']);
 
@@ -77,7 +83,7 @@ const projects =
           include,
           exclude: [...ALONE, ...LONG],
           isolate: thorough(name === 'blackbox', false),
-          ...(name === 'shared' && thorough({}, ONE_WORKER_FOR_EACH_CORE)),
+          ...(name === 'shared' && thorough({}, SHARED_SHORT)),
         })),
         {
           name: 'isolated',
@@ -97,6 +103,7 @@ export default defineConfig({
       ...(recordsLogs ? ['test/released/record-logs.ts'] : []),
     ],
     pool: 'forks',
+    sequence: { sequencer: CostlyFirst },
     server: { deps: { external: [/\/dist\/(?!ui\/).*\.js$/] } },
     maxWorkers: WORKERS,
     // test/repo/tidy/purity.test.ts links ES modules inside a bare context; Node hides that behind a flag.

@@ -4,7 +4,6 @@
  *
  *     npm test                            the checks of format, lint and types, and the tests that `test/quick.txt` lists
  *     npm run test:all                    the checks and all tests, except the long tests
- *     npm run test:all -- --added         only the checks and tests that `npm test` leaves out
  *     npm run test:long                   the long form of each test that has one, one part after the other
  *     npm run test:long -- --part=NAME    one part; the flag can be repeated
  *     npm run test:senders                runs the real monitoring tools of the intake recipes, and records their requests
@@ -23,6 +22,12 @@ import { ensureDebianTools, ensureSenderTools, PATH } from './debian-tools.mjs';
 import { ensureBuilt, ensureInstalled, root, run } from './prepare.mjs';
 import { filesOfPart, hasCheck, PART_NAMES, SUITES } from './test-suites.mjs';
 import { timeReport } from './test-times.mjs';
+
+/**
+ * `test:all` runs two processes of vitest at once, with these arguments. The group `shared` only computes, so it keeps the
+ * cores busy while the tests of the other groups wait for elections, timers and browsers.
+ */
+const SIDE_BY_SIDE = [['--project=!shared'], ['--project=shared']];
 
 const { suite, parts, hasPaths, vitestArgs } = readArguments(process.argv.slice(2));
 const isLong = suite === 'long' || suite === 'senders';
@@ -45,8 +50,7 @@ if (suite === 'senders') {
 const results = await runSuite();
 for (const { lines } of results) for (const line of lines) console.log(line);
 
-const total = (key) => results.reduce((sum, result) => sum + result[key], 0);
-const [passed, failed, skipped] = ['passed', 'failed', 'skipped'].map(total);
+const { passed, failed, skipped } = totalOf(results);
 if (skipped > 0 && suite === 'quick') {
   console.log(' `npm run test:all` fetches the programs that the skipped tests need, on Debian');
 }
@@ -56,7 +60,7 @@ process.exitCode = failed === 0 ? 0 : 1;
 function readArguments(args) {
   const valuesOf = (flag) =>
     args.filter((arg) => arg.startsWith(`${flag}=`)).map((arg) => arg.slice(flag.length + 1));
-  const [suite = 'quick'] = args.includes('--added') ? ['added'] : valuesOf('--suite');
+  const [suite = 'quick'] = valuesOf('--suite');
   const named = valuesOf('--part');
   const isWrong = (name) => suite !== 'long' || !PART_NAMES.includes(name);
   if (named.some(isWrong) || args.includes('--part')) {
@@ -65,7 +69,7 @@ function readArguments(args) {
     );
     process.exit(2);
   }
-  const vitestArgs = args.filter((arg) => !/^--(suite=|part=|added$)/.test(arg));
+  const vitestArgs = args.filter((arg) => !/^--(suite|part)=/.test(arg));
   // The argument after `-t` is the title of a test.
   const isPath = (arg, i) => !arg.startsWith('-') && vitestArgs[i - 1] !== '-t';
   const parts = named.length > 0 ? named : PART_NAMES;
@@ -75,7 +79,8 @@ function readArguments(args) {
 async function runSuite() {
   if (hasPaths) return [await runTests([])];
   if (suite === 'long') return runParts();
-  return Promise.all([runTests(SUITES[suite]()), runChecks()]);
+  const runs = suite === 'all' ? SIDE_BY_SIDE : [[]];
+  return Promise.all([runTests(SUITES[suite](), runs), runChecks()]);
 }
 
 async function runParts() {
@@ -114,13 +119,25 @@ async function runChecks() {
   return result;
 }
 
-/** Runs these test files, and counts from vitest's JSON report. A file that did not load counts as one failure. */
-async function runTests(files) {
-  const folder = mkdtempSync(path.join(tmpdir(), 'tocsin-test-'));
-  const file = path.join(folder, 'report.json');
+/** Runs these test files. `runs` has the further arguments of each process of vitest; the processes run at once. */
+async function runTests(files, runs = [[]]) {
   const times = path.join(root, `node_modules/.cache/test-times-${suite}.tsv`);
   mkdirSync(path.dirname(times), { recursive: true });
   rmSync(times, { force: true });
+  const results = await Promise.all(runs.map((args) => runVitest([...args, ...files], times)));
+  const lines = [...timeReport(times, !isLong), ...results.flatMap((result) => result.lines)];
+  return { ...totalOf(results), lines };
+}
+
+function totalOf(results) {
+  const sum = (key) => results.reduce((total, result) => total + result[key], 0);
+  return { passed: sum('passed'), failed: sum('failed'), skipped: sum('skipped') };
+}
+
+/** Runs vitest, and counts from its JSON report. A file that did not load counts as one failure. */
+async function runVitest(args, times) {
+  const folder = mkdtempSync(path.join(tmpdir(), 'tocsin-test-'));
+  const file = path.join(folder, 'report.json');
   // Node.js 20 parses these authorities at every start, and tests start hundreds of processes.
   // Only the test that installs packages needs them.
   const { NODE_EXTRA_CA_CERTS: TOCSIN_TEST_REGISTRY_CA, ...inherited } = process.env;
@@ -140,13 +157,12 @@ async function runTests(files) {
         '--reporter=default',
         '--reporter=json',
         `--outputFile.json=${file}`,
-        ...files,
+        ...args,
         ...vitestArgs,
       ],
       { stdio: 'inherit', env },
     );
-    const result = count(readReport(file), code);
-    return { ...result, lines: [...timeReport(times, !isLong), ...result.lines] };
+    return count(readReport(file), code);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -162,7 +178,7 @@ function count(report, code) {
     // An error outside any test, or a crash before the report, fails the run without failing a test.
     failed: code !== 0 && failed === 0 ? 1 : failed,
     skipped: report.numPendingTests + report.numTodoTests,
-    lines: skippedTests(report.testResults),
+    lines: [...skippedTests(report.testResults), ...failedFiles(report.testResults)],
   };
 }
 
@@ -171,6 +187,12 @@ function skippedTests(files) {
     const { length } = assertionResults.filter(({ status }) => !/passed|failed/.test(status));
     return length === 0 ? [] : [` skipped: ${length} in ${path.relative(root, name)}`];
   });
+}
+
+/** Names the failed files again at the end, because the other process of vitest may print long after a failure. */
+function failedFiles(files) {
+  const failed = files.filter(({ status }) => status === 'failed');
+  return failed.map(({ name }) => ` ✗ ${path.relative(root, name)}`);
 }
 
 function readReport(file) {
