@@ -2,7 +2,7 @@
 
 import path from 'node:path';
 import { defineConfig, type Plugin } from 'vitest/config';
-import { OPTIMIZE_LATER } from './test/support/node-flags.ts';
+import { OPTIMIZE_LATER, OPTIMIZE_LATER_ENV } from './test/support/node-flags.ts';
 import { CostlyFirst } from './test/support/sequencer.ts';
 import { thorough } from './test/support/thorough.ts';
 import { SHARED_WORKERS, WORKERS } from './test/support/workers.ts';
@@ -73,25 +73,25 @@ const built: Plugin = {
 };
 const recordsLogs = process.env['TOCSIN_RECORD_LOGS'] !== undefined;
 const isBuilt = process.env['TOCSIN_TEST_BUILT'] === '1';
+const testsPackages = process.env['TOCSIN_TEST_PACKAGES'] === '1';
 
-const projects =
-  process.env['TOCSIN_TEST_PACKAGES'] === '1'
-    ? [{ name: 'packages', include: PACKAGES, fileParallelism: false }]
-    : [
-        ...Object.entries(GROUPS).map(([name, include]) => ({
-          name,
-          include,
-          exclude: [...ALONE, ...LONG],
-          isolate: thorough(name === 'blackbox', false),
-          ...(name === 'shared' && thorough({}, SHARED_SHORT)),
-        })),
-        {
-          name: 'isolated',
-          include: ['test/**/*.test.ts'],
-          exclude: [...Object.values(GROUPS).flat(), ...PACKAGES, ...LONG],
-        },
-        { name: 'isolated-alone', include: ALONE },
-      ];
+const projects = testsPackages
+  ? [{ name: 'packages', include: PACKAGES, fileParallelism: false }]
+  : [
+      ...Object.entries(GROUPS).map(([name, include]) => ({
+        name,
+        include,
+        exclude: [...ALONE, ...LONG],
+        isolate: thorough(name === 'blackbox', false),
+        ...(name === 'shared' && thorough({}, SHARED_SHORT)),
+      })),
+      {
+        name: 'isolated',
+        include: ['test/**/*.test.ts'],
+        exclude: [...Object.values(GROUPS).flat(), ...PACKAGES, ...LONG],
+      },
+      { name: 'isolated-alone', include: ALONE },
+    ];
 
 export default defineConfig({
   plugins: isBuilt ? [built] : [],
@@ -112,6 +112,8 @@ export default defineConfig({
       '--disable-warning=ExperimentalWarning',
       ...OPTIMIZE_LATER,
     ],
+    // The long run and the tests of packages start each program without flags of Node.js, as users do.
+    env: testsPackages ? {} : thorough({}, OPTIMIZE_LATER_ENV),
     // Generous: no test measures time, so a timeout only ever means that something hangs.
     // In the long run, one property can compute for minutes.
     testTimeout: thorough(900_000, 120_000),

@@ -1,15 +1,19 @@
 /** The flags of Node.js for the workers of vitest, and for the programs that tests start. */
 
-/**
- * Node.js 20 spends much of a test's processor time on optimizing functions that the test hardly calls again. This flag
- * lets a function run longer before it is optimized. Later versions of Node.js do not have the flag.
- */
-export const OPTIMIZE_LATER = process.version.startsWith('v20.')
-  ? ['--interrupt-budget=1500000']
-  : [];
+import path from 'node:path';
+
+/** Later versions of Node.js do not have the flag `--interrupt-budget`. */
+const hasBudgetFlag = process.version.startsWith('v20.');
 
 /**
- * The long run starts each daemon without flags of Node.js, as users do. This file does not import `thorough`, because
- * every test that starts a daemon would then count as a test with a long form.
+ * Node.js 20 spends up to a third of a test's processor time on optimizing functions that the test hardly calls again.
+ * This flag lets a function run longer before it is optimized.
  */
-export const DAEMON_NODE_FLAGS = process.env['TOCSIN_TEST_LONG'] === '1' ? [] : OPTIMIZE_LATER;
+export const OPTIMIZE_LATER = hasBudgetFlag ? ['--interrupt-budget=1500000'] : [];
+
+const PRELOAD = JSON.stringify(path.join(import.meta.dirname, 'optimize-later.cjs'));
+
+/** In this environment, each process of Node.js sets the same flag, however it is started. */
+export const OPTIMIZE_LATER_ENV = hasBudgetFlag
+  ? { NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --require ${PRELOAD}`.trim() }
+  : {};

@@ -5,7 +5,6 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { DAEMON_NODE_FLAGS } from '../../support/node-flags.ts';
 import { configuration, play, sendReadings, startSink } from './scenario.ts';
 
 export interface Night {
@@ -44,7 +43,6 @@ export async function startNode(
   const node = spawn(
     process.execPath,
     [
-      ...DAEMON_NODE_FLAGS,
       main,
       'start',
       '--config',

@@ -15,7 +15,6 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { onTestFailed, onTestFinished } from 'vitest';
-import { DAEMON_NODE_FLAGS } from '../../support/node-flags.ts';
 import { freePort } from '../../support/ports.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../../..');
@@ -249,17 +248,18 @@ export function spawnDaemon(options: StartOptions): ChildProcess {
   const { descriptors = null, umask = null } = options;
   const free = ['http', 'peer', 'carbon'].flatMap((name) => [`--${name}`, '127.0.0.1:0']);
   const args = [main, 'start', '--config', config, '--data-dir', dataDir, '--name', node];
-  const call = [process.execPath, ...DAEMON_NODE_FLAGS, ...args, ...free, ...flags];
+  const call = [process.execPath, ...args, ...free, ...flags];
   const limits = [
     ...(umask === null ? [] : [`umask ${umask}`]),
     ...(descriptors === null ? [] : [`ulimit -n ${descriptors}`]),
   ];
   const shell = limits.length === 0 ? [] : ['sh', '-c', `${limits.join('; ')}; exec "$0" "$@"`];
   const [program = '', ...rest] = [...shell, ...call];
+  const nodeOptions = [process.env['NODE_OPTIONS'], options.env?.['NODE_OPTIONS']];
   const child = spawn(program, rest, {
     cwd: options.cwd,
     stdio: ['ignore', 'pipe', 'pipe'],
-    env: { ...process.env, ...options.env },
+    env: { ...process.env, ...options.env, NODE_OPTIONS: nodeOptions.join(' ').trim() },
   });
   onTestFinished(() => void child.kill('SIGKILL'));
   return child;

@@ -19,6 +19,8 @@ const FREE_PORTS = ['http', 'peer', 'carbon'].map((name) => `--${name}=127.0.0.1
 const PLAIN_LINE = /^tocsin( (?!-\d)[\w./-]+)+$/;
 /** The output has the same shape under a light load. cluster/chaos.test.ts runs the default load. */
 const CHAOS_LOAD = thorough('', ' --alerts 2 --readings 2');
+/** An environment without variables of Tocsin. */
+const BARE_ENV = { PATH: process.env['PATH'], NODE_OPTIONS: process.env['NODE_OPTIONS'] };
 const README = await readFile(path.resolve(import.meta.dirname, '../../../../README.md'), 'utf8');
 
 /** Runs a line as the README or the demo's welcome shows it. */
@@ -32,7 +34,7 @@ async function startDemo(folder: string, flags: readonly string[], env = {}) {
   const [node = '', main = ''] = PROGRAM;
   const child = spawn(node, [main, 'demo', ...flags, ...FREE_PORTS], {
     cwd: folder,
-    env: { PATH: process.env['PATH'], ...env },
+    env: { ...BARE_ENV, ...env },
   });
   const closed = once(child, 'close');
   const stop = async () => (child.kill('SIGINT'), (await closed)[0]);
@@ -239,7 +241,7 @@ it.runIf(process.platform === 'linux')(
     // `script` runs the line in a terminal, which closes when `script` is killed.
     const terminal = spawn('script', ['-qc', line, '/dev/null'], {
       cwd: folder,
-      env: { PATH: process.env['PATH'] },
+      env: BARE_ENV,
     });
     onTestFinished(() => void terminal.kill('SIGKILL'));
     let printed = '';
