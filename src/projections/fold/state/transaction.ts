@@ -414,7 +414,9 @@ export class Transaction {
     if (!this.#isDirty()) return this.base;
     // Build the new tables outside of Immer, which would otherwise traverse every row.
     const tables: Partial<Writable> = {};
-    for (const name of KEYED) yield* this.#finishKeyed(tables, name);
+    for (const name of KEYED) {
+      if (hasRows(this.#keyed[name])) yield* this.#finishKeyed(tables, name);
+    }
     for (const name of NUMBERED) {
       if (hasRows(this.#numbered[name])) yield* this.#finishNumbered(tables, name);
     }
@@ -492,7 +494,7 @@ export class Transaction {
     name: Name,
   ): Interruptible<void> {
     const written = this.#keyed[name];
-    if (written === undefined || written.size === 0) return;
+    if (written === undefined) return;
     const before = this.base[name] as Table<KeyedRow<Name>>;
     const after: Table<KeyedRow<Name>> = yield* changedTableInterruptibly(before, written);
     (tables as Record<KeyedName, unknown>)[name] = after;
