@@ -21,6 +21,11 @@ export const CONFIG_THREAD_LIMITS = {
   heapMb: 1_024,
   /** The thread is ended after this time without a request. */
   idleMs: 10_000,
+  /**
+   * A text with up to this many characters is parsed on the main thread, which takes milliseconds. Otherwise every node
+   * would start the thread to redact its configuration for the journal, and that takes a third of a second of a core.
+   */
+  shortTextMax: 4_096,
 } as const;
 
 interface Job {
@@ -77,7 +82,7 @@ export class ConfigThread {
       return;
     }
     this.#running = job;
-    if (this.#program === null) {
+    if (this.#program === null || isQuick(job.request)) {
       void answerTo(job.request).then((answer) => this.#answered(answer));
       return;
     }
@@ -121,6 +126,12 @@ export class ConfigThread {
     job?.reject(new Error(`failed to read the configuration: ${why}`));
     if (this.#waiting.length > 0) this.#next();
   }
+}
+
+/** Whether a request is about a short text without a YAML anchor. Aliases of an anchor can make a short text large. */
+function isQuick({ about }: ConfigRequest): boolean {
+  if (typeof about !== 'string') return false;
+  return about.length <= CONFIG_THREAD_LIMITS.shortTextMax && !about.includes('&');
 }
 
 function jobOf(request: ConfigRequest): Job {
