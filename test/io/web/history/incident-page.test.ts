@@ -74,6 +74,9 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
         'tocsin.yml': configuration(channel.url),
       }),
     ]);
+    // The first query starts the history's thread. On a busy machine that takes seconds, and the page would then wait
+    // ten times as long before it asks again.
+    await get('history/incidents');
     page = await openAs('ana', `${node.url}/`);
   });
   afterEach(() => page.unrouteAll({ behavior: 'wait' }));
@@ -403,11 +406,13 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
 
     await later.goto(`${node.url}/#/incidents/${address}`);
     await textOf(later.locator('.standing')).toMatch(/^Resolved after/);
+    // Until the document has arrived, the page follows the later firing. On a busy machine it may ask twice meanwhile.
+    const requestsAtFirst = requests;
     await post('tocsin/v1/acks', { alerts: [fingerprintOf(labels)], author: 'ben' });
     await later.clock.runFor(60_000);
 
     await textOf(later.locator('.standing')).toMatch(/^Resolved after/);
-    expect(requests).toBe(1);
+    expect(requests).toBe(requestsAtFirst);
     await later.close();
   });
 
