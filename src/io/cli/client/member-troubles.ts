@@ -94,7 +94,7 @@ export function upgradeLines(upgrade: UpgradeAnswer): readonly string[] {
   return [
     '',
     `upgrade not finalized: reducer version ${reducerVersion} is in force, version ${availableVersion} is available`,
-    '  members can still go back to their earlier release',
+    `  members can still go back to a release that has version ${reducerVersion}`,
     finalizeAt === null
       ? `  it is not finalized automatically while ${reasons}`
       : `  it is finalized automatically at ${finalizeAt}`,

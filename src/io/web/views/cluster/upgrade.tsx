@@ -15,8 +15,9 @@ export function Upgrade({ upgrade }: Pick<NodeStatusAnswer, 'upgrade'>) {
     <p class="health tone-info">
       <Icon name="info" />
       <span>
-        <strong>The upgrade is not finalized: members can still go back.</strong> Reducer version{' '}
-        {reducerVersion} is in force, and version {availableVersion} is available.{' '}
+        <strong>The upgrade is not finalized: members can still go back</strong> to a release that
+        has reducer version {reducerVersion}, which is in force. Version {availableVersion} is
+        available.{' '}
         {finalizeAt === null ? (
           <>
             It is not finalized automatically while{' '}
