@@ -45,7 +45,7 @@ export type SurveyResult =
 
 /** Answers the requests that the other nodes of a peer list send to this node. */
 export interface Respondent {
-  answer(askerId: string): SurveyAnswer;
+  answer(askerId: string): SurveyAnswer & { readonly list: ListSummary };
   /**
    * Votes on which node creates the cluster, and resolves once the vote is durable. Returns null if this node does not
    * vote.

@@ -158,7 +158,7 @@ function helloFrom([kind, body]: readonly [unknown, unknown]): Hello {
 const REFUSAL_CODES = ['retry', 'refused', 'superseded', 'outdated'] as const;
 export type RefusalCode = (typeof REFUSAL_CODES)[number];
 
-const surveyFields = {
+const surveyAnswer = record({
   nodeId: mintedId,
   name,
   hasData: flag,
@@ -167,7 +167,9 @@ const surveyFields = {
   hasRemovedAsker: flag,
   votes: flag,
   label: text(LABEL_LENGTH_MAX),
-};
+  names: list(text(16), LIST_NAMES_MAX),
+  namesSelf: flag,
+});
 
 const ANSWERS = {
   refused: [1, record({ code: oneOf(REFUSAL_CODES), message: text(MESSAGE_LENGTH_MAX) })],
@@ -185,11 +187,8 @@ const ANSWERS = {
       creator: optionalId,
     }),
   ],
-  surveyed: [8, record(surveyFields)],
-  surveyedWithList: [
-    9,
-    record({ ...surveyFields, names: list(text(16), LIST_NAMES_MAX), namesSelf: flag }),
-  ],
+  // The number 8 is taken: release 0.2.0 answers a survey with it.
+  surveyed: [9, surveyAnswer],
 } as const satisfies Readonly<Record<string, readonly [number, Schema<unknown>]>>;
 
 type AnswerKind = keyof typeof ANSWERS;

@@ -56,9 +56,7 @@ export async function survey(asker: JoinRequest, ask: Ask): Promise<SurveyResult
   if (dialled.ok) {
     dialled.socket.destroy();
     const { answer } = dialled;
-    if (answer.kind === 'surveyed') return { ok: true, answer: { ...answer, list: null } };
-    if (answer.kind !== 'surveyedWithList')
-      return { ok: false, problem: 'unexpected response type' };
+    if (answer.kind !== 'surveyed') return { ok: false, problem: 'unexpected response type' };
     const { names, namesSelf, ...rest } = answer;
     return { ok: true, answer: { ...rest, list: { names, namesSelf } } };
   }
@@ -82,13 +80,7 @@ export function answerSurvey(
     return;
   }
   const { list, ...answer } = respondent.answer(asker.nodeId);
-  inbound.part(
-    encode(
-      list !== null
-        ? { kind: 'surveyedWithList', ...answer, ...list, name }
-        : { kind: 'surveyed', ...answer, name },
-    ),
-  );
+  inbound.part(encode({ kind: 'surveyed', ...answer, ...list, name }));
 }
 
 /** Asks a node for its vote. Returns null if it does not answer or does not vote. */

@@ -8,7 +8,7 @@
 
 import { pause } from '#base/lib/time/within.ts';
 import type { BootstrapRequest, BootstrapVote, JoinRequest } from '#base/ports/membership.ts';
-import type { PeerListView, Respondent, SurveyAnswer, Verdict } from '#base/ports/peer-list.ts';
+import type { PeerListView, Respondent, Verdict } from '#base/ports/peer-list.ts';
 import { isLaterEpoch } from '#log/epoch.ts';
 import { Creation, type FoundCluster } from './creation.ts';
 import { inOtherClusters, mergeVerdict, viewOf, type LocalNode } from './decisions.ts';
@@ -59,7 +59,7 @@ export class PeerList implements Respondent {
     this.#forcedRecovery = new ForcedRecovery(options, modules);
   }
 
-  answer(askerId: string): SurveyAnswer {
+  answer(askerId: string): ReturnType<Respondent['answer']> {
     const clusterId = this.#modules.store.facts.clusterId ?? this.#found;
     return {
       nodeId: this.#options.self().nodeId,

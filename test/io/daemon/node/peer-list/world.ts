@@ -13,8 +13,6 @@ import { VirtualTime } from '../../../../support/simulator/virtual-time.ts';
 export interface Setup extends Partial<
   Pick<PeerListOptions, 'expect' | 'forcesRecovery' | 'label' | 'mergesInto'>
 > {
-  /** It answers a survey without its list, and admits every node. */
-  readonly isEarlierRelease?: boolean;
   readonly clusterId?: string;
   /** The other members of its cluster, a letter each. */
   readonly others?: string;
@@ -27,7 +25,6 @@ interface Host {
   readonly list: PeerList;
   readonly store: { facts: PeerListFacts };
   readonly log: string[];
-  readonly isEarlierRelease: boolean;
   hasLeader: boolean;
   founds: boolean;
   verdict: Verdict | null;
@@ -82,7 +79,6 @@ export class World {
       list,
       store,
       log,
-      isEarlierRelease: setup.isEarlierRelease === true,
       hasLeader,
       founds: false,
       verdict: null,
@@ -125,15 +121,14 @@ export class World {
       survey: async (address, { nodeId }) => {
         const host = await reach(address);
         if (host === undefined) return { ok: false, problem: 'timeout' };
-        const answer = host.list.answer(nodeId);
-        return { ok: true, answer: host.isEarlierRelease ? { ...answer, list: null } : answer };
+        return { ok: true, answer: host.list.answer(nodeId) };
       },
       askToBootstrap: async (address, request) =>
         (await reach(address))?.list.vote(request) ?? null,
       askToJoin: async (address, applicant) => {
         const host = await reach(address);
         if (host?.hasLeader !== true) return { ok: false, code: 'retry', message: 'no leader' };
-        const message = host.isEarlierRelease ? null : await host.list.refusalOf(applicant);
+        const message = await host.list.refusalOf(applicant);
         if (message !== null) return { ok: false, code: 'refused', message };
         return { ok: true, clusterId: host.store.facts.clusterId ?? '' };
       },
