@@ -1,50 +1,34 @@
-/** Accounts that release 0.6.0 has made, through the upgrade to this build. */
+/** Accounts that release 0.6.0 has made, after the upgrade to this build. */
 
 import { expect, it } from 'vitest';
-import { inProcess } from '../system/blackbox/in-process.ts';
-import { configFile, isReady, scratch, start, until } from '../system/blackbox/program.ts';
-import { releasedBuild } from './builds.ts';
+import { hasTool } from '../support/tools.ts';
+import { until } from '../system/blackbox/program.ts';
+import { StoredData } from './stored-data.ts';
 
-/** This build would refuse it as a new password. */
-const PASSWORD = 'passwordpassword';
-const HTTPS = { 'x-forwarded-proto': 'https' };
+it.skipIf(!hasTool('faketime'))(
+  'keeps passwords and sessions, and stays closed after a start without --accounts',
+  async () => {
+    const stored = await StoredData.unpack('9b162487b');
+    // This build would refuse the stored password as a new one.
+    const { cookie, password } = stored.recorded.account!;
+    const upgraded = await stored.start({ flags: ['--accounts'] });
+    const showFacts = ['snapshot', 'show', 'now', '--table=facts', '-ojson'];
+    await until(async () => {
+      const { stdout } = await stored.tocsin(...showFacts, '--url', upgraded.url(''));
+      return stdout.includes('hasRunWithAccounts');
+    });
+    await upgraded.kill('SIGTERM');
 
-it('keeps passwords and sessions, and remembers --accounts once the upgrade is finalized', async ({
-  skip,
-}) => {
-  const [main, folder] = [await releasedBuild('9b162487b', skip), await scratch()];
-  const config = await configFile(folder, 'route: {receiver: team}\nreceivers: [{name: team}]');
-  const options = { config, dataDir: `${folder}/data` };
-  let node = await start({ ...options, main, flags: ['--accounts'] });
-  const restart = async (...flags: readonly string[]): Promise<void> => {
-    await node.kill('SIGTERM');
-    node = await start({ ...options, flags });
-    await until(() => isReady(node));
-  };
-  const run = async (...args: readonly string[]) =>
-    (await inProcess(...args, '--url', node.url(''))).stdout;
-  const cookieFrom = async (path: string, body: object): Promise<string> => {
-    const request = { method: 'POST', headers: HTTPS, body: JSON.stringify(body) };
-    const answer = await fetch(node.url(`/tocsin/v1/${path}`), request);
-    return answer.headers.getSetCookie()[0]?.split(';')[0] ?? '';
-  };
-  const signIn = () => cookieFrom('sign-in', { name: 'ana', password: PASSWORD });
-  const statusWith = async (cookie: string) =>
-    (await fetch(node.url('/tocsin/v1/me'), { headers: { cookie } })).status;
-  await until(() => isReady(node));
-  const secret = (await run('invite', 'ana', '--role=admin')).trim().split('/').at(-1);
-  const session = await cookieFrom('invitations/redeem', { secret, password: PASSWORD });
+    const node = await stored.start();
 
-  await restart('--accounts');
-  expect(await signIn()).toMatch(/^tocsin_session_/);
-  await run('members', 'finalize');
-  await until(async () =>
-    (await run('snapshot', 'show', 'now', '--table=facts', '-ojson')).includes(
-      'hasRunWithAccounts',
-    ),
-  );
-
-  await restart();
-  expect(await signIn()).toMatch(/^__Host-tocsin_session_/);
-  expect([await statusWith(session), await statusWith('')]).toEqual([200, 401]);
-}, 180_000);
+    const signedIn = await fetch(node.url('/tocsin/v1/sign-in'), {
+      method: 'POST',
+      headers: { 'x-forwarded-proto': 'https' },
+      body: JSON.stringify({ name: 'ana', password }),
+    });
+    expect(signedIn.headers.getSetCookie()[0]).toMatch(/^__Host-tocsin_session_/);
+    const statusWith = async (headers: Record<string, string>) =>
+      (await fetch(node.url('/tocsin/v1/me'), { headers })).status;
+    expect([await statusWith({ cookie }), await statusWith({})]).toEqual([200, 401]);
+  },
+);

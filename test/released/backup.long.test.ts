@@ -1,4 +1,4 @@
-/** A backup with its journal is restored by the other build: a release and today's build, in both directions. */
+/** The last release restores a backup of this build, with its journal. `data.test.ts` tests the other direction. */
 
 import { expect, it } from 'vitest';
 import type { Stories } from '../../src/io/service/api/stories.ts';
@@ -13,7 +13,7 @@ import {
   until,
   type Daemon,
 } from '../system/blackbox/program.ts';
-import { releasedBuild } from './builds.ts';
+import { lastReleaseBuild } from './builds.ts';
 import { push } from './traffic.ts';
 
 const TODAY = PROGRAM[1] as string;
@@ -27,18 +27,11 @@ async function notifiedAt(daemon: Daemon): Promise<readonly unknown[]> {
   );
 }
 
-it.for([
-  ['044f716f', 'today'],
-  ['today', '044f716f'],
-  ['9b162487b', 'today'],
-  ['today', '9b162487b'],
-] as const)(
-  'a backup of %s keeps its history when %s restores it',
+it(
+  'a backup of this build keeps its history when the last release restores it',
   { timeout: 600_000 },
-  async (builds, { skip }) => {
-    const [writer = '', reader = ''] = await Promise.all(
-      builds.map(async (each) => (each === 'today' ? TODAY : releasedBuild(each, skip))),
-    );
+  async ({ skip }) => {
+    const released = await lastReleaseBuild(skip);
     const [folder, team] = [await scratch(), await Receiver.listen()];
     const config = await configFile(
       folder,
@@ -46,13 +39,13 @@ it.for([
     );
     // The release creates the cluster, because it can restore only a backup from before the upgrade is finalized.
     const founder = await start({
-      main: builds[0] === 'today' ? reader : writer,
+      main: released,
       config,
       dataDir: `${folder}/first`,
     });
     await until(() => isReady(founder));
     await founder.kill('SIGTERM');
-    const first = await start({ main: writer, config, dataDir: `${folder}/first` });
+    const first = await start({ config, dataDir: `${folder}/first` });
     await until(() => isReady(first));
     expect(await push(first, { alertname: 'Down' })).toBe(true);
     await until(async () => (await notifiedAt(first)).length > 0);
@@ -60,10 +53,10 @@ it.for([
 
     const [backup, dataDir] = [`${folder}/backup`, `${folder}/restored`];
     const run = (...args: readonly string[]) => command(process.execPath, ...args);
-    expect(await run(writer, 'backup', '--url', first.url(''), backup)).toMatchObject({ code: 0 });
+    expect(await run(TODAY, 'backup', '--url', first.url(''), backup)).toMatchObject({ code: 0 });
     await first.kill('SIGTERM');
-    expect(await run(reader, 'restore', backup, dataDir)).toMatchObject({ code: 0 });
+    expect(await run(released, 'restore', backup, dataDir)).toMatchObject({ code: 0 });
 
-    expect(await notifiedAt(await start({ main: reader, config, dataDir }))).toEqual(told);
+    expect(await notifiedAt(await start({ main: released, config, dataDir }))).toEqual(told);
   },
 );

@@ -1,6 +1,5 @@
 /** A cluster of real processes, whose members can be replaced by other builds. */
 
-import { rm } from 'node:fs/promises';
 import { expect } from 'vitest';
 import { lasting } from '../support/ports.ts';
 import {
@@ -19,29 +18,22 @@ export class Cluster {
   readonly daemons: Daemon[] = [];
   readonly config: string;
   readonly #folder: string;
-  readonly #retention: string;
   readonly #flags: (readonly string[])[] = [];
   readonly #builds: string[] = [];
 
-  private constructor(folder: string, config: string, retention: string) {
+  private constructor(folder: string, config: string) {
     this.#folder = folder;
-    this.#retention = retention;
     this.config = config;
   }
 
-  static async create(
-    main: string,
-    size: number,
-    text: string,
-    retention = SMALL_RETENTION,
-  ): Promise<Cluster> {
+  static async create(main: string, size: number, text: string): Promise<Cluster> {
     const folder = await scratch();
-    const cluster = new Cluster(folder, await configFile(folder, text), retention);
+    const cluster = new Cluster(folder, await configFile(folder, text));
     for (let i = 0; i < size; i++) {
       const join = cluster.daemons
         .slice(0, 1)
         .flatMap(({ addresses }) => ['--join', addresses.peer]);
-      cluster.#flags.push([...join, ...(await lasting('--peer')), '--retention', retention]);
+      cluster.#flags.push([...join, ...(await lasting('--peer')), '--retention', SMALL_RETENTION]);
       await cluster.start(i, main);
     }
     await together(cluster.daemons);
@@ -75,22 +67,6 @@ export class Cluster {
 
   async replace(i: number, main: string, signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
     await this.stop(i, signal);
-    await this.start(i, main);
-    await together(this.daemons);
-  }
-
-  /** Kills a member, and starts a node with its name on an empty data directory. */
-  async replaceWithEmpty(i: number, main: string): Promise<void> {
-    await this.stop(i, 'SIGKILL');
-    await rm(this.dataDir(i), { recursive: true });
-    const other = this.daemons[(i + 1) % this.daemons.length] as Daemon;
-    this.#flags[i] = [
-      '--join',
-      other.addresses.peer,
-      ...(await lasting('--peer')),
-      '--retention',
-      this.#retention,
-    ];
     await this.start(i, main);
     await together(this.daemons);
   }

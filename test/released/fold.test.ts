@@ -1,4 +1,4 @@
-/** The fold of a release and that of today give the same pages for a log that today's code decided. */
+/** The fold of the last release and today's fold give the same pages for a log that today's code decided. */
 
 import path from 'node:path';
 import fc from 'fast-check';
@@ -36,18 +36,17 @@ import { FIRST_ACTIONS } from '../support/simulator/schedule.ts';
 import { simulate } from '../support/simulator/simulation.ts';
 import { thorough } from '../support/thorough.ts';
 import { CONFIG } from '../system/sim/runs.ts';
-import { releasedBuild, RELEASES, type Release } from './builds.ts';
-import { importFromBuild } from './modules.ts';
+import { lastReleaseBuild } from './builds.ts';
+import { importFromBuild, LAST_RELEASE, RELEASES } from './from-git.ts';
 
-/** What this test needs of a release; the names are the same in all. */
+/** What this test needs of the last release. */
 interface ReleasedFold {
   readonly INITIAL_STATE: State;
   readonly Projection: typeof Projection;
   readonly decodeBatch: typeof decodeBatch;
   readonly encodeCanonical: (value: unknown) => Uint8Array;
   readonly pagesOf: (state: State) => Iterable<StatePage>;
-  /** Absent where a page is stored as it is. */
-  readonly storedPage?: (page: StatePage) => object;
+  readonly storedPage: (page: StatePage) => object;
 }
 
 type Pages = Pick<ReleasedFold, 'encodeCanonical' | 'pagesOf' | 'storedPage'>;
@@ -63,8 +62,8 @@ const MODULES = [
   'projections/fold/state/tables/snapshot-pages',
 ];
 
-async function foldOf(release: Release, skip: TestContext['skip']): Promise<ReleasedFold> {
-  const dist = path.resolve(await releasedBuild(release, skip), '../../..');
+async function releasedFold(skip: TestContext['skip']): Promise<ReleasedFold> {
+  const dist = path.resolve(await lastReleaseBuild(skip), '../../..');
   return importFromBuild(dist, MODULES);
 }
 
@@ -89,7 +88,7 @@ function pageReader(build: Pages): (state: State) => string {
   const lineOf = (each: StatePage): string => {
     const hex =
       known.get(each.page) ??
-      Buffer.from(build.encodeCanonical(build.storedPage?.(each) ?? each.page)).toString('hex');
+      Buffer.from(build.encodeCanonical(build.storedPage(each))).toString('hex');
     known.set(each.page, hex);
     return `${each.path} ${hex}`;
   };
@@ -100,43 +99,22 @@ function entriesOf({ log }: Scenario): readonly Entry[] {
   return log.map((data, i) => ({ index: i + 1, data }));
 }
 
-/** 5dea275c runs the clusters of its own at version 7, and those of 5502540 at 1 and then 6. */
-const CASES = thorough<readonly (readonly [Release, number])[]>(
-  [
-    ['5502540', 1],
-    ['5dea275c', 1],
-    ['5dea275c', 6],
-    ['5dea275c', 7],
-    ['58267eae', 1],
-    ['58267eae', 7],
-    ['58267eae', 8],
-    ['bbe85f4c', 1],
-    ['bbe85f4c', 8],
-    ['bbe85f4c', 9],
-    ['575f8a6d', 1],
-    ['575f8a6d', 9],
-    ['575f8a6d', 10],
-    ['044f716f', 1],
-    ['044f716f', 10],
-    ['044f716f', 11],
-    ['9b162487b', 1],
-    ['9b162487b', 11],
-    ['9b162487b', 12],
-  ],
-  [
-    ['58267eae', 8],
-    ['bbe85f4c', 9],
-  ],
+const { reducers: RELEASED_VERSION } = RELEASES[LAST_RELEASE];
+
+/** The long form also tries the reducer version of each earlier release. */
+const VERSIONS = thorough<readonly number[]>(
+  Object.values(RELEASES).map(({ reducers }) => reducers),
+  [RELEASED_VERSION],
 );
 
 /** In a new checkout the time includes the build of the release. */
 const TIMEOUT = { timeout: 600_000 };
 
-it.for(CASES)(
-  '%s folds as today at reducer version %i',
+it.for(VERSIONS)(
+  'the last release folds as today at reducer version %i',
   TIMEOUT,
-  async ([release, version], { skip }) => {
-    const old = await foldOf(release, skip);
+  async (version, { skip }) => {
+    const old = await releasedFold(skip);
     const actions = histories(
       calm,
       people,
@@ -156,30 +134,17 @@ it.for(CASES)(
   },
 );
 
-/** The releases that have definitions and alerts of every source, each with its index among the simulator's builds. */
-const RECENT = [
-  { release: '58267eae', founder: 8 },
-  { release: 'bbe85f4c', founder: 9 },
-  // Building a release takes long, and `logs.test.ts` checks the folds of these releases without a build.
-  ...thorough(
-    [
-      { release: '575f8a6d', founder: 10 } as const,
-      { release: '044f716f', founder: 11 } as const,
-      { release: '9b162487b', founder: 12 } as const,
-    ],
-    [],
-  ),
-] as const;
-
-it.for(RECENT)(
-  '$release folds edits of definitions as today at its newest reducer version',
+it(
+  'the last release folds edits of definitions as today at its newest reducer version',
   TIMEOUT,
-  async ({ release }, { skip }) => {
-    const old = await foldOf(release, skip);
-    const { reducers } = RELEASES[release];
+  async ({ skip }) => {
+    const old = await releasedFold(skip);
     fc.assert(
       fc.property(edits.histories, (steps) => {
-        const scenario = edits.play(new Scenario({ config: edits.FILE, reducers }), steps);
+        const scenario = edits.play(
+          new Scenario({ config: edits.FILE, reducers: RELEASED_VERSION }),
+          steps,
+        );
         expectSameFold(old, entriesOf(scenario));
       }),
       { numRuns: thorough(100, 4) },
@@ -189,11 +154,11 @@ it.for(RECENT)(
 
 const SEEDS = thorough([1, 2, 3, 4, 5, 6, 7, 8], [1]);
 
-it.for(RECENT.flatMap((each) => SEEDS.map((seed) => ({ ...each, seed }))))(
-  '$release folds what a cluster with alerts of every source appends before it is finalized: seed $seed',
+it.for(SEEDS)(
+  'the last release folds what a cluster with alerts of every source appends before it is finalized: seed %i',
   TIMEOUT,
-  async ({ release, founder, seed }, { skip }) => {
-    const old = await foldOf(release, skip);
+  async (seed, { skip }) => {
+    const old = await releasedFold(skip);
     const log: LogEntry[] = [];
     const config = {
       ...CONFIG,
@@ -212,7 +177,7 @@ it.for(RECENT.flatMap((each) => SEEDS.map((seed) => ({ ...each, seed }))))(
       {
         seed,
         config,
-        founder,
+        founder: RELEASED_VERSION,
         // These faults upgrade no member.
         kinds: FIRST_ACTIONS,
         hasSenders: true,

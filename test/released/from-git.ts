@@ -1,36 +1,37 @@
-/**
- * Builds a release from the history of this repository, once: the result is kept below node_modules/.cache.
- *
- * A release is built with today's packages. So package.json keeps `uplot`, with which the releases up to 0.6.0 draw plots.
- */
+/** Lists the releases, and builds the last release from the history of this repository. */
 
 import { execFile, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { cp, mkdir, mkdtemp, rename, rm, symlink } from 'node:fs/promises';
 import path from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 
+/** The commit of each release, with its newest reducer version. */
 export const RELEASES = {
-  '5502540': { main: 'dist/io/cli/main.js', reducers: 1 },
-  '5dea275c': { main: 'dist/io/bundle/main.js', reducers: 7 },
-  '58267eae': { main: 'dist/io/bundle/main.js', reducers: 8 },
-  bbe85f4c: { main: 'dist/io/bundle/main.js', reducers: 9 },
-  '575f8a6d': { main: 'dist/io/bundle/main.js', reducers: 10 },
-  '044f716f': { main: 'dist/io/bundle/main.js', reducers: 11 },
-  '9b162487b': { main: 'dist/io/bundle/main.js', reducers: 12 },
-  '2a1a32a14': { main: 'dist/io/bundle/main.js', reducers: 13 },
+  '5502540': { reducers: 1 },
+  '5dea275c': { reducers: 7 },
+  '58267eae': { reducers: 8 },
+  bbe85f4c: { reducers: 9 },
+  '575f8a6d': { reducers: 10 },
+  '044f716f': { reducers: 11 },
+  '9b162487b': { reducers: 12 },
+  '2a1a32a14': { reducers: 13 },
 } as const;
 
 export type Release = keyof typeof RELEASES;
 
-/** The newest release, 0.7.0. */
+/** Release 0.7.0. Tests and benchmarks build no earlier release. */
 export const LAST_RELEASE = '2a1a32a14' satisfies Release;
 
 const BUNDLED_MAIN = 'dist/io/bundle/main.js';
 
 const run = promisify(execFile);
 
-/** The main file of a release, or of a later commit by its hash; null where the history of the checkout `root` lacks it. The caller removes its scratch folder. */
+/**
+ * Builds the last release or a later commit with today's packages, and keeps the result below node_modules/.cache. Returns
+ * the main file, or null if the history of the checkout `root` lacks the commit. The caller removes its scratch folder.
+ */
 export async function buildFromGit(
   root: string,
   release: string,
@@ -38,8 +39,7 @@ export async function buildFromGit(
 ): Promise<string | null> {
   const cache = path.join(root, 'node_modules/.cache/releases');
   const kept = path.join(cache, release);
-  const isRelease = Object.hasOwn(RELEASES, release);
-  const main = path.join(kept, isRelease ? RELEASES[release as Release].main : BUNDLED_MAIN);
+  const main = path.join(kept, BUNDLED_MAIN);
   if (existsSync(main)) return main;
   if (spawnSync('git', ['cat-file', '-e', `${release}^{commit}`], { cwd: root }).status !== 0) {
     return null;
@@ -66,4 +66,13 @@ export async function buildFromGit(
     await rm(unfinished, { recursive: true });
   }
   return main;
+}
+
+/** Returns the exports of some modules of a build, in one object. Each name is a path below `dist`, without its extension. */
+export async function importFromBuild<Exports>(
+  dist: string,
+  names: readonly string[],
+): Promise<Exports> {
+  const modules = names.map((name) => import(pathToFileURL(path.resolve(dist, `${name}.js`)).href));
+  return Object.assign({}, ...(await Promise.all(modules))) as Exports;
 }

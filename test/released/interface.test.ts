@@ -15,7 +15,7 @@ import { commandList } from '../../src/io/cli/command-list.ts';
 import { thorough } from '../support/thorough.ts';
 import { inProcess } from '../system/blackbox/in-process.ts';
 import { PROGRAM, tocsin } from '../system/blackbox/program.ts';
-import { releasedBuild } from './builds.ts';
+import { lastReleaseBuild } from './builds.ts';
 import { LAST_RELEASE } from './from-git.ts';
 import { helpOf, survey, type Help, type Runner } from './survey.ts';
 
@@ -58,8 +58,7 @@ async function record(main: string): Promise<void> {
 }
 
 it('everything that the last release offered is there', { timeout: 900_000 }, async ({ skip }) => {
-  if (process.env['TOCSIN_RECORD_INTERFACE'] === '1')
-    await record(await releasedBuild(LAST_RELEASE, skip));
+  if (process.env['TOCSIN_RECORD_INTERFACE'] === '1') await record(await lastReleaseBuild(skip));
 
   const offered = await survey(
     TODAY,

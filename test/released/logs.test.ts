@@ -16,14 +16,7 @@ import { entries as rowsOf } from '../../src/projections/fold/state/store/table.
 import { RELEASES } from './from-git.ts';
 import { LOGS, pinnedFiles, readLogs, rootsOf, statesOf } from './pinned-logs.ts';
 
-/** Earlier releases have no committed logs. `fold.test.ts` builds them, and compares their fold with today's. */
-const FIRST_PINNED_VERSION = 9;
-
-const PINNED = Object.entries(RELEASES)
-  .filter(([, { reducers }]) => reducers >= FIRST_PINNED_VERSION)
-  .map(([release]) => release);
-
-describe.each(PINNED)('the logs of %s', (release) => {
+describe.each(Object.keys(RELEASES))('the logs of %s', (release) => {
   it.each(readdirSync(path.join(LOGS, release)))(
     'in %s have the same root hashes, with a restart halfway',
     (file) => {

@@ -3,7 +3,7 @@
 import { writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { PROGRAM, until, type Daemon } from '../system/blackbox/program.ts';
-import { releasedBuild } from './builds.ts';
+import { lastReleaseBuild } from './builds.ts';
 import { Cluster } from './cluster.ts';
 
 const TODAY = PROGRAM[1] as string;
@@ -26,11 +26,7 @@ it(
   'an upgrade applies the file of a member only if the member has not missed a reload',
   { timeout: 300_000 },
   async ({ skip }) => {
-    const cluster = await Cluster.create(
-      await releasedBuild('bbe85f4c', skip),
-      3,
-      fileWith('First'),
-    );
+    const cluster = await Cluster.create(await lastReleaseBuild(skip), 3, fileWith('First'));
     const member = (i: number) => cluster.daemons[i] as Daemon;
     await writeFile(cluster.config, fileWith('Reloaded'));
     await until(async () => (await member(0).post('/-/reload', {})).ok);

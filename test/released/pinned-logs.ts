@@ -14,11 +14,11 @@ import { Projection } from '../../src/projections/fold/projection.ts';
 import { INITIAL_STATE } from '../../src/projections/fold/state/initial.ts';
 import type { State } from '../../src/projections/fold/state/state.ts';
 import { reloaded } from '../support/scenario-fold.ts';
-import { importFromBuild } from './modules.ts';
+import { importFromBuild } from './from-git.ts';
 
 export const LOGS = path.join(import.meta.dirname, 'logs');
 
-/** What it takes to fold a log and to hash its states. Every release with pinned logs has these names. */
+/** What it takes to fold a log and to hash its states. The last release has these names too. */
 const TODAY = { decodeBatch, INITIAL_STATE, PageHashes, Projection, rootOf };
 export type Fold = typeof TODAY;
 

@@ -9,10 +9,15 @@ import type { Daemon } from '../system/blackbox/program.ts';
 const HOUR_MS = 3_600_000;
 const PAUSE_MS = thorough(100, 300);
 const SILENCE_EVERY = 10;
+const HEALTHY_READINGS = Array.from({ length: 100 }, (_, i) => ({
+  series: `cpu.h${i}`,
+  value: 20,
+}));
 
 export class Traffic {
-  /** The names of acknowledged alerts, and the ids of acknowledged silences. */
+  /** What the cluster has acknowledged: the names of alerts, the series in breach, and the ids of silences. */
   readonly alerts: string[] = [];
+  readonly breaches: string[] = [];
   readonly silences: string[] = [];
   readonly #daemons: readonly Daemon[];
   readonly #running: Promise<void>;
@@ -36,6 +41,7 @@ export class Traffic {
       const alertname = `Pushed${n}`;
       const annotations = { summary: `Größe ${n}`, empty: '' };
       if (await push(daemon, { alertname }, annotations)) this.alerts.push(alertname);
+      if (await sendBreach(daemon, `cpu.hot${n}`)) this.breaches.push(`cpu.hot${n}`);
       if (n % SILENCE_EVERY === 0) this.silences.push(...(await silence(daemon, `Other${n}`)));
       await pause(PAUSE_MS);
     }
@@ -46,6 +52,12 @@ export class Traffic {
 export async function push(daemon: Daemon, labels: object, annotations = {}): Promise<boolean> {
   const alert = { labels, annotations, endsAt: inAnHour() };
   return (await acknowledged(daemon, '/api/v2/alerts', [alert])) !== null;
+}
+
+/** Sends the value 99 for `series`, among healthy readings. Returns whether the readings were acknowledged. */
+async function sendBreach(daemon: Daemon, series: string): Promise<boolean> {
+  const readings = [...HEALTHY_READINGS, { series, value: 99 }];
+  return (await acknowledged(daemon, '/tocsin/v1/observations', { readings })) !== null;
 }
 
 /** Makes the log grow by bytes that cannot be compressed, and leaves the state small. */

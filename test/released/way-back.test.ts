@@ -1,4 +1,4 @@
-/** Real builds of a release and of today in one cluster: forward, back, forward, and the finalization. */
+/** Real builds of the last release and of today in one cluster: forward, back, forward, and the finalization. */
 
 import { appendFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
@@ -14,40 +14,24 @@ import {
   together,
   until,
   type Daemon,
+  type ReceivedNotification,
 } from '../system/blackbox/program.ts';
-import { releasedBuild, RELEASES, type Release } from './builds.ts';
+import { lastReleaseBuild } from './builds.ts';
 import { Cluster } from './cluster.ts';
+import { LAST_RELEASE, RELEASES } from './from-git.ts';
 import { push, pushBallast, silence, Traffic } from './traffic.ts';
 
 const TODAY = PROGRAM[1] as string;
 
-const CASES = thorough<readonly (readonly [Release, number])[]>(
-  [
-    ['9b162487b', 3],
-    ['9b162487b', 1],
-    ['044f716f', 3],
-    ['044f716f', 1],
-    ['575f8a6d', 3],
-    ['575f8a6d', 1],
-    ['bbe85f4c', 3],
-    ['bbe85f4c', 1],
-    ['58267eae', 3],
-    ['58267eae', 1],
-    ['5dea275c', 3],
-    ['5dea275c', 1],
-    ['5502540', 3],
-    ['5502540', 1],
-  ],
-  [['58267eae', 3]],
-);
+const { reducers: RELEASED_VERSION } = RELEASES[LAST_RELEASE];
 
-it.for(CASES)(
-  'a cluster of %s with %i members goes forward under pushes, back, forward, and is finalized',
+it.for(thorough([3, 1], [3]))(
+  '%i members of the last release upgrade, go back, and upgrade again under load, and each breach pages once',
   { timeout: 600_000 },
-  async ([release, size], { skip }) => {
-    const old = await releasedBuild(release, skip);
+  async (size, { skip }) => {
+    const old = await lastReleaseBuild(skip);
     // A release with today's reducer version has nothing to finalize, and can always read today's data.
-    const isOlder = RELEASES[release].reducers < REDUCERS_MAX;
+    const isOlder = RELEASED_VERSION < REDUCERS_MAX;
     const [team, late] = [await Receiver.listen(), await Receiver.listen()];
     late.answers.push(...Array.from({ length: 10_000 }, () => 503));
     const cluster = await Cluster.create(old, size, configOf(team, late));
@@ -57,7 +41,7 @@ it.for(CASES)(
     expect(muting).toHaveLength(1);
     for (const alertname of ['Muted', 'Owed']) expect(await push(first, { alertname })).toBe(true);
     await first.carbon('cpu.a 99 -1\nload.a 99 -1\n');
-    await until(() => late.notifications.length > 0 && notified(team).has('HighCpu'));
+    await until(() => late.notifications.length > 0 && notified(team).has('cpu.a'));
     const traffic = new Traffic(daemons);
     const expectNothingLost = async (): Promise<void> => {
       const alerts = [...traffic.alerts, 'HighCpu', 'Muted', 'Owed'];
@@ -91,7 +75,7 @@ it.for(CASES)(
     await cluster.roll(TODAY);
     for (const daemon of daemons) {
       expect(await upgradeOf(daemon)).toMatchObject({
-        reducerVersion: RELEASES[release].reducers,
+        reducerVersion: RELEASED_VERSION,
         canGoBack: isOlder,
       });
     }
@@ -108,11 +92,17 @@ it.for(CASES)(
     const failedAttempts = late.notifications.length;
     await traffic.stop();
     await expectNothingLost();
-    await until(() => traffic.alerts.every((name) => notified(team).has(name)));
+    expect(traffic.breaches).not.toEqual([]);
+    const owed = [...traffic.alerts, ...traffic.breaches];
+    await until(() => owed.every((name) => notified(team).has(name)));
     await until(() => late.notifications.length > failedAttempts);
     expect(notified(team).has('Muted')).toBe(false);
     // Each alert is a group of its own, and its repeat is hours away.
-    expect(team.repeatedUnmarked()).toEqual([]);
+    // After an election, the new leader may repeat a notification that was in flight, but must mark it.
+    const unmarked = team.notifications
+      .filter(({ headers }) => headers['tocsin-possible-duplicate'] === undefined)
+      .map(nameOf);
+    expect(unmarked).toEqual([...new Set(unmarked)]);
 
     for (const i of daemons.keys()) await cluster.stop(i, 'SIGTERM');
     if (isOlder) {
@@ -135,7 +125,7 @@ checks:
   - {name: HighLoad, series: 'load.*', above: 8, for: 1h}
 route:
   receiver: team
-  group_by: [alertname]
+  group_by: [alertname, series]
   group_wait: 100ms
   routes:
     - {matchers: [alertname = Owed], receiver: late, group_interval: 2s}
@@ -182,6 +172,11 @@ function firstIndexOf({ log }: Daemon): number {
   return line === undefined ? 0 : (JSON.parse(line) as { firstIndex: number }).firstIndex;
 }
 
+/** The series of a breach, or the name of a pushed alert. */
+function nameOf({ groupLabels }: ReceivedNotification): string | undefined {
+  return groupLabels['series'] ?? groupLabels['alertname'];
+}
+
 function notified({ notifications }: Receiver): Set<string | undefined> {
-  return new Set(notifications.map(({ groupLabels }) => groupLabels['alertname']));
+  return new Set(notifications.map(nameOf));
 }

@@ -2,7 +2,8 @@
 
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { releasedBuild } from '../../released/builds.ts';
+import { StoredData } from '../../released/stored-data.ts';
+import { hasTool } from '../../support/tools.ts';
 import { configFile, isReady, Receiver, scratch, start, until, type Daemon } from './program.ts';
 
 const LIMITED = { TOCSIN_MEMORY_LIMIT: '256Mi' };
@@ -111,6 +112,10 @@ async function setUp() {
     `route: {receiver: team, group_by: [alertname], group_wait: 0s}
 receivers: [{name: team, webhook_configs: [{url: '${hook.url}', max_alerts: 10}]}]`,
   );
+  return { options: { config, dataDir: path.join(folder, 'data') }, ...pagingOf(hook) };
+}
+
+function pagingOf(hook: Receiver) {
   const notified = (name: string) =>
     hook.notifications.find(({ groupLabels }) => groupLabels['alertname'] === name);
   /** Pushes an alert, and waits for its notification. */
@@ -118,7 +123,7 @@ receivers: [{name: team, webhook_configs: [{url: '${hook.url}', max_alerts: 10}]
     await until(async () => (await daemon.post('/api/v2/alerts', [{ labels: { alertname } }])).ok);
     await until(() => notified(alertname) !== undefined);
   };
-  return { options: { config, dataDir: path.join(folder, 'data') }, notified, page };
+  return { notified, page };
 }
 
 async function started(options: Parameters<typeof start>[0]): Promise<Daemon> {
@@ -148,32 +153,32 @@ it('poison inputs are refused, and a notification goes out meanwhile', async () 
   console.info(times.join('\n'));
 }, 120_000);
 
-it('poison definitions that a release has stored work, before and after the upgrade is finalized', async ({
-  skip,
-}) => {
-  const { notified, options, page } = await setUp();
-  const release = await started({ ...options, main: await releasedBuild('58267eae', skip) });
-  // The release needs many seconds for a longer pattern, and would answer 503 on a slow machine.
-  const tail = 'x'.repeat(100);
-  await release.define('checks/Wide', { series: `wide.${BRACES}${tail}`, above: 1 });
-  await release.define('checks/Inputs', checkOfInputs(2, BRACES + tail));
-  await release.define('heartbeats/Long', { ...REPEATED_LABEL, interval: '3s' });
-  await release.kill('SIGKILL');
+it.skipIf(!hasTool('faketime'))(
+  'poison definitions that release 0.2.0 has stored work, also after a restart',
+  async () => {
+    // The archive has three definitions that this build would refuse:
+    // - the checks Wide and Inputs have patterns that consist of `BRACES` and 100 times x;
+    // - the heartbeat Long has the labels and annotations of `REPEATED_LABEL`.
+    const stored = await StoredData.unpack('58267eae-poison');
+    const { notified, page } = pagingOf(stored.pager);
 
-  let daemon = await started({ ...options, env: LIMITED });
-  const name = `pqrsp${tail}`;
-  await daemon.carbon(`wide.${name}y 2\nwide.${name} 2\n${name}0 2\n`);
-  await until(() => ['Wide', 'Inputs', 'Long'].every((each) => notified(each) !== undefined));
-  expect(notified('Wide')?.alerts.map(({ labels }) => labels['series'])).toEqual([`wide.${name}`]);
-  expect(notified('Long')?.alerts[0]?.annotations['a']).toMatch(/^x{99336}… \[cut\]$/);
-  await page(daemon, 'BeforeFinalize');
+    let daemon = await stored.start({ env: LIMITED });
+    const name = `pqrsp${'x'.repeat(100)}`;
+    await daemon.carbon(`wide.${name}y 2\nwide.${name} 2\n${name}0 2\n`);
+    await until(() => ['Wide', 'Inputs', 'Long'].every((each) => notified(each) !== undefined));
+    expect(notified('Wide')?.alerts.map(({ labels }) => labels['series'])).toEqual([
+      `wide.${name}`,
+    ]);
+    expect(notified('Long')?.alerts[0]?.annotations['a']).toMatch(/^x{99336}… \[cut\]$/);
+    await page(daemon, 'BeforeRestart');
 
-  expect((await daemon.post('/tocsin/v1/finalize', {})).status).toBe(200);
-  await daemon.kill('SIGKILL');
-  daemon = await started({ ...options, env: LIMITED });
-  await page(daemon, 'AfterFinalize');
-  expect(await daemon.getWhenReady('/api/v2/alerts')).toHaveLength(5);
-}, 240_000);
+    await daemon.kill('SIGKILL');
+    daemon = await stored.start({ env: LIMITED });
+    await page(daemon, 'AfterRestart');
+    expect(await daemon.getWhenReady('/api/v2/alerts')).toHaveLength(5);
+  },
+  240_000,
+);
 
 it('checks with long patterns are refused before they fill the heap together', async () => {
   const { options, page } = await setUp();

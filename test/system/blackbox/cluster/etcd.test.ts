@@ -1,20 +1,9 @@
 /** Real processes with an etcd that loses its data, names another cluster, or stops. */
 
-import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { Etcd, hasEtcd } from '../../../io/daemon/discovery/etcd.ts';
-import { buildFromGit } from '../../../released/from-git.ts';
 import { longIt } from '../../../support/long.ts';
-import {
-  isReady,
-  members,
-  scratch,
-  start,
-  tocsin,
-  together,
-  until,
-  type Daemon,
-} from '../program.ts';
+import { isReady, members, tocsin, together, until, type Daemon } from '../program.ts';
 import { PATIENCE_MS, Site, statusOf } from './site.ts';
 
 const IDENTITY = '/tocsin/tocsin/identity';
@@ -97,24 +86,6 @@ describe.skipIf(!hasEtcd)('--etcd', { timeout: PATIENCE_MS }, () => {
       await until(async () => (await clusterOf(fresh)) !== '');
       expect(await clusterOf(fresh)).toBe(await clusterOf(member));
       expect([...shown, ...member.log, ...fresh.log].join()).not.toContain('sesame');
-    },
-  );
-
-  longIt(
-    'a new node also joins a member of 0.5.0, which does not restore the identity',
-    async ({ skip }) => {
-      const main = await buildFromGit(
-        path.join(import.meta.dirname, '../../../..'),
-        '044f716f',
-        scratch,
-      );
-      if (main === null) return skip();
-      const [etcd, site] = [await Etcd.start(), await Site.open()];
-      await joinsAfterLoss(
-        etcd,
-        site,
-        await start({ ...site.options('n1', '--etcd', etcd.url), main }),
-      );
     },
   );
 

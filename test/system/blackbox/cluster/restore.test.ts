@@ -3,7 +3,7 @@
 import { readFile, rm } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
 import { Etcd, hasEtcd } from '../../../io/daemon/discovery/etcd.ts';
-import { releasedBuild } from '../../../released/builds.ts';
+import { lastReleaseBuild } from '../../../released/builds.ts';
 import { freePorts } from '../../../support/ports.ts';
 import { inProcess } from '../in-process.ts';
 import { isReady, refused, start, together, until, type Daemon } from '../program.ts';
@@ -41,10 +41,10 @@ async function onlyOneStarts(site: Site, flagsByName: Record<string, readonly st
 }
 
 describe('a restored node', { timeout: PATIENCE_MS }, () => {
-  it.for(['this release', '0.6.0'])(
+  it.for(['this build', 'the last release'])(
     'leaves the working members of %s alone',
     async (release, { skip }) => {
-      const build = release === '0.6.0' ? { main: await releasedBuild('9b162487b', skip) } : {};
+      const build = release === 'this build' ? {} : { main: await lastReleaseBuild(skip) };
       const [site, peers] = [await Site.open(), await addresses(3)];
       const options = (i: number, ...flags: string[]) =>
         site.options(`n${i}`, '--peer', peers[i], ...flags);
