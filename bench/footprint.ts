@@ -14,7 +14,7 @@ import { cp, mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { MINUTE_MS } from '../src/io/base/lib/time/durations.ts';
-import { buildFromGit } from '../test/released/from-git.ts';
+import { buildFromGit, LAST_RELEASE } from '../test/released/from-git.ts';
 import { Cluster, startNode } from './cluster/members.ts';
 import { inScratch, kill, progress, until } from './cluster/process.ts';
 import { BUNDLED_MAIN } from './cluster/program.ts';
@@ -28,7 +28,7 @@ const { values } = parseArgs({
   options: { against: TEXT, members: TEXT, only: TEXT, minutes: TEXT, 'snapshot-mb': TEXT },
   strict: false,
 });
-const RELEASE = String(values.against ?? '9b162487b');
+const RELEASE = String(values.against ?? LAST_RELEASE);
 const measureMs = Number(values.minutes ?? 10) * MINUTE_MS;
 const memberCount = values.members === '1' ? 1 : 3;
 const snapshotMb = Number(values['snapshot-mb'] ?? 2_000);

@@ -22,7 +22,7 @@ import { cachedInstallation, copyInstallation } from './aged/cache.ts';
 import { readAgedFlags, refuse } from './aged/flags.ts';
 import { inScratch, percentile } from './cluster/process.ts';
 import { onThisMachine } from './cluster/yardstick.ts';
-import { comparedWithRelease, RELEASE } from './history/against-release.ts';
+import { comparedWithRelease } from './history/against-release.ts';
 import { costsOf } from './history/costs.ts';
 import { incidentCostsOf } from './history/incident.ts';
 import { withNode, type RunningNode } from './history/running-node.ts';
@@ -89,7 +89,7 @@ async function measureQuestions(): Promise<void> {
 
 async function measureAgainstRelease(): Promise<void> {
   const compared = await comparedWithRelease(await installationWith({}), rounds);
-  const row = table(`processor seconds, relative to release ${RELEASE}`);
+  const row = table('processor seconds, relative to the last release');
   for (const { ours, theirs, what } of compared)
     row(`${what}: ${ours.toFixed(2)} to ${theirs.toFixed(2)}`, ours / theirs, RELEASE_RATIO_MAX);
 }

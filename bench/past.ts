@@ -9,21 +9,17 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
-import { buildFromGit } from '../test/released/from-git.ts';
+import { buildFromGit, LAST_RELEASE } from '../test/released/from-git.ts';
 import { inScratch, percentile, progress } from './cluster/process.ts';
 import { BUNDLED_MAIN } from './cluster/program.ts';
 import { LATE_AT, ONE_SERIES, writeOrdinaryHour } from './past/ordinary-hour.ts';
 import { floodSeconds } from './past/punctual-flood.ts';
 import { run, type Run } from './replay/timed-run.ts';
 
-const RELEASE = '9b162487b';
-
 interface Row {
   readonly what: string;
   readonly target: number;
-  readonly ours: (main: string, hour: string) => Promise<Run> | Run;
-  /** The same question to the release, if the release needs other arguments. The answers are then not compared. */
-  readonly theirs?: Row['ours'];
+  readonly measure: (main: string, hour: string) => Promise<Run> | Run;
 }
 
 const TEXT = { type: 'string' } as const;
@@ -32,24 +28,28 @@ const PAIRS = Number(values.pairs ?? 3);
 
 const ALERT_FILTER = ['--alert', `series=${ONE_SERIES}`];
 const ROWS: readonly Row[] = [
-  replayRow('replay --no-prove', 0.2, '--no-prove'),
-  replayRow('replay --no-prove of one alert', 0.2, '--no-prove', ...ALERT_FILTER),
-  replayRow('replay --prove', 0.8, '--prove'),
-  { what: 'verify', target: 0.8, ours: command('verify') },
+  { what: 'replay --no-prove', target: 1.2, measure: command('replay', '--no-prove') },
+  {
+    what: 'replay --no-prove of one alert',
+    target: 1.2,
+    measure: command('replay', '--no-prove', ...ALERT_FILTER),
+  },
+  { what: 'replay --prove', target: 1.2, measure: command('replay', '--prove') },
+  { what: 'verify', target: 1.2, measure: command('verify') },
   {
     what: 'explain of a resolved alert',
-    target: 0.35,
-    ours: command('explain', ONE_SERIES, '--to', new Date(LATE_AT).toISOString()),
+    target: 1.2,
+    measure: command('explain', ONE_SERIES, '--to', new Date(LATE_AT).toISOString()),
   },
   {
     what: 'tune with three values',
-    target: 0.75,
-    ours: command('tune', '--check', 'HighLoad', '--above', '88,93,98'),
+    target: 1.1,
+    measure: command('tune', '--check', 'HighLoad', '--above', '88,93,98'),
   },
   {
     what: 'a node under punctual readings',
-    target: 0.45,
-    ours: async (main) => ({ seconds: await floodSeconds(main), answer: '' }),
+    target: 1.2,
+    measure: async (main) => ({ seconds: await floodSeconds(main), answer: '' }),
   },
 ];
 
@@ -57,8 +57,11 @@ if (!Number.isInteger(PAIRS) || PAIRS < 1) {
   process.stderr.write('--pairs needs a whole number from 1, such as --pairs=3\n');
   process.exit(2);
 }
-const released = await inScratch((folder) => buildFromGit(process.cwd(), RELEASE, () => folder));
-if (released === null) console.log(`skipped: the git history of this checkout lacks ${RELEASE}`);
+const released = await inScratch((folder) =>
+  buildFromGit(process.cwd(), LAST_RELEASE, () => folder),
+);
+if (released === null)
+  console.log(`skipped: the git history of this checkout lacks ${LAST_RELEASE}`);
 else {
   await inScratch(async (folder) => {
     const hour = path.resolve(String(values.dir ?? path.join(folder, 'data')));
@@ -66,35 +69,25 @@ else {
       progress('writing an hour of the ordinary load');
       await writeOrdinaryHour(hour);
     }
-    printRow('PROCESSOR SECONDS', 'MEASURED', RELEASE, 'RATIO', 'TARGET');
+    printRow('PROCESSOR SECONDS', 'MEASURED', LAST_RELEASE, 'RATIO', 'TARGET');
     for (const row of ROWS) {
       if (row.what.includes(String(values.only ?? ''))) await compare(row, released, hour);
     }
   });
 }
 
-function command(name: string, ...args: readonly string[]): Row['ours'] {
+function command(name: string, ...args: readonly string[]): Row['measure'] {
   return (main, hour) => run(main, [name, hour, ...args]);
-}
-
-/** The release lacks the flag `source`, and words its table differently. */
-function replayRow(what: string, target: number, source: string, ...filter: string[]): Row {
-  return {
-    what,
-    target,
-    ours: command('replay', source, ...filter),
-    theirs: command('replay', ...filter),
-  };
 }
 
 async function compare(row: Row, theirMain: string, hour: string): Promise<void> {
   const { target, what } = row;
   const pairs: (readonly [ours: Run, theirs: Run])[] = [];
   for (let i = 0; i < PAIRS; i++) {
-    const theirs = (): ReturnType<Row['ours']> => (row.theirs ?? row.ours)(theirMain, hour);
+    const theirs = (): ReturnType<Row['measure']> => row.measure(theirMain, hour);
     // The builds take turns at beginning a pair.
     const early = i % 2 === 0 ? null : await theirs();
-    pairs.push([await row.ours(BUNDLED_MAIN, hour), early ?? (await theirs())]);
+    pairs.push([await row.measure(BUNDLED_MAIN, hour), early ?? (await theirs())]);
   }
   const median = (of: (ours: number, theirs: number) => number): number =>
     percentile(
@@ -102,8 +95,7 @@ async function compare(row: Row, theirMain: string, hour: string): Promise<void>
       0.5,
     );
   const [seconds, ratio] = [median((ours) => ours), median((ours, theirs) => ours / theirs)];
-  const isSame =
-    row.theirs !== undefined || pairs.every(([ours, theirs]) => ours.answer === theirs.answer);
+  const isSame = pairs.every(([ours, theirs]) => ours.answer === theirs.answer);
   const verdict = `≤ ${target}${ratio > target ? ' MISSED' : ''}${isSame ? '' : ', ANSWERS DIFFER'}`;
   printRow(
     what,
@@ -112,7 +104,9 @@ async function compare(row: Row, theirMain: string, hour: string): Promise<void>
     ratio.toFixed(2),
     verdict,
   );
-  console.log(JSON.stringify({ bench: 'past', release: RELEASE, what, seconds, ratio, target }));
+  console.log(
+    JSON.stringify({ bench: 'past', release: LAST_RELEASE, what, seconds, ratio, target }),
+  );
   if (ratio > target || !isSame) process.exitCode = 1;
 }
 

@@ -10,11 +10,11 @@
  * - `--storm`: the processor time that a new node takes to notify 3,000 groups that fire at once.
  * - `--client`: the processor time of `tocsin alert ls`.
  *
- * `--pairs=3` runs fewer pairs, and `--against=COMMIT` compares with the commit that has this hash.
+ * `--pairs=3` runs fewer pairs, and `--against=COMMIT` compares with a commit since the last release.
  */
 
 import path from 'node:path';
-import { buildFromGit } from '../test/released/from-git.ts';
+import { buildFromGit, LAST_RELEASE } from '../test/released/from-git.ts';
 import { measureFailover } from './cluster/failover.ts';
 import { Cluster } from './cluster/members.ts';
 import { inScratch, percentile } from './cluster/process.ts';
@@ -24,7 +24,7 @@ import { clientCpuMs, stormCpuMs } from './storm/processor-time.ts';
 
 const RELEASE =
   process.argv.find((arg) => arg.startsWith('--against='))?.slice('--against='.length) ??
-  '9b162487b';
+  LAST_RELEASE;
 const SERIES = 100_000;
 /** The cost of a reading varies widely in the first seconds, so a flood of three seconds gives ratios from 0.5 to 1.5. */
 const FLOOD_MS = 12_000;
@@ -55,7 +55,7 @@ if (!Number.isInteger(PAIRS) || PAIRS < 1) {
 }
 // Builds are cached by this text, so a name such as `main` would give an outdated build.
 if (!/^[0-9a-f]{7,40}$/.test(RELEASE)) {
-  process.stderr.write('--against needs the hash of a commit, such as --against=9b162487b\n');
+  process.stderr.write(`--against needs the hash of a commit, such as --against=${LAST_RELEASE}\n`);
   process.exit(2);
 }
 const released = await inScratch((folder) => buildFromGit(process.cwd(), RELEASE, () => folder));

@@ -5,7 +5,7 @@
  * The cases differ in the share of readings that change the state, and each gets a newly generated data directory.
  * Prints a table, and one JSON line for each case.
  *
- * With `--release`, it then compares a replay and the slowest past state with release 0.4.0, which takes some minutes.
+ * With `--release`, it then compares a replay and the slowest past state with the last release, which takes some minutes.
  */
 
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';

@@ -1,7 +1,7 @@
 /**
- * Measures what packing closed segments by series gains and costs, on six hours of the ordinary load. The other builds
- * read the same entries in their own packing. Each time is the median of the ratios of several pairs of runs. The run
- * fails if a figure misses its target, or if two builds give different answers.
+ * Measures segments that are packed by series, on six hours of the ordinary load. It compares their size with segments that
+ * are only compressed, and the time to read them with the last release. Each time is the median of the ratios of several
+ * pairs of runs. The run fails if a figure misses its target, or if the two builds give different answers.
  *
  * `--pairs=N` sets the number of pairs, `--only=WORD` selects the rows with that word, and `--hours=N` sets the length
  * of the log. With `--all-vary`, every series varies. `--dir=FOLDER` keeps the logs, which take 20 minutes to write.
@@ -16,7 +16,7 @@ import { endOf } from '../src/io/replay/recording/range.ts';
 import { openRecording } from '../src/io/replay/recording/recording.ts';
 import { openSnapshotStore } from '../src/io/storage/snapshots/open.ts';
 import { freezeStates } from '../src/projections/fold/state/transaction.ts';
-import { buildFromGit } from '../test/released/from-git.ts';
+import { buildFromGit, LAST_RELEASE } from '../test/released/from-git.ts';
 import { inScratch, percentile } from './cluster/process.ts';
 import { BUNDLED_MAIN } from './cluster/program.ts';
 import { ONE_SERIES } from './past/ordinary-hour.ts';
@@ -25,9 +25,6 @@ import { CHECKS, previewDay, writeDay } from './segments/day-preview.ts';
 import { closedBytesIn, directoriesIn, made, type Directories } from './segments/directories.ts';
 import { firstPlot, restart } from './segments/on-node.ts';
 
-const RELEASE = '9b162487b';
-/** A commit from shortly before packing by series. */
-const BEFORE = 'de1b6fd30';
 const BYTES_TARGET = 0.65;
 /** A killed node has up to this much log after its last snapshot. It reaches into a closed segment. */
 const UNSAVED_MS = 10 * MINUTE_MS;
@@ -37,7 +34,6 @@ type Times = Readonly<Record<'firstAt' | 'openAt' | 'lastAt', number>>;
 
 interface Row {
   readonly what: string;
-  readonly against: string;
   readonly target: number;
   readonly measure: (main: string, directory: string, times: Times) => Promise<Run> | Run;
 }
@@ -45,14 +41,12 @@ interface Row {
 const ROWS: readonly Row[] = [
   {
     what: 'log --series',
-    against: RELEASE,
-    target: 0.05,
+    target: 0.52,
     measure: (main, directory) => withoutStart(main, 'log', directory, '--series', ONE_SERIES),
   },
   {
     what: 'a first plot',
-    against: RELEASE,
-    target: 0.05,
+    target: 0.69,
     measure: (main, directory, { firstAt, lastAt }) =>
       firstPlot(
         main,
@@ -62,14 +56,12 @@ const ROWS: readonly Row[] = [
   },
   {
     what: 'replay --prove',
-    against: BEFORE,
-    target: 1.1,
+    target: 1.02,
     measure: (main, directory) => withoutStart(main, 'replay', directory, '--prove'),
   },
   {
     what: 'a restart',
-    against: BEFORE,
-    target: 1.1,
+    target: 1.05,
     measure: (main, directory, { lastAt }) =>
       restart(main, directory, (copy) => dropSnapshotsAfter(copy, lastAt - UNSAVED_MS)),
   },
@@ -135,26 +127,30 @@ async function compareBytes({ bySeries, original }: Directories, times: Times): 
   const [ours, theirs] = [await gbADay(bySeries), await gbADay(original)];
   const row = {
     what: 'bytes of closed segments, GB a day',
-    against: RELEASE,
+    against: 'compressed',
     target: BYTES_TARGET,
   };
   report(row, { ours, theirs, ratio: ours / theirs, isSame: true });
 }
 
-async function compare(row: Row, { bySeries, original }: Directories, times: Times): Promise<void> {
-  const { against, measure, what } = row;
+async function compare(row: Row, { bySeries }: Directories, times: Times): Promise<void> {
+  const { measure, what } = row;
+  const against = LAST_RELEASE;
   const theirMain = await inScratch((folder) => buildFromGit(process.cwd(), against, () => folder));
   if (theirMain === null)
     return console.log(`${what}: the git history of this checkout lacks ${against}`);
   const runs: (readonly [ours: Run, theirs: Run])[] = [];
   for (let i = 0; i < pairs; i++) {
     // The builds take turns at beginning a pair.
-    const early = i % 2 === 0 ? null : await measure(theirMain, original, times);
+    const early = i % 2 === 0 ? null : await measure(theirMain, bySeries, times);
     const ours = await measure(BUNDLED_MAIN, bySeries, times);
-    runs.push([ours, early ?? (await measure(theirMain, original, times))]);
+    runs.push([ours, early ?? (await measure(theirMain, bySeries, times))]);
   }
   const isSame = runs.every(([ours, theirs]) => ours.answer === theirs.answer);
-  report({ ...row, what: `${what}, processor seconds` }, { ...mediansOf(runs, 'seconds'), isSame });
+  report(
+    { ...row, against, what: `${what}, processor seconds` },
+    { ...mediansOf(runs, 'seconds'), isSame },
+  );
   if (runs[0]?.[0].elapsedSeconds === undefined) return;
   const { ours, ratio, theirs } = mediansOf(runs, 'elapsedSeconds');
   printRow(
@@ -183,7 +179,7 @@ function mediansOf(
 }
 
 function report(
-  { against, target, what }: Omit<Row, 'measure'>,
+  { against, target, what }: Omit<Row, 'measure'> & { readonly against: string },
   {
     isSame,
     ours,

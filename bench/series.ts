@@ -3,20 +3,19 @@
  * reading of each series after a reload that changes the checks. The figures are processor time of a fold in memory,
  * without codec and disk. STEP MS is the longest time between two yields to the event loop.
  *
- * Then compares both rates with a release, which is built from the git history. Each ratio is the median of seven
+ * Then compares both rates with the last release, which is built from the git history. Each ratio is the median of seven
  * pairs of runs, and the builds take turns at beginning a pair.
  *
  * With `--over-limit`, starts the program on more than 2^24 names instead.
  */
 
 import path from 'node:path';
-import { buildFromGit } from '../test/released/from-git.ts';
+import { buildFromGit, LAST_RELEASE } from '../test/released/from-git.ts';
 import { inScratch, percentile } from './cluster/process.ts';
 import { loadFold, measure, type Fold } from './series/measure.ts';
 import { overLimit } from './series/over-limit.ts';
 
 const CHECKS = [1, 100, 1_000, 10_000];
-const RELEASE = '5dea275c';
 const COMPARED_CHECKS = [100, 10_000];
 const PAIRS = 7;
 
@@ -26,9 +25,9 @@ if (process.argv.includes('--over-limit')) {
   const ours = await loadFold('dist');
   console.log('CHECKS   NAMES/S   STEP MS   RELOAD MS   STEP MS   FIRST READINGS/S   STEP MS');
   for (const checks of CHECKS) printCosts(ours, checks);
-  const main = await inScratch((folder) => buildFromGit(process.cwd(), RELEASE, () => folder));
+  const main = await inScratch((folder) => buildFromGit(process.cwd(), LAST_RELEASE, () => folder));
   if (main === null) {
-    console.log(`skipped: the git history of this checkout lacks ${RELEASE}`);
+    console.log(`skipped: the git history of this checkout lacks ${LAST_RELEASE}`);
   } else {
     // The main file is dist/io/bundle/main.js.
     const theirs = await loadFold(path.join(main, '../../..'));
@@ -59,9 +58,9 @@ function printRatios(ourFold: Fold, theirFold: Fold, checks: number): void {
     );
   const [namesRatio, firstRatio] = [medianRatio('learnt'), medianRatio('first')];
   console.log(
-    `${checks} checks, against ${RELEASE}: ${namesRatio.toFixed(2)} × the rate of new names, ` +
+    `${checks} checks, against ${LAST_RELEASE}: ${namesRatio.toFixed(2)} × the rate of new names, ` +
       `${firstRatio.toFixed(2)} × the rate of first readings`,
   );
-  const about = { bench: 'series', release: RELEASE, checks };
+  const about = { bench: 'series', release: LAST_RELEASE, checks };
   console.log(JSON.stringify({ ...about, namesRatio, firstRatio, pairs }));
 }

@@ -60,8 +60,7 @@ const [client] = await linesOf<Record<string, number>>('release', '--client');
 
 const rows: object[] = [];
 console.log(`\n${'FIGURE'.padEnd(68)} MEASURED  TARGET`);
-// This build also packs segments by series, which that release does not.
-row('the ordinary load: processor time, to release 9b162487b', costRatio('cores'), ['≤', 1.2]);
+row('the ordinary load: processor time, to the last release', costRatio('cores'), ['≤', 1.2]);
 row('  resident memory, to that release', costRatio('residentMb'), ['≤', 1.2]);
 row('  syncs a second', ours?.syncsPerSecond, ['≤', 15]);
 row('  GB written a day', ours?.gbWrittenPerDay, ['≤', 12]);

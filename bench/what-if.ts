@@ -7,7 +7,7 @@
  * Prints each mismatch, and JSON lines. Exits with 1 if there is a mismatch.
  *
  * With `--member`, it then runs what-ifs on the members of a real cluster, and measures whether pages are late meanwhile.
- * With `--release`, it then compares the speed of `tocsin tune` with release 0.4.0, which takes some minutes.
+ * With `--release`, it then compares the speed of `tocsin tune` with the last release, which takes some minutes.
  */
 
 import { parseArgs } from 'node:util';

@@ -1,4 +1,4 @@
-/** Compares the processor time of the list of incidents and of the review with a release, which knows only firings. */
+/** Compares the processor time of the list of incidents and of the review with the last release. */
 
 import { execFileSync } from 'node:child_process';
 import { createWriteStream } from 'node:fs';
@@ -7,13 +7,11 @@ import { backupFor } from '../../src/io/daemon/app/journal/backups.ts';
 import { listJournal } from '../../src/io/replay/journal/files.ts';
 import type { Installation } from '../../src/io/tools/sample/installation.ts';
 import { INITIAL_STATE } from '../../src/projections/fold/state/initial.ts';
-import { buildFromGit, RELEASES } from '../../test/released/from-git.ts';
+import { buildFromGit, LAST_RELEASE, RELEASES } from '../../test/released/from-git.ts';
 import { inScratch, percentile, progress } from '../cluster/process.ts';
 import { askNode } from './costs.ts';
 import { incidentQuestions, type RouteQuestion } from './questions.ts';
 import { withNode, type RunningNode } from './running-node.ts';
-
-export const RELEASE = '9b162487b';
 
 export interface Compared {
   readonly what: string;
@@ -27,9 +25,9 @@ export async function comparedWithRelease(
   cached: Installation,
   rounds: number,
 ): Promise<readonly Compared[]> {
-  const main = await inScratch((folder) => buildFromGit(process.cwd(), RELEASE, () => folder));
+  const main = await inScratch((folder) => buildFromGit(process.cwd(), LAST_RELEASE, () => folder));
   if (main === null) {
-    progress(`skipped: the git history of this checkout lacks ${RELEASE}`);
+    progress(`skipped: the git history of this checkout lacks ${LAST_RELEASE}`);
     return [];
   }
   return inScratch(async (folder) => {
@@ -52,7 +50,7 @@ export async function comparedWithRelease(
 async function backUpJournal({ dataDir, ledger }: Installation, file: string): Promise<void> {
   const newest = (await listJournal([dataDir])).files.at(-1);
   if (newest === undefined) throw new Error(`${dataDir} has no journal`);
-  const reducers = { ...INITIAL_STATE.reducers, version: RELEASES[RELEASE].reducers };
+  const reducers = { ...INITIAL_STATE.reducers, version: RELEASES[LAST_RELEASE].reducers };
   const view = {
     state: { ...INITIAL_STATE, reducers },
     index: newest.reach.index,
@@ -72,27 +70,23 @@ async function compare(
   const rows: Compared[] = [];
   for (const question of questions) {
     progress(question.what);
-    const secondsOf = async (node: RunningNode, by: string): Promise<number> => {
-      const { failure, seconds, text } = await askNode(node, { path: question.path + by });
+    // Without this parameter, release 0.7.0 counts firings.
+    const path = `${question.path}&by=incident`;
+    const secondsOf = async (node: RunningNode): Promise<number> => {
+      const { failure, seconds, text } = await askNode(node, { path });
       return failure === null && question.shows.every((each) => text.includes(each))
         ? seconds
         : NaN;
     };
-    const times = { release: [] as number[], incident: [] as number[], firing: [] as number[] };
+    const times = { ours: [] as number[], theirs: [] as number[] };
     for (let round = 0; round <= rounds; round++) {
-      times.release.push(await secondsOf(theirs, ''));
-      times.incident.push(await secondsOf(ours, '&by=incident'));
-      times.firing.push(await secondsOf(ours, '&by=firing'));
+      times.theirs.push(await secondsOf(theirs));
+      times.ours.push(await secondsOf(ours));
     }
     // The first round only warms the nodes up.
     const median = ([, ...all]: readonly number[]): number =>
       all.some(Number.isNaN) ? NaN : percentile(all, 0.5);
-    for (const by of ['incident', 'firing'] as const)
-      rows.push({
-        what: `${question.what}, by ${by}`,
-        ours: median(times[by]),
-        theirs: median(times.release),
-      });
+    rows.push({ what: question.what, ours: median(times.ours), theirs: median(times.theirs) });
   }
   return rows;
 }

@@ -1,42 +1,35 @@
 /**
- * Compares the commands that fold a busy log with release 0.4.0, which is built from the git history. Each figure is the
+ * Compares the commands that fold a busy log with the last release, which is built from the git history. Each figure is the
  * processor time of a whole process. The run fails if the two builds print different answers.
  */
 
 import path from 'node:path';
 import { READINGS_BETWEEN_MAX } from '../../src/io/daemon/node/storage/thinning.ts';
-import { openSnapshotStore } from '../../src/io/storage/snapshots/open.ts';
-import { buildFromGit } from '../../test/released/from-git.ts';
+import { buildFromGit, LAST_RELEASE } from '../../test/released/from-git.ts';
 import { inScratch } from '../cluster/process.ts';
 import { minuteText, READINGS_PER_MINUTE, writeBusyLog } from './busy-log.ts';
 import { run, type Run } from './timed-run.ts';
 
-const RELEASE = '575f8a6d';
 const MAIN = path.resolve('dist/io/bundle/main.js');
-/** The minutes between two snapshots after thinning, in this build and in the release. */
+/** The minutes between two snapshots after thinning. */
 const GAP = Math.floor(READINGS_BETWEEN_MAX / READINGS_PER_MINUTE);
-const RELEASE_GAP = Math.floor(10_000_000 / READINGS_PER_MINUTE);
+/** The log for the replay has this many of those gaps, which are at least 20 minutes. */
+const GAPS = Math.ceil(20 / GAP);
 
 export function compareReplays(): Promise<void> {
-  return withBusyLog(1 + RELEASE_GAP, async (folder, released) => {
+  return withBusyLog(1 + GAPS * GAP, (folder, released) => {
     const replay = ['replay', folder, '--to', minuteText(20)];
-    report('replay of 20 minutes', 1.4, run(MAIN, replay), run(released, replay));
-    // The slowest state is the state just before a snapshot. The release gets only the snapshots that it would keep.
-    const show = ['snapshot', 'show', folder, minuteText(0.99 + RELEASE_GAP), '--table', 'alerts'];
-    const ours = run(MAIN, show);
-    const opened = await openSnapshotStore({ folder: path.join(folder, 'snapshots') });
-    if (!opened.ok) throw new Error(opened.message);
-    const { good } = await opened.store.list();
-    await opened.store.drop(good.slice(1, -1).map(({ index }) => index));
-    await opened.store.close();
-    report('slowest past state', 5, ours, run(released, show));
+    report('replay of 20 minutes', 1.02, run(MAIN, replay), run(released, replay));
+    // The slowest state is the state just before a snapshot.
+    const show = ['snapshot', 'show', folder, minuteText(0.99 + GAPS * GAP), '--table', 'alerts'];
+    report('slowest past state', 0.84, run(MAIN, show), run(released, show));
   });
 }
 
 export function compareTune(): Promise<void> {
   return withBusyLog(1 + 2 * GAP, (folder, released) => {
     const tune = ['tune', folder, '--check', 'Check0', '--above', '70,110'];
-    report('tune of one check among 30', 5, run(MAIN, tune), run(released, tune));
+    report('tune of one check among 30', 0.84, run(MAIN, tune), run(released, tune));
   });
 }
 
@@ -44,9 +37,11 @@ async function withBusyLog(
   minutes: number,
   use: (folder: string, released: string) => Promise<void> | void,
 ): Promise<void> {
-  const released = await inScratch((folder) => buildFromGit(process.cwd(), RELEASE, () => folder));
+  const released = await inScratch((folder) =>
+    buildFromGit(process.cwd(), LAST_RELEASE, () => folder),
+  );
   if (released === null)
-    return console.log(`skipped: the git history of this checkout lacks ${RELEASE}`);
+    return console.log(`skipped: the git history of this checkout lacks ${LAST_RELEASE}`);
   await inScratch(async (folder) => {
     await writeBusyLog(
       folder,
@@ -59,7 +54,7 @@ async function withBusyLog(
 
 function report(what: string, target: number, ours: Run, theirs: Run): void {
   const ratio = theirs.seconds / ours.seconds;
-  const times = `${ours.seconds.toFixed(1)} s, in ${RELEASE} ${theirs.seconds.toFixed(1)} s`;
+  const times = `${ours.seconds.toFixed(1)} s, in ${LAST_RELEASE} ${theirs.seconds.toFixed(1)} s`;
   console.log(`${what}: ${times}: ${ratio.toFixed(2)} times as fast (target: ${target})`);
   console.log(JSON.stringify({ bench: 'folds', what, seconds: ours.seconds, ratio, target }));
   if (ours.answer === theirs.answer) return;

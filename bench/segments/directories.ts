@@ -1,4 +1,4 @@
-/** Writes six hours of the ordinary load twice: with the packing of the last release, and packed by series. */
+/** Writes six hours of the ordinary load twice: only compressed, and packed by series. */
 
 import { existsSync } from 'node:fs';
 import { cp, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
@@ -14,7 +14,7 @@ import { writeOrdinaryLoad } from '../past/ordinary-hour.ts';
 
 /** The size at which a node closes a segment. */
 export const SEGMENT_BYTES = 16 * 1024 * 1024;
-/** The codec of a node's packing thread. Its settings are the settings of the last release's thorough packing. */
+/** The codec of a node's packing thread. */
 export const THOROUGH = { digest: nodeDigest, compressor: blockingCompressor };
 
 export interface Directories {

@@ -9,7 +9,7 @@ import type * as Projections from '../../src/projections/fold/projection.ts';
 import type * as Initial from '../../src/projections/fold/state/initial.ts';
 import type * as Reducers from '../../src/projections/fold/state/reducers.ts';
 import type * as Transactions from '../../src/projections/fold/state/transaction.ts';
-import { importFromBuild } from '../../test/released/modules.ts';
+import { importFromBuild } from '../../test/released/from-git.ts';
 import { check, config } from '../../test/support/scenario-config.ts';
 import { coreMs } from '../turns/pieces.ts';
 
