@@ -6,7 +6,9 @@
 
 import { existsSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import type { NodeStatusAnswer } from '../../src/io/service/api/status.ts';
 import type { Stories } from '../../src/io/service/api/stories.ts';
+import { REDUCERS_MAX, REDUCERS_MIN } from '../../src/projections/fold/state/reducers.ts';
 import { hasTool } from '../support/tools.ts';
 import { inProcess } from '../system/blackbox/in-process.ts';
 import { until, type Daemon } from '../system/blackbox/program.ts';
@@ -68,9 +70,12 @@ describe.each(Object.entries(RELEASES))('the data of %s', (release, { reducers }
 
       await expectToContinue(stored, node, reducers);
       await expectHistory(stored, node);
+      await expectToFinalize(stored, node);
 
       expect(await node.kill('SIGTERM')).toBe(0);
       await printed('verify', stored.dataDir);
+      const { lastIndex } = rowsOf(stored.recorded.timeline).at(-1);
+      await expectFloorFirst(stored.dataDir, lastIndex, reducers);
     });
 
     if (!hasBackup) return;
@@ -83,6 +88,11 @@ describe.each(Object.entries(RELEASES))('the data of %s', (release, { reducers }
       await expectToContinue(stored, node, reducers);
       // A backup has no log, so only a release with a journal has put its history there.
       if (existsSync(`${stored.dataDir}/journal`)) await expectHistory(stored, node);
+      await expectToFinalize(stored, node);
+
+      expect(await node.kill('SIGTERM')).toBe(0);
+      const [{ index }] = rowsOf(await printed('snapshot', 'ls', stored.backup, '-o', 'jsonl'));
+      await expectFloorFirst(dataDir, index, reducers);
     });
   });
 });
@@ -143,4 +153,30 @@ async function expectHistory(stored: StoredData, node: Daemon): Promise<void> {
       `${resolved.at} resolved`,
     ]),
   );
+}
+
+/** Expects that the node runs at the floor of reducer versions, and gets the newest version by the ordinary finalization. */
+async function expectToFinalize(stored: StoredData, node: Daemon): Promise<void> {
+  const version = async () =>
+    (await stored.ask<NodeStatusAnswer>(node, '/tocsin/v1/status')).upgrade.reducerVersion;
+  expect(await version()).toBe(REDUCERS_MIN);
+  const request = { method: 'POST', headers: stored.credentials, body: '{}' };
+  await until(async () => (await fetch(node.url('/tocsin/v1/finalize'), request)).ok);
+  await expect.poll(version).toBe(REDUCERS_MAX);
+}
+
+/** Expects that the first leader after the release has raised an older reducer version to the floor, before any decision. */
+async function expectFloorFirst(
+  dataDir: string,
+  lastIndex: number,
+  reducers: number,
+): Promise<void> {
+  if (reducers >= REDUCERS_MIN) return;
+  const from = String(lastIndex + 1);
+  const commands = rowsOf(await printed('log', dataDir, '--from', from, '-o', 'jsonl'));
+  // The entries of Raft itself have no time.
+  expect(commands.filter(({ at }) => at !== null).slice(0, 2)).toMatchObject([
+    { kind: 'lead' },
+    { kind: 'reducers', content: { version: REDUCERS_MIN } },
+  ]);
 }

@@ -8,7 +8,6 @@ import { Cluster } from './cluster.ts';
 
 const TODAY = PROGRAM[1] as string;
 
-/** Today's build gives the alert of `delivery_failures` another text, and so reads the same file differently. */
 function fileWith(check: string): string {
   return `
 route: {receiver: team}

@@ -103,6 +103,7 @@ export async function recordData(main: string, archive: string): Promise<void> {
   }
   await restart();
   await until(async () => (await segments()).filter((name) => name.endsWith('.log')).length === 1);
+  // Byte 8 of a segment is its format version.
   const isBySeries = async (name: string) => (await readFile(`${dataDir}/log/${name}`))[8] === 2;
   await until(async () => isBySeries((await segments()).toSorted()[0] as string));
 

@@ -5,9 +5,9 @@
  *     TOCSIN_RECORD_LOGS=COMMIT npx vitest run FILE…              writes logs/COMMIT/…, a file for each test file
  *     TOCSIN_RECORD_LOGS=COMMIT/NAME npx vitest run FILE -t TITLE  writes logs/COMMIT/NAME.msgpack.br
  *
- * The root hashes come from the build of the release COMMIT, and the tests see its reducer version as the newest. So the
- * test of a later fold rule fails, and its log shows what the release does without that rule. A log is left out if the
- * release cannot fold it.
+ * COMMIT is the last release. The root hashes come from its build, and the tests see its reducer version as the newest.
+ * So the test of a later fold rule fails, and its log shows what the release does without that rule. A log is left out
+ * if the release cannot fold it.
  */
 
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -40,7 +40,10 @@ const [release, name] = vi.hoisted(
 
 vi.mock('../../src/projections/fold/state/reducers.ts', async (original) => {
   const { reducers } = (await import('./from-git.ts')).RELEASES[release];
-  const newest = { REDUCERS_MAX: reducers, THIS_BUILD: { reducersMax: reducers } };
+  const newest = {
+    REDUCERS_MAX: reducers,
+    THIS_BUILD: { reducersMin: reducers, reducersMax: reducers },
+  };
   return { ...(await original<object>()), ...newest };
 });
 

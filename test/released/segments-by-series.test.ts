@@ -8,6 +8,8 @@ import { inProcess } from '../system/blackbox/in-process.ts';
 import { until } from '../system/blackbox/program.ts';
 import { rowsOf, StoredData } from './stored-data.ts';
 
+const STEP_MS = 100;
+
 /** Returns the format version of each compressed segment. Version 2 is packed by series. */
 async function versionsIn(dataDir: string): Promise<readonly (number | undefined)[]> {
   const names = (await readdir(`${dataDir}/log`)).filter((name) => name.endsWith('.logz'));
@@ -37,13 +39,20 @@ it.skipIf(!hasTool('faketime'))(
     const node = await stored.start();
     await until(async () => !(await versionsIn(dataDir)).includes(1));
 
-    // Then the tools give the same answers, a plot has the readings that were sent, and the cache is gone.
+    // Then the tools give the same answers, a plot has the same readings, and the cache is gone.
     expect(await answers()).toEqual(before);
-    const plot = await stored.ask(
-      node,
-      `/tocsin/v1/readings?series=load.h7&from=${from}&to=${to}&step=100ms`,
-    );
-    console.log(JSON.stringify(plot).slice(0, 900));
+    const maxByStep = new Map<number, number>();
+    for (const { at, value } of rowsOf(before.readings).filter(
+      ({ series }) => series === 'load.h7',
+    )) {
+      const step = Math.floor(Date.parse(at) / STEP_MS) * STEP_MS;
+      maxByStep.set(step, Math.max(value, maxByStep.get(step) ?? 0));
+    }
+    const plot = `/tocsin/v1/readings?series=load.h7&from=${from}&to=${to}&step=${STEP_MS}ms`;
+    expect(await stored.ask(node, plot)).toMatchObject({
+      at: [...maxByStep.keys()],
+      max: [...maxByStep.values()],
+    });
     expect(existsSync(`${dataDir}/readings`)).toBe(false);
     expect(await node.kill('SIGTERM')).toBe(0);
     expect(await inProcess('verify', dataDir)).toMatchObject({ code: 0 });

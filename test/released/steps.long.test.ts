@@ -36,14 +36,14 @@ it.skipIf(!hasTool('faketime')).for(['58267eae', 'bbe85f4c'])(
       while (!((await closedAt()) > startedAt + 2 * INTERVAL_MS)) await sendPoints();
     }
 
-    // Then the pending alerts go on waiting, and a written `stale_after` keeps the value of `limit`.
+    // Then the pending alerts keep the start of their wait, and a written `stale_after` keeps the value of `limit`.
     for (const name of pending) {
-      const { levels, state } = await sickInstance(node, name);
-      expect(state, name).toBe('pending');
-      // The downtime does not count towards `for`, and so moves the start of the wait. A new wait would begin later.
       const breach = rowsOf(recorded.timeline).find(({ check }) => check === name);
-      const waitedMs = startedAt - Date.parse(levels[0]?.since ?? '');
-      console.log(name, waitedMs, recorded.endedAt - Date.parse(breach?.at));
+      expect(await sickInstance(node, name)).toMatchObject({
+        check: name,
+        state: 'pending',
+        levels: [{ since: breach.at }],
+      });
     }
     expect((await sickInstance(node, 'Quota')).value).toBe(0.95);
     expect([told('firing'), told('resolved')]).toEqual([['Owed'], []]);
