@@ -14,6 +14,7 @@ import { VirtualLeader } from '../../src/io/replay/what-if/virtual-leader.ts';
 import { openSnapshotStore } from '../../src/io/storage/snapshots/open.ts';
 import { DataWriter, type DataOptions } from '../../src/io/tools/sample/data-writer.ts';
 import { freezeStates } from '../../src/projections/fold/state/transaction.ts';
+import { LAST_RELEASE, RELEASES } from '../../test/released/from-git.ts';
 import { configFor, HOSTS, HostValues, INTERVAL_MS, METRICS } from '../footprint/load.ts';
 import type { ValueOptions } from '../footprint/values.ts';
 
@@ -25,7 +26,7 @@ export const LATE_AT = ENDS_AT - SECOND_MS;
 export const ENTRY_MS = 225;
 const SNAPSHOT_MS = 10 * MINUTE_MS;
 /** The reducer version of the release that the benchmark compares with. */
-const REDUCERS = 12;
+const REDUCERS = RELEASES[LAST_RELEASE].reducers;
 
 /** On every 125th host, one series is high for a quarter of an hour. These incidents begin two minutes apart. */
 const INCIDENT_EVERY = 125;

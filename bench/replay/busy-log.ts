@@ -24,6 +24,7 @@ import { INITIAL_STATE } from '../../src/projections/fold/state/initial.ts';
 import type { State } from '../../src/projections/fold/state/state.ts';
 import { freezeStates } from '../../src/projections/fold/state/transaction.ts';
 import { EMPTY_CONFIG } from '../../src/raft/confchange.ts';
+import { LAST_RELEASE, RELEASES } from '../../test/released/from-git.ts';
 
 const START = Date.parse('2026-01-05T00:00:00Z');
 const METRICS = 30;
@@ -32,7 +33,7 @@ const ENTRY_MS = 100;
 const READINGS_PER_ENTRY = 300;
 export const READINGS_PER_MINUTE = (READINGS_PER_ENTRY * 60_000) / ENTRY_MS;
 /** The reducer version of the release that the benchmarks compare with. */
-const REDUCERS = 10;
+const REDUCERS = RELEASES[LAST_RELEASE].reducers;
 
 /** The window function of each of the first metrics. The other metrics have plain checks. */
 const WINDOWS = ['avg', 'avg', 'avg', 'avg', 'avg', 'avg', 'max', 'min', 'rate', 'rate'];
