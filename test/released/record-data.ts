@@ -68,7 +68,7 @@ export async function recordData(main: string, archive: string): Promise<void> {
   };
   const run = async (...args: readonly string[]): Promise<string> => {
     const { code, stderr, stdout } = await command(process.execPath, main, ...args);
-    expect(code, stderr).toBe(0);
+    if (code !== 0) throw new Error(stderr);
     return stdout;
   };
   const ask = (...args: readonly string[]) =>

@@ -21,7 +21,7 @@ it.skipIf(!hasTool('faketime')).for(['58267eae', 'bbe85f4c'])(
     const told = (status: string) =>
       pager.notifications
         .filter((each) => each.status === status)
-        .map(({ groupLabels }) => groupLabels['alertname'])
+        .map(({ groupLabels }) => groupLabels['alertname'] ?? '')
         .toSorted();
 
     // When a node starts on that data, and gets points until each check has closed several steps.
