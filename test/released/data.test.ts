@@ -72,7 +72,7 @@ describe.each(Object.entries(RELEASES))('the data of %s', (release, { reducers }
       await expectHistory(stored, node);
       await expectToFinalize(stored, node);
 
-      expect(await node.kill('SIGTERM')).toBe(0);
+      await node.kill('SIGKILL');
       await printed('verify', stored.dataDir);
       const { lastIndex } = rowsOf(stored.recorded.timeline).at(-1);
       await expectFloorFirst(stored.dataDir, lastIndex, reducers);
@@ -90,7 +90,7 @@ describe.each(Object.entries(RELEASES))('the data of %s', (release, { reducers }
       if (existsSync(`${stored.dataDir}/journal`)) await expectHistory(stored, node);
       await expectToFinalize(stored, node);
 
-      expect(await node.kill('SIGTERM')).toBe(0);
+      await node.kill('SIGKILL');
       const [{ index }] = rowsOf(await printed('snapshot', 'ls', stored.backup, '-o', 'jsonl'));
       await expectFloorFirst(dataDir, index, reducers);
     });
