@@ -28,7 +28,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          # The tests build the earlier releases from the history.
+          # The tests build the last release from the history.
           fetch-depth: 0
           persist-credentials: false
       - name: Trust the checkout, which belongs to another user
