@@ -52,7 +52,7 @@ export function routeQuestions(ledger: Ledger): readonly RouteQuestion[] {
       path: story(fiveFirings[0] as Firing, beginsAt),
       shows: fiveFirings.flatMap(factsOf),
     },
-    ...incidentQuestions(ledger).map((each) => ({ ...each, path: `${each.path}&by=incident` })),
+    ...incidentQuestions(ledger),
     {
       what: 'page of the old incident',
       target: 1,

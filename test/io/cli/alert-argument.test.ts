@@ -3,11 +3,11 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { commandList } from '../../../src/io/cli/command-list.ts';
 import { freePort } from '../../support/ports.ts';
-import { scenarioWith, recorded } from '../replay/incident.ts';
+import { FILE, scenarioWith, recorded } from '../replay/incident.ts';
 import { Captured } from './recording.ts';
 
-function site(): Promise<string> {
-  const scenario = scenarioWith();
+function site(file = FILE): Promise<string> {
+  const scenario = scenarioWith(file);
   scenario.readings({ 'servers.web1.cpu': 95, 'servers.web10.cpu': 95 });
   scenario.push(
     { alertname: 'DiskFull', instance: 'db-1:9100' },
@@ -28,7 +28,8 @@ async function tocsin(name: string, ...args: readonly string[]) {
 
 describe.each(['explain', 'replay', 'incidents'])('%s', (tool) => {
   test('takes a series, a title, a subject, a fingerprint or a short id', async () => {
-    const folder = await site();
+    // Each server has a group of its own. Otherwise one incident would name both servers.
+    const folder = await site(FILE.replace('[alertname]', '[alertname, series]'));
     const { text } = await tocsin('explain', folder, 'series=servers.web1.cpu');
     const [, id = ''] = /\[([0-9a-f]{16})\]/.exec(text) ?? [];
 
@@ -41,9 +42,7 @@ describe.each(['explain', 'replay', 'incidents'])('%s', (tool) => {
       `[${id}]`,
       id.slice(0, 8),
     ]) {
-      // Both servers are in one incident, whose row would name them both.
-      const flags = tool === 'incidents' ? ['--by', 'firing'] : [];
-      const answer = await tocsin(tool, folder, words, ...flags);
+      const answer = await tocsin(tool, folder, words);
       expect(answer, `${words}`).toMatchObject({
         code: 0,
         text: expect.stringContaining('web1.cpu'),

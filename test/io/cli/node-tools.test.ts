@@ -160,18 +160,6 @@ test('on a narrow terminal, replay gives the date once', async () => {
   expect(out).toMatch(/ 01:01:10 +firing +HighCpu on servers.a.cpu/);
 });
 
-test('incidents marks a firing whose first pages lie before the range', async () => {
-  const { err, out } = await printedOn80Columns(
-    'incidents HighCpu --by firing --from 2026-01-05T00:03:00Z',
-  );
-  const [hint] = /--from [^)]+/.exec(err);
-
-  expect(out).toContain('…');
-  expect((await printedOn80Columns(`incidents HighCpu --by firing ${hint}`)).out).not.toContain(
-    '…',
-  );
-});
-
 test('a node names an unknown flag that it refuses', async () => {
   const answer = runTool(['replay', '--later-flag'], { directory: '', lastIndex: 0 });
 

@@ -15,13 +15,13 @@ import type { Range } from '#replay/recording/point.ts';
 import type { Recording } from '#replay/recording/recording.ts';
 import { readTeam } from '#replay/review/team-filter.ts';
 import { parseAlertQuery } from '#replay/timeline/alert-filter.ts';
-import type { IncidentAnswer } from '#service/api/incidents.ts';
+import type { IncidentRow } from '#service/api/incidents.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { valueOf } from '../shared/flag-values.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Format } from '../shared/render-table.ts';
 import { alertArgument, selectorOf } from './alert-argument.ts';
-import { byOption, unitOf, type ByFlags } from './by-option.ts';
+import { byOption } from './by-option.ts';
 import { POINT_HELP, rangeOf, rangeOptions, sentenceOf, type RangeFlags } from './range-options.ts';
 import { inRange } from './recorded-range.ts';
 import { Progress } from './replay-progress.ts';
@@ -41,13 +41,13 @@ const TERMS = [
   ['limit', 'number', 'the most incidents to list, up to 1000 (default: 100)'],
 ] as const;
 
-type Flags = RangeFlags &
-  ByFlags & {
-    readonly team?: string;
-    readonly verbose?: true;
-  } & {
-    readonly [Name in (typeof TERMS)[number][0]]?: readonly string[];
-  };
+type Flags = RangeFlags & {
+  readonly output: Format;
+  readonly team?: string;
+  readonly verbose?: true;
+} & {
+  readonly [Name in (typeof TERMS)[number][0]]?: readonly string[];
+};
 
 export function incidentsCommand(io: CommandIo): Command {
   const command: Command = new Command('incidents')
@@ -61,7 +61,7 @@ export function incidentsCommand(io: CommandIo): Command {
   command.addHelpText('after', HELP);
   return command.action(async (directory: string, words: string | undefined, flags: Flags) => {
     const { range: written, remarks } = rangeOf(flags, command);
-    const query = new URLSearchParams({ by: unitOf(flags), tz: flags.tz ?? '' });
+    const query = new URLSearchParams({ tz: flags.tz ?? '' });
     for (const [name] of TERMS)
       for (const text of flags[name] ?? []) query.append(name === 'alert' ? 'filter' : name, text);
     const terms = parseSearchTerms(query, (name) => `--${name === 'filter' ? 'alert' : name}`);
@@ -85,7 +85,6 @@ const HELP = `${POINT_HELP}
 
 An incident is the alerts of one group that began to fire together. It is found if one of
 its alerts matches. The newest incident comes first. Give its ID to tocsin report.
-With --by firing, each firing of an alert has its own row.
 PAGED names the people whose page was delivered, and marks an unconfirmed page with "?". It
 begins with "…" if the incident began before the range, and so may have had earlier pages.
 NOTE is the newest note or comment; -o json has the earlier notes too.
@@ -126,13 +125,11 @@ async function printIncidents(
   const { count, incidents } = found;
   const findings = findingsOf(reader);
   progress.clear();
-  const columns = incidentColumns(terms.by, terms.zone ?? null, output === 'csv');
+  const columns = incidentColumns(terms.zone ?? null, output === 'csv');
   await new Output(stdout).lines(
-    output === 'json' && terms.by === 'incident'
-      ? [JSON.stringify({ schema: 'tocsin.incidents/2', incidents }, null, 2)]
-      : listLines('incidents', columns, incidents, output, stdout.columns),
+    listLines('incidents', columns, incidents, output, stdout.columns),
   );
-  const cut = `note: only the newest ${incidents.length} of ${count} ${terms.by}s are listed; narrow the search, or raise --limit`;
+  const cut = `note: only the newest ${incidents.length} of ${count} incidents are listed; narrow the search, or raise --limit`;
   await new Output(stderr).lines([
     ...(count > incidents.length ? [cut] : []),
     ...carriedNotes(incidents, output),
@@ -143,7 +140,7 @@ async function printIncidents(
 }
 
 /** Returns a note that explains the mark of the incidents which began before the range. */
-function carriedNotes(incidents: readonly IncidentAnswer[], output: Format): readonly string[] {
+function carriedNotes(incidents: readonly IncidentRow[], output: Format): readonly string[] {
   const oldest = incidents.findLast(({ isCarried }) => isCarried);
   if (oldest === undefined || !['table', 'wide', 'md'].includes(output)) return [];
   return [

@@ -29,13 +29,13 @@ import {
   terminalLines,
   type Column,
 } from '../shared/render-table.ts';
-import { byOption, unitOf, type ByFlags } from './by-option.ts';
+import { byOption } from './by-option.ts';
 import { POINT_HELP, rangeOf, sentenceOf, zoneOption, type RangeFlags } from './range-options.ts';
 import { inRange } from './recorded-range.ts';
 import { Progress } from './replay-progress.ts';
 import { exitOf } from './replay-summary.ts';
 
-interface Flags extends RangeFlags, ByFlags {
+interface Flags extends RangeFlags {
   readonly team?: string;
   readonly table?: ReviewTable;
   readonly output: 'table' | 'json' | 'csv' | 'md';
@@ -79,7 +79,7 @@ export function reviewCommand(io: CommandIo): Command {
 const HELP = `${POINT_HELP}
 
 Each figure is followed by the figure of the period before, in brackets.
-  incidents      incidents with an urgent firing; with --by firing, the urgent firings
+  incidents      incidents with an urgent firing
   expired        unresolved incidents with an expired alert, so the problem may remain
   interruptions  delivered pages; the pages of a person within five minutes count once
   working        interruptions from 08:00 to 18:00, Monday to Friday
@@ -122,13 +122,7 @@ async function printReview(
   const progress = new Progress(stderr, recording, range.to);
   const onProgress = (index: number): void => progress.at(index);
   const zones = { zone: tz ?? 'UTC', hoursZone: tz ?? null };
-  const read = await readReview(recording, {
-    by: unitOf(flags),
-    range,
-    team,
-    ...zones,
-    onProgress,
-  });
+  const read = await readReview(recording, { range, team, ...zones, onProgress });
   progress.clear();
   if (!read.ok) return diagnostics.fail(EXIT.usage, sentenceOf(read));
   const { review } = read.value;
@@ -140,7 +134,6 @@ async function printReview(
   else await out.lines(textLines(review, table, stdout.columns));
   const { damages, proof, unreadable } = findings;
   await diagnostics.lines([
-    ...(flags.by === undefined && unitOf(flags) === 'firing' ? [BY_FIRING_NOTE] : []),
     ...damages.map((damage) => `damaged: ${damage}`),
     ...unreadable.map((problem) => `unreadable: ${problem}`),
     ...proof.differences.map(({ index }) => `differs: the snapshot of index ${index}`),
@@ -151,9 +144,6 @@ async function printReview(
   const exit = exitOf({ ...findings, unknown: [] });
   return exit === EXIT.ok && current.unknown.length > 0 ? EXIT.unknown : exit;
 }
-
-const BY_FIRING_NOTE =
-  'note: CSV and JSON count each urgent firing under "incidents" (hint: add --by incident to get the figures of the table, or --by firing to hide this note)';
 
 const ONLY_URGENT =
   'A review counts only the incidents of urgent escalations. tocsin incidents and tocsin noise show the others too.';
@@ -243,7 +233,7 @@ function unknownLines({ outages = [], unknown }: ReviewPeriod, zone: string): re
 }
 
 function dominantDayLines(
-  { periods, schema, summary }: Review,
+  { periods, summary }: Review,
   which: keyof Review['periods'],
 ): readonly string[] {
   const day = periods[which].days.find((each) => each.day === periods[which].dominantDay);
@@ -253,7 +243,7 @@ function dominantDayLines(
   const to = new Date(Date.parse(day.to) - 1).toISOString();
   return [
     `${day.day} had ${day.incidents} of the ${summary[which]?.incidents} incidents of ${period}, so the medians mostly describe that day.`,
-    `  To list its incidents: tocsin incidents --urgency high --from ${day.from} --to ${to}${schema === 'tocsin.review/1' ? ' --by firing' : ''}`,
+    `  To list its incidents: tocsin incidents --urgency high --from ${day.from} --to ${to}`,
   ];
 }
 

@@ -13,7 +13,7 @@ import { calendarLinkSchema } from '#service/api/calendar-links.ts';
 import { optionalTime, time } from '#service/api/common-schemas.ts';
 import { listedDefinitionSchema } from '#service/api/definitions.ts';
 import { incidentDocumentSchema } from '#service/api/incident.ts';
-import { firingRowSchema, incidentRowSchema } from '#service/api/incidents.ts';
+import { incidentRowSchema } from '#service/api/incidents.ts';
 import { noiseRow } from '#service/api/noise.ts';
 import { messageSchema, pendingSchema } from '#service/api/notifications.ts';
 import {
@@ -27,7 +27,7 @@ import { signedInUserSchema } from '#service/api/people/sessions.ts';
 import { previewSchema } from '#service/api/preview.ts';
 import { receiverTestedSchema } from '#service/api/receivers.ts';
 import { definitionChangeSchema, reportSchema } from '#service/api/report.ts';
-import { reviewByFiringSchema, reviewByIncidentSchema } from '#service/api/review.ts';
+import { reviewSchema } from '#service/api/review.ts';
 import { absenceSchema, onCallNowSchema, shiftSchema } from '#service/api/schedules.ts';
 import { memberSchema } from '#service/api/status.ts';
 import { storiesSchema } from '#service/api/stories.ts';
@@ -38,6 +38,7 @@ import {
   readingsSchema,
   replaySchema,
 } from '../history/replay-documents.ts';
+import { listSchemaName } from './list-schema.ts';
 
 const damage = z
   .array(
@@ -163,7 +164,7 @@ const ROWS = {
         .describe('Median from a breach to its first notification; null without one.'),
     })
     .describe('What `tocsin tune` tried.'),
-  incidents: firingRowSchema,
+  incidents: incidentRowSchema,
   noise: noiseRow,
   changes: z.object({
     change: z.enum(['added', 'removed', 'changed', 'unreadable']),
@@ -183,14 +184,14 @@ const problem = z.looseObject({ message: z.string() });
 const LISTS = Object.fromEntries(
   Object.entries(ROWS).map(([name, row]) => [
     name,
-    z.object({ schema: z.literal(`tocsin.${name}/1`), [name]: z.array(row) }),
+    z.object({ schema: z.literal(listSchemaName(name)), [name]: z.array(row) }),
   ]),
 );
 
 /** The keys of an answer that only a form needs. The command line prints the sentences alone. */
 const FOR_FORMS = { warningParts: true } as const;
 
-/** The schema of every document, keyed by the NAME in `tocsin.NAME/1`. */
+/** The schema of every document, keyed by the NAME in `tocsin.NAME/VERSION`. */
 export const DOCUMENTS: Readonly<Record<string, z.ZodType>> = {
   ...LISTS,
   explain: storiesSchema,
@@ -200,7 +201,7 @@ export const DOCUMENTS: Readonly<Record<string, z.ZodType>> = {
   readings: readingsSchema,
   incident: incidentDocumentSchema,
   report: reportSchema,
-  review: reviewByFiringSchema,
+  review: reviewSchema,
   whatif: whatIfSchema,
   verify: z.object({
     schema: z.literal('tocsin.verify/1'),
@@ -286,13 +287,4 @@ export const DOCUMENTS: Readonly<Record<string, z.ZodType>> = {
     name: z.string(),
     role: z.string(),
   }),
-};
-
-/** The schemas of the documents `tocsin.NAME/2`, which `--by incident` prints. */
-export const SECOND_VERSIONS: Readonly<Record<string, z.ZodType>> = {
-  incidents: z.object({
-    schema: z.literal('tocsin.incidents/2'),
-    incidents: z.array(incidentRowSchema),
-  }),
-  review: reviewByIncidentSchema,
 };

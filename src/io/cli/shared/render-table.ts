@@ -7,6 +7,7 @@ import { Option } from 'commander';
 import { escapedLine } from '#base/lib/text/characters.ts';
 import { csvHead, csvLine } from '#base/lib/text/csv.ts';
 import type { ListName, ListRow } from './documents.ts';
+import { listSchemaName } from './list-schema.ts';
 import { markdownHead, markdownLine, INDENT, WIDTH_MIN, wrapLine } from './render-cells.ts';
 import { padToWidth, widthOf } from './render-width.ts';
 
@@ -129,7 +130,7 @@ export function listLines<Name extends ListName, Row extends ListRow<Name>>(
 ): readonly string[] {
   switch (format) {
     case 'json':
-      return [JSON.stringify({ schema: `tocsin.${name}/1`, [name]: rows }, null, 2)];
+      return [JSON.stringify({ schema: listSchemaName(name), [name]: rows }, null, 2)];
     case 'jsonl':
       return rows.map((row) => JSON.stringify(row));
     case 'table':

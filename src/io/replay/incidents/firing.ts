@@ -10,7 +10,7 @@ import { isTestSummary } from '#base/lib/text/test-page.ts';
 import { alertTexts } from '#base/template/alert-texts.ts';
 import { labelValue, type Labels } from '#commands/labels.ts';
 import { PAGE_ALERT_NAME } from '#commands/on-call/pages.ts';
-import type { IncidentAnswer } from '#service/api/incidents.ts';
+import type { IncidentRow } from '#service/api/incidents.ts';
 import type { CheckAlert } from '#service/queries/checks/graph-content.ts';
 import type { ResolvedCause } from '#state/transitions.ts';
 import type { AlertTexts } from '#views/views.ts';
@@ -47,8 +47,6 @@ export interface Firing {
    * counts exactly these firings. It is false for a carried firing, and for a test page.
    */
   isUrgent: boolean;
-  /** Numbers the first escalation of high urgency that had the alert, within one reading. Null if there was none. */
-  escalation: number | null;
   /** Whether a hold took the alert before any person had acknowledged it. */
   isHeld: boolean;
   /** The first acknowledgement by a person; null if there was none. */
@@ -89,7 +87,7 @@ export function respondsTo(labels: Labels): string | null {
 export function answerOf({
   acknowledged,
   isHeld,
-}: Pick<Firing, 'acknowledged' | 'isHeld'>): IncidentAnswer['answer'] {
+}: Pick<Firing, 'acknowledged' | 'isHeld'>): IncidentRow['answer'] {
   if (isHeld) return 'held';
   return acknowledged === null ? 'unanswered' : 'acknowledged';
 }

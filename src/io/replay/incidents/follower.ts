@@ -75,9 +75,6 @@ export class IncidentFollower {
   /** The firings that are not complete yet, also if their alert has fired again. */
   readonly #incomplete = new Set<Followed>();
   readonly #pages = new SentPages();
-  /** The numbers of the running escalations, by the key of their group. */
-  readonly #escalations = new Map<string, number>();
-  #escalationCount = 0;
   /** The time at which the range has begun; Infinity while the day before the range is read. */
   #rangeBeganAt: number;
   /** The time at which the range has ended; Infinity until then. */
@@ -243,21 +240,9 @@ export class IncidentFollower {
     if (selects?.(firing, followed.isInRange) ?? followed.isInRange) this.#wanted.add(incident);
   }
 
-  #onEscalation(event: EventOf<'step' | 'paused' | 'stopped'>): void {
-    const { alerts, escalation, group, round, step, what } = event;
-    // The end of the group's previous escalation may lie in an unknown part.
-    if (what === 'step' && round === 1 && step === 1) this.#escalations.delete(group);
+  #onEscalation({ alerts, escalation }: EventOf<'step' | 'paused' | 'stopped'>): void {
     for (const { firing, urgentPolicies } of this.#followedAmong(alerts))
-      if (urgentPolicies.includes(escalation)) this.#joinEscalation(firing, group);
-    if (what === 'stopped') this.#escalations.delete(group);
-  }
-
-  /** Notes that the group's escalation, which has high urgency, has the firing's alert. */
-  #joinEscalation(firing: Firing, group: string): void {
-    firing.isUrgent = true;
-    if (firing.escalation !== null) return;
-    firing.escalation = this.#escalations.get(group) ?? this.#escalationCount++;
-    this.#escalations.set(group, firing.escalation);
+      if (urgentPolicies.includes(escalation)) firing.isUrgent = true;
   }
 
   #onAck(event: EventOf<'ack'>, { isSilenced }: Annex): void {
@@ -294,7 +279,7 @@ export class IncidentFollower {
       // that pages only because somebody has reassigned it begins no firing of high urgency.
       const isReassigned = firing.reassignments.length > 0;
       const canBegin = isReassigned ? urgentPolicies.length > 0 : !firing.isCarried;
-      if (about.policy !== undefined && canBegin) this.#joinEscalation(firing, event.group);
+      if (about.policy !== undefined && canBegin) firing.isUrgent = true;
       const { pages } = firing;
       if (pages.length < LIMITS.pages && pages.lastIndexOf(page) < 0) pages.push(page);
     }
@@ -316,7 +301,6 @@ export class IncidentFollower {
       fingerprints,
       end: null,
       dips: 0,
-      escalation: null,
       ...answers,
       ...lists,
     };

@@ -30,9 +30,6 @@ const SECTIONS = sectionsOf(
   ['events.outcome'],
 );
 
-/** The sections that decide which incident a firing joins. */
-const GROUPING_SECTIONS = sectionsOf(['firing', 'resolved']);
-
 /** `tables` and `sections` name what the caller's own listeners need in addition. */
 export interface FiringsQuestion
   extends
@@ -46,8 +43,6 @@ export interface FiringsQuestion
   readonly onEvent?: (event: TimelineEvent, reader: HistoryReader) => void;
   /** With `onIncident`: a time from which to read, if the incidents may have begun before the day before the range. */
   readonly readsFrom?: number;
-  /** Reads only which firings have joined which incident by the end of the range. Pages and answers are left out. */
-  readonly isGroupingOnly?: true;
 }
 
 /**
@@ -61,10 +56,9 @@ export async function readFirings(
   recording: Recording,
   question: FiringsQuestion,
 ): Promise<HistoryReader> {
-  const { alertFilter, isGroupingOnly, isQuick, onEvent, onFiring, onIncident } = question;
+  const { alertFilter, isQuick, onEvent, onFiring, onIncident } = question;
   const { needsOnlyIncidents, onEntry, onProgress, onStart, range } = question;
   const journal = question.journal ?? (await journalOf(recording));
-  const sections = isGroupingOnly ? GROUPING_SECTIONS : SECTIONS;
   const tables = onIncident === undefined ? [] : (['config'] as const);
   const leadIn = onIncident === undefined ? null : await leadInBefore(recording, question);
   /** The reader whose range begins first. */
@@ -95,7 +89,7 @@ export async function readFirings(
     journal,
     needsOnlyIncidents,
     onProgress,
-    sections,
+    sections: SECTIONS,
     tables,
     startTables: ['config', 'alerts', 'acks'],
     onStart: ({ state }, { at }) => follower.begin(state, at),
@@ -132,7 +126,7 @@ export async function readFirings(
     range,
     isContinued: knowsAlerts && onStart === undefined,
     tables: [...tables, ...(question.tables ?? [])],
-    sections: new Set([...sections, ...(question.sections ?? [])]),
+    sections: new Set([...SECTIONS, ...(question.sections ?? [])]),
     onStart(before, entry) {
       shared.onStart?.(before, entry);
       onStart?.(before, entry);
@@ -152,7 +146,7 @@ export async function readFirings(
   // A range without any entry has no start, but alerts may fire throughout it.
   if (reader.cursor.first === null && reader.state !== null)
     follower.begin(reader.state, reader.endsAt);
-  const rest = isGroupingOnly ? null : rangeAfter(reader, range);
+  const rest = rangeAfter(reader, range);
   if (rest !== null) {
     follower.endRange(reader.endsAt);
     const start = { startTables: ['alerts'], isContinued: !follower.needsState } as const;

@@ -8,15 +8,13 @@ import { DAY_MS } from '#base/lib/time/durations.ts';
 import { labelValue } from '#commands/labels.ts';
 import type { Matcher } from '#commands/matchers.ts';
 import { equalMatchers, matchesAll } from '#state/match/matching.ts';
-import { groupBy } from '#state/store/collections.ts';
 import { withJournal } from '../reader/plan.ts';
 import type { Question } from '../reader/question.ts';
 import type { HistoryReader } from '../reader/reader.ts';
 import type { Recording } from '../recording/recording.ts';
 import type { Period } from '../shifts/served-shifts.ts';
 import { AlertFilter, isSelectedBy, type AlertQuery } from '../timeline/alert-filter.ts';
-import { respondsTo, type Firing } from './firing.ts';
-import { idOf, type Incident } from './incident.ts';
+import type { Incident } from './incident.ts';
 import { readFirings } from './read-firings.ts';
 
 export type Reading = Pick<Question, 'isQuick' | 'journal' | 'onProgress'>;
@@ -88,37 +86,6 @@ function selectsAllOf({ home: { labels } }: Incident, query: AlertQuery): boolea
     query.matchers.every(({ name }) => labelValue(labels, name) !== '') &&
     matchesAll(query.matchers, labels)
   );
-}
-
-/**
- * Returns the ids of the incidents of some firings. A firing has none if its incident began before the day before the
- * firing was first seen. A page that adds a responder has the id that it names.
- */
-export async function incidentIdsOf(
-  recording: Recording,
-  firings: readonly Firing[],
-  asked: Reading,
-): Promise<ReadonlyMap<Firing, string | null>> {
-  const reading = await withJournal(recording, asked);
-  const ids = new Map(firings.map((firing) => [firing, respondsTo(firing.labels)]));
-  const byAlert = groupBy(firings, ({ fingerprints }) => fingerprints[0]);
-  for (const { from, to } of joined(firings.map(({ seenAt }) => ({ from: seenAt, to: seenAt })))) {
-    await readFirings(recording, {
-      ...reading,
-      range: { from: recording.clock.pointAt(from), to: recording.clock.pointAt(to) },
-      alertFilter: null,
-      isGroupingOnly: true,
-      needsOnlyIncidents: true,
-      onIncident(incident) {
-        const id = idOf(incident);
-        for (const { end, fingerprints, seenAt } of incident.firings)
-          for (const firing of fingerprints.flatMap((key) => byAlert.get(key) ?? []))
-            if (seenAt <= firing.seenAt && firing.seenAt <= Math.min(end?.at ?? to, to))
-              ids.set(firing, id);
-      },
-    });
-  }
-  return ids;
 }
 
 /** Joins the periods that one incident could span, and sorts them. */

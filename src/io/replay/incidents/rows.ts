@@ -1,8 +1,8 @@
-/** Turns a firing or an incident into a row of a list, as the API has it. */
+/** Turns an incident into a row of a list, as the API has it. */
 
 import { timeText } from '#base/lib/time/time-text.ts';
 import { labelPairs } from '#commands/labels.ts';
-import type { IncidentAnswer, IncidentRow } from '#service/api/incidents.ts';
+import type { IncidentRow } from '#service/api/incidents.ts';
 import { combinedFiring, commonLabels } from './combined.ts';
 import { answerOf, endingOf, textsOf, type Firing, type FiringNote } from './firing.ts';
 import { addressOf, idOf, type Incident } from './incident.ts';
@@ -15,31 +15,22 @@ const LISTED = { pages: 100, notes: 20 } as const;
 export function incidentRow(incident: Incident): IncidentRow {
   const combined = combinedFiring(incident);
   const members = new Members(incident);
+  const { acknowledged, dips, end, fingerprint, isCarried, isUrgent, lastOwner } = combined;
+  const { notes, pages, policies, startedAt } = combined;
   return {
     id: idOf(incident),
     address: addressOf(incident),
-    ...firingRow(combined),
-    labels: Object.fromEntries(labelPairs(commonLabels(incident))),
-    title: incidentTitle(incident, members),
-    alertCount: members.all.length,
-    firingCount: incident.firingCount + combined.dips,
-  };
-}
-
-export function firingRow(firing: Firing): IncidentAnswer {
-  const { acknowledged, dips, end, fingerprint, isCarried, isUrgent, lastOwner } = firing;
-  const { labels, notes, pages, policies, startedAt } = firing;
-  return {
     fingerprint,
-    labels: Object.fromEntries(labelPairs(labels)),
-    ...textsOf(firing),
+    labels: Object.fromEntries(labelPairs(commonLabels(incident))),
+    ...textsOf(combined),
+    title: incidentTitle(incident, members),
     startedAt: timeText(startedAt),
     isCarried,
     ...endJson(end),
     dips,
     policies,
     isUrgent,
-    answer: answerOf(firing),
+    answer: answerOf(combined),
     acknowledged: answerJson(acknowledged),
     lastOwner,
     pages: pages.slice(0, LISTED.pages).map(({ at, person, result }) => ({
@@ -48,20 +39,22 @@ export function firingRow(firing: Firing): IncidentAnswer {
       result: result === 'delivered' ? result : 'unconfirmed',
     })),
     notes: notes.slice(-LISTED.notes).map(noteJson),
+    alertCount: members.all.length,
+    firingCount: incident.firingCount + dips,
   };
 }
 
-export function endJson(end: Firing['end']): Pick<IncidentAnswer, 'endedAt' | 'ending'> {
+export function endJson(end: Firing['end']): Pick<IncidentRow, 'endedAt' | 'ending'> {
   return {
     endedAt: end === null || end.cause === 'unknown' ? null : timeText(end.at),
     ending: end && endingOf(end.cause),
   };
 }
 
-export function answerJson(answer: Firing['acknowledged']): IncidentAnswer['acknowledged'] {
+export function answerJson(answer: Firing['acknowledged']): IncidentRow['acknowledged'] {
   return answer && { at: timeText(answer.at), by: answer.by };
 }
 
-export function noteJson({ at, author, text }: FiringNote): IncidentAnswer['notes'][number] {
+export function noteJson({ at, author, text }: FiringNote): IncidentRow['notes'][number] {
   return { at: timeText(at), author, text };
 }

@@ -4,12 +4,7 @@ import { bad, good, type Parsed } from '#base/lib/parsed.ts';
 import { zoneNamed } from '#base/lib/time/zone.ts';
 import { labelsFrom } from '#commands/labels.ts';
 import { broadLikenessOf, type Likeness } from '#fold/alerting/on-call/held-alerts.ts';
-import {
-  COUNTED_UNITS,
-  INCIDENT_ANSWERS,
-  INCIDENT_ENDINGS,
-  type CountedUnit,
-} from '#service/api/incidents.ts';
+import { INCIDENT_ANSWERS, INCIDENT_ENDINGS } from '#service/api/incidents.ts';
 import { REDUCERS_MAX } from '#state/reducers.ts';
 import { parseAlertQuery, parseStrictly, type AlertQuery } from '../timeline/alert-filter.ts';
 
@@ -17,11 +12,10 @@ import { parseAlertQuery, parseStrictly, type AlertQuery } from '../timeline/ale
 const LIMITS = { incidentsDefault: 100, incidentsMax: 1_000, words: 100 } as const;
 
 /**
- * A firing must meet all terms. An incident is found if one of its firings meets them, but `isUrgent`, `answer`,
+ * An incident is found if one of its firings meets all terms, but `isUrgent`, `answer`,
  * `hasEnded` and `endings` are about the whole incident. An empty list and undefined select everything.
  */
 export interface SearchTerms {
-  readonly by: CountedUnit;
   /** The words, in lower case. */
   readonly words: readonly string[];
   readonly alerts: readonly AlertQuery[];
@@ -59,8 +53,9 @@ export function parseSearchTerms(
       return [];
     });
   }
+  // `by` has only one value, so it is checked, but selects nothing.
+  all('by', oneOf(['incident']));
   const terms = {
-    by: all('by', oneOf(COUNTED_UNITS)).at(-1) ?? 'firing',
     words: all('text', parseWords).flat(),
     alerts: [...all('fingerprint', parseFingerprint), ...all('filter', parseAlertQuery)],
     like: all('like', parseLikeness).at(-1),

@@ -1,4 +1,4 @@
-/** Searches the incidents or the firings of a range. It keeps only the newest matches, and counts the others. */
+/** Searches the incidents of a range. It keeps only the newest matches, and counts the others. */
 
 import { localTimeIn } from '#base/lib/time/zone.ts';
 import { labelPairs } from '#commands/labels.ts';
@@ -13,21 +13,25 @@ import type { Recording } from '../recording/recording.ts';
 import { timeIn } from '../recording/written-range.ts';
 import type { IsOfTeam } from '../review/past-owners.ts';
 import type { Period } from '../shifts/served-shifts.ts';
-import { AlertFilter, type AlertQuery } from '../timeline/alert-filter.ts';
+import type { AlertQuery } from '../timeline/alert-filter.ts';
 import { unknownText } from '../timeline/unknown-events.ts';
 import { answerToIncident } from './combined.ts';
 import { answerOf, durationMsOf, endingOf, textsOf, type Firing } from './firing.ts';
 import type { Incident } from './incident.ts';
-import { readFirings } from './read-firings.ts';
-import { incidentIdsOf, readIncidents } from './read-incidents.ts';
-import { firingRow, incidentRow } from './rows.ts';
+import { readIncidents } from './read-incidents.ts';
+import { incidentRow } from './rows.ts';
 import { NEWEST_RULES, type SearchTerms } from './search-terms.ts';
 import type { SentPage } from './sent-pages.ts';
 
-/** How a firing or a whole incident went. */
-type Course = Pick<Firing, 'acknowledged' | 'end' | 'fingerprint' | 'isHeld' | 'startedAt'>;
+/** An incident, with its start, its first answer and its end. */
+interface Match extends Pick<
+  Firing,
+  'acknowledged' | 'end' | 'fingerprint' | 'isHeld' | 'startedAt'
+> {
+  readonly incident: Incident;
+}
 
-/** Returns the matching incidents or firings, and the reader of the range. */
+/** Returns the matching incidents, and the reader of the range. */
 export async function searchIncidents(
   recording: Recording,
   terms: SearchTerms,
@@ -36,27 +40,11 @@ export async function searchIncidents(
 ): Promise<{ readonly found: FoundIncidents; readonly reader: HistoryReader }> {
   const question = { ...asked, journal: await journalOf(recording), wantsCarried: !terms.isUrgent };
   const alerts = alertQueryOf(terms);
-  const period = await periodOf(recording, asked.range, terms.by);
+  const period = await periodOf(recording, asked.range);
   const isMatch = (firing: Firing): boolean =>
     isOfTeam?.(firing.policies, firing.startedAt) !== false && meetsTerms(firing, terms, period);
 
-  if (terms.by === 'firing') {
-    const matches = new Matches<Firing>(terms.limit);
-    const reader = await readFirings(recording, {
-      ...question,
-      alertFilter: alerts && new AlertFilter(alerts),
-      onFiring(firing) {
-        if (terms.isUrgent && !firing.isUrgent) return;
-        if (hasWantedCourse(firing, terms) && isMatch(firing)) matches.add(firing);
-      },
-    });
-    const firings = matches.newest();
-    const ids = await incidentIdsOf(recording, firings, question);
-    const rows = firings.map((each) => ({ ...firingRow(each), incidentId: ids.get(each) ?? null }));
-    return { found: matches.found(rows, reader), reader };
-  }
-
-  const matches = new Matches<Course & { readonly incident: Incident }>(terms.limit);
+  const matches = new Matches(terms.limit);
   const reader = await readIncidents(recording, {
     ...question,
     alerts,
@@ -76,7 +64,7 @@ export async function searchIncidents(
 }
 
 /** Counts and measures all matches, and keeps the newest matches. */
-class Matches<Match extends Course> {
+class Matches {
   readonly #limit: number;
   readonly #durationsMs: number[] = [];
   #kept: Match[] = [];
@@ -111,13 +99,9 @@ class Matches<Match extends Course> {
   }
 }
 
-/** Returns the times of the range, both included. Only incidents need its start, because they are read from the day before. */
-async function periodOf(
-  recording: Recording,
-  { from, to }: Question['range'],
-  by: SearchTerms['by'],
-): Promise<Period> {
-  const start = by === 'incident' && from !== null ? await timeIn(recording, from) : null;
+/** Returns the times of the range, both included. */
+async function periodOf(recording: Recording, { from, to }: Question['range']): Promise<Period> {
+  const start = from && (await timeIn(recording, from));
   return {
     from: start?.ok === true ? start.value : -Infinity,
     to: to?.kind === 'time' ? recording.clock.wallTimeOf(to.at) : Infinity,
@@ -130,8 +114,8 @@ function alertQueryOf({ alerts: [first], like }: SearchTerms): AlertQuery | null
   return { kind: 'matchers', matchers: [{ name: 'alertname', op: '=', value: like.alertname }] };
 }
 
-/** Whether a firing or a whole incident has the wanted answer and the wanted end. */
-function hasWantedCourse(course: Course, { answer, endings, hasEnded }: SearchTerms): boolean {
+/** Whether an incident has the wanted answer and the wanted end. */
+function hasWantedCourse(course: Match, { answer, endings, hasEnded }: SearchTerms): boolean {
   const { end } = course;
   return (
     (answer === undefined || answer === answerOf(course)) &&

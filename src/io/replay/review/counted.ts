@@ -4,7 +4,7 @@ import { groupBy } from '#state/store/collections.ts';
 import { bestAnswer } from '../incidents/combined.ts';
 import type { answerOf } from '../incidents/firing.ts';
 
-/** An incident, or an urgent firing in a review by firing. */
+/** An incident, or one team's part of an incident. */
 export interface Counted {
   readonly alertnames: readonly string[];
   /** This time decides the day and the period. */
@@ -16,7 +16,7 @@ export interface Counted {
   readonly acknowledgedAt: number | null;
   /** The person who first acknowledged. With `acknowledgedAt`, it identifies the answer. */
   readonly acknowledgedBy: string | null;
-  /** Null if an alert still fires, or if the end is unknown. For an incident, it is also null after an expiry. */
+  /** Null if an alert still fires or has expired, or if the end is unknown. */
   readonly resolvedAt: number | null;
   /** Whether each alert has recovered by itself. */
   readonly hasRecovered: boolean;
@@ -28,13 +28,11 @@ export interface Counted {
 /** The start and the end of a whole incident. They are the same for each of its teams. */
 export type Span = Pick<Counted, 'firedAt' | 'hasExpired' | 'hasRecovered' | 'resolvedAt'>;
 
-export interface CountedFiring extends Counted {
-  /** Only in a review by incident. All firings of an incident have the same object. */
-  readonly incident: Span | undefined;
+export interface CountedFiring extends Omit<Counted, keyof Span> {
+  /** All firings of an incident have the same object. */
+  readonly incident: Span;
   readonly isUrgent: boolean;
   readonly dips: number;
-  /** Firings that shared their first escalation have the same number. Null if no escalation had the firing. */
-  readonly escalation: number | null;
   /** The policies, by the names that they had then, each with its team. */
   readonly policies: readonly { readonly name: string; readonly team: string | undefined }[];
   readonly teams: readonly string[];
@@ -76,8 +74,7 @@ export function firingOfTeam(firing: CountedFiring, team: string): CountedFiring
 
 /** Joins the firings of each incident. For a team, pass only its own firings, so that only its own answers count. */
 export function joinedByIncident(firings: readonly CountedFiring[]): readonly Counted[] {
-  return [...groupBy(firings, ({ incident }) => incident)].flatMap<Counted>(([span, members]) => {
-    if (span === undefined) return members;
+  return [...groupBy(firings, ({ incident }) => incident)].map(([span, members]) => {
     const answer = bestAnswer(members.map((each) => each.answer));
     const [first] = members
       .filter((each) => each.answer === answer)

@@ -20,7 +20,7 @@ import { PastOwners } from './past-owners.ts';
 export async function readFacts(
   recording: Recording,
   reading: Pick<Question, 'isQuick' | 'journal' | 'onProgress'>,
-  { by, current, hoursZone, previous }: Scope,
+  { current, hoursZone, previous }: Scope,
   { names, schedules }: Served,
   latest: AlertingState | null,
 ): Promise<{
@@ -60,15 +60,12 @@ export async function readFacts(
       const alertname = labelValue(firing.labels, 'alertname');
       for (const page of firing.pages)
         alertnames.set(page, (alertnames.get(page) ?? new Set<string>()).add(alertname));
-      if (by === 'firing' && firing.isUrgent) firings.push(countedOf(firing, owners));
     },
-    ...(by === 'incident' && {
-      onIncident(incident) {
-        if (!incident.firings.some(({ isUrgent }) => isUrgent)) return;
-        const span = spanOfIncident(incident);
-        for (const firing of incident.firings) firings.push(countedOf(firing, owners, span));
-      },
-    }),
+    onIncident(incident) {
+      if (!incident.firings.some(({ isUrgent }) => isUrgent)) return;
+      const span = spanOf(incident);
+      for (const firing of incident.firings) firings.push(countedOf(firing, owners, span));
+    },
   });
   const pages = sent.map((page) => ({
     person: names.person(page.person, owners.indexAt(page.at)),
@@ -92,24 +89,19 @@ export async function readFacts(
   return { facts: { firings, pages, shifts, noise: noise.rows }, reader };
 }
 
-function spanOf(course: Pick<Firing, 'end' | 'startedAt'>): Span {
-  const [{ end, startedAt }, durationMs] = [course, durationMsOf(course)];
+function spanOf({ end, first: { startedAt } }: Incident): Span {
+  const durationMs = durationMsOf({ end, startedAt });
   const ending = end && endingOf(end.cause);
   return {
     firedAt: startedAt,
-    resolvedAt: durationMs === null ? null : startedAt + durationMs,
+    // An expiry is no recovery, so an incident with an expired alert is not resolved.
+    resolvedAt: durationMs === null || ending === 'expired' ? null : startedAt + durationMs,
     hasRecovered: ending === 'resolved',
     hasExpired: ending === 'expired',
   };
 }
 
-/** An expiry is no recovery, so an incident with an expired alert is not resolved. */
-function spanOfIncident({ end, first: { startedAt } }: Incident): Span {
-  const span = spanOf({ end, startedAt });
-  return span.hasExpired ? { ...span, resolvedAt: null } : span;
-}
-
-function countedOf(firing: Firing, owners: PastOwners, incident?: Span): CountedFiring {
+function countedOf(firing: Firing, owners: PastOwners, incident: Span): CountedFiring {
   const { acknowledged, labels, policies, reassignments, startedAt } = firing;
   const added = reassignments.filter(({ isNewPolicy }) => isNewPolicy).map(({ policy }) => policy);
   const firstPolicies = policies.filter((name) => !added.includes(name));
@@ -118,7 +110,6 @@ function countedOf(firing: Firing, owners: PastOwners, incident?: Span): Counted
     timedFrom: startedAt,
     isUrgent: firing.isUrgent,
     dips: firing.dips,
-    escalation: firing.escalation,
     answer: answerOf(firing),
     hasAnyAnswer: answerOf(firing) !== 'unanswered',
     acknowledgedAt: acknowledged?.at ?? null,
@@ -135,6 +126,5 @@ function countedOf(firing: Firing, owners: PastOwners, incident?: Span): Counted
       team: owners.teamsOfPolicies([policy], startedAt)[0],
       acknowledgedAt,
     })),
-    ...spanOf(firing),
   };
 }

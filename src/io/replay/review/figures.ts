@@ -5,7 +5,6 @@
  */
 
 import type { Outage } from '#service/api/common-schemas.ts';
-import type { CountedUnit } from '#service/api/incidents.ts';
 import type {
   AlertFigures,
   Compared,
@@ -36,7 +35,7 @@ export interface UnknownPeriod extends Period {
 
 /** What happened in both periods. People, schedules and teams have their latest names. */
 export interface Facts {
-  /** By firing, the urgent firings. By incident, all firings of the incidents that have an urgent firing. */
+  /** All firings of the incidents that have an urgent firing. */
   readonly firings: readonly CountedFiring[];
   readonly pages: readonly CountedPage[];
   readonly shifts: readonly CountedShift[];
@@ -49,16 +48,13 @@ export interface Facts {
 }
 
 export interface Scope extends Pick<Review, 'hoursZone' | 'team' | 'zone'> {
-  readonly by: CountedUnit;
   readonly current: Period;
   readonly previous: Period;
 }
 
 /** The facts of one period. */
 interface Tally {
-  readonly by: CountedUnit;
   readonly firings: readonly CountedFiring[];
-  /** By firing, these are the firings again. */
   readonly incidents: readonly Counted[];
   readonly interruptions: readonly Interruption[];
   readonly shifts: readonly CountedShift[];
@@ -69,11 +65,11 @@ const ALERTS_LISTED = 10;
 const DOMINANT_DAY_MIN = { days: 4, incidents: 20 } as const;
 
 export function reviewOf(all: Facts, scope: Scope): Review {
-  const { by, hoursZone, team, zone } = scope;
+  const { hoursZone, team, zone } = scope;
   const facts = team === undefined ? all : factsOfTeam(all, team);
   const tallies = talliesOf(facts, scope);
   return {
-    schema: by === 'firing' ? 'tocsin.review/1' : 'tocsin.review/2',
+    schema: 'tocsin.review/2',
     zone,
     hoursZone,
     ...(team !== undefined && { team }),
@@ -105,11 +101,10 @@ function talliesOf(facts: Facts, scope: Scope): Compared<Tally> {
   const interruptions = interruptionsOf(facts.pages);
   const tallyOf = (period: Period): Tally | null => {
     const isInside = (at: number): boolean => period.from <= at && at < period.to;
-    const firings = facts.firings.filter((each) => isInside((each.incident ?? each).firedAt));
+    const firings = facts.firings.filter((each) => isInside(each.incident.firedAt));
     const tally = {
-      by: scope.by,
       firings,
-      incidents: scope.by === 'firing' ? firings : joinedByIncident(firings),
+      incidents: joinedByIncident(firings),
       interruptions: interruptions.filter(({ at }) => isInside(at)),
       shifts: within(facts.shifts, period),
     };
@@ -179,30 +174,22 @@ function totalsOf(tally: Tally): Totals {
   return { ...incidentFiguresOf(tally), ...loadOf(tally) };
 }
 
-function incidentFiguresOf({ by, firings, incidents }: Tally): IncidentFigures {
+function incidentFiguresOf({ firings, incidents }: Tally): IncidentFigures {
   const acknowledged = incidents.filter(({ answer }) => answer === 'acknowledged');
   const others = incidents.filter(({ answer }) => answer !== 'acknowledged');
   const held = others.filter(({ answer }) => answer === 'held').length;
   // If one answer to a bundle counted for each of its 45 incidents, that answer would decide the medians.
-  const answers =
-    by === 'firing'
-      ? acknowledged.map((each) => [each])
-      : [
-          ...groupBy(
-            acknowledged,
-            (each) => `${each.acknowledgedAt} ${each.acknowledgedBy}`,
-          ).values(),
-        ];
+  const answers = [
+    ...groupBy(acknowledged, (each) => `${each.acknowledgedAt} ${each.acknowledgedBy}`).values(),
+  ];
   return {
     incidents: incidents.length,
-    ...(by === 'firing'
-      ? { escalations: new Set(firings.flatMap(({ escalation }) => escalation ?? [])).size }
-      : { firings: firings.reduce((sum, { dips }) => sum + 1 + dips, 0) }),
+    firings: firings.reduce((sum, { dips }) => sum + 1 + dips, 0),
     acknowledged: acknowledged.length,
     held,
     unanswered: others.length - held,
     unresolved: incidents.filter(({ resolvedAt }) => resolvedAt === null).length,
-    ...(by === 'incident' && { expired: incidents.filter(({ hasExpired }) => hasExpired).length }),
+    expired: incidents.filter(({ hasExpired }) => hasExpired).length,
     toAcknowledge: percentilesUntil('acknowledgedAt', answers),
     toResolve: percentilesUntil('resolvedAt', answers),
     // These incidents have their own figure. Otherwise many alerts that heal within a minute would hide slow repairs.

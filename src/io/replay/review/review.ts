@@ -21,7 +21,7 @@ import { periodBefore } from './periods.ts';
 
 export interface ReviewQuestion
   extends
-    Pick<Scope, 'by' | 'hoursZone' | 'team' | 'zone'>,
+    Pick<Scope, 'hoursZone' | 'team' | 'zone'>,
     Pick<Question, 'isQuick' | 'onProgress' | 'range'> {
   /** For the recording of a running node: the time of the wall clock. Without it, the history ends with its last entry. */
   readonly now?: number;
@@ -38,7 +38,7 @@ export async function readReview(
   recording: Recording,
   question: ReviewQuestion,
 ): Promise<Parsed<{ readonly review: Review; readonly reader: HistoryReader }>> {
-  const { by, hoursZone, isQuick, onProgress, range, team, zone } = question;
+  const { hoursZone, isQuick, onProgress, range, team, zone } = question;
   const reading = { journal: await journalOf(recording), isQuick, onProgress };
   const { endsAt, state: latest } = await readEnd(recording, reading);
   const teams = teamsOf(latest, team);
@@ -55,7 +55,7 @@ export async function readReview(
   const beginsAt = firstUnknown?.from === both.from && both.from < now ? firstUnknown.to : 0;
   const isYoung = range.from === null && beginsAt > asked.value.from && beginsAt < asked.value.to;
   const current = isYoung ? { ...asked.value, from: beginsAt } : asked.value;
-  const scope = { by, current, previous: periodBefore(current, zone), team, zone, hoursZone };
+  const scope = { current, previous: periodBefore(current, zone), team, zone, hoursZone };
 
   const { facts, reader } = await readFacts(recording, reading, scope, served.value, latest);
   const unknown = unknownPeriods(served.value.unknown, reader.unknown, { from: beginsAt, to: now });

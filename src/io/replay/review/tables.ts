@@ -31,9 +31,7 @@ interface Figure<Figures> {
 
 const UNKNOWN = 'unknown';
 
-const count = <Key extends string>(
-  key: Key,
-): Figure<{ readonly [Each in Key]?: number | undefined }> => ({
+const count = <Key extends string>(key: Key): Figure<Readonly<Record<Key, number>>> => ({
   title: key,
   unit: 'count',
   of: (figures) => figures[key],
@@ -71,23 +69,12 @@ const TIMES: readonly Figure<Totals>[] = [
   ...percentiles('to resolve unacknowledged', 'toResolveUnacknowledged'),
 ];
 
-/** The figures of the summary and of each team, by the review's schema. `last` follows the columns `complete` in CSV. */
-const TOTALS: Readonly<
-  Record<Review['schema'], Record<'first' | 'last', readonly Figure<Totals>[]>>
-> = {
-  'tocsin.review/1': {
-    first: [...(['incidents', ...ANSWERS] as const).map(count), ...TIMES, ...LOAD],
-    last: [count('escalations')],
-  },
-  'tocsin.review/2': {
-    first: [
-      ...(['incidents', 'firings', ...ANSWERS, 'expired'] as const).map(count),
-      ...TIMES,
-      ...LOAD,
-    ],
-    last: [],
-  },
-};
+/** The figures of the summary and of each team. */
+const TOTALS: readonly Figure<Totals>[] = [
+  ...(['incidents', 'firings', ...ANSWERS, 'expired'] as const).map(count),
+  ...TIMES,
+  ...LOAD,
+];
 
 const OF_ALERT: readonly Figure<AlertFigures>[] = [
   ...(['sleep', 'interruptions', 'incidents'] as const).map(count),
@@ -151,19 +138,13 @@ function cellsOf(review: Review, table: ReviewTable, layout: Layout): Cells {
     ...figures.flatMap((figure) => layout.cells(figure, row)),
     ...layout.endCells,
   ];
-  const { first, last } = TOTALS[review.schema];
-  const totalTitles = [...titles(first), ...last.flatMap((figure) => layout.titles(figure))];
-  const totalCells = (row: Compared<Totals>): readonly string[] => [
-    ...cells(first, row),
-    ...last.flatMap((figure) => layout.cells(figure, row)),
-  ];
   switch (table) {
     case 'summary':
-      return [totalTitles, totalCells(summary)];
+      return [titles(TOTALS), cells(TOTALS, summary)];
     case 'teams':
       return [
-        ['team', ...totalTitles],
-        ...teams.map((row) => [row.team ?? '', ...totalCells(row)]),
+        ['team', ...titles(TOTALS)],
+        ...teams.map((row) => [row.team ?? '', ...cells(TOTALS, row)]),
       ];
     case 'people':
       return [

@@ -11,7 +11,7 @@ import { commandsFor, refusal, type Planned, type SelectedAlerts } from './actio
 import { isAuthorOf, mayAct } from './may-act.ts';
 
 const HINT =
-  '`tocsin incidents --by firing` lists the firings, with their fingerprints, times and notes';
+  '`tocsin incidents` lists the incidents, and `tocsin report ID` shows the alerts, times and notes of one incident';
 
 /** An alert that has just resolved gets the note too. `past` has the firings that have ended, and get a late note. */
 export function note(

@@ -1,4 +1,4 @@
-/** The rows that `GET /history/incidents` and `tocsin incidents` share, by incident and by firing, and the search's operation. */
+/** The rows that `GET /history/incidents` and `tocsin incidents` share, and the search's operation. */
 
 import { z } from 'zod';
 import { labels, outageList, stringList, time } from './common-schemas.ts';
@@ -17,22 +17,21 @@ export const INCIDENT_ENDINGS = [
   'none',
 ] as const;
 
-/** What a list or a review counts. */
-export const COUNTED_UNITS = ['incident', 'firing'] as const;
-
-export type CountedUnit = (typeof COUNTED_UNITS)[number];
-
 export const BY_PARAMETER = inQuery(
   'by',
-  'Whether to count whole incidents, or each firing of an alert (default: `firing`).',
-  z.enum(COUNTED_UNITS),
+  'What to count. The only value is also the default.',
+  z.enum(['incident']),
 );
 
-export const firingRowSchema = z.lazy(() =>
+export const incidentRowSchema = z.lazy(() =>
   z
     .object({
-      fingerprint: z.string(),
-      labels,
+      id: z.string().nullable().describe('Null if the incident began before what was read.'),
+      address: z
+        .string()
+        .describe('Opens the incident, also if `id` is null. Otherwise it equals `id`.'),
+      fingerprint: z.string().describe('The alert that began the incident.'),
+      labels: labels.describe('The labels that all alerts have.'),
       title: z.string(),
       summary: z.string(),
       description: z.string(),
@@ -42,19 +41,19 @@ export const firingRowSchema = z.lazy(() =>
         .describe(
           'Whether it began before what was read, or in an unknown part. Its earlier pages and notes are then missing.',
         ),
-      endedAt: time.nullable().describe('Null if the alert still fires, or if its end is unknown.'),
+      endedAt: time.nullable().describe('Null if an alert still fires, or if the end is unknown.'),
       ending: z
         .string()
         .nullable()
         .describe(
-          '`resolved` after a recovery; otherwise `expired`, `edited`, `closed`, `replaced` or `unknown`. Null while the alert fires.',
+          '`resolved` after a recovery; otherwise `expired`, `edited`, `closed`, `replaced` or `unknown`. Null while an alert fires.',
         ),
-      dips: z.number().describe('How often the alert resolved briefly and returned.'),
-      policies: stringList.describe('The policies of the alert, also after a reassignment.'),
+      dips: z.number().describe('How often an alert resolved briefly and returned.'),
+      policies: stringList.describe('The policies of the alerts, also after a reassignment.'),
       isUrgent: z
         .boolean()
         .describe(
-          'Whether the firing began or joined an escalation of high urgency in the range. False for a test page.',
+          'Whether one of its firings began or joined an escalation of high urgency in the range. False for a test page.',
         ),
       answer: z.enum(INCIDENT_ANSWERS).describe('`held` means that a hold took the alert first.'),
       acknowledged: z
@@ -70,29 +69,6 @@ export const firingRowSchema = z.lazy(() =>
       notes: z
         .array(z.object({ at: time, author: z.string(), text: z.string() }))
         .describe('The newest 20 notes and comments, oldest first.'),
-      incidentId: z
-        .string()
-        .nullable()
-        .optional()
-        .describe(
-          "The id of the firing's incident. Null if that incident began before what was read.",
-        ),
-    })
-    .describe('One firing of an alert, dips included.'),
-);
-
-export const incidentRowSchema = z.lazy(() =>
-  firingRowSchema
-    .unwrap()
-    .omit({ incidentId: true })
-    .extend({
-      id: z.string().nullable().describe('Null if the incident began before what was read.'),
-      address: z
-        .string()
-        .describe('Opens the incident, also if `id` is null. Otherwise it equals `id`.'),
-      fingerprint: z.string().describe('The alert that began the incident.'),
-      labels: labels.describe('The labels that all alerts have.'),
-      isUrgent: z.boolean().describe('Whether one of the firings was urgent.'),
       alertCount: z.number(),
       firingCount: z
         .number()
@@ -101,16 +77,10 @@ export const incidentRowSchema = z.lazy(() =>
     .describe('One incident: the alerts of one group that began to fire together.'),
 );
 
-/** A row by firing. A row by incident has the same fields, except for `incidentId`. */
-export type IncidentAnswer = z.infer<typeof firingRowSchema>;
 export type IncidentRow = z.infer<typeof incidentRowSchema>;
-/** A row of either kind. A member of release 0.6.0 ignores `by`, and always lists firings. */
-export type ListedIncident = IncidentAnswer & Partial<IncidentRow>;
 
 const foundIncidentsSchema = z.object({
-  incidents: z
-    .array(z.union([incidentRowSchema, firingRowSchema]))
-    .describe('Incidents or firings, as `by` says. Newest first.'),
+  incidents: z.array(incidentRowSchema).describe('Newest first.'),
   count: z.number().describe('The number of matches, also beyond `limit`.'),
   medianMs: z.number().nullable().describe('The median duration of all matches that have ended.'),
   unknown: stringList.describe('Parts of the range that are not known. They may hide incidents.'),
@@ -126,7 +96,7 @@ export const INCIDENTS_OPERATION = {
   path: '/history/incidents',
   scope: 'read',
   ...AT_ANY_TIME,
-  summary: 'Searches the incidents or the firings of a range, newest first.',
+  summary: 'Searches the incidents of a range, newest first.',
   parameters: [
     BY_PARAMETER,
     inQuery('from', 'Start of the range, such as -30d (default: the start of the history).'),

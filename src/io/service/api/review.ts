@@ -38,37 +38,19 @@ const percentiles = z
   );
 
 const incidentFigures = z.object({
-  incidents: z
-    .number()
-    .describe(
-      'Incidents with an urgent firing, except test pages. By firing, each urgent firing counts as an incident.',
-    ),
-  escalations: z
-    .number()
-    .describe(
-      'Only by firing: the escalations that the firings formed. Only the first escalation of a firing counts.',
-    )
-    .optional(),
+  incidents: z.number().describe('Incidents with an urgent firing, except test pages.'),
   firings: z
     .number()
-    .describe(
-      'Only by incident: how often the alerts of these incidents fired, including their returns from dips.',
-    )
-    .optional(),
+    .describe('How often the alerts of these incidents fired, including their returns from dips.'),
   acknowledged: z.number().describe('Incidents that a person acknowledged, and no hold before.'),
   held: z.number().describe('Incidents that a hold took before any person answered.'),
   unanswered: z.number().describe('The other incidents.'),
   unresolved: z
     .number()
-    .describe(
-      'Incidents whose end is not known, or has not come yet. By incident, the expired incidents count too.',
-    ),
+    .describe('Incidents that have expired, have not ended yet, or whose end is not known.'),
   expired: z
     .number()
-    .describe(
-      'Only by incident: incidents in which an alert ended by expiring. Their problem may remain.',
-    )
-    .optional(),
+    .describe('Incidents in which an alert ended by expiring. Their problem may remain.'),
   toAcknowledge: percentiles,
   toResolve: percentiles.describe('Of the acknowledged incidents.'),
   toResolveUnacknowledged: percentiles.describe('Of the held and the unanswered incidents.'),
@@ -139,12 +121,9 @@ const periodSchema = z.lazy(() =>
   }),
 );
 
-const reviewWith = <Name extends z.ZodType, Figures extends z.ZodType>(
-  schema: Name,
-  figures: Figures,
-) =>
+export const reviewSchema = z.lazy(() =>
   z.object({
-    schema,
+    schema: z.literal('tocsin.review/2'),
     zone: z.string().describe('The time zone of the days.'),
     hoursZone: z
       .string()
@@ -152,13 +131,13 @@ const reviewWith = <Name extends z.ZodType, Figures extends z.ZodType>(
       .describe("The time zone of people's hours. Null means the zone of each person's schedule."),
     team: z.string().optional().describe('The team to which the review is limited.'),
     periods: z.object({ current: periodSchema, previous: periodSchema }),
-    summary: z.object(compared(figures)),
+    summary: z.object(compared(totals)),
     teams: z
       .array(
         z.object({
           team: z.string().nullable().describe('Null for whatever belongs to no team.'),
           policies: stringList.describe("The names that the policies of the team's incidents had."),
-          ...compared(figures),
+          ...compared(totals),
         }),
       )
       .optional()
@@ -186,30 +165,7 @@ const reviewWith = <Name extends z.ZodType, Figures extends z.ZodType>(
         }),
       )
       .describe('The ten alerts with the most interruptions during sleep, and then at any time.'),
-  });
-
-/** A review by firing or by incident, as the route answers. */
-export const reviewSchema = z.lazy(() =>
-  reviewWith(
-    z
-      .enum(['tocsin.review/1', 'tocsin.review/2'])
-      .describe('The version is 1 by firing, and 2 by incident.'),
-    totals,
-  ),
-);
-
-export const reviewByFiringSchema = z.lazy(() =>
-  reviewWith(
-    z.literal('tocsin.review/1'),
-    totals.omit({ firings: true, expired: true }).required({ escalations: true }),
-  ),
-);
-
-export const reviewByIncidentSchema = z.lazy(() =>
-  reviewWith(
-    z.literal('tocsin.review/2'),
-    totals.omit({ escalations: true }).required({ firings: true, expired: true }),
-  ),
+  }),
 );
 
 export type Review = z.infer<typeof reviewSchema>;

@@ -12,10 +12,7 @@ import type { Firing } from '../../../../src/io/replay/incidents/firing.ts';
 import { idOf, type Incident } from '../../../../src/io/replay/incidents/incident.ts';
 import { findIncident } from '../../../../src/io/replay/incidents/lookup.ts';
 import { readFirings } from '../../../../src/io/replay/incidents/read-firings.ts';
-import {
-  incidentIdsOf,
-  readIncidents,
-} from '../../../../src/io/replay/incidents/read-incidents.ts';
+import { readIncidents } from '../../../../src/io/replay/incidents/read-incidents.ts';
 import { listJournal } from '../../../../src/io/replay/journal/files.ts';
 import type { Range } from '../../../../src/io/replay/recording/point.ts';
 import type { Recording } from '../../../../src/io/replay/recording/recording.ts';
@@ -85,11 +82,7 @@ const lineOf = ({ end: ended, firings, first }: Incident) =>
 
 /** The numbers of escalations hold only within one reading. */
 const factsOf = (incidents: readonly Incident[]) =>
-  incidents.map((each) => [
-    idOf(each),
-    each.end,
-    each.firings.map((one) => ({ ...one, escalation: 0 })),
-  ]);
+  incidents.map((each) => [idOf(each), each.end, each.firings]);
 
 /** Describes each incident by its minutes and its hosts. The journal and the log must agree. */
 async function linesOf(scenario: Scenario) {
@@ -277,22 +270,6 @@ it('gives the same incidents for each range, filter and address, also from a thi
     expect(described(all)).toEqual(
       expect.arrayContaining(described(listed.filter(({ isCarried }) => !isCarried))),
     );
-
-    const firings: Firing[] = [];
-    await readFirings(recording, {
-      range,
-      alertFilter: null,
-      onProgress,
-      onFiring: (each) => firings.push(each),
-    });
-    for (const [{ fingerprint, seenAt }, id] of await incidentIdsOf(recording, firings, {
-      onProgress,
-    })) {
-      const own = all.find((each) =>
-        each.firings.some((one) => one.fingerprint === fingerprint && one.seenAt === seenAt),
-      );
-      if (id !== null || own!.first.seenAt >= from) expect(id).toBe(idOf(own!));
-    }
   }
   for (const [name, value] of [
     ['alertname', 'Down'],

@@ -6,6 +6,8 @@ import { incidentAddress } from '../../../../src/io/base/lib/text/incident-id.ts
 import { AMENDED_FIRINGS_MAX } from '../../../../src/io/base/ports/noted-firings.ts';
 import { alertCommand } from '../../../../src/io/cli/client/alert.ts';
 import { OPEN } from '../../../../src/io/daemon/http/auth/web-settings.ts';
+import type { Firing } from '../../../../src/io/replay/incidents/firing.ts';
+import { readFirings } from '../../../../src/io/replay/incidents/read-firings.ts';
 import { parseSearchTerms } from '../../../../src/io/replay/incidents/search-terms.ts';
 import { searchIncidents } from '../../../../src/io/replay/incidents/search.ts';
 import { closedCopy, decodeHead, listJournal } from '../../../../src/io/replay/journal/files.ts';
@@ -65,21 +67,41 @@ async function firing(
 
 const quietHarness = () => openHarness({}, { receivers: [{ name: 'team', integrations: [] }] });
 
-async function notesIn(recording: Recording, range: Range, query = ''): Promise<readonly string[]> {
-  const terms = parseSearchTerms(new URLSearchParams(query));
-  if (!terms.ok) throw new Error(terms.message);
-  const { found } = await searchIncidents(recording, terms.value, {
+async function notesIn(recording: Recording, range: Range): Promise<readonly string[]> {
+  const firings: Firing[] = [];
+  await readFirings(recording, {
     range,
+    alertFilter: null,
+    wantsCarried: true,
     onProgress: () => undefined,
+    onFiring: (each) => firings.push(each),
   });
-  return found.incidents.map(({ notes }) => notes.map(({ text }) => text).join());
+  return firings
+    .sort((a, b) => b.startedAt - a.startedAt || a.fingerprint.localeCompare(b.fingerprint))
+    .map(({ notes }) => notes.map(({ text }) => text).join());
 }
 
 /** Returns the notes of each firing, newest first. The journal and the log must agree on them. */
-async function notesOf(harness: ApiHarness, range = ALL, query = ''): Promise<readonly string[]> {
-  const notes = await notesIn(await journalOf(harness), range, query);
-  expect(await notesIn(recordingOf(logOf(harness.node)), range, query)).toEqual(notes);
+async function notesOf(harness: ApiHarness, range = ALL): Promise<readonly string[]> {
+  const notes = await notesIn(await journalOf(harness), range);
+  expect(await notesIn(recordingOf(logOf(harness.node)), range)).toEqual(notes);
   return notes;
+}
+
+/** Returns the notes of the incidents that a search finds. The journal and the log must agree on the incidents. */
+async function notesFound(
+  harness: ApiHarness,
+  range: Range,
+  query: string,
+): Promise<readonly string[]> {
+  const terms = parseSearchTerms(new URLSearchParams(query));
+  if (!terms.ok) throw new Error(terms.message);
+  const search = async (recording: Recording) =>
+    (await searchIncidents(recording, terms.value, { range, onProgress: () => undefined })).found
+      .incidents;
+  const incidents = await search(await journalOf(harness));
+  expect(await search(recordingOf(logOf(harness.node)))).toEqual(incidents);
+  return incidents.flatMap(({ notes }) => notes.map(({ text }) => text));
 }
 
 async function journalOf(harness: ApiHarness, isLeftOpen = false): Promise<Recording> {
@@ -118,7 +140,7 @@ it('adds a note to the newest firing once, and shows it for a range that ends be
     from: { kind: 'time', at: startedAt + MINUTE },
     to: { kind: 'time', at: startedAt + 2 * MINUTE },
   };
-  expect(await notesOf(harness, during, 'text=backup&person=ana')).toEqual(['the backup']);
+  expect(await notesFound(harness, during, 'text=backup&person=ana')).toEqual(['the backup']);
   expect(await isTold(harness, during)).toEqual([true, true]);
   expect(await isTold(harness, EARLY)).toEqual([false, false]);
 });

@@ -45,10 +45,11 @@ async function search(...asked: Parameters<typeof answer>): Promise<FoundInciden
   return INCIDENTS_OPERATION.answer['application/json'].parse(json);
 }
 
-it.for(['firing', 'incident'])('selects by each term, newest first, by %s', async (by) => {
+it('selects by each term, newest first', async () => {
   const recording = await journal();
   const expected = {
     '': '03:30 03:00 02:00 00:01',
+    'by=incident': '03:30 03:00 02:00 00:01',
     'text=cable+DOWN': '00:01',
     'text=cable+staging': '',
     'text=env%3Dstaging': '03:00',
@@ -71,7 +72,7 @@ it.for(['firing', 'incident'])('selects by each term, newest first, by %s', asyn
 
   const actual: Record<string, string> = {};
   for (const query of Object.keys(expected)) {
-    const found = await search(recording, `by=${by}&${query}`);
+    const found = await search(recording, query);
     actual[query] = found.incidents.map(({ startedAt }) => startedAt.slice(11, 16)).join(' ');
   }
 
@@ -119,7 +120,7 @@ it('CSV begins with a byte order mark only on request', async () => {
 
   const plain = await textOf('csv=true');
 
-  expect(plain).toMatch(/^started,.*,lasted_seconds,to_ack_seconds,incident_id\n/);
+  expect(plain).toMatch(/^started,.*,lasted_seconds,to_ack_seconds,alerts,began_earlier\n/);
   expect(await textOf('csv=true&bom=true')).toBe(`\uFEFF${plain}`);
 });
 
@@ -135,6 +136,6 @@ it('tocsin incidents prints a table and CSV, also on a running node', async () =
   expect(lines[1]).toBe(
     `01:00 | 10m | resolved | Down on h1 | ana | acknowledged | 1m | ana | ops | 1 | 20260105-0001-${fingerprintOf(down('h1'))} | =Replaced the Cable`,
   );
-  expect(csv).toContain('last_owner,fingerprint,note,lasted_seconds,to_ack_seconds');
+  expect(csv).toContain('last_owner,policy,firings,id,note,lasted_seconds,to_ack_seconds');
   expect(csv).toContain("'=Replaced the Cable,600,60");
 });

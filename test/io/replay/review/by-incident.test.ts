@@ -4,19 +4,17 @@ import { expect, it } from 'vitest';
 import { incidentsCommand } from '../../../../src/io/cli/history/incidents.ts';
 import { reportCommand } from '../../../../src/io/cli/history/report.ts';
 import { reviewCommand } from '../../../../src/io/cli/history/review.ts';
-import { SECOND_VERSIONS } from '../../../../src/io/cli/shared/documents.ts';
+import { DOCUMENTS } from '../../../../src/io/cli/shared/documents.ts';
 import { availabilityOf } from '../../../../src/io/replay/review/availability.ts';
-import { reviewByIncidentSchema } from '../../../../src/io/service/api/review.ts';
+import { reviewSchema } from '../../../../src/io/service/api/review.ts';
 import { end, fingerprintOf } from '../../../projections/on-call/scenario.ts';
 import type { Scenario } from '../../../support/scenario.ts';
 import { ask, recorded, scenarioWith } from '../incident.ts';
 import { acknowledge, company, COMPANY, down } from '../incidents/company.ts';
 
-const BY_INCIDENT = ['--by', 'incident', '-o', 'json'];
+const AS_JSON = ['-o', 'json'];
 const reviewOf = async (...flags: string[]) =>
-  reviewByIncidentSchema.parse(
-    JSON.parse((await ask(reviewCommand, ...flags, ...BY_INCIDENT)).text),
-  );
+  reviewSchema.parse(JSON.parse((await ask(reviewCommand, ...flags, ...AS_JSON)).text));
 
 function acknowledgeAll(scenario: Scenario, alerts: readonly object[], comment = ''): Scenario {
   const terms = { author: 'ana', comment, durationMs: null, before: 2 ** 40 };
@@ -37,20 +35,18 @@ it('counts a storm once, so that the median is what people lived through', async
   );
 
   const table = await ask(reviewCommand, directory);
-  const byFiring = await ask(reviewCommand, directory, '--by', 'firing');
   const list = await ask(incidentsCommand, directory);
-  const json = JSON.parse((await ask(incidentsCommand, directory, ...BY_INCIDENT)).text);
+  const json = JSON.parse((await ask(incidentsCommand, directory, ...AS_JSON)).text);
 
   expect(table.lines).toEqual(
     expect.arrayContaining(['incidents | 4', 'firings | 63', 'to-ack median | 10m']),
   );
-  expect(byFiring.lines).toEqual(expect.arrayContaining(['incidents | 63', 'to-ack median | 26s']));
   const id = `20260105-0037-${hosts.map(fingerprintOf).sort()[0]}`;
   expect(list.lines).toHaveLength(5);
   expect(list.lines[1]).toBe(
     `37:00 | - | still fires | Down on 60 hosts | ana | acknowledged | 26s | ana | ops | 60 | ${id} | Rack 7`,
   );
-  expect(SECOND_VERSIONS['incidents']?.parse(json)).toEqual(json);
+  expect(DOCUMENTS['incidents']?.parse(json)).toEqual(json);
   expect(json.incidents[0]).toMatchObject({ id, address: id, notes: [{ text: 'Rack 7' }] });
   expect(json.incidents[0].labels).toEqual({ alertname: 'Down' });
 });
@@ -60,12 +56,14 @@ it('lists an incident that began days before the range with an address, but with
   const scenario = scenarioWith(COMPANY.replace('interval: 3m', 'interval: 1d')).push(warning);
   const flags = [await recorded(scenario.wait('4d')), '--from', '2026-01-08'];
 
-  const { incidents } = JSON.parse((await ask(incidentsCommand, ...flags, ...BY_INCIDENT)).text);
+  const { incidents } = JSON.parse((await ask(incidentsCommand, ...flags, ...AS_JSON)).text);
   const table = await ask(incidentsCommand, ...flags);
 
   expect(incidents).toMatchObject([{ id: null, isCarried: true }]);
   expect(table.lines[1]).toContain(incidents[0].address);
   expect(table.text).toContain('…');
+  const [hint = ''] = /--from [^)]+/.exec(table.talk) ?? [];
+  expect((await ask(incidentsCommand, flags[0]!, ...hint.split(' '))).text).not.toContain('…');
   expect(incidents[0].address).toMatch(
     new RegExp(`^2026010[78]-\\d{4}-${fingerprintOf(warning)}$`),
   );
@@ -94,7 +92,6 @@ it('counts the page to a responder as an interruption, and not as an incident', 
   const directory = await recorded(scenario.wait('5m'));
 
   const { summary } = await reviewOf(directory);
-  const firings = JSON.parse((await ask(incidentsCommand, directory, '-o', 'json')).text);
 
   expect(summary.current).toMatchObject({
     incidents: 1,
@@ -103,7 +100,6 @@ it('counts the page to a responder as an interruption, and not as an incident', 
     interruptions: 2,
   });
   expect((await ask(incidentsCommand, directory)).lines).toHaveLength(2);
-  expect(firings.incidents).toMatchObject([{ incidentId: id }, { incidentId: id }]);
 });
 
 it('measures a team that gets a part of a storm from the reassignment to its own answer', async () => {
@@ -136,35 +132,32 @@ it('measures a team that gets a part of a storm from the reassignment to its own
   ]);
 });
 
-it.for(['incident', 'firing'])(
-  'by %s, counts nothing as healed for a team if another team had answered',
-  async (by) => {
-    const owned = COMPANY.replace('{name: ops,', '$& team: red,').replace(
-      '{name: later, urgency: low, steps: [{notify: [ana]',
-      '{name: later, team: blue, steps: [{notify: [ben]',
-    );
-    const teams = 'teams: [{name: red, people: [ana]}, {name: blue, people: [ben]}]';
-    const scenario = scenarioWith(owned + teams).push(down('h1'));
-    acknowledge(scenario.wait('1m'), down('h1'), 'ana').wait('10m');
-    const about = { alerts: [fingerprintOf(down('h1'))], author: 'ana', before: 2 ** 40 };
-    end(scenario.append({ kind: 'reassign', to: 'later', ...about }).wait('3m'), down('h1'));
-    const directory = await recorded(scenario.wait('5m'));
+it('counts nothing as healed for a team if another team had answered', async () => {
+  const owned = COMPANY.replace('{name: ops,', '$& team: red,').replace(
+    '{name: later, urgency: low, steps: [{notify: [ana]',
+    '{name: later, team: blue, steps: [{notify: [ben]',
+  );
+  const teams = 'teams: [{name: red, people: [ana]}, {name: blue, people: [ben]}]';
+  const scenario = scenarioWith(owned + teams).push(down('h1'));
+  acknowledge(scenario.wait('1m'), down('h1'), 'ana').wait('10m');
+  const about = { alerts: [fingerprintOf(down('h1'))], author: 'ana', before: 2 ** 40 };
+  end(scenario.append({ kind: 'reassign', to: 'later', ...about }).wait('3m'), down('h1'));
+  const directory = await recorded(scenario.wait('5m'));
 
-    const { text } = await ask(reviewCommand, directory, '--team=blue', '--by', by, '-o', 'json');
+  const { text } = await ask(reviewCommand, directory, '--team=blue', '-o', 'json');
 
-    expect(JSON.parse(text)).toMatchObject({
-      summary: { current: { unanswered: 1 } },
-      alerts: [{ current: { incidents: 1, healed: 0 } }],
-    });
-  },
-);
+  expect(JSON.parse(text)).toMatchObject({
+    summary: { current: { unanswered: 1 } },
+    alerts: [{ current: { incidents: 1, healed: 0 } }],
+  });
+});
 
 it('lists a comment once if a client has acknowledged a storm in several requests', async () => {
   const [hosts, scenario] = [['h1', 'h2', 'h3'].map(down), company()];
   for (const labels of hosts) scenario.push(labels);
   for (const labels of hosts) acknowledge(scenario.wait('1s'), labels, 'ana', 'Rack 7');
 
-  const { text } = await ask(incidentsCommand, await recorded(scenario), ...BY_INCIDENT);
+  const { text } = await ask(incidentsCommand, await recorded(scenario), ...AS_JSON);
 
   expect(JSON.parse(text).incidents).toMatchObject([{ notes: [{ text: 'Rack 7' }] }]);
 });
@@ -224,7 +217,7 @@ it.for([
     const directory = await recorded(end(scenario.at('9:00'), down('h2')).wait('1h'));
 
     const { alerts, summary } = await reviewOf(directory);
-    const list = await ask(incidentsCommand, directory, '--ending', ending, ...BY_INCIDENT);
+    const list = await ask(incidentsCommand, directory, '--ending', ending, ...AS_JSON);
 
     expect(JSON.parse(list.text).incidents).toMatchObject([
       { ending, endedAt: '2026-01-05T00:09:00.000Z' },
@@ -233,19 +226,22 @@ it.for([
   },
 );
 
-it.for([
-  [['-o', 'csv'], true],
-  [['-o', 'json'], true],
-  [['-o', 'json', '--by', 'firing'], false],
-  [[], false],
-] as const)('with %j, notes that the default counts firings: %s', async ([flags, isNoted]) => {
-  const directory = await recorded(company().push(down('h1')).wait('1m'));
+it.for([[[]], [['--by', 'incident']]])(
+  'counts a storm once in each format, with %j',
+  async ([by = []]) => {
+    const scenario = company().push(down('h1')).push(down('h2')).wait('1m');
+    const flags = [await recorded(scenario), ...by];
+    const printed = async (command: typeof reviewCommand, ...more: string[]) =>
+      (await ask(command, ...flags, ...more)).lines;
 
-  const { talk, text } = await ask(reviewCommand, directory, ...flags);
-
-  expect(talk.includes('add --by incident')).toBe(isNoted);
-  expect(text).not.toContain('add --by incident');
-});
+    expect((await reviewOf(...flags)).summary.current).toMatchObject({ incidents: 1, firings: 2 });
+    expect(await printed(reviewCommand)).toContain('incidents | 1');
+    expect(await printed(reviewCommand, '-o', 'md')).toContain('| incidents | 1 |');
+    expect((await printed(reviewCommand, '-o', 'csv', '--table', 'summary'))[1]).toMatch(/^1,/);
+    for (const [format, heads] of Object.entries({ table: 1, wide: 1, csv: 1, md: 2, jsonl: 0 }))
+      expect(await printed(incidentsCommand, '-o', format), `${format}`).toHaveLength(heads + 1);
+  },
+);
 
 it('gives an incident the same duration in the list as in its report', async () => {
   const scenario = company().wait('100ms').push(down('h1')).wait('49s').wait('800ms');

@@ -32,7 +32,6 @@ async function reviewed(team?: string, journals = [folder]): Promise<Review> {
   const [, from, to] = QUARTERS;
   const read = await readReview(recordingOf(company.scenario.log, journals), {
     range: { from: { kind: 'time', at: from }, to: { kind: 'time', at: to } },
-    by: 'firing',
     team,
     zone: ZONE,
     hoursZone: null,
@@ -89,11 +88,12 @@ function totalsOf(ledger: Ledger) {
   };
   return {
     incidents: ledger.incidents.length,
-    escalations: answered('acknowledged', 'unanswered').length,
+    firings: ledger.incidents.reduce((sum, { firings }) => sum + firings, 0),
     acknowledged: answered('acknowledged').length,
     held: answered('held').length,
     unanswered: answered('unanswered').length,
     unresolved: 0,
+    expired: 0,
     toAcknowledge: percentiles(answered('acknowledged'), 'toAcknowledgeMs'),
     toResolve: percentiles(answered('acknowledged'), 'toResolveMs'),
     toResolveUnacknowledged: percentiles(answered('held', 'unanswered'), 'toResolveMs'),
@@ -127,7 +127,7 @@ it('has the totals of the quarter, and of the calendar quarter before', async ()
   const { periods, summary } = await reviewed();
 
   expect(summary).toEqual(counted(company.ledger, totalsOf));
-  expect(Object.values(summary.current!).filter((value) => value === 0)).toHaveLength(1);
+  expect(Object.values(summary.current!).filter((value) => value === 0)).toHaveLength(2);
   expect(periods.previous).toMatchObject({ from: '2025-09-30T22:00:00.000Z', unknown: [] });
   expect(periods.current.unknown).toEqual([]);
 });

@@ -30,6 +30,7 @@ export interface Ledger {
     readonly alertname: string;
     readonly at: number;
     readonly answer: 'acknowledged' | 'held' | 'unanswered';
+    readonly firings: number;
     readonly toAcknowledgeMs: number;
     readonly toResolveMs: number;
   }[];
@@ -185,7 +186,7 @@ export class Company {
       endedAt: number,
       more = {},
     ) => {
-      const own = { team, alertname, at, answer, ...more };
+      const own = { team, alertname, at, answer, firings: 1, ...more };
       ledger.incidents.push({
         ...own,
         toAcknowledgeMs: answeredAt - own.at,
@@ -240,7 +241,10 @@ export class Company {
     const answeredAt = course === 'late' ? minute(this.#between(11, 19)) : soon;
     if (course === 'late') interrupt(second, minute(10));
     acknowledge(answeredAt, course === 'late' ? second : first);
-    note('acknowledged', answeredAt, endsAt);
+    // The held alert is an incident of its own only if the acknowledged alert has ended before it fires.
+    const endedAt = course === 'held' ? minute(3) : endsAt;
+    note('acknowledged', answeredAt, endedAt, { firings: course === 'dip' ? 2 : 1 });
+    if (course === 'held') end(endedAt);
     if (course === 'dip') {
       end(minute(5));
       fire(minute(6));
@@ -249,13 +253,14 @@ export class Company {
       const name = course === 'pair' ? 'Sibling' : alertname;
       const other = { ...labels, alertname: name, host: `h${at}1` };
       fire(minute(4), other);
+      if (course === 'held') interrupt(first, minute(10));
       end(minute(12), other);
       note(course === 'pair' ? 'unanswered' : 'held', NaN, minute(12), {
         at: minute(4),
         alertname: name,
       });
     }
-    end(endsAt);
+    if (course !== 'held') end(endedAt);
   }
 
   #reload(): void {

@@ -89,16 +89,13 @@ it('prints each figure beside the period before, and nothing about teams if ther
   expect(text).not.toMatch(/team/i);
 });
 
-it('counts the alerts that page together as one escalation, in the last columns of CSV', async () => {
+it('counts the alerts that page together as one incident', async () => {
   const scenario = night(night(scenarioWith(file()), 5), 6);
   for (const host of ['a', 'b', 'c']) scenario.push({ alertname: 'Storm', host }).wait('11m');
-  // The second round of the escalation is no further escalation.
+  // The second round of the escalation is no further incident.
   const directory = await recorded(scenario.wait('5h'));
 
-  const csv = await ask(reviewCommand, directory, '--table', 'summary', '-o', 'csv');
-
-  expect((await jsonOf(directory)).summary.current).toMatchObject({ incidents: 5, escalations: 3 });
-  expect(csv.lines[0]).toMatch(/,complete_before,escalations,escalations_before$/);
+  expect((await jsonOf(directory)).summary.current).toMatchObject({ incidents: 3, firings: 5 });
 });
 
 it('leaves out test pages, but no page that is about a test system', async () => {
@@ -113,7 +110,7 @@ it('leaves out test pages, but no page that is about a test system', async () =>
   const { summary } = await jsonOf(directory);
   const listed = await ask(incidentsCommand, directory, '--urgency', 'high');
 
-  expect(summary.current).toMatchObject({ incidents: 1, escalations: 1, sleep: 1 });
+  expect(summary.current).toMatchObject({ incidents: 1, firings: 1, sleep: 1 });
   expect(listed.lines.slice(1)).toEqual([expect.stringMatching(/^40:00 /)]);
 });
 
@@ -203,14 +200,13 @@ it("measures people's hours in the zone of --tz", async () => {
 
 it('says that one day has most of the incidents, and how to list them', async () => {
   const scenario = night(scenarioWith(file()), 5).until(Date.UTC(2026, 0, 7, 3));
-  for (let host = 0; host < 30; host++) scenario.push({ alertname: 'Storm', host: `h${host}` });
+  for (let host = 0; host < 30; host++) scenario.push({ alertname: `Storm${host}` });
   scenario.wait('1m');
   // The short form ends the storm, because two days of its flushes are costly.
-  for (let host = 0; host < thorough(0, 30); host++)
-    end(scenario, { alertname: 'Storm', host: `h${host}` });
+  for (let host = 0; host < thorough(0, 30); host++) end(scenario, { alertname: `Storm${host}` });
   const directory = await recorded(night(scenario, 9));
 
-  const { lines } = await ask(reviewCommand, directory, '--by', 'firing');
+  const { lines } = await ask(reviewCommand, directory);
   const hint = lines.find((line) => line.includes('tocsin incidents')) ?? '';
   const flags = hint.slice(hint.indexOf('--')).split(' ');
   const listed = await ask(incidentsCommand, directory, ...flags, '-o', 'jsonl');

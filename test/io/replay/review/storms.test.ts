@@ -8,7 +8,7 @@ import { DAY_MS } from '../../../../src/io/base/lib/time/durations.ts';
 import { parseSearchTerms } from '../../../../src/io/replay/incidents/search-terms.ts';
 import { searchIncidents } from '../../../../src/io/replay/incidents/search.ts';
 import { readReview } from '../../../../src/io/replay/review/review.ts';
-import type { ListedIncident } from '../../../../src/io/service/api/incidents.ts';
+import type { IncidentRow } from '../../../../src/io/service/api/incidents.ts';
 import { START } from '../../../projections/on-call/scenario.ts';
 import { thorough } from '../../../support/thorough.ts';
 import { recordingOf, writeJournal } from '../journal/journals.ts';
@@ -32,7 +32,7 @@ const asked = (from: number, to: number) =>
     onProgress: () => undefined,
   }) as const;
 
-async function listed(query: string, from = START, to = END): Promise<readonly ListedIncident[]> {
+async function listed(query: string, from = START, to = END): Promise<readonly IncidentRow[]> {
   const terms = parseSearchTerms(new URLSearchParams(`urgency=high&limit=1000&${query}`));
   if (!terms.ok) throw new Error(terms.message);
   const recording = recordingOf(days.scenario.log, [folder]);
@@ -41,13 +41,13 @@ async function listed(query: string, from = START, to = END): Promise<readonly L
 }
 
 async function reviewed(from: number, to: number) {
-  const question = { by: 'incident', zone: 'UTC', hoursZone: null, ...asked(from, to) } as const;
+  const question = { zone: 'UTC', hoursZone: null, ...asked(from, to) } as const;
   const read = await readReview(recordingOf(days.scenario.log, [folder]), question);
   if (!read.ok) throw new Error(read.message);
   return read.value.review;
 }
 
-function asLived(row: ListedIncident) {
+function asLived(row: IncidentRow) {
   const { acknowledged, alertCount, ending, firingCount } = row;
   return {
     alertname: row.labels['alertname'],
@@ -93,35 +93,21 @@ function figuresOf(incidents: readonly Lived[]) {
 }
 
 it('lists each incident with its times, its alerts and its people', async () => {
-  expect((await listed('by=incident')).map(asLived)).toEqual(days.ledger);
+  expect((await listed('')).map(asLived)).toEqual(days.ledger);
 });
 
 it('finds the whole storm by one of its hosts, or by its name', async () => {
   const storms = days.ledger.filter(({ alertCount }) => alertCount > 1);
   const { alertname } = storms[0]!;
 
-  expect((await listed('by=incident&filter=host="web-0"')).map(asLived)).toEqual(storms);
-  expect((await listed(`by=incident&filter=${alertname}`)).map(asLived)).toEqual(
+  expect((await listed('filter=host="web-0"')).map(asLived)).toEqual(storms);
+  expect((await listed(`filter=${alertname}`)).map(asLived)).toEqual(
     days.ledger.filter((each) => each.alertname === alertname),
   );
 });
 
-it.for(['', '&filter=host="web-0"', '&filter=Alert1', '&text=edge'])(
-  'gives each firing the id of its incident, with the terms "%s"',
-  async (terms) => {
-    const [incidents, firings] = [await listed('by=incident'), await listed(`by=firing${terms}`)];
-
-    const idAt = ({ labels, startedAt }: ListedIncident) =>
-      incidents.findLast(
-        (each) => each.labels['alertname'] === labels['alertname'] && each.startedAt <= startedAt,
-      )?.id;
-    expect(firings.length).toBeGreaterThan(0);
-    expect(firings.map(({ incidentId }) => incidentId ?? 'none')).toEqual(firings.map(idAt));
-  },
-);
-
 it('stops reading two days after the range, even if the filter lets no event pass', async () => {
-  const terms = parseSearchTerms(new URLSearchParams('by=incident&filter=Nothing'));
+  const terms = parseSearchTerms(new URLSearchParams('filter=Nothing'));
   if (!terms.ok) throw new Error(terms.message);
   const { log } = days.scenario;
   let reached = 0;
@@ -151,6 +137,6 @@ it('counts a storm for the period in which it began, in the review and in the li
   ] as const) {
     const lived = days.ledger.filter(({ startedAt }) => from <= startedAt && startedAt < to);
     expect((await reviewed(from, to)).summary.current).toMatchObject(figuresOf(lived));
-    expect((await listed('by=incident', from, to)).map(asLived)).toEqual(lived);
+    expect((await listed('', from, to)).map(asLived)).toEqual(lived);
   }
 });

@@ -7,7 +7,7 @@ import { mkdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { DOCUMENTS, SECOND_VERSIONS } from '../../../../src/io/cli/shared/documents.ts';
+import { DOCUMENTS } from '../../../../src/io/cli/shared/documents.ts';
 import { inProcess } from '../in-process.ts';
 import { stageIncident } from '../incident.ts';
 import { scratch, tocsin } from '../program.ts';
@@ -15,7 +15,7 @@ import { scratch, tocsin } from '../program.ts';
 async function hasSchema(...args: readonly string[]): Promise<void> {
   const { code, stderr, stdout } = await inProcess(...args, '-o', 'json');
   const document = JSON.parse(stdout) as { readonly schema?: string };
-  const [, name = ''] = /^tocsin\.(\w+)\/1$/.exec(document.schema ?? '') ?? [];
+  const [, name = ''] = /^tocsin\.(\w+)\/\d$/.exec(document.schema ?? '') ?? [];
   const read = DOCUMENTS[name]?.safeParse(document);
   expect(read?.error?.message, `${args.join(' ')}: ${stderr}`).toBeUndefined();
   expect({ args, schema: document.schema, isKnown: read?.success }).toMatchObject({
@@ -126,11 +126,12 @@ describe('after an incident', { timeout: 120_000 }, () => {
 });
 
 describe('docs/schema', () => {
-  const all = [DOCUMENTS, SECOND_VERSIONS].flatMap((documents, i) =>
-    Object.entries(documents).map(([name, schema]) => [name, i + 1, schema] as const),
-  );
-  it.each(all)('has the schema of tocsin.%s/%i', async (name, version, schema) => {
-    const text = `${JSON.stringify(z.toJSONSchema(schema, { io: 'input' }), null, 2)}\n`;
-    await expect(text).toMatchFileSnapshot(`../../../../docs/schema/${name}-${version}.json`);
+  it.each(Object.entries(DOCUMENTS))('has the schema of tocsin.%s', async (name, schema) => {
+    const json = z.toJSONSchema(schema, { io: 'input' });
+    const [, version] =
+      /"tocsin\.\w+\/(\d)"/.exec(JSON.stringify(json.properties?.['schema'])) ?? [];
+    await expect(`${JSON.stringify(json, null, 2)}\n`).toMatchFileSnapshot(
+      `../../../../docs/schema/${name}-${version}.json`,
+    );
   });
 });

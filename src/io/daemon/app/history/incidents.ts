@@ -27,7 +27,7 @@ export async function incidents(
   const question = { range, isQuick: true, onProgress: asked.onProgress };
   const { found } = await searchIncidents(recording, terms.value, question);
   if (query.get('csv') !== 'true') return Response.json(found);
-  const columns = incidentColumns(terms.value.by, terms.value.zone ?? null, true);
+  const columns = incidentColumns(terms.value.zone ?? null, true);
   const lines = [
     csvHead(columns.map(({ title }) => title)),
     ...found.incidents.map((incident) => csvLine(columns.map(({ text }) => text(incident)))),

@@ -7,7 +7,6 @@ import type { Recording } from '#replay/recording/recording.ts';
 import { parseRange, rangeIn } from '#replay/recording/written-range.ts';
 import { readReview } from '#replay/review/review.ts';
 import { csvLines } from '#replay/review/tables.ts';
-import { COUNTED_UNITS } from '#service/api/incidents.ts';
 import { REVIEW_TABLES } from '#service/api/review.ts';
 import type { Work } from './event-queries.ts';
 import { refused } from './past.ts';
@@ -19,8 +18,7 @@ export async function review(recording: Recording, { asked, query }: Work): Prom
     return refused(400, `${wrongZone} must be a time zone, such as Europe/Berlin or UTC`);
   const table = REVIEW_TABLES.find((name) => name === given('csv'));
   if (table !== given('csv')) return refused(400, `csv must be one of ${REVIEW_TABLES.join(', ')}`);
-  const by = COUNTED_UNITS.find((unit) => unit === (given('by') ?? 'firing'));
-  if (by === undefined) return refused(400, `by must be ${COUNTED_UNITS.join(' or ')}`);
+  if ((given('by') ?? 'incident') !== 'incident') return refused(400, 'by must be incident');
   const hoursZone = zoneNamed(given('tz') ?? '');
   const zone = zoneNamed(given('days_tz') ?? '') ?? hoursZone ?? 'UTC';
 
@@ -34,7 +32,6 @@ export async function review(recording: Recording, { asked, query }: Work): Prom
   const question = { range: range.value, team: given('team'), zone, hoursZone, now: present };
   const read = await readReview(recording, {
     ...question,
-    by,
     isQuick: true,
     onProgress: asked.onProgress,
   });

@@ -2,7 +2,6 @@
 
 import { INCIDENT_LABEL, incidentAddress } from '#base/lib/text/incident-id.ts';
 import type { AlertAnswer } from '#service/api/alertmanager.ts';
-import type { ListedIncident } from '#service/api/incidents.ts';
 import { linkTo } from '../../core/router.ts';
 import { now } from '../../core/time.ts';
 import { isPageByHand } from './alert-names.ts';
@@ -21,10 +20,4 @@ export function incidentLinkOfAlert(alert: AlertAnswer): string {
   const firedAt = Math.min(Date.parse(startsAt), Date.parse(updatedAt));
   // The browser's clock may be behind, and then shows a time before the alert fired.
   return incidentLinkAt(Math.max(now.peek(), firedAt), fingerprint);
-}
-
-/** Returns the link of a row of the list. A member of release 0.6.0 lists firings, which have no address. */
-export function incidentLink({ address, endedAt, fingerprint, startedAt }: ListedIncident): string {
-  if (address !== undefined) return linkTo(['incidents', address]);
-  return incidentLinkAt(Date.parse(endedAt ?? startedAt), fingerprint);
 }

@@ -1,10 +1,10 @@
 /** Lists the notes of a past incident, each with its author and its time. */
 
-import type { IncidentAnswer } from '#service/api/incidents.ts';
+import type { IncidentRow } from '#service/api/incidents.ts';
 import { Time } from '../time/time.tsx';
 import './past-notes.css';
 
-export function PastNotes({ notes }: Pick<IncidentAnswer, 'notes'>) {
+export function PastNotes({ notes }: Pick<IncidentRow, 'notes'>) {
   if (notes.length === 0) return null;
   return (
     <ul class="past-notes" aria-label="Notes">

@@ -80,7 +80,6 @@ it(
     expect(files.map(({ detail }) => detail)).toEqual(Array(DAYS).fill('full'));
 
     const read = await readReview(recording, {
-      by: 'incident',
       range,
       zone: 'UTC',
       hoursZone: null,

@@ -7,7 +7,6 @@ import type { FoundIncidents } from '#service/api/incidents.ts';
 import { equalTo } from '../../../components/matchers/equal-to.ts';
 import { Problem } from '../../../components/notices.tsx';
 import { isPageByHand } from '../../../components/notifications/alert-names.ts';
-import { incidentLink } from '../../../components/notifications/incident-link.ts';
 import { PastNotes } from '../../../components/notifications/past-notes.tsx';
 import { Time } from '../../../components/time/time.tsx';
 import { resource, type QueryAt, type Resource } from '../../../core/api.ts';
@@ -76,7 +75,7 @@ export function Before({ alert, startedAt }: BeforeProps) {
         <strong>{counted(count, 'incident')}</strong> in {days}
         {count === 1 ? ', ' : ', most recently '}
         {newest !== undefined && (
-          <a href={incidentLink(newest)} title="Open this incident">
+          <a href={linkTo(['incidents', newest.address])} title="Open this incident">
             <Time at={newest.startedAt} />
           </a>
         )}

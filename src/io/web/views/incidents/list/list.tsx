@@ -2,7 +2,7 @@
 
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
 import { isTestSummary } from '#base/lib/text/test-page.ts';
-import type { FoundIncidents, ListedIncident } from '#service/api/incidents.ts';
+import type { FoundIncidents, IncidentRow } from '#service/api/incidents.ts';
 import { Button } from '../../../components/button.tsx';
 import { DownloadLink } from '../../../components/download.tsx';
 import { Icon } from '../../../components/icon.tsx';
@@ -10,7 +10,6 @@ import { Mark } from '../../../components/mark.tsx';
 import { Empty, Loading, Outages, Problem } from '../../../components/notices.tsx';
 import { isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { afterText, endingText } from '../../../components/notifications/ending-text.ts';
-import { incidentLink } from '../../../components/notifications/incident-link.ts';
 import { PastNotes } from '../../../components/notifications/past-notes.tsx';
 import { submitWith } from '../../../components/submit.ts';
 import { Time } from '../../../components/time/time.tsx';
@@ -19,7 +18,7 @@ import { counted } from '../../../core/counted.ts';
 import { useData } from '../../../core/data.ts';
 import { parseFilters } from '../../../core/filters.ts';
 import { namesText } from '../../../core/names.ts';
-import { setQuery, type Route } from '../../../core/router.ts';
+import { linkTo, setQuery, type Route } from '../../../core/router.ts';
 import { inPageZone, spanText } from '../../../core/time.ts';
 import { UNRESOLVED } from '../review/links.ts';
 import './list.css';
@@ -217,7 +216,7 @@ function Found({ count, incidents, medianMs, outages, unknown }: FoundIncidents)
   );
 }
 
-function Incident(incident: ListedIncident) {
+function Incident(incident: IncidentRow) {
   const { ending, notes, policies, startedAt, summary, title } = incident;
   return (
     <li>
@@ -226,7 +225,7 @@ function Incident(incident: ListedIncident) {
       </span>
       <div>
         <h2>
-          <a href={incidentLink(incident)}>
+          <a href={linkTo(['incidents', incident.address])}>
             <bdi>{title}</bdi>
           </a>
         </h2>
@@ -258,15 +257,9 @@ function Incident(incident: ListedIncident) {
 }
 
 /** Says who was paged, who answered, and how the incident ended. */
-function sentencesOf(incident: ListedIncident): readonly string[] {
+function sentencesOf(incident: IncidentRow): readonly string[] {
   const { acknowledged, answer, endedAt, ending, isCarried, lastOwner, pages } = incident;
-  const {
-    alertCount = 1,
-    firingCount = 1 + incident.dips,
-    isUrgent,
-    policies,
-    startedAt,
-  } = incident;
+  const { alertCount, firingCount, isUrgent, policies, startedAt } = incident;
   const isTest = isPageByHand(incident.labels) && isTestSummary(incident.summary);
   // A quiet policy pages nobody on purpose, so its sentence must not read like a failure.
   const unpaged =

@@ -61,7 +61,7 @@ const TILES: readonly Readonly<Record<string, Measure<Totals>>>[] = [
       unit: 'duration',
     },
     'Not resolved': count('unresolved', { ending: UNRESOLVED }),
-    'Expired, so not resolved': { of: ({ expired }) => expired, selection: { ending: 'expired' } },
+    'Expired, so not resolved': count('expired', { ending: 'expired' }),
   },
   {
     Interruptions: INTERRUPTIONS,
