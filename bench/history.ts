@@ -157,7 +157,7 @@ async function measureLog(): Promise<void> {
     ...args: readonly string[]
   ): Promise<ToolFigures> => {
     let isShown = false as boolean;
-    const all = [...args, '--data', dataDir, '--from', timeText(ledger.endsAt - ms)];
+    const all = [...args, '--data-dir', dataDir, '--from', timeText(ledger.endsAt - ms)];
     const figures = await runTool(all, (bytes) => (isShown ||= bytes.includes(shows)));
     return isShown && figures.exit === 0 ? figures : { ...figures, cpuSeconds: NaN, peakMb: NaN };
   };

@@ -73,11 +73,11 @@ const CASES: Readonly<Record<string, Case>> = {
     runs: (folder, share) =>
       [
         ['replay', folder, ...STORM],
-        ['explain', '{series="servers.web-2.cpu"}', '--data', folder, ...STORM],
+        ['explain', '{series="servers.web-2.cpu"}', '--data-dir', folder, ...STORM],
         ['noise', folder, ...STORM],
         ['report', folder, ...STORM, '-o', 'md'],
         ['snapshot', 'show', folder, 'latest'],
-        ['replay', '--without', 'receiver:team', folder, ...STORM],
+        ['what-if', '--without', 'receiver:team', folder, ...STORM],
       ].map((args) => {
         const tool = args.slice(0, args.indexOf(folder)).join(' ');
         return { what: `${tool}, ${counted(ALERTS / share)} alerts fire`, target: 'linear', args };

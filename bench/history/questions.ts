@@ -130,8 +130,8 @@ export function toolQuestions({ dataDir, ledger }: Installation): readonly ToolQ
     from: number,
     ...command: readonly string[]
   ): Pick<ToolQuestion, 'args' | 'baseline'> => ({
-    args: [...command, '--data', dataDir, '--from', timeText(from)],
-    baseline: [...command, '--data', dataDir, '--from', timeText(endsAt - SECOND_MS)],
+    args: [...command, '--data-dir', dataDir, '--from', timeText(from)],
+    baseline: [...command, '--data-dir', dataDir, '--from', timeText(endsAt - SECOND_MS)],
   });
   return [
     {

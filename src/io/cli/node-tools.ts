@@ -54,8 +54,7 @@ export async function runWhatIf(body: Uint8Array, node: ToolNode): Promise<Respo
     return refuse(`${issue?.path.join('.') || 'the body'}: ${issue?.message}`);
   }
   const { args, config = { files: [], patterns: [], keyHashes: {} } } = parsed.data;
-  if (!isWhatIfCall(args))
-    return refuse('args: begin with what-if or tune, or with replay and the flag of a change');
+  if (!isWhatIfCall(args)) return refuse('args: begin with what-if or tune');
   const { filesOf } = await import('#config/files/sent-files.ts');
   return runTool(args, { ...node, files: filesOf(config) });
 }
@@ -74,7 +73,7 @@ export function runTool([name = '', ...args]: readonly string[], node: ToolNode)
   }
   if (name === 'log' && node.isAdmin !== true)
     return Response.json('not authorized: tocsin log needs the scope admin', { status: 403 });
-  if (node.files === undefined && isWhatIfCall([name, ...args])) {
+  if (node.files === undefined && isWhatIfCall([name])) {
     const message = `a what-if must be sent to POST ${HISTORY_PATHS.whatIf}`;
     return Response.json(message, { status: 400 });
   }

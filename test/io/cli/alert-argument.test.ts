@@ -105,7 +105,7 @@ test('a word goes to the node as an alert, and a mistyped directory is still rep
     ['data/n1'],
     ['./dta'],
     ['--data-dir', 'dta'],
-    ['dta', '--without', 'config:2'],
+    ['dta', '--against', 'other'],
   ]) {
     const { code, talk } = await tocsin('replay', ...args, url);
     expect({ code, talk }).toEqual({

@@ -58,7 +58,7 @@ test('the history tools escape the id and the summary of an alert', async () => 
     [logCommand, folder, '-o', 'md'],
     [explainCommand, folder, 'nms'],
     [incidentsCommand, folder, '-o', 'json'],
-    [noiseCommand, folder, '--by', 'intake_id'],
+    [noiseCommand, folder, '--group-by', 'intake_id'],
     [reportCommand, folder],
   ] as const) {
     const stdout = new Captured();

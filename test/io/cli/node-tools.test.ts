@@ -113,7 +113,7 @@ test('a client cannot name a directory of the node, and list is ls there too', a
   const node = { directory: await temporaryFolder(), lastIndex: 1 };
   const other = await recorded(incident());
   for (const tool of [['replay'], ['explain', 'HighCpu'], ['config', 'ls'], ['snapshot', 'list']]) {
-    for (const flag of [['--data', other], ['--data-dir', other], [`--data-dir=${other}`]]) {
+    for (const flag of [['--data-dir', other], [`--data-dir=${other}`]]) {
       expect(runTool([...tool, ...flag], node).status).toBe(400);
     }
     // For `replay`, a further argument is an alert. The node still opens only its own directory.

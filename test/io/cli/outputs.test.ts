@@ -69,7 +69,7 @@ async function replayed(folder: string, ...args: readonly string[]): Promise<rea
 describe('a time line', () => {
   test('folds repeated decisions, and shows all of them on request', async () => {
     const folder = await incident();
-    const filter = ['--receiver', 'chat', '--by', 'silence'];
+    const filter = ['--receiver', 'chat', '--cause', 'silence'];
     const short = await replayed(folder, ...filter);
     const long = await replayed(folder, ...filter, '--full');
     expect(short).toHaveLength(1);

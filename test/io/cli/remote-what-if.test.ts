@@ -66,14 +66,14 @@ test('a member reads no file of its own that a request names', async () => {
 
   for (const answer of [
     await ask({ args: ['what-if', '--config', own] }),
-    await ask({ args: ['replay', `--what-if=${own}@1`] }),
+    await ask({ args: ['what-if', `--config=${own}@1`] }),
     await withFile(`templates: ['${own}']`, listed),
     await withFile(rules, listed),
   ])
     expect(answer.text).toMatch(/own.yml:1:1: is not among the files of the request[^]*"exit":2/);
   expect((await withFile(`templates: ['${folder}/*']`)).text).toContain('"exit":0');
   for (const flag of ['--data-dir', '--against', '--out'])
-    expect((await ask({ args: ['replay', '--set', 'a=b', flag, folder] })).status).toBe(400);
+    expect((await ask({ args: ['what-if', '--set', 'a=b', flag, folder] })).status).toBe(400);
 });
 
 test('an edit that makes a recorded secret invalid does not quote it, and other errors keep their reason', async () => {
@@ -131,7 +131,7 @@ test('a configuration whose secrets are variables can be edited and replaced wit
 test('the route for readers runs no what-if, and the route for what-ifs runs nothing else', async () => {
   const { ask, node } = await memberWith();
 
-  for (const args of [['what-if'], ['tune'], ['replay', '--without=check:HighCpu']])
+  for (const args of [['what-if'], ['tune'], ['what-if', '--without=check:HighCpu']])
     expect(runTool(args, node).status).toBe(400);
   for (const body of [{ args: ['log'] }, { args: ['replay'] }, { args: 'tune' }, null])
     expect((await ask(body)).status).toBe(400);

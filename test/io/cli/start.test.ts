@@ -88,20 +88,20 @@ describe('aliases', () => {
     ]);
   });
 
-  it.each(TOOLS)('$path also takes it as --data-dir and as --data', async ({ path, args }) => {
+  it.each(TOOLS)('$path also takes it as --data-dir', async ({ path, args }) => {
     const { processedArgs } = await parsed(path, args);
     const others = args.filter((name) => name !== 'data-dir');
     for (const line of [
       ['--data-dir', 'data-dir', ...others],
-      [...others, '--data', 'data-dir'],
-      [...others, '--data=data-dir'],
+      [...others, '--data-dir', 'data-dir'],
+      [...others, '--data-dir=data-dir'],
     ]) {
       expect((await parsed(path, line)).processedArgs).toEqual(processedArgs);
     }
   });
 
   it('of repeated flags the last one counts, unless the tool takes several directories', async () => {
-    const twice = ['--data', 'a', '--data-dir', 'b'];
+    const twice = ['--data-dir', 'a', '--data-dir', 'b'];
     expect((await parsed('explain', ['Hot', ...twice])).args).toEqual(['b', 'Hot']);
     expect((await parsed('verify', [...twice, 'c'])).args).toEqual(['a', 'b', 'c']);
   });

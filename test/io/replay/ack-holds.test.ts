@@ -9,6 +9,7 @@ import { exportCommand } from '../../../src/io/cli/history/export.ts';
 import { noiseCommand } from '../../../src/io/cli/history/noise.ts';
 import { replaySchema } from '../../../src/io/cli/history/replay-documents.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
+import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { whatIfSchema } from '../../../src/io/service/api/what-if.ts';
 import { ack, escalateCommand, take } from '../../projections/on-call/scenario.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
@@ -85,13 +86,13 @@ test('explain says that Escalate has cancelled a call', async () => {
 
 test('quiet messages count as no pages, in noise and in a what-if without the hold', async () => {
   const folder = await recorded();
-  const { lines } = await ask(noiseCommand, folder, '--by', 'person');
+  const { lines } = await ask(noiseCommand, folder, '--group-by', 'person');
   expect(lines.slice(0, 2).map((line) => line.split(' | ').slice(0, 4).join(' '))).toEqual([
     'PERSON PAGES NIGHT-PAGES ACKNOWLEDGED',
     'anabel 1 1 1',
   ]);
   const other = await fileWith(FILE.replace('ack_hold: 1h', 'ack_hold: 0s'));
-  const { text } = await ask(replayCommand, folder, '--what-if', other, '-o', 'json');
+  const { text } = await ask(whatIfCommand, folder, '--config', other, '-o', 'json');
   expect(whatIfSchema.parse(JSON.parse(text)).people).toMatchObject([
     { name: 'anabel', a: 1, b: 4 },
   ]);
@@ -103,9 +104,9 @@ test('a what-if with an ack_timeout of the policy pages again for the acknowledg
   );
   const other = await fileWith(FILE.replace('ack_hold: 1h', '$&, ack_timeout: 10m'));
   const { text } = await ask(
-    replayCommand,
+    whatIfCommand,
     await recorded(scenario),
-    '--what-if',
+    '--config',
     other,
     '-o',
     'json',

@@ -10,6 +10,7 @@ import { messageCommand } from '../../../src/io/cli/history/message.ts';
 import { noiseCommand } from '../../../src/io/cli/history/noise.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
+import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { whatIfSchema } from '../../../src/io/service/api/what-if.ts';
 import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { storm, stormScenario } from '../../projections/bundles/storm-scenario.ts';
@@ -86,7 +87,7 @@ test('message shows the bundle, also for a page that it carried', async () => {
 test('noise and report count a bundle once, and so each of its failures', async () => {
   const folder = await recorded(incident(500, 500).at('3:00'));
   const { noise } = JSON.parse(
-    (await ask(noiseCommand, folder, '--by', 'person', '-o', 'json')).text,
+    (await ask(noiseCommand, folder, '--group-by', 'person', '-o', 'json')).text,
   );
   expect(noise).toMatchObject([{ by: { person: 'anabel' }, notified: 6, pages: 6, failed: 1 }]);
   const { notifications } = JSON.parse(
@@ -110,9 +111,9 @@ test.each([
 ])('a what-if with %s counts the messages of both phones', async (_, other, pages) => {
   const folder = await recorded(incident(500).at('3:00'));
   const { text } = await ask(
-    replayCommand,
+    whatIfCommand,
     folder,
-    '--what-if',
+    '--config',
     await fileWith(other),
     '-o',
     'json',

@@ -85,7 +85,7 @@ describe('a group of over a thousand alerts', () => {
     const folder = await stored(
       scenario.append({ kind: 'alerts', source: 'P', alerts }).at('1:00'),
     );
-    const noise = await ask(noiseCommand, folder, '--by', 'host', '-o', 'csv');
+    const noise = await ask(noiseCommand, folder, '--group-by', 'host', '-o', 'csv');
     expect(new Set(noise.lines.slice(1).map((line) => line.replace(/^[^,]*/, ''))).size).toBe(1);
     const last = scenario.notifications[0]?.alerts.at(-1)?.labels[3] ?? '';
     expect((await ask(replayCommand, folder, '--text', last)).text).toContain('was notified');

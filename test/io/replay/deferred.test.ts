@@ -7,6 +7,7 @@ import { exportTo } from '../../../src/io/cli/history/export.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { report } from '../../../src/io/cli/history/report.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
+import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { openRecording } from '../../../src/io/replay/recording/recording.ts';
 import { reportSchema } from '../../../src/io/service/api/report.ts';
@@ -140,10 +141,10 @@ describe('a what-if', () => {
 
   test('says how many alerts only B defers, and that a leader may have granted more capacity', async () => {
     const folder = await quiet(100, 10);
-    const { lines, talk } = await ask(replayCommand, folder, ...LOWER);
+    const { lines, talk } = await ask(whatIfCommand, folder, ...LOWER);
     expect(lines.at(-1)).toContain('2 in B; 2 would differ; only B defers 3 alerts (memory)');
     expect(talk).toMatch(/note: only B defers 3 alerts \(memory\).* may have granted more/);
-    const json = await ask(replayCommand, folder, ...LOWER, '-o', 'json');
+    const json = await ask(whatIfCommand, folder, ...LOWER, '-o', 'json');
     const text = json.lines.join('').replaceAll(' | ', '');
     expect(whatIfSchema.pick({ deferred: true }).parse(JSON.parse(text))).toEqual({
       deferred: [{ limit: 'memory', alerts: 3 }],
@@ -153,20 +154,20 @@ describe('a what-if', () => {
   });
 
   test('does not say that nothing would differ where B has no memory for any alert', async () => {
-    const { code, lines } = await ask(replayCommand, await quiet(100, 0), ...LOWER);
+    const { code, lines } = await ask(whatIfCommand, await quiet(100, 0), ...LOWER);
     expect(lines.at(-1)).toContain('whether anything would differ is not known');
     expect(code).toBe(3);
   });
 
   test('names max_alerts, which no leader raises', async () => {
-    const { talk } = await ask(replayCommand, await quiet(2, 1_000), ...LOWER);
+    const { talk } = await ask(whatIfCommand, await quiet(2, 1_000), ...LOWER);
     expect(talk).toContain('only B defers 3 alerts (max_alerts)');
     expect(talk).not.toContain('may have given');
   });
 
   test('does not count what the record deferred as well', async () => {
     const folder = await recorded(storm());
-    const { code, lines, talk } = await ask(replayCommand, folder, '--set', 'checks.Hi.above=6');
+    const { code, lines, talk } = await ask(whatIfCommand, folder, '--set', 'checks.Hi.above=6');
     expect(lines.at(-1)).toBe('notifications: 3 in A, 3 in B; nothing would differ');
     expect(talk).not.toContain('defers');
     expect(code).toBe(0);
@@ -231,14 +232,14 @@ describe('the time that an alert is deferred', () => {
 
   test('is no part of `for` in a what-if', async () => {
     const flags = ['--set', 'route.group_wait=20s', '-o', 'jsonl'];
-    const { lines } = await ask(replayCommand, await recorded(storm()), ...flags);
+    const { lines } = await ask(whatIfCommand, await recorded(storm()), ...flags);
     expect(lines.at(-1)).toContain('"forMs":10000,"deferredMs":110000');
   });
 
   test('is known to a what-if that begins while the alert is deferred', async () => {
     const flags = ['--set', 'route.group_wait=20s', '-o', 'jsonl'];
     const range = ['--from', '2026-01-05T00:01:30Z', '--warm-up', '0s'];
-    const { lines } = await ask(replayCommand, await recorded(storm()), ...flags, ...range);
+    const { lines } = await ask(whatIfCommand, await recorded(storm()), ...flags, ...range);
     expect(lines.at(-1)).toContain('"forMs":10000,"deferredMs":110000');
   });
 

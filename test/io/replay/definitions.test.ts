@@ -13,6 +13,7 @@ import { reportCommand } from '../../../src/io/cli/history/report.ts';
 import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
 import { bisectCommand } from '../../../src/io/cli/what-if/bisect.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
+import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { configurations } from '../../../src/io/daemon/http/tocsin/configurations.ts';
@@ -169,18 +170,18 @@ test.for([[], ['--from', '2026-01-05T00:02:30Z', '--warm-up', '0s']])(
   'a what-if keeps the definitions under another file (%#)',
   async (range) => {
     const shifted = FILE.replace('1m}', '1m, routes: [{matchers: [a="b"], receiver: spare}]}');
-    const same = await ask(replayCommand, folder, '--what-if', await fileWith(shifted), ...range);
+    const same = await ask(whatIfCommand, folder, '--config', await fileWith(shifted), ...range);
     expect(same).toMatchObject({ code: 0 });
     const lacking = await fileWith(FILE.replace(/.*spare.*\n/, ''));
-    const refused = await ask(replayCommand, folder, '--what-if', lacking, ...range);
+    const refused = await ask(whatIfCommand, folder, '--config', lacking, ...range);
     expect(refused).toMatchObject({ code: 2, talk: expect.stringMatching(/"spare"/) });
     for (const change of [
       ['--set', 'checks.Load.above=90'],
       ['--without', 'check:Load'],
       ['--without', 'receiver:private-pager'],
-      ['--what-if', await fileWith(`${FILE}checks: [{name: Load, series: x, above: 1}]`)],
+      ['--config', await fileWith(`${FILE}checks: [{name: Load, series: x, above: 1}]`)],
     ]) {
-      const { code, text } = await ask(replayCommand, folder, ...change, ...range);
+      const { code, text } = await ask(whatIfCommand, folder, ...change, ...range);
       expect({ change, code }).toEqual({ change, code: 1 });
       expect(text).toMatch(/only A.*private-pager/);
     }
@@ -217,7 +218,7 @@ test.for([[], ['--from', '2026-01-05T00:02:30Z']])('a redacted export (%#)', asy
   const state = await ask(snapshotCommand, 'show', out, String(changed), '-o', 'json');
   expect((await Promise.all(bytes)).join() + state.text).not.toMatch(/private|hunter2|Load|shop/);
   const [, name] = /checks\/(\S+) +changed/.exec((await ask(replayCommand, out)).text) ?? [];
-  expect(await ask(replayCommand, out, '--set', `checks.${name}.for=10s`)).toMatchObject({
+  expect(await ask(whatIfCommand, out, '--set', `checks.${name}.for=10s`)).toMatchObject({
     code: 0,
   });
 });
@@ -251,7 +252,7 @@ test('people, schedules and policies are in the history, a what-if and a redacte
     ['--without', 'receiver:private-bea'],
     ['--set', 'schedules.private-shifts.rotations.0.start=2027-01-01T00:00'],
   ]) {
-    const { text } = await ask(replayCommand, own, ...change);
+    const { text } = await ask(whatIfCommand, own, ...change);
     expect([change, text]).toEqual([change, expect.stringMatching(/only A.*private-bea/)]);
   }
   for (const range of [[], ['--from', '2026-01-05T00:09:30Z']]) {
@@ -283,7 +284,7 @@ test('the acknowledgement of a leaver ends in a what-if and in a redacted export
   scenario.at('13:00').reading('other', 1);
   const own = await recorded(scenario, [scenario.log.length]);
 
-  const same = await ask(replayCommand, own, '--set', 'checks.Load.for=10s');
+  const same = await ask(whatIfCommand, own, '--set', 'checks.Load.for=10s');
   const out = path.join(await temporaryFolder(), 'out');
   const exported = await ask(exportCommand, own, '--out', out, '--redact');
   expect([same.code, exported.code]).toEqual([0, 0]);

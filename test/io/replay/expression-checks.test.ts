@@ -11,6 +11,7 @@ import { report } from '../../../src/io/cli/history/report.ts';
 import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
 import { bisectCommand } from '../../../src/io/cli/what-if/bisect.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
+import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import type { Scenario } from '../../support/scenario.ts';
 import { Captured, temporaryFolder } from '../cli/recording.ts';
@@ -159,7 +160,7 @@ describe('a what-if', () => {
       'only B | chat/webhook[0] | Slow machines.hulk.latency firing',
     ],
   ] as const)('takes %j', async ([flags, line]) => {
-    const { code, lines } = await ask(replayCommand, await recorded(SCENARIO), ...flags);
+    const { code, lines } = await ask(whatIfCommand, await recorded(SCENARIO), ...flags);
 
     expect(lines.join('\n')).toContain(line);
     expect(code).toBe(1);
@@ -176,9 +177,9 @@ describe('a what-if', () => {
     );
 
     const { lines } = await ask(
-      replayCommand,
+      whatIfCommand,
       folder,
-      '--what-if',
+      '--config',
       file,
       '--from',
       '2026-01-05T07:30:00Z',
@@ -221,7 +222,7 @@ describe('a what-if', () => {
 
   test('proves itself on snapshots, and begins with the windows of one', async () => {
     const flags = ['--from', at('01:15'), '--warm-up', '1s', '--set', 'checks.ErrorRatio.for=30s'];
-    const { lines, talk } = await ask(replayCommand, await recorded(SCENARIO, [17, 30]), ...flags);
+    const { lines, talk } = await ask(whatIfCommand, await recorded(SCENARIO, [17, 30]), ...flags);
 
     expect(lines.join('\n')).toMatch(/later B .*ErrorRatio.*10s later/);
     expect(talk).toMatch(/proof: .*1 of 1/);

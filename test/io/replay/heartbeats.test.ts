@@ -12,6 +12,7 @@ import { exportCommand } from '../../../src/io/cli/history/export.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
+import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { temporaryFolder } from '../cli/recording.ts';
@@ -79,7 +80,7 @@ test('replay and explain show the pings, and why the alert fired', async () => {
 test('replay shows run ids, and a what-if watches the later of two runs', async () => {
   const replayed = await ask(replayCommand, folder, '--alert', 'mirror', '--what', 'ping');
   expect(replayed.text).toContain('success, run run-of-a, after 20s: "private end"');
-  const shorter = await ask(replayCommand, folder, '--set', 'heartbeats.mirror.grace=30s');
+  const shorter = await ask(whatIfCommand, folder, '--set', 'heartbeats.mirror.grace=30s');
   expect(shorter.lines.join('\n')).toMatch(/34:40.*mirror/);
 });
 
@@ -91,7 +92,7 @@ test('a what-if folds the pings again, under another grace or schedule', async (
     '10s 3',
     '5m 1',
   ]);
-  const earlier = await ask(replayCommand, folder, '--set', "heartbeats.nightly.cron='5 * * * *'");
+  const earlier = await ask(whatIfCommand, folder, '--set', "heartbeats.nightly.cron='5 * * * *'");
   expect(earlier.lines.join('\n')).toMatch(/07:00.*nightly/);
 });
 

@@ -14,6 +14,7 @@ import { reportCommand } from '../../../src/io/cli/history/report.ts';
 import { verifyCommand } from '../../../src/io/cli/history/verify.ts';
 import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
+import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { parseMatchers } from '../../../src/io/config/matcher-text.ts';
 import { explain } from '../../../src/io/service/queries/explain/explain.ts';
 import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
@@ -97,7 +98,7 @@ describe('the history', () => {
       await recorded(site().at('9:00').sends('close', 'x')),
     ];
     const timeline = await ask(replayCommand, data, '--what', 'notify');
-    const whatIf = await ask(replayCommand, data, '--without', 'intake:zabbix');
+    const whatIf = await ask(whatIfCommand, data, '--without', 'intake:zabbix');
     const against = await ask(replayCommand, data, '--against', empty);
     expect(timeline.text).toContain('is due · all alerts ended');
     expect(whatIf.text).toMatch(/ ended .*A: all alerts ended/);
@@ -243,7 +244,7 @@ describe('a what-if', () => {
   beforeEach(recordHalfHour);
 
   const whatIf = async (data: string, ...flags: readonly string[]) => {
-    const { code, talk, text } = await ask(replayCommand, data, ...flags, '-o', 'json');
+    const { code, talk, text } = await ask(whatIfCommand, data, ...flags, '-o', 'json');
     expect(talk).not.toContain('error:');
     const { pages } = JSON.parse(text) as {
       pages: { a: Side | null; b: Side | null; integration: string }[];
@@ -273,7 +274,7 @@ describe('a what-if', () => {
   test('sends events to the new name of a key, and the close by a person follows', async () => {
     const file = path.join(await temporaryFolder(), 'new.yml');
     await writeFile(file, FILE.replace('name: zabbix', 'name: renamed'));
-    const { pages } = await whatIf(folder, '--what-if', file, '--to', '2026-01-05T00:06:00Z');
+    const { pages } = await whatIf(folder, '--config', file, '--to', '2026-01-05T00:06:00Z');
     const ends = pages.flatMap(({ b }) =>
       b?.resolved.join().startsWith('renamed "private {{') ? [b.decidedAt] : [],
     );
@@ -333,7 +334,7 @@ describe('a redacted export', () => {
       const { out, text } = await redacted(folder, ...range);
       expect(text).toMatch(/"effect": ?"raised"/);
       expect(text).not.toMatch(new RegExp(`private|zabbix|grafana|is missing|${keyHashOf(KEY)}`));
-      expect((await ask(replayCommand, out, '--set', 'route.repeat_interval=9h')).code).toBe(0);
+      expect((await ask(whatIfCommand, out, '--set', 'route.repeat_interval=9h')).code).toBe(0);
     },
   );
 

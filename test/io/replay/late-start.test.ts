@@ -17,6 +17,7 @@ import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
 import { bisectCommand } from '../../../src/io/cli/what-if/bisect.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
+import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { reportSchema } from '../../../src/io/service/api/report.ts';
 import { whatIfSchema } from '../../../src/io/service/api/what-if.ts';
 import { thorough } from '../../support/thorough.ts';
@@ -74,8 +75,8 @@ test.for([
   ['replay --alert', replayCommand, '--alert', 'series="servers.b.cpu"'],
   ['replay --receiver', replayCommand, '--receiver', 'web-pager'],
   ['replay --text', replayCommand, '--text', 'servers.a'],
-  ['a what-if', replayCommand, '--with-silence', `host="y"@${time('06:00')}..${time('08:00')}`],
-  ['noise', noiseCommand, '--by', 'check,receiver'],
+  ['a what-if', whatIfCommand, '--with-silence', `host="y"@${time('06:00')}..${time('08:00')}`],
+  ['noise', noiseCommand, '--group-by', 'check,receiver'],
   ['report', reportCommand, '-o', 'json'],
   ['tune', tuneCommand, '--check', 'HighCpu', '--group-wait', '5s'],
 ] as const)('%s gives what the whole log gives', async ([, command, ...flags]) => {
@@ -128,7 +129,7 @@ test('a what-if names the instant at which B begins, and the first decision that
   const { cut } = await logs();
 
   const flags = ['--set', 'checks.HighCpu.for=10s', '--from', time('00:00')];
-  const { proof, unknown } = whatIfSchema.parse(await json(replayCommand, cut, ...flags));
+  const { proof, unknown } = whatIfSchema.parse(await json(whatIfCommand, cut, ...flags));
 
   expect(unknown).toContain(
     `B begins at ${time('05:00.000')}, the first time at which the state is known`,
@@ -141,7 +142,7 @@ test('a what-if leaves out a silence from before the log, and knows who was trie
 
   for (const folder of [cut, exported]) {
     const flags = ['--without', 'silence:s-1', ...FROM];
-    const { outcomes, pages } = whatIfSchema.parse(await json(replayCommand, folder, ...flags));
+    const { outcomes, pages } = whatIfSchema.parse(await json(whatIfCommand, folder, ...flags));
     expect(pages.map(({ what }) => what)).toEqual(['only B', 'only B']);
     expect(outcomes).toMatchObject({ modelled: 2, assumed: 0 });
   }
@@ -150,7 +151,7 @@ test('a what-if leaves out a silence from before the log, and knows who was trie
 test('a what-if shows the loss of a notification that was decided before the range', async () => {
   const flags = ['--set', 'route.routes[0].matchers=[team=db]', ...FROM];
 
-  const { receivers } = whatIfSchema.parse(await json(replayCommand, (await logs()).cut, ...flags));
+  const { receivers } = whatIfSchema.parse(await json(whatIfCommand, (await logs()).cut, ...flags));
 
   expect(receivers).toContainEqual(expect.objectContaining({ a: 2, b: 0, onlyA: 2 }));
 });
@@ -158,14 +159,14 @@ test('a what-if shows the loss of a notification that was decided before the ran
 test('in a what-if a receiver that was down at the start is down for B, too', async () => {
   const flags = ['--set', 'route.group_interval=26s', ...FROM];
 
-  const { pages } = whatIfSchema.parse(await json(replayCommand, (await logs()).cut, ...flags));
+  const { pages } = whatIfSchema.parse(await json(whatIfCommand, (await logs()).cut, ...flags));
 
   const delivered = pages.flatMap(({ b }) => b?.deliveredAt ?? []);
   expect(delivered.toSorted()[0]).toSatisfy((at: string) => at > time('07:00'));
 });
 
 test('a what-if refuses to leave out a configuration whose predecessor is gone', async () => {
-  const { code, talk } = await ask(replayCommand, (await logs()).cut, '--without', 'config:1');
+  const { code, talk } = await ask(whatIfCommand, (await logs()).cut, '--without', 'config:1');
 
   expect(talk).toContain('the configuration before config:1 is not in this log');
   expect(code).toBe(2);

@@ -63,7 +63,7 @@ test('shows firings, flaps, and the `for` that would have prevented them', async
 test('by receiver and hour, as a spreadsheet takes it', async () => {
   const { lines } = await noise(
     await week(),
-    '--by',
+    '--group-by',
     'receiver,hour',
     '--tz',
     'Europe/Berlin',
@@ -81,13 +81,19 @@ test('by receiver and hour, as a spreadsheet takes it', async () => {
 });
 
 test('by any label, and in a range', async () => {
-  const { lines } = await noise(await week(), '--by', 'host', '--from', '2026-01-05T05:37:00Z');
+  const { lines } = await noise(
+    await week(),
+    '--group-by',
+    'host',
+    '--from',
+    '2026-01-05T05:37:00Z',
+  );
   expect(lines.map((line) => line.split(/ +/).slice(0, 2).join(' '))).toEqual([
     'HOST FIRINGS',
     '- 1',
     'db-1 1',
   ]);
-  await expect(noise('x', '--by', '{')).rejects.toThrow('write up to 5 of check, receiver');
+  await expect(noise('x', '--group-by', '{')).rejects.toThrow('write up to 5 of check, receiver');
 });
 
 test('counts each message that failed, however often it was tried, though none is delivered between them', async () => {

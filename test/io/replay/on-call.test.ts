@@ -14,6 +14,7 @@ import { noiseCommand } from '../../../src/io/cli/history/noise.ts';
 import { replaySchema } from '../../../src/io/cli/history/replay-documents.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
+import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { openRecording } from '../../../src/io/replay/recording/recording.ts';
 import { stateAt } from '../../../src/io/replay/recording/state-at.ts';
 import { explanationSchema } from '../../../src/io/service/api/notifications.ts';
@@ -241,7 +242,7 @@ escalations:
   test('counts the pages of each person, in the nights of their schedule', async () => {
     const folder = await recorded(NIGHT, [8]);
     const rows = async (...flags: readonly string[]) =>
-      (await ask(noiseCommand, folder, '--by', 'person', ...flags)).lines.map((line) =>
+      (await ask(noiseCommand, folder, '--group-by', 'person', ...flags)).lines.map((line) =>
         line.split(' | ').slice(0, 5).join(' '),
       );
     expect(await rows()).toEqual([
@@ -287,7 +288,7 @@ describe('across a reload that renames and regroups', () => {
   test('a what-if without the reload pages as often', async () => {
     const index = String(scenario.state.config?.index);
     const flags = ['--without', `config:${index}`, '-o', 'json'];
-    const { talk, text } = await ask(replayCommand, await recorded(scenario), ...flags);
+    const { talk, text } = await ask(whatIfCommand, await recorded(scenario), ...flags);
     const { people = [] } = whatIfSchema.parse(JSON.parse(text || JSON.stringify(talk)));
     expect(people.map(({ a, b, name }) => `${name} ${a} ${b}`)).toEqual(['anabel 1 2', 'anna 1 0']);
   });
@@ -336,7 +337,7 @@ test('a live explanation has a paused escalation in place of a running one', () 
 
 describe('a what-if', () => {
   const whatIf = async (directory: string, ...flags: readonly string[]) => {
-    const { talk, text } = await ask(replayCommand, directory, ...flags, '-o', 'json');
+    const { talk, text } = await ask(whatIfCommand, directory, ...flags, '-o', 'json');
     expect(talk).not.toContain('error');
     const document = whatIfSchema.parse(JSON.parse(text));
     return { ...document, paged: document.people?.map(({ a, b, name }) => `${name} ${a} ${b}`) };
@@ -400,7 +401,7 @@ describe('a what-if', () => {
 
   test('takes people on a log that has none, from a file or from several settings', async () => {
     const old = await recorded(night(PLAIN, 4), [8]);
-    expect((await whatIf(old, '--what-if', await fileWith(FILE))).paged).toEqual([
+    expect((await whatIf(old, '--config', await fileWith(FILE))).paged).toEqual([
       'anabel 0 4',
       'benedict 0 2',
     ]);
@@ -466,7 +467,7 @@ describe('a chain of rotations, and overrides with several people or nobody', ()
   test('send shift notices, which a what-if counts as a difference only if they change', async () => {
     const folder = await recorded(overridden());
     const differences = async (change: string) => {
-      const { talk, text } = await ask(replayCommand, folder, '--set', change, '-o', 'wide');
+      const { talk, text } = await ask(whatIfCommand, folder, '--set', change, '-o', 'wide');
       expect(text + talk).toContain('cyrus');
       return text.split('\n').filter((line) => /only [AB].*New override/.test(line));
     };
@@ -533,8 +534,9 @@ describe('the notice of changed shifts', () => {
   test('is in the timeline, and a what-if counts it as a difference only if it changes', async () => {
     const folder = await recorded(edited());
     const shown = async (...flags: string[]) =>
-      (await ask(replayCommand, folder, ...flags, '-o', 'wide')).text;
-    expect(await shown()).toMatch(/00:03:00.000Z +notify +cyrus\/ntfy\[0\] +shift/);
+      (await ask(whatIfCommand, folder, ...flags, '-o', 'wide')).text;
+    const timeline = await ask(replayCommand, folder, '-o', 'wide');
+    expect(timeline.text).toMatch(/00:03:00.000Z +notify +cyrus\/ntfy\[0\] +shift/);
     expect(await shown('--set', 'route.repeat_interval=9h')).not.toMatch(/only [AB].*Your shifts/);
     expect(await shown('--set', 'people.cyrus.shift_notice=null')).toMatch(/only A.*Your shifts/);
   });
@@ -591,7 +593,7 @@ describe('a request for the next step, and a page by hand', () => {
 
   test('take effect in a what-if', async () => {
     const change = ['--set', 'route.group_interval=4m', '-o', 'json'];
-    const { text } = await ask(replayCommand, await recorded(byHand()), ...change);
+    const { text } = await ask(whatIfCommand, await recorded(byHand()), ...change);
     const { people = [] } = whatIfSchema.parse(JSON.parse(text));
     expect(people.map(({ a, b, name }) => `${name} ${a} ${b}`)).toEqual(
       expect.arrayContaining(['benedict 1 1', 'cyrus 1 1']),

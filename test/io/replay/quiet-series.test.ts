@@ -3,8 +3,8 @@
 import { expect, onTestFinished, test } from 'vitest';
 import type { ApplyConfig } from '../../../src/commands/config/config.ts';
 import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
-import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
+import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { parseSettings } from '../../../src/io/cli/what-if/what-if-edits.ts';
 import { whatIfOver, whatIfsOver } from '../../../src/io/cli/what-if/what-if-run.ts';
 import { openRecording } from '../../../src/io/replay/recording/recording.ts';
@@ -248,7 +248,7 @@ test('over a million readings, the commands say what they left out, unless a fla
   const folder = await recorded(scenario, [scenario.log.length]);
   const whatIf = async (...flags: readonly string[]) => {
     const { code, talk, text } = await ask(
-      replayCommand,
+      whatIfCommand,
       folder,
       '--set',
       'checks.HighCpu.for=20s',

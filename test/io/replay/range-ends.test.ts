@@ -9,6 +9,7 @@ import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
 import { bisectCommand } from '../../../src/io/cli/what-if/bisect.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
+import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { whatIfOver } from '../../../src/io/cli/what-if/what-if-run.ts';
 import { openRecording } from '../../../src/io/replay/recording/recording.ts';
 import { record, temporaryFolder } from '../cli/recording.ts';
@@ -21,7 +22,7 @@ test.for(['99999', '2030-01-01T00:00:00Z'])('--to %s ends with the log', async (
   await writeFile(b, FILE.replace('above: 90', 'above: 99'));
   for (const [command, ...flags] of [
     [replayCommand],
-    [replayCommand, '--set', 'checks.HighCpu.for=15s'],
+    [whatIfCommand, '--set', 'checks.HighCpu.for=15s'],
     [noiseCommand],
     [reportCommand, '-o', 'json'],
     [tuneCommand, '--check', 'HighCpu', '--for', '5s'],

@@ -15,6 +15,7 @@ import { exportCommand } from '../../../src/io/cli/history/export.ts';
 import { noiseCommand } from '../../../src/io/cli/history/noise.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
+import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { openRecording } from '../../../src/io/replay/recording/recording.ts';
 import { stateAt } from '../../../src/io/replay/recording/state-at.ts';
@@ -145,8 +146,8 @@ async function answersOf(folder: string): Promise<Readonly<Record<string, string
     whyNot: [explainCommand, folder, 'Alert1', '--why-not', 'chat'],
     report: [reportCommand, folder],
     noise: [noiseCommand, folder],
-    shorter: [replayCommand, folder, '--what-if', beside('short.yml')],
-    longer: [replayCommand, folder, ...from, '--set', 'global.resolve_timeout=1m'],
+    shorter: [whatIfCommand, folder, '--config', beside('short.yml')],
+    longer: [whatIfCommand, folder, ...from, '--set', 'global.resolve_timeout=1m'],
     record: [testCommand, beside('test.yml'), '--record', folder, ...from],
     export: [exportCommand, folder, ...from, '--out', beside('part')],
     exported: [replayCommand, beside('part'), '--full'],

@@ -11,6 +11,7 @@ import { exportCommand } from '../../../src/io/cli/history/export.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
+import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { readConfigFile } from '../../../src/io/config/files/file.ts';
 import { evaluationOf, type RuleResultSketch } from '../../support/rule-groups.ts';
 import { Scenario } from '../../support/scenario.ts';
@@ -106,10 +107,10 @@ describe('a what-if', () => {
   test('judges the recorded results by another for or keep_firing_for', async () => {
     expect(await tuned('--for', '1m,10m')).toEqual(['2m 1', '1m 3', '10m -']);
     expect(await tuned('--keep-firing-for', '3m')).toEqual(['0s 1', '3m 1']);
-    const kept = await ask(replayCommand, folder, '--set', 'rules.HostDown.keep_firing_for=3m');
+    const kept = await ask(whatIfCommand, folder, '--set', 'rules.HostDown.keep_firing_for=3m');
     expect(kept.lines.join('\n')).toContain('2m50s later; B: HostDown still fires');
     const without = await ask(
-      replayCommand,
+      whatIfCommand,
       folder,
       '--without',
       'rule:HostDown',
@@ -131,15 +132,15 @@ describe('a what-if', () => {
     }
     const file = await configWith(RULES);
     await writeFile(file, `${FILE}series_expiry: 3m\n`);
-    const { lines } = await ask(replayCommand, await recorded(scenario), '--what-if', file);
+    const { lines } = await ask(whatIfCommand, await recorded(scenario), '--config', file);
     expect(lines.join('\n')).toMatch(/30:00 \| later B .* 12m later/);
   });
 
   test('says that another query cannot be answered', async () => {
-    const set = await ask(replayCommand, folder, '--set', 'rules.HostDown.expr=up < 1');
+    const set = await ask(whatIfCommand, folder, '--set', 'rules.HostDown.expr=up < 1');
     const file = await configWith(RULES.replace('== 0', '< 1'));
-    const whole = await ask(replayCommand, folder, '--what-if', file);
-    const same = await ask(replayCommand, folder, '--what-if', await configWith(RULES));
+    const whole = await ask(whatIfCommand, folder, '--config', file);
+    const same = await ask(whatIfCommand, folder, '--config', await configWith(RULES));
     expect([set.code, whole.code, same.code]).toEqual([2, 3, 0]);
     expect(set.talk).toContain('cannot be answered');
     expect(whole.talk).toContain('cannot be answered: HostDown');

@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { noiseCommand } from '../../../src/io/cli/history/noise.ts';
-import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
+import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { ask, scenarioWith, recorded } from './incident.ts';
 
 const FILE = `
@@ -20,7 +20,7 @@ function rising() {
 }
 
 async function pagesOf(folder: string, ...flags: readonly string[]) {
-  const { lines } = await ask(replayCommand, folder, ...flags, '-o', 'jsonl');
+  const { lines } = await ask(whatIfCommand, folder, ...flags, '-o', 'jsonl');
   return lines.map((line): unknown => JSON.parse(line));
 }
 
@@ -34,7 +34,7 @@ test('a what-if takes the latency of each alert from its own breach', async () =
 
 test('a what-if does not take a pending alert for lost because the other check fires', async () => {
   const folder = await recorded(rising().at('3:00').reading('other', 1));
-  const { code, lines } = await ask(replayCommand, folder, '--set', 'checks.0.for=1h');
+  const { code, lines } = await ask(whatIfCommand, folder, '--set', 'checks.0.for=1h');
   expect(lines.join('\n')).not.toContain('only A');
   expect(code).toBe(3);
 });

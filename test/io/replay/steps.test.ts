@@ -4,8 +4,8 @@ import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, test } from 'vitest';
 import { testCommand } from '../../../src/io/cli/check/test.ts';
-import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
+import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import type { Scenario } from '../../support/scenario.ts';
 import { ask, scenarioWith, recorded } from './incident.ts';
 
@@ -66,7 +66,7 @@ test.for([
   await writeFile(file, fileWith(plain, check));
   const notified = async (...flags: readonly string[]): Promise<readonly string[]> => {
     const range = ['--from', at('03:45:00'), ...flags];
-    const { lines } = await ask(replayCommand, folder, '--what-if', file, ...range);
+    const { lines } = await ask(whatIfCommand, folder, '--config', file, ...range);
     return lines.filter((line) => /only B .* Jobs/.test(line));
   };
 

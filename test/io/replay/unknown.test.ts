@@ -18,6 +18,7 @@ import type { CommandIo } from '../../../src/io/cli/shared/command-io.ts';
 import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
 import { bisectCommand } from '../../../src/io/cli/what-if/bisect.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
+import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { temporaryFolder } from '../cli/recording.ts';
 import { ask, FILE, incident, recorded } from './incident.ts';
 
@@ -28,11 +29,12 @@ const TOOLS: Readonly<Record<string, (io: CommandIo) => Command>> = {
   export: exportCommand,
   message: messageCommand,
   noise: noiseCommand,
-  replay: replayCommand,
+  replay: whatIfCommand,
   report: reportCommand,
   snapshot: snapshotCommand,
   tune: tuneCommand,
   verify: verifyCommand,
+  'what-if': whatIfCommand,
 };
 
 interface Stores {
@@ -67,7 +69,7 @@ function run(line: string, { directories, folder }: Stores) {
 test('part of the range is not known', async () => {
   const codes = {
     'replay CUT': 3,
-    'replay CUT --set checks.HighCpu.for=15s': 3,
+    'what-if CUT --set checks.HighCpu.for=15s': 3,
     'replay CUT --against WHOLE': 3,
     'explain CUT HighCpu': 3,
     'explain CUT HighCpu --tz Europe/Berlin -o md': 3,
@@ -100,11 +102,11 @@ test('part of the range is not known', async () => {
 test('an unknown name is an error', async () => {
   const sentences = [
     ['replay WHOLE --receiver nobody', 2, 'there is no receiver nobody (hint: there are chat'],
-    ['replay WHOLE --set checks.HighCpu.for=15s --receiver nobody', 2, 'there is no receiver'],
-    ['replay WHOLE --by reload', 0, 'the filters exclude all events'],
-    ['replay WHOLE --what-if none.yml', 2, 'check the path given with --what-if'],
-    ['replay WHOLE --without constructor:1', 2, 'names nothing to leave out'],
-    ['replay WHOLE --what-if other.yml@2026-01-05T01:00:00Z', 2, 'after the end of the log'],
+    ['what-if WHOLE --set checks.HighCpu.for=15s --receiver nobody', 2, 'there is no receiver'],
+    ['replay WHOLE --cause reload', 0, 'the filters exclude all events'],
+    ['what-if WHOLE --config none.yml', 2, 'check the path given with --config'],
+    ['what-if WHOLE --without constructor:1', 2, 'names nothing to leave out'],
+    ['what-if WHOLE --config other.yml@2026-01-05T01:00:00Z', 2, 'after the end of the log'],
     ['bisect WHOLE same.yml none.yml --expect to=chat', 2, 'there is no such file'],
     ['export WHOLE --out same.yml', 1, 'is a file: give a directory'],
     ['message WHOLE 1', 1, 'entry 1 does not concern a notification'],
@@ -117,6 +119,6 @@ test('an unknown name is an error', async () => {
   }
 });
 
-test.for(['silense', 'constructor', 'reload:1'])('--by %s is refused', async (cause) => {
-  await expect(ask(replayCommand, 'data', '--by', cause)).rejects.toThrow('is not a cause');
+test.for(['silense', 'constructor', 'reload:1'])('--cause %s is refused', async (cause) => {
+  await expect(ask(replayCommand, 'data', '--cause', cause)).rejects.toThrow('is not a cause');
 });

@@ -3,7 +3,7 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { replayCommand } from '../../../src/io/cli/history/replay.ts';
+import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { whatIfSchema } from '../../../src/io/service/api/what-if.ts';
 import { Captured } from '../cli/recording.ts';
 import { ask, scenarioWith, FILE, incident, recorded } from './incident.ts';
@@ -26,7 +26,7 @@ beforeEach(async () => {
 describe('another configuration', () => {
   test('a longer `for`: what fires later is notified later, and what would not fire is not named', async () => {
     const { code, lines, talk } = await ask(
-      replayCommand,
+      whatIfCommand,
       folder,
       '--set',
       'checks.HighCpu.for=15s',
@@ -52,9 +52,9 @@ describe('another configuration', () => {
 
   test('the same file: nothing would differ', async () => {
     const { code, lines } = await ask(
-      replayCommand,
+      whatIfCommand,
       folder,
-      '--what-if',
+      '--config',
       await file('same.yml', FILE),
     );
 
@@ -69,9 +69,9 @@ describe('another configuration', () => {
     );
 
     const { code, lines } = await ask(
-      replayCommand,
+      whatIfCommand,
       folder,
-      '--what-if',
+      '--config',
       await file('front.yml', front),
     );
 
@@ -86,9 +86,9 @@ describe('another configuration', () => {
     );
 
     const { lines } = await ask(
-      replayCommand,
+      whatIfCommand,
       folder,
-      '--what-if',
+      '--config',
       await file('missing.yml', missing),
     );
 
@@ -102,9 +102,9 @@ describe('another configuration', () => {
     const chat = await file('chat.yml', FILE.replace('receiver: web-pager}', 'receiver: chat}'));
 
     const { lines, talk } = await ask(
-      replayCommand,
+      whatIfCommand,
       folder,
-      '--what-if',
+      '--config',
       `${chat}@2026-01-05T00:03:00Z`,
     );
 
@@ -122,7 +122,7 @@ describe('another configuration', () => {
 test('a label that moves an alert: the other side has it with the other label', async () => {
   const named = await file('named.yml', FILE.replace('{team: web}', '{team: website}'));
 
-  const { lines } = await ask(replayCommand, folder, '--what-if', named);
+  const { lines } = await ask(whatIfCommand, folder, '--config', named);
 
   const only = lines.filter((line) => line.includes('| only') && line.includes(' firing'));
   expect(only).toEqual([
@@ -133,7 +133,7 @@ test('a label that moves an alert: the other side has it with the other label', 
 
 describe('silences', () => {
   test('without one: what it withheld is only in B', async () => {
-    const { code, lines, talk } = await ask(replayCommand, folder, '--without', 'silence:s-1');
+    const { code, lines, talk } = await ask(whatIfCommand, folder, '--without', 'silence:s-1');
 
     expect(lines.filter((line) => line.includes('| only'))).toEqual([
       '02:15.102Z | only B | chat/webhook[0] | InstanceDown firing' +
@@ -147,7 +147,7 @@ describe('silences', () => {
     const silence = 'team="web"@2026-01-05T00:01:00Z..00:04';
 
     const { code, lines } = await ask(
-      replayCommand,
+      whatIfCommand,
       folder,
       '--with-silence',
       silence,
@@ -165,7 +165,7 @@ describe('receivers', () => {
   test('a drill: the outage delays a notification until the next try behind it', async () => {
     const outage = 'down:web-pager@2026-01-05T00:01:00Z..2026-01-05T00:04:00Z';
 
-    const { lines, talk } = await ask(replayCommand, folder, '--outcomes', outage);
+    const { lines, talk } = await ask(whatIfCommand, folder, '--outcomes', outage);
 
     expect(lines.find((line) => line.includes('| later B |'))).toMatch(/\| 2m5\ds later$/);
     expect(talk).toContain('B is A with web-pager down from 2026-01-05T00:01:00.000Z to');
@@ -174,7 +174,7 @@ describe('receivers', () => {
   test('a drill of a receiver that does not exist is refused', async () => {
     const outage = 'down:web-pagre@2026-01-05T00:01:00Z..2026-01-05T00:04:00Z';
 
-    const { code, lines, talk } = await ask(replayCommand, folder, '--outcomes', outage);
+    const { code, lines, talk } = await ask(whatIfCommand, folder, '--outcomes', outage);
 
     expect({ code, lines }).toEqual({ code: 2, lines: [] });
     expect(talk).toContain('there is no receiver web-pagre (hint: there are chat, web-pager)');
@@ -182,7 +182,7 @@ describe('receivers', () => {
 
   test('without one: an alert is lost that reaches nobody else', async () => {
     const { code, lines } = await ask(
-      replayCommand,
+      whatIfCommand,
       folder,
       '--without',
       'receiver:web-pager',
@@ -200,7 +200,7 @@ test('the document has the schema that is published', async () => {
   const [stdout, stderr] = [new Captured(), new Captured()];
   const io = { stdout, stderr, finish: () => undefined };
   const flags = [folder, '--without', 'silence:s-1', '-o', 'json'];
-  await replayCommand(io).parseAsync(flags, { from: 'user' });
+  await whatIfCommand(io).parseAsync(flags, { from: 'user' });
 
   const document = whatIfSchema.strict().parse(JSON.parse(stdout.text));
 
@@ -213,7 +213,7 @@ describe('a part of the log', () => {
   test('its end: what one side decides only behind it is no difference', async () => {
     const short = await recorded(incident('5:17'));
 
-    const { lines, talk } = await ask(replayCommand, short, '--set', 'checks.HighCpu.for=15s');
+    const { lines, talk } = await ask(whatIfCommand, short, '--set', 'checks.HighCpu.for=15s');
 
     expect(lines.at(-1)).toContain('1 would differ');
     expect(talk).toContain('1 notification at the end of the log is not compared');
@@ -223,7 +223,7 @@ describe('a part of the log', () => {
     const range = ['--from', '2026-01-05T00:03:00Z', '--warm-up', '10s'];
 
     const { code, lines, talk } = await ask(
-      replayCommand,
+      whatIfCommand,
       folder,
       '--set',
       'checks.HighCpu.for=9s',
@@ -240,7 +240,7 @@ describe('a part of the log', () => {
   test('what the retention has cut is not known, and no answer', async () => {
     const cut = await recorded(incident(), [9], 8);
 
-    const { code, talk } = await ask(replayCommand, cut, '--set', 'checks.HighCpu.for=15s');
+    const { code, talk } = await ask(whatIfCommand, cut, '--set', 'checks.HighCpu.for=15s');
 
     expect(talk).toMatch(/the state is not known from entry 1 to 9 \(before the log\)/);
     expect(code).toBe(3);
@@ -250,7 +250,7 @@ describe('a part of the log', () => {
     const cut = await recorded(incident(), [9], 8);
     const range = ['--from', '2026-01-05T00:04:00Z'];
 
-    const { code, lines } = await ask(replayCommand, cut, '--without', 'silence:s-1', ...range);
+    const { code, lines } = await ask(whatIfCommand, cut, '--without', 'silence:s-1', ...range);
 
     expect(lines.at(-1)).toContain('notifications: 1 in A');
     expect([0, 1]).toContain(code);
@@ -278,9 +278,9 @@ describe('an invalid change is an error, and never an answer', () => {
     [['--without', 'config:9'], 'there is no config:9: the log holds config:1 to config:1'],
     [['--without', 'silence:none'], 'no silence none was created in this log'],
     [['--outcomes', 'down:web-pager'], 'has no time'],
-    [['--what-if', 'no-such.yml'], 'there is no such file'],
+    [['--config', 'no-such.yml'], 'there is no such file'],
   ] as const)('%s', async ([flags, message]) => {
-    const { code, lines, talk } = await ask(replayCommand, folder, ...flags);
+    const { code, lines, talk } = await ask(whatIfCommand, folder, ...flags);
 
     expect(talk).toContain(message);
     expect([code, lines]).toEqual([2, []]);
@@ -291,7 +291,7 @@ describe.for(['checks.HighCpu.for=1h', 'route.group_wait=1h'])(
   'a wait beyond the log: %s',
   (set) => {
     test('an alert that ended meanwhile is lost', async () => {
-      const { code, lines } = await ask(replayCommand, folder, '--set', set, '--fail-if-lost');
+      const { code, lines } = await ask(whatIfCommand, folder, '--set', set, '--fail-if-lost');
 
       expect(lines.at(-1)).toContain(
         '1 notification of A is about alerts of which B notifies nobody',
@@ -302,7 +302,7 @@ describe.for(['checks.HighCpu.for=1h', 'route.group_wait=1h'])(
     test.for([[], ['--fail-if-lost']])('one that still fires gives no answer %s', async (flags) => {
       const firing = await recorded(scenarioWith().reading('servers.a.cpu', 95).at('3:00'));
 
-      const { code, lines } = await ask(replayCommand, firing, '--set', set, ...flags);
+      const { code, lines } = await ask(whatIfCommand, firing, '--set', set, ...flags);
 
       expect(lines.at(-1)).toBe(
         'notifications: 1 in A, 0 in B; 1 would come later on one side, or never',
@@ -316,7 +316,7 @@ test('an alert is lost also where the rest of its group is notified', async () =
   const scenario = scenarioWith().readings({ 'servers.a.cpu': 99, 'servers.b.cpu': 92 });
   const flags = ['--set', 'checks.HighCpu.above=95', '--fail-if-lost'];
 
-  const { code, lines } = await ask(replayCommand, await recorded(scenario.at('3:00')), ...flags);
+  const { code, lines } = await ask(whatIfCommand, await recorded(scenario.at('3:00')), ...flags);
 
   expect(lines.at(-1)).toContain('1 notification of A is about alerts of which B notifies nobody');
   expect(code).toBe(1);
@@ -327,7 +327,7 @@ test('a what-if that changes only the outcomes has its proof', async () => {
   const whole = await recorded(scenario, [scenario.log.length]);
 
   for (const model of ['ideal', 'down:web-pager@2026-01-05T00:01:00Z..2026-01-05T00:04:00Z']) {
-    const { talk } = await ask(replayCommand, whole, '--outcomes', model);
+    const { talk } = await ask(whatIfCommand, whole, '--outcomes', model);
     expect(talk).toContain('without the change, B matches 1 of 1 recorded snapshot');
   }
 });
@@ -338,7 +338,7 @@ test('the warm-up covers a `for` that --set makes longer', async () => {
   scenario.at('15:00').reading('servers.a.cpu', 5).at('17:00');
   const flags = ['--set', 'checks.HighCpu.for=20m', '--from', '2026-01-05T00:10:00Z'];
 
-  const { code, lines } = await ask(replayCommand, await recorded(scenario, [firing]), ...flags);
+  const { code, lines } = await ask(whatIfCommand, await recorded(scenario, [firing]), ...flags);
 
   expect(lines.at(-1)).toContain(' 0 in B');
   expect(code).toBe(1);
@@ -353,7 +353,7 @@ test.for([1, 40])(
     scenario.at('5:00').reading('servers.b.cpu', 92).at('7:00').reading('servers.b.cpu', 5);
     const flags = ['--set', 'checks.HighCpu.above=95', '--fail-if-lost'];
 
-    const { code, lines } = await ask(replayCommand, await recorded(scenario.at('9:00')), ...flags);
+    const { code, lines } = await ask(whatIfCommand, await recorded(scenario.at('9:00')), ...flags);
 
     expect(lines.at(-1)).toContain(
       '1 notification of A is about alerts of which B notifies nobody',
@@ -373,7 +373,7 @@ describe('filters of a what-if', () => {
       .at('3:00');
     const flags = ['--set', 'checks.HighCpu.above=95', '--fail-if-lost', '--alert', alert];
 
-    expect((await ask(replayCommand, await recorded(scenario), ...flags)).code).toBe(expected);
+    expect((await ask(whatIfCommand, await recorded(scenario), ...flags)).code).toBe(expected);
   });
 
   test.for([
@@ -382,7 +382,7 @@ describe('filters of a what-if', () => {
   ])('%s leaves out what others lose', async (filter) => {
     const flags = ['--without', 'check:HighCpu', '--fail-if-lost', ...filter];
 
-    const { code, lines } = await ask(replayCommand, folder, ...flags);
+    const { code, lines } = await ask(whatIfCommand, folder, ...flags);
 
     expect([code, lines]).toEqual([0, ['notifications: 0 in A, 0 in B; nothing would differ']]);
   });
@@ -391,7 +391,7 @@ describe('filters of a what-if', () => {
 test('the table has the times of --tz', async () => {
   const flags = ['--set', 'checks.HighCpu.for=15s', '--tz', 'Europe/Berlin'];
 
-  const { lines, talk } = await ask(replayCommand, folder, ...flags);
+  const { lines, talk } = await ask(whatIfCommand, folder, ...flags);
 
   expect(lines[4]).toMatch(/^2026-01-05T01:01:15.000\+01:00 .* at 2026-01-05T01:01:20.000\+01:00$/);
   expect(talk).toMatch(/^with the change: first difference at entry \d+, \S+\+01:00/m);
@@ -404,7 +404,7 @@ test.for([
 ] as const)('a range outside of the log has no answer: %s %s', async ([flag, time, where]) => {
   const flags = ['--set', 'checks.HighCpu.for=15s', flag, time];
 
-  const { code, lines, talk } = await ask(replayCommand, folder, ...flags);
+  const { code, lines, talk } = await ask(whatIfCommand, folder, ...flags);
 
   expect(code).toBe(3);
   expect(lines[0]).toContain('0 in B; whether anything would differ is not known');
@@ -416,7 +416,7 @@ test('a notification that is never sent has a reason', async () => {
   const scenario = scenarioWith().reading('servers.a.cpu', 95).at('3:00');
   const down = 'down:web-pager@2026-01-05T00:00:00Z..2026-01-05T01:00:00Z';
 
-  const { lines } = await ask(replayCommand, await recorded(scenario), '--outcomes', down);
+  const { lines } = await ask(whatIfCommand, await recorded(scenario), '--outcomes', down);
 
   expect(lines[4]).toMatch(/never sent B .*B: not delivered by the end, after \d+ attempts$/);
 });

@@ -7,6 +7,7 @@ import { evaluationLines, numberText } from '../../../src/io/base/lib/text/evalu
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
+import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import type { Scenario } from '../../support/scenario.ts';
 import { ask, scenarioWith, recorded } from './incident.ts';
 
@@ -150,7 +151,7 @@ describe('a sentence', () => {
   });
 
   test('of a what-if names the alert that waits', async () => {
-    const text = await printed(replayCommand, '--set', 'route.group_wait=30s', '-o', 'wide');
+    const text = await printed(whatIfCommand, '--set', 'route.group_wait=30s', '-o', 'wide');
     expect(text).toContain('25s later; B: Disk waits for the next tick of its group at 00:30');
   });
 });

@@ -66,7 +66,14 @@ export async function stageIncident(folder: string): Promise<Incident> {
   const added = await inProcess('silence', 'add', ...matchers, '-c', 'deploy', '-a', 'ann', ...url);
   await daemon.carbon('servers.web-08.cpu 96\n');
   await until(async () => {
-    const said = await inProcess('replay', dataDir, '--by', 'silence', '--what', 'notify,withhold');
+    const said = await inProcess(
+      'replay',
+      dataDir,
+      '--cause',
+      'silence',
+      '--what',
+      'notify,withhold',
+    );
     return said.stdout.includes('of ann (deploy)');
   });
   return { config, dataDir, daemon, silence: added.stdout.trim() };

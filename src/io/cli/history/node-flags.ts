@@ -6,21 +6,13 @@
 const PERIOD = ['--from', '--since', '--to', '--until', '--tz'];
 const RANGE = [...PERIOD, '--around', '--within'];
 const OUTPUT = ['-o', '--output'];
-const FILTERS = ['--receiver', '--what', '--cause', '--by', '--text', '--failed', '--uncertain'];
+const FILTERS = ['--receiver', '--what', '--cause', '--text', '--failed', '--uncertain'];
 const PROOF = ['--prove', '--no-prove'];
 const SEARCH_TERMS = ['--text', '--alert', '--person', '--policy', '--urgency', '--answer'];
 const PAGE_TIMES = ['--hour', '--weekday'];
 
-/** The flags that make `replay` a what-if. */
-const CHANGES = ['--what-if', '--set', '--without', '--with-silence', '--outcomes'];
-const WHAT_IF = [
-  ...CHANGES,
-  '--warm-up',
-  '--senders',
-  '--fail-if-lost',
-  '--all-series',
-  '--tolerance',
-];
+const CHANGES = ['--config', '--set', '--without', '--with-silence', '--outcomes'];
+const SIMULATION = ['--warm-up', '--senders', '--fail-if-lost', '--all-series', '--tolerance'];
 const KNOBS = [
   ['--for', '--above', '--below', '--recover', '--missing', '--keep-firing-for', '--cooldown'],
   ['--stale-after', '--grace', '--interval', '--close-after'],
@@ -32,7 +24,6 @@ export const NODE_FLAGS: Readonly<Record<string, readonly string[]>> = {
     ...RANGE,
     ...OUTPUT,
     ...FILTERS,
-    ...WHAT_IF,
     '--alert',
     '--full',
     '--no-color',
@@ -42,8 +33,8 @@ export const NODE_FLAGS: Readonly<Record<string, readonly string[]>> = {
   'what-if': [
     ...RANGE,
     ...OUTPUT,
-    ...WHAT_IF,
-    '--config',
+    ...CHANGES,
+    ...SIMULATION,
     '--alert',
     '--receiver',
     '--text',
@@ -64,7 +55,7 @@ export const NODE_FLAGS: Readonly<Record<string, readonly string[]>> = {
   ],
   log: [...RANGE, ...OUTPUT, '--kind', '--series'],
   message: OUTPUT,
-  noise: [...RANGE, ...OUTPUT, '--group-by', '--by', '--team', '--verbose'],
+  noise: [...RANGE, ...OUTPUT, '--group-by', '--team', '--verbose'],
   review: [...PERIOD, ...OUTPUT, '--by', '--team', '--table'],
   config: [...OUTPUT, '--tz'],
   report: [...RANGE, ...OUTPUT, '--title', '--what-if', '--verbose'],
@@ -82,9 +73,8 @@ export const NODE_FLAGS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Whether a command line, which begins with the name of a tool, runs a what-if. A node needs the scope `what-if` for it. */
-export function isWhatIfCall([tool, ...args]: readonly string[]): boolean {
-  if (tool !== 'replay') return tool === 'what-if' || tool === 'tune';
-  return args.some((arg) => CHANGES.includes(arg.split('=')[0] ?? ''));
+export function isWhatIfCall([tool]: readonly string[]): boolean {
+  return tool === 'what-if' || tool === 'tune';
 }
 
 /**

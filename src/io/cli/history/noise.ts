@@ -26,7 +26,7 @@ import { Progress } from './replay-progress.ts';
 import { closingLines, exitOf, verboseOption } from './replay-summary.ts';
 
 interface Flags extends RangeFlags {
-  readonly by: readonly string[];
+  readonly groupBy: readonly string[];
   readonly team?: string;
   readonly output: Format;
   readonly verbose?: true;
@@ -37,7 +37,7 @@ export function noiseCommand(io: CommandIo): Command {
     .argument('<data-dir>', 'data directory of a node, which may be running, or a backup file')
     .addOption(
       new Option(
-        '--group-by, --by <what>',
+        '--group-by <what>',
         'group by check, receiver, person, hour, host, team or any other label; separate several with commas',
       )
         .default(['check'], 'check')
@@ -99,7 +99,7 @@ function parseDimensions(text: string): readonly string[] {
 async function printNoise(
   recording: Recording,
   range: Range,
-  { by, output, team, tz, verbose: isVerbose }: Flags,
+  { groupBy: by, output, team, tz, verbose: isVerbose }: Flags,
   { stderr, stdout }: Terminals,
 ): Promise<ExitCode> {
   const began = performance.now();

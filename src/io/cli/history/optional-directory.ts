@@ -15,7 +15,7 @@ import type { CommandIo } from '../shared/command-io.ts';
 import { historyNodeOptions } from '../shared/node-address.ts';
 import { Output } from '../shared/render-output.ts';
 import { withSubcommands } from '../shared/subcommands.ts';
-import { FILE_FLAG, isWhatIfCall, NODE_FLAGS } from './node-flags.ts';
+import { FILE_FLAG, NODE_FLAGS } from './node-flags.ts';
 
 const HELP = `
 Without a data directory, the command asks the running node at --url, which answers from its log.`;
@@ -90,9 +90,7 @@ function hasDirectory(tool: Command, command: Command, flags: readonly WrittenFl
   }
   if (takesAlert(command)) {
     const needsDirectory = command.getOptionValue('dataDir') ?? refusedFlag(tool, flags);
-    // A what-if takes no alert as an argument.
-    const isWhatIf = isWhatIfCall([tool.name(), ...flags.map(({ name }) => name)]);
-    return needsDirectory !== undefined || isWhatIf || mayBeDirectory(first);
+    return needsDirectory !== undefined || mayBeDirectory(first);
   }
   if (takesIncident(command)) return !mayBeIncident(first);
   // The other arguments are optional points. A mistyped directory must be reported, and not be sent to a node.

@@ -2,8 +2,7 @@
  * `tocsin replay DATA-DIR` prints a timeline of events and notifications, with their reasons. It either folds the
  * recorded log and checks the state against the root hashes of the snapshots, or reads the events from the journal.
  *
- * With `--against`, it folds a second log and prints where the decisions of the two differ. With the flags of a
- * what-if, it folds the same log a second time with a change.
+ * With `--against`, it folds a second log and prints where the decisions of the two differ.
  *
  * The directory is only read, so a node may be running on it. The timeline goes to stdout, and everything else goes to
  * stderr. The exit code says whether the replay can be trusted.
@@ -38,12 +37,6 @@ import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { valueOf } from '../shared/flag-values.ts';
 import { Output } from '../shared/render-output.ts';
 import { outputOption, type Format } from '../shared/render-table.ts';
-import {
-  hasChange,
-  isWhatIf,
-  whatIfOptions,
-  type WhatIfFlags,
-} from '../what-if/what-if-options.ts';
 import { alertArgument, selectorOf } from './alert-argument.ts';
 import { POINT_HELP, rangeOf, rangeOptions, type RangeFlags } from './range-options.ts';
 import { receiverProblem } from './receiver-names.ts';
@@ -80,10 +73,13 @@ export interface ReplayArgs extends WrittenRange {
   readonly color: boolean;
 }
 
-interface Flags extends RangeFlags, WhatIfFlags {
+interface Flags extends RangeFlags {
+  readonly output: Format;
+  readonly verbose?: true;
+  readonly tolerance?: number;
   readonly receiver?: string;
   readonly what?: EventFilter['what'];
-  readonly by?: string;
+  readonly cause?: string;
   readonly text?: string;
   readonly failed?: true;
   readonly uncertain?: true;
@@ -110,7 +106,7 @@ export function replayCommand(io: CommandIo): Command {
     )
     .option(
       '--tolerance <duration>',
-      'treat notifications as simultaneous if their times differ by at most this (default: 30s with --against, 1s in a what-if)',
+      'with --against, treat notifications as simultaneous if their times differ by at most this (default: 30s)',
       (text) => valueOf(parseDuration(text)),
     )
     .option('--other-cluster', 'with --against, allow comparing the logs of unrelated clusters')
@@ -120,7 +116,7 @@ export function replayCommand(io: CommandIo): Command {
       valueOf(parseEventKinds(text)),
     )
     .option(
-      '--cause, --by <cause>',
+      '--cause <cause>',
       'show only events with this cause, such as silence, silence:ID, inhibited, interval:NAME or reload',
       (text) => valueOf(parseCause(text)),
     )
@@ -145,13 +141,12 @@ export function replayCommand(io: CommandIo): Command {
     .addOption(verboseOption())
     .option('--no-color', 'disable colours; same as setting NO_COLOR')
     .addHelpText('after', HELP);
-  for (const option of [...rangeOptions(), ...whatIfOptions()]) command.addOption(option);
+  for (const option of rangeOptions()) command.addOption(option);
   return command.action(async (directory: string, words: string | undefined, flags: Flags) => {
     const { alert = null, against, output, color, verbose: isVerbose } = flags;
-    if (words !== undefined && (alert !== null || against !== undefined || hasChange(flags)))
+    if (words !== undefined && (alert !== null || against !== undefined))
       command.error(`error: too many arguments (hint: here, only --alert can name an alert)`);
-    if (flags.prove === false && (against !== undefined || hasChange(flags)))
-      command.error(NEEDS_LOG);
+    if (flags.prove === false && against !== undefined) command.error(NEEDS_LOG);
     const { range, remarks } = rangeOf(flags, command);
     await new Output(io.stderr).lines(remarks);
     if (against !== undefined) {
@@ -164,17 +159,7 @@ export function replayCommand(io: CommandIo): Command {
       io.finish(await replayAgainst(how, io));
       return;
     }
-    if (isWhatIf(flags, command)) {
-      const [refused] = NOT_IN_WHAT_IF.filter((flag) => flags[flag] !== undefined);
-      if (refused !== undefined)
-        command.error(`error: --${refused} cannot be combined with a what-if`);
-      const { replayWhatIf } = await import('../what-if/replay-what-if.ts');
-      io.finish(await replayWhatIf({ directory, ...range, flags }, io));
-      return;
-    }
-    if (flags.tolerance !== undefined) {
-      command.error('error: --tolerance requires --against or a what-if');
-    }
+    if (flags.tolerance !== undefined) command.error('error: --tolerance requires --against');
     if (flags.otherCluster) command.error('error: --other-cluster requires --against');
     const isColored = color && (process.env['NO_COLOR'] ?? '') === '';
     const filter = filterOf(flags);
@@ -187,22 +172,22 @@ export function replayCommand(io: CommandIo): Command {
 }
 
 function filterOf(flags: Flags): EventFilter | null {
-  const { by = null, failed = false, receiver = null, text = null, uncertain = false } = flags;
+  const {
+    cause: by = null,
+    failed = false,
+    receiver = null,
+    text = null,
+    uncertain = false,
+  } = flags;
   const { what = null } = flags;
   const isAny = failed || uncertain || [by, receiver, text, what].some((each) => each !== null);
   return isAny ? { by, isFailed: failed, isUncertain: uncertain, receiver, text, what } : null;
 }
 
-/**
- * The event filters that a what-if rejects. A what-if lists notifications, and only `--alert`, `--receiver` and
- * `--text` filter those.
- */
-const NOT_IN_WHAT_IF = ['what', 'by', 'failed', 'uncertain'] as const;
-
 const TOLERANCE_MS = 30_000;
 
 const NEEDS_LOG =
-  'error: --no-prove cannot be combined with --against or a what-if, because they must evaluate the readings of the log (hint: leave out --no-prove)';
+  'error: --no-prove cannot be combined with --against, which must evaluate the readings of the log (hint: leave out --no-prove)';
 
 const TIMES_REQUIRED =
   'error: with --against, a range takes times: an index, config:N and silence:ID mean nothing in another log';
@@ -246,8 +231,6 @@ With --against, the command compares two logs: A is the data-dir argument, and B
 directory. It prints a line for each notification that only one side sent, with what the other side
 decided instead. It also prints a line for each notification whose times differ by more than
 --tolerance.
-
---what-if, --set, --without, --with-silence and --outcomes run tocsin what-if; see its help.
 
 Exit codes (the first that applies):
   2  invalid command line

@@ -67,7 +67,7 @@ export function reportCommand(io: CommandIo): Command {
     .option('--out <file>', 'write to this file instead of stdout', notEmpty)
     .option('--title <text>', 'the title of the document')
     .option(
-      '--incident, --notes <file>',
+      '--notes <file>',
       'text or Markdown file with notes about the incident, to show at the top',
       notEmpty,
     )

@@ -16,7 +16,7 @@ export function withListAliases(command: Command): Command {
 }
 
 /**
- * Lets every subcommand with a `data-dir` argument accept it as `--data-dir` or `--data` too. Do not use this for tools
+ * Lets every subcommand with a `data-dir` argument accept it as `--data-dir` too. Do not use this for tools
  * that a node runs for a client, because the client must not choose the directory.
  */
 export function withDataFlags(command: Command): Command {
@@ -30,7 +30,7 @@ export function withDataFlags(command: Command): Command {
 function addDataFlag(command: Command, position: number): void {
   const isVariadic = command.registeredArguments[position]?.variadic === true;
   const option = new Option(
-    '--data, --data-dir <dir>',
+    '--data-dir <dir>',
     'the data directory, as a flag instead of an argument',
   );
   command.addOption(

@@ -11,13 +11,13 @@ import { fileAndPoint } from './what-if-options.ts';
 export async function whatIfRequest(args: readonly string[]): Promise<Parsed<object>> {
   const value = args
     .flatMap((arg, i) => {
-      const [flag, given = args[i + 1]] = /^--(?:config|what-if)(?:=(.*))?$/s.exec(arg) ?? [];
+      const [flag, given = args[i + 1]] = /^--config(?:=(.*))?$/s.exec(arg) ?? [];
       return flag === undefined ? [] : (given ?? []);
     })
     .at(-1);
   if (value === undefined) return good({ args });
   const [file] = fileAndPoint(value, DISK);
-  const packed = await packConfig(file, '--what-if');
+  const packed = await packConfig(file, '--config');
   if (!packed.ok) return bad(packed.problems.map(problemText).join('\n'));
   const body = { args, config: packed.sent };
   if (Buffer.byteLength(JSON.stringify(body)) <= WHAT_IF_BYTES_MAX) return good(body);

@@ -115,7 +115,7 @@ async function runAndPrint(
   const last = Math.min(end, endedAt);
   const isLate = query.wanted.some((each) => each.kind === 'config' && (each.from ?? 0) > last);
   if (isLate && isKnown) {
-    const message = `--what-if begins after the end of the ${end < endedAt ? 'range' : 'log'}`;
+    const message = `--config begins after the end of the ${end < endedAt ? 'range' : 'log'}`;
     return stderr.fail(EXIT.usage, `${message} (hint: name a point up to ${timeText(last)})`);
   }
   const whole = documentOf(run, differences, {

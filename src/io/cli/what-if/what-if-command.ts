@@ -1,4 +1,4 @@
-/** Defines `tocsin what-if`. The what-if flags of `tocsin replay` run the same code. */
+/** Defines `tocsin what-if`. */
 
 import { Command } from 'commander';
 import { parseAlertOrSeries } from '#replay/timeline/alert-filter.ts';
@@ -16,7 +16,7 @@ export function whatIfCommand(io: CommandIo): Command {
     '<data-dir>',
     'data directory of a node; it is only read, so the node may be running',
   );
-  for (const option of whatIfOptions('--config, --what-if')) command.addOption(option);
+  for (const option of whatIfOptions()) command.addOption(option);
   command
     .option('--alert <alert>', 'compare only the notifications about these alerts', (text) =>
       valueOf(parseAlertOrSeries(text)),

@@ -61,7 +61,7 @@ export function parseSettings(texts: readonly string[]): Parsed<readonly WantedE
 function withEdits(command: ApplyConfig, edits: readonly Edit[], applied: Set<Edit>): ApplyConfig {
   if (command.source === '') {
     const message = 'a configuration of this log has no text, so --set has nothing to change';
-    throw new ChangeRefused(`${message} (hint: --what-if FILE takes a whole one)`);
+    throw new ChangeRefused(`${message} (hint: --config FILE takes a whole one)`);
   }
   const found = new Set<Edit>();
   const { externalUrl, origin, source } = command;

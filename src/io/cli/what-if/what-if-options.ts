@@ -1,9 +1,9 @@
-/** Defines the what-if flags of `tocsin what-if` and `tocsin replay`, and resolves their values against a recording. */
+/** Defines the flags of `tocsin what-if`, and resolves their values against a recording. */
 
-import { Option, type Command } from 'commander';
+import { Option } from 'commander';
 import { bad, good, type Parsed } from '#base/lib/parsed.ts';
 import type { ApplyConfig } from '#commands/config/config.ts';
-import type { ConfigFiles } from '#config/files/file.ts';
+import { DISK, readConfigFile, type ConfigFiles } from '#config/files/file.ts';
 import { parseMatchers } from '#config/matcher-text.ts';
 import { problemText } from '#config/problems.ts';
 import { originalOf, revisionsOf } from '#replay/reader/revisions.ts';
@@ -21,10 +21,10 @@ import { entries } from '#state/store/table.ts';
 import { PageHashes } from '#storage/snapshots/root.ts';
 import { durationFlag } from '../shared/flag-values.ts';
 import type { Format } from '../shared/render-table.ts';
-import type { WantedEdit } from './what-if-edits.ts';
+import { parseSettings, parseWithout, type WantedEdit } from './what-if-edits.ts';
 
 export interface WhatIfFlags {
-  readonly whatIf?: string;
+  readonly config?: string;
   readonly set?: readonly string[];
   readonly without?: readonly string[];
   readonly withSilence?: readonly string[];
@@ -52,11 +52,10 @@ const collectRepeated = (text: string, before: readonly string[] = []): readonly
   text,
 ];
 
-/** `fileFlag` has the names of the flag that takes another configuration file. The last name must be `--what-if`. */
-export function whatIfOptions(fileFlag = '--what-if'): readonly Option[] {
+export function whatIfOptions(): readonly Option[] {
   return [
     new Option(
-      `${fileFlag} <file[@point]>`,
+      '--config <file[@point]>',
       'simulate this configuration file, optionally only from a point on, and compare it with what happened',
     ),
     new Option(
@@ -77,15 +76,15 @@ export function whatIfOptions(fileFlag = '--what-if'): readonly Option[] {
     ),
     new Option(
       '--warm-up <duration>',
-      'in a what-if, start the simulation this long before the range (default: derived from the configuration)',
+      'start the simulation this long before the range (default: derived from the configuration)',
     ).argParser(durationFlag),
     new Option(
       '--senders <all>',
-      'in a what-if, also count notifications to channel types that this build does not support',
+      'also count notifications to channel types that this build does not support',
     ).choices(['all']),
     new Option(
       '--fail-if-lost',
-      'in a what-if, exit with 1 only if an alert that was notified would reach nobody, and not for every difference',
+      'exit with 1 only if an alert that was notified would reach nobody, and not for every difference',
     ),
     allSeriesOption(),
   ];
@@ -94,33 +93,17 @@ export function whatIfOptions(fileFlag = '--what-if'): readonly Option[] {
 export function allSeriesOption(): Option {
   return new Option(
     '--all-series',
-    'in a what-if, also evaluate the series that cannot affect an alert; this is slower, but verifies the states against the snapshots',
+    'also evaluate the series that cannot affect an alert; this is slower, but verifies the states against the snapshots',
   );
 }
 
 export const ON_A_NODE_HELP = `On a running node, the command needs the scope what-if, and waits for other what-ifs. List all
 members in --url, so that a follower does the work.`;
 
-const PARTS = ['whatIf', 'set', 'without', 'withSilence', 'outcomes'] as const;
+const PARTS = ['config', 'set', 'without', 'withSilence', 'outcomes'] as const;
 
 export function hasChange(flags: WhatIfFlags): boolean {
   return PARTS.some((part) => flags[part] !== undefined);
-}
-
-/**
- * Returns whether the flags request a what-if. Exits with a usage error if a flag that only modifies a what-if is given
- * without one.
- */
-export function isWhatIf(flags: WhatIfFlags, command: Command): boolean {
-  if (hasChange(flags)) return true;
-  const [flag] = (['warmUp', 'senders', 'failIfLost', 'allSeries'] as const).filter(
-    (each) => flags[each] !== undefined,
-  );
-  if (flag === undefined) return false;
-  const name = flag.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
-  return command.error(
-    `error: --${name} requires --what-if, --set, --without, --with-silence or --outcomes`,
-  );
 }
 
 export interface WhatIfQuery {
@@ -140,15 +123,12 @@ export async function queryOf(
   clock: Clock,
   files?: ConfigFiles,
 ): Promise<Parsed<WhatIfQuery>> {
-  // Import the configuration reader only now. Every `tocsin replay` loads this file for its flags, and most run no
-  // what-if.
-  const { parseSettings, parseWithout } = await import('./what-if-edits.ts');
   const wanted: RequestedChange[] = [];
   const settings = parseSettings(flags.set ?? []);
   if (!settings.ok) return settings;
   const edits = [...settings.value];
-  if (flags.whatIf !== undefined) {
-    const file = await fileOf(recording, flags.whatIf, clock, files);
+  if (flags.config !== undefined) {
+    const file = await fileOf(recording, flags.config, clock, files);
     if (!file.ok) return file;
     wanted.push(file.value);
   }
@@ -174,7 +154,7 @@ export async function queryOf(
 }
 
 /**
- * Splits the value of `--what-if`, which is `FILE` or `FILE@POINT`. If a file exists under the whole string, the @ is
+ * Splits the value of `--config`, which is `FILE` or `FILE@POINT`. If a file exists under the whole string, the @ is
  * part of its name.
  */
 export function fileAndPoint(
@@ -185,16 +165,15 @@ export function fileAndPoint(
   return point === undefined || exists(text) ? [text, null] : [before, point];
 }
 
-/** Reads the configuration that `--what-if` names. */
+/** Reads the configuration that `--config` names. */
 async function fileOf(
   recording: Recording,
   text: string,
   clock: Clock,
   files: ConfigFiles | undefined,
 ): Promise<Parsed<RequestedChange>> {
-  const { DISK, readConfigFile } = await import('#config/files/file.ts');
   const [file, point] = fileAndPoint(text, files ?? DISK);
-  const read = await readConfigFile({ file, isSimulated: true }, '--what-if', files);
+  const read = await readConfigFile({ file, isSimulated: true }, '--config', files);
   if (!read.ok) return bad(read.problems.map(problemText).join('\n'));
   const from = point === null ? good(null) : await timeOf(recording, point, clock);
   if (!from.ok) return from;
@@ -252,7 +231,7 @@ async function configurationOf(
     if (!original && (before !== undefined || (recording.segments[0] ?? 1) > 1))
       return bad(
         `the configuration before ${text} is not in this log`,
-        'name its file with --what-if',
+        'name its file with --config',
       );
     return good({
       kind: 'without config',

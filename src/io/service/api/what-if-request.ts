@@ -36,8 +36,6 @@ const sentConfigSchema = z
 export const whatIfRequestSchema = z.strictObject({
   args: z
     .array(z.string())
-    .describe(
-      'The command line without a data directory. It begins with `what-if`, `tune` or `replay`.',
-    ),
+    .describe('The command line without a data directory. It begins with `what-if` or `tune`.'),
   config: sentConfigSchema.optional(),
 });

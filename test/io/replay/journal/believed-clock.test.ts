@@ -60,7 +60,7 @@ describe.for(['journal', 'log'] as const)('with only the %s', (source) => {
     expect(await run('incidents --from 2026-01-06T15:00 -o jsonl')).toContain(
       '"acknowledged":{"at":"2026-01-06T14:06:00.000Z"',
     );
-    expect(await run(`noise ${range} --by hour -o csv`)).toContain('2026-01-06T14:00,1,');
+    expect(await run(`noise ${range} --group-by hour -o csv`)).toContain('2026-01-06T14:00,1,');
     expect(await run(`explain Down ${range}`)).toContain('14:06:00');
     expect(await run(`report ${range} -o md`)).toContain('14:01:00');
     const review = JSON.parse(await run('review --from 2026-01-06 --to 2026-01-07 -o json')) as {
@@ -80,7 +80,7 @@ describe.for(['journal', 'log'] as const)('with only the %s', (source) => {
 it('a what-if reads and prints the times of the wall clock', async () => {
   const run = await site('log');
   const range = '--from 2026-01-06T13:30 --to 2026-01-06T14:30';
-  const answer = await run(`replay ${range} --set route.group_wait=2m -o json`);
+  const answer = await run(`what-if ${range} --set route.group_wait=2m -o json`);
   expect(JSON.parse(answer)).toMatchObject({ a: { from: '2026-01-06T13:30:00.000Z' } });
   expect(answer).toContain('"2026-01-06T14:01:00.000Z"');
   expect(answer).not.toContain('T23:');

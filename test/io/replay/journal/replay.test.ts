@@ -210,11 +210,8 @@ describe('a range with many readings', () => {
   });
 });
 
-it.each([
-  ['--set', 'checks.HighCpu.above=95'],
-  ['--against', '/other'],
-])('--no-prove is refused with %s', async (...flags) => {
-  expect(await inProcess('replay', '/data', '--no-prove', ...flags)).toMatchObject({
+it('--no-prove is refused with --against', async () => {
+  expect(await inProcess('replay', '/data', '--no-prove', '--against', '/other')).toMatchObject({
     code: 2,
     stderr: expect.stringContaining('leave out --no-prove'),
   });

@@ -44,7 +44,7 @@ async function site() {
 it.for([
   ['explain', SECOND],
   ['explain', 'HighCpu', '--why-not', 'chat', '--full'],
-  ['noise', '--by', 'series,receiver'],
+  ['noise', '--group-by', 'series,receiver'],
 ] as const)('%s %s prints the same after the log is deleted', async ([tool, ...args]) => {
   const { dropLog, run } = await site();
   const before = await run(tool, ...args);

@@ -25,6 +25,7 @@ import { withSubcommands } from '../../../../src/io/cli/shared/subcommands.ts';
 import { snapshotCommand } from '../../../../src/io/cli/snapshot/snapshot.ts';
 import { bisectCommand } from '../../../../src/io/cli/what-if/bisect.ts';
 import { tuneCommand } from '../../../../src/io/cli/what-if/tune.ts';
+import { whatIfCommand } from '../../../../src/io/cli/what-if/what-if-command.ts';
 import { nodeDigest } from '../../../../src/io/storage/disk/digest.ts';
 import { openSnapshotStore } from '../../../../src/io/storage/snapshots/open.ts';
 import { FORMAT_VERSION } from '../../../../src/log/segment-header.ts';
@@ -48,7 +49,7 @@ let files: { readonly a: string; readonly b: string };
 const TOOLS: Readonly<Record<string, Tool>> = {
   replay: { build: replayCommand, args: (data) => [data], hasRange: true },
   'what-if': {
-    build: replayCommand,
+    build: whatIfCommand,
     args: (data) => [data, '--set', 'checks.HighCpu.for=5s'],
     hasRange: true,
   },

@@ -22,9 +22,7 @@ async function hasSchema(...args: readonly string[]): Promise<void> {
     isKnown: true,
   });
   // A what-if exits with 1 when something would have been different.
-  expect(code, `${args.join(' ')}: ${stderr}`).toBe(
-    args[0] === 'replay' && args.includes('--what-if') ? 1 : 0,
-  );
+  expect(code, `${args.join(' ')}: ${stderr}`).toBe(args[0] === 'what-if' ? 1 : 0);
 }
 
 const GUIDE = path.resolve(import.meta.dirname, '../../../../docs/guides/history.md');
@@ -110,7 +108,7 @@ describe('after an incident', { timeout: 120_000 }, () => {
       ['replay', dataDir],
       ['replay', dataDir, '--against', dataDir],
       ['report', dataDir, '--what-if'],
-      ['replay', dataDir, '--what-if', config],
+      ['what-if', dataDir, '--config', config],
       ['verify', dataDir],
       ['config', 'log', dataDir],
       ['snapshot', 'ls', dataDir],

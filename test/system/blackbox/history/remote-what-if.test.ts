@@ -46,8 +46,8 @@ it('a token with the scope what-if gets the answer of the data directory, and a 
 
   for (const [code, tool, ...flags] of [
     [1, 'what-if', '--config', changed, '--fail-if-lost'],
-    [1, 'replay', `--what-if=${changed}@2020-01-01T00:00:00Z`, '-o', 'csv'],
-    [0, 'replay', '--set', 'checks.Hot.above=91'],
+    [1, 'what-if', `--config=${changed}@2020-01-01T00:00:00Z`, '-o', 'csv'],
+    [0, 'what-if', '--set', 'checks.Hot.above=91'],
     [2, 'what-if', '--set', 'route.receiver=nobody'],
     [2, 'what-if', '--config', `${folder}/missing.yml`],
     [0, 'tune', '--check', 'Hot', '--above', '80,99'],
@@ -55,7 +55,7 @@ it('a token with the scope what-if gets the answer of the data directory, and a 
     const remote = await ask('what-if', tool, ...flags);
     expect(remote).toEqual({ ...(await inProcess(tool, dataDir, ...flags)), code });
   }
-  expect(await ask('read', 'replay', '--set', 'checks.Hot.above=91')).toMatchObject({
+  expect(await ask('read', 'what-if', '--set', 'checks.Hot.above=91')).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('scope what-if is required'),
   });

@@ -48,7 +48,7 @@ it(
     ];
     const answersOf = async (dataDir: string): Promise<readonly string[]> => {
       const answers: string[] = [];
-      for (const tool of [['replay', '--full'], ['log'], ['replay', '--what-if', slower]]) {
+      for (const tool of [['replay', '--full'], ['log'], ['what-if', '--config', slower]]) {
         const { code, stderr, stdout } = await inProcess(...tool, dataDir, ...range);
         expect([0, 1]).toContain(code);
         expect(stderr).not.toContain('error');

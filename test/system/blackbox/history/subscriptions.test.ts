@@ -75,7 +75,7 @@ checks: [{name: Own, series: load, above: 1, severity: critical, routes: [{recei
     ['production', 'annabel'],
     ['bystanders', 'gossip'],
   ] as const) {
-    const whatIf = await inProcess('replay', dataDir, '--without', `subscription:${name}`);
+    const whatIf = await inProcess('what-if', dataDir, '--without', `subscription:${name}`);
     expect(whatIf.stdout).toMatch(new RegExp(`only A +${lost}/`));
   }
   const exported = path.join(folder, 'export');

@@ -85,9 +85,11 @@ checks: [{name: Slowness, team: searchers, series: slow, above: 1}]
   await daemon.kill('SIGTERM');
 
   await writeFile(config, source.replace('above: 1', 'above: 2'));
-  const changes = ['--what-if', config, '--set', 'checks.Refunds.above=5'];
-  expect((await inProcess('replay', dataDir, ...changes)).stdout).toContain('nothing would differ');
-  const lost = await inProcess('replay', dataDir, '--without', 'escalation:wakeup');
+  const changes = ['--config', config, '--set', 'checks.Refunds.above=5'];
+  expect((await inProcess('what-if', dataDir, ...changes)).stdout).toContain(
+    'nothing would differ',
+  );
+  const lost = await inProcess('what-if', dataDir, '--without', 'escalation:wakeup');
   expect(lost.stdout).toMatch(/only A +annabel\//);
   const out = path.join(folder, 'export');
   for (const range of [
@@ -97,7 +99,7 @@ checks: [{name: Slowness, team: searchers, series: slow, above: 1}]
     const { code, stderr } = await inProcess('export', dataDir, '--redact', ...range);
     expect(code === 0 || stderr).toBe(true);
   }
-  const redacted = await inProcess('replay', out, '--without', 'subscription:subscription-1');
+  const redacted = await inProcess('what-if', out, '--without', 'subscription:subscription-1');
   expect(redacted.stdout).toMatch(/only A +person-2\//);
   const files = await readdir(out, { recursive: true, withFileTypes: true });
   for (const file of files.filter((each) => each.isFile())) {

@@ -103,7 +103,7 @@ describe.skipIf(!hasTool('faketime'))('without libfaketime no backup can be old 
     const preview = await node.post('/tocsin/v1/preview', { check, from });
     expect(await preview.text()).toContain('restored or recovered');
     const whatIf = ['--from', '-2h', '--set', 'checks.Busy.above=99'];
-    expect((await inProcess('replay', `${folder}/new`, ...whatIf)).code).toBe(3);
+    expect((await inProcess('what-if', `${folder}/new`, ...whatIf)).code).toBe(3);
   });
 });
 

@@ -64,7 +64,7 @@ describe.skipIf(!hasTool('faketime'))('without libfaketime no clock can be wrong
         [`explain Down ${flags} -o json`, iso(beganAt)],
         [`report ${flags} -o json --what-if`, 'Busy'],
         [`incidents ${flags} -o csv`, 'Busy'],
-        [`noise ${flags} --by hour -o csv`, ':00,2,'],
+        [`noise ${flags} --group-by hour -o csv`, ':00,2,'],
         ['config log', 'first'],
       ] as const) {
         const { text } = await ask(node, question);

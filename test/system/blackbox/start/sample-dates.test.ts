@@ -21,7 +21,7 @@ async function storyOfSample(now: string) {
 async function stagesOfRaidIncident(data: string): Promise<readonly string[]> {
   const list = await inProcess('incidents', data, '--from=2d', '--to=1d');
   const [, id = ''] = /RaidDegraded.* (\d{8}-\d{4}-\w+)/.exec(list.stdout) ?? [];
-  const { stdout } = await inProcess('report', id, '--data', data);
+  const { stdout } = await inProcess('report', id, '--data-dir', data);
   const [, table = ''] = /## Where the time went([^#]*)/.exec(stdout) ?? [];
   return [...table.matchAll(/^\| [\d :-]+ \| (.*) \|$/gm)].map(([, stage = '']) => stage);
 }

@@ -343,7 +343,7 @@ it.runIf(hasTool('prometheus') && hasTool('ntfy'))(
       return pages.length + (person === 'ana' ? 1 : 0);
     };
     const noise = async (): Promise<unknown> => {
-      const { stdout } = await tocsin('noise', store, '--by', 'person', '-o', 'json');
+      const { stdout } = await tocsin('noise', store, '--group-by', 'person', '-o', 'json');
       const rows = (JSON.parse(stdout) as { noise: { by: { person: string }; notified: number }[] })
         .noise;
       return Object.fromEntries(rows.map(({ by, notified }) => [by.person, notified]));

@@ -7,6 +7,7 @@ import type { Command } from '../../../../../src/commands/command.ts';
 import { testCommand } from '../../../../../src/io/cli/check/test.ts';
 import { exportCommand } from '../../../../../src/io/cli/history/export.ts';
 import { replayCommand } from '../../../../../src/io/cli/history/replay.ts';
+import { whatIfCommand } from '../../../../../src/io/cli/what-if/what-if-command.ts';
 import { readDefinition } from '../../../../../src/io/config/definitions/read.ts';
 import { openRecording } from '../../../../../src/io/replay/recording/recording.ts';
 import { stateAt } from '../../../../../src/io/replay/recording/state-at.ts';
@@ -260,7 +261,7 @@ test('what-if and `tocsin test` take a shard and its notifying cluster', async (
     return path.join(own, '..', name);
   };
   const whatIf = async (folder: string, text: string) =>
-    ask(replayCommand, folder, '--what-if', await written('other.yml', text));
+    ask(whatIfCommand, folder, '--config', await written('other.yml', text));
   const moved = `${FORWARDING}${LEVELS}shard: {name: b, of: [a, b, c]}`;
   expect((await whatIf(own, file)).text).toContain('1 in A, 1 in B; nothing would differ');
   expect((await whatIf(target, NOTIFYING)).text).toContain('4 in A, 4 in B; nothing would differ');
