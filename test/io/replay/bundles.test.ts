@@ -145,7 +145,8 @@ test.each(['00:00:00', '00:00:30', '00:01:30'])(
 );
 
 test.each([
-  ['', 7, '{to: anabel, at: 0s}'],
+  ['bundle: false', 7, '{to: anabel, at: 0s}'],
+  ['', 5, '{to: anabel, at: 1m, reason: bundle}'],
   ['bundle: true', 5, '{to: anabel, at: 1m, reason: bundle}'],
 ])('tocsin test with "%s" sends %i pages singly', async (key, singles, last) => {
   const alerts = Array.from(
@@ -168,6 +169,6 @@ test('tocsin test --record writes a test with bundles, which has the recorded me
   const file = path.join(await temporaryFolder(), 'incident.yml');
   const { talk, text } = await ask(testCommand, '--record', await recorded(), ...FROM, file);
   expect(talk + text).toContain('6 of 6 notifications of the record are in this test');
-  expect(await readFile(file, 'utf8')).toContain('bundle: true');
+  expect(await readFile(file, 'utf8')).toContain('reason: bundle');
   expect((await ask(testCommand, file)).code).toBe(0);
 });

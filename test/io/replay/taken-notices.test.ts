@@ -72,7 +72,7 @@ test('a redacted export of a waiting notice has no name', async () => {
   expect(text).not.toMatch(/gita|omar|search|Down/);
 });
 
-test('tocsin test compares the notice only if an expectation names its reason', async () => {
+test('tocsin test counts the notice like any other notification', async () => {
   const folder = await temporaryFolder();
   const codeWith = async (expectations: string): Promise<number> => {
     await writeFile(path.join(folder, 'tocsin.yml'), FILE);
@@ -88,7 +88,8 @@ tests:
     );
     return (await ask(testCommand, path.join(folder, 'test.yml'))).code;
   };
-  expect(await codeWith('pages: [{to: omar, at: 0s}], none: [{at: 1m..}]')).toBe(0);
+  expect(await codeWith('pages: [{to: omar, at: 0s}]')).toBe(1);
+  expect(await codeWith('none: [{at: 1m..}]')).toBe(1);
   expect(await codeWith('pages: [{to: omar, at: 0s}, {to: omar, reason: acknowledged}]')).toBe(0);
   expect(await codeWith('none: [{reason: acknowledged}]')).toBe(1);
 });

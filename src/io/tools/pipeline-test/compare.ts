@@ -36,7 +36,7 @@ export function compareRun(test: PipelineTest, run: Run): TestOutcome {
   const comparisons = [
     ...receivers.flatMap((to) => {
       const expected = pages.filter((notification) => notification.to === to);
-      return compareNotifications(expected, comparedTo(run, to, expected), { test, run });
+      return compareNotifications(expected, notificationsTo(run, to), { test, run });
     }),
     ...none.flatMap((notification) => compareNone(notification, run)),
     ...withheld.map((each) => compareWithheld(each, run)),
@@ -68,17 +68,6 @@ export function notificationsTo(
     if (!first.has(key)) first.set(key, notification);
   }
   return [...first.values()];
-}
-
-/** Returns the notifications to `to`. An optional notification counts only if an expectation names its reason. */
-function comparedTo(
-  run: Run,
-  to: string | null,
-  expected: readonly ExpectedNotification[],
-): readonly SentNotification[] {
-  return notificationsTo(run, to).filter(
-    ({ isOptional, reason }) => !isOptional || expected.some((each) => each.reason === reason),
-  );
 }
 
 function compareNotifications(
@@ -167,7 +156,7 @@ function differences(
 
 function compareNone(expected: ExpectedNotification, run: Run): readonly Comparison[] {
   const text = `none: ${expectedText(expected)}`;
-  const found = comparedTo(run, expected.to, [expected]).filter(
+  const found = notificationsTo(run, expected.to).filter(
     (notification) => differences(expected, notification).length === 0,
   );
   if (found.length === 0) return [{ expected: text, actual: '', problem: '' }];

@@ -30,7 +30,7 @@ export interface PipelineTest {
   readonly endMs: number;
   /** The time between two samples of a series. */
   readonly intervalMs: number;
-  /** Whether the pages of people are bundled. Without that, a test that an earlier release passed still passes. */
+  /** Whether the pages of people are bundled, as in a cluster. False for a test that was recorded from a log without bundles. */
   readonly hasBundles: boolean;
   readonly series: readonly TestSeries[];
   readonly points: readonly TestPoint[];

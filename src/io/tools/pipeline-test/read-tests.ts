@@ -136,7 +136,7 @@ class TestReader {
       results: this.#results(written),
       people: this.#people(written),
       overrides: this.#overrides(written),
-      hasBundles: written.bundle === true,
+      hasBundles: written.bundle !== false,
       receivers: Object.entries(receivers).map(([name, { down = [], latency = 0 }]) => {
         this.#requireReceiver(name, ['receivers', name]);
         return { name, down, latencyMs: latency };

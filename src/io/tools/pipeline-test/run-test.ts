@@ -7,10 +7,8 @@
 import type { Command } from '#commands/command.ts';
 import type { ApplyConfig, Config } from '#commands/config/config.ts';
 import { fingerprint, type Labels } from '#commands/labels.ts';
-import { REASSIGNED } from '#commands/notifications/decisions.ts';
 import { seriesExpiryMs } from '#decisions/series-expiry.ts';
 import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
-import { recipientOf } from '#fold/alerting/on-call/directory.ts';
 import { Projection } from '#fold/projection.ts';
 import { durationReading } from '#fold/sources/heartbeats/heartbeats.ts';
 import { pendingChangeOf } from '#replay/checks/pending-changes.ts';
@@ -24,7 +22,6 @@ import { VirtualLeader, type VirtualLog } from '#replay/what-if/virtual-leader.t
 import { causeText } from '#service/queries/why-not/blocker.ts';
 import { receiverOf } from '#service/queries/wording/names.ts';
 import { INITIAL_STATE } from '#state/initial.ts';
-import { configOf } from '#state/match/routing.ts';
 import { REDUCERS_MAX } from '#state/reducers.ts';
 import type { Notification, NotifiedAlert, State } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
@@ -57,11 +54,6 @@ export interface SentNotification {
   readonly reason: string;
   readonly firing: readonly Labels[];
   readonly resolved: readonly Labels[];
-  /**
-   * Present if a test need not expect the notification. That holds for the notice of a reassignment, and for the notice
-   * of an acknowledgement on a channel without `send_acknowledged`. Tests of earlier releases list neither.
-   */
-  readonly isOptional?: true;
   /** Identifies the decision. All notifications that one decision caused have the same value. */
   readonly decision: string;
 }
@@ -250,15 +242,11 @@ class RecordedLog implements VirtualLog {
     const alerts = sentAlertsOf(this.state, notification);
     const labelsOf = (isResolved: boolean): readonly Labels[] =>
       alerts.filter(({ resolved }) => resolved === isResolved).map(({ labels }) => labels);
-    const { sendAcknowledged } =
-      recipientOf(configOf(this.state).command.config, integration)?.integration ?? {};
-    const isOptional = reason === REASSIGNED || (reason === 'acknowledged' && !sendAcknowledged);
     return {
       atMs: at - this.#startAt,
       integration,
       receiver,
       reason,
-      ...(isOptional && { isOptional }),
       firing: labelsOf(false),
       resolved: labelsOf(true),
       // A notification id is the index of its entry, a dot and a counter. Only the index identifies the decision.

@@ -30,7 +30,7 @@ export function testText(
     start: new Date(startAt).toISOString().replace('.000Z', 'Z'),
     interval: durationText(intervalMs),
     end: durationText(endMs),
-    ...(test.hasBundles && { bundle: true }),
+    ...(!test.hasBundles && { bundle: false }),
     ...some(
       'series',
       Object.fromEntries(series.map((each) => [each.name, samplesText(each.samples)])),
