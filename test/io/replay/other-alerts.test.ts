@@ -1,6 +1,7 @@
 /** Where both sides of a comparison notify, the output says which alerts only one of them has. */
 
 import { expect, test } from 'vitest';
+import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { whatIfSchema } from '../../../src/io/service/api/what-if.ts';
 import { ask, scenarioWith, recorded } from './incident.ts';
@@ -34,7 +35,7 @@ test('a what-if shows the alerts of both sides', async () => {
 test('--against names what the notification of the other log lacks and adds', async () => {
   const flags = [await hostsWithout('y'), '--against', await hostsWithout('z')];
 
-  const { lines } = await ask(whatIfCommand, ...flags, '-o', 'wide');
+  const { lines } = await ask(replayCommand, ...flags, '-o', 'wide');
 
   expect(lines[1]).toContain('without Down{host="z"} firing, with Down{host="y"} firing');
 });

@@ -157,7 +157,7 @@ async function answersOf(folder: string): Promise<Readonly<Record<string, string
   const answers: Record<string, string> = {};
   for (const [name, [command, ...flags]] of Object.entries(asked)) {
     const { code, talk, text } = await ask(command, ...flags);
-    expect(code, `${name}: ${talk}`).toBeLessThanOrEqual(command === replayCommand ? 1 : 0);
+    expect(code, `${name}: ${talk}`).toBeLessThanOrEqual(command === whatIfCommand ? 1 : 0);
     answers[name] = `${code} ${text}`;
   }
   answers['test'] = await readFile(beside('test.yml'), 'utf8');

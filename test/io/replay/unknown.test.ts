@@ -29,7 +29,7 @@ const TOOLS: Readonly<Record<string, (io: CommandIo) => Command>> = {
   export: exportCommand,
   message: messageCommand,
   noise: noiseCommand,
-  replay: whatIfCommand,
+  replay: replayCommand,
   report: reportCommand,
   snapshot: snapshotCommand,
   tune: tuneCommand,

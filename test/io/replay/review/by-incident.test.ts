@@ -62,8 +62,8 @@ it('lists an incident that began days before the range with an address, but with
   expect(incidents).toMatchObject([{ id: null, isCarried: true }]);
   expect(table.lines[1]).toContain(incidents[0].address);
   expect(table.text).toContain('…');
-  const [hint = ''] = /--from [^)]+/.exec(table.talk) ?? [];
-  expect((await ask(incidentsCommand, flags[0]!, ...hint.split(' '))).text).not.toContain('…');
+  const [, from = ''] = /\(hint: --from (\S+)\)/.exec(table.talk) ?? [];
+  expect((await ask(incidentsCommand, flags[0]!, '--from', from)).text).not.toContain('…');
   expect(incidents[0].address).toMatch(
     new RegExp(`^2026010[78]-\\d{4}-${fingerprintOf(warning)}$`),
   );
