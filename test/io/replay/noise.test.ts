@@ -72,7 +72,7 @@ test('by receiver and hour, as a spreadsheet takes it', async () => {
   );
   expect(lines).toMatchInlineSnapshot(`
     [
-      "receiver,hour,firings,median,flaps,quiet_for,notified,failed,uncertain,needless,asleep,median_seconds,quiet_for_seconds",
+      "receiver,hour,firings,lasted,flaps,quiet_for,notified,failed,uncertain,stale,at_night,lasted_seconds,quiet_for_seconds",
       "web,2026-01-05T06:00,7,5s,5,11s,2,0,0,0,2,5,11",
       "chat,2026-01-05T06:00,1,32m,0,,1,1,1,0,1,1920,",
       "chat,2026-01-05T07:00,0,,0,,1,0,0,0,0,,",

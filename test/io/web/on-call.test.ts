@@ -192,7 +192,7 @@ describe.skipIf(CHROMIUM === '')('on call in a browser', () => {
     await page.locator('.shift', { hasText: 'cleo' }).first().waitFor();
     const shifts = await get<Record<string, string>[]>('schedules/second/shifts');
     const hours = shifts
-      .filter(({ person }) => person === 'cleo')
+      .filter(({ people }) => people.includes('cleo'))
       .map(({ startsAt = '', endsAt = '' }) => (Date.parse(endsAt) - Date.parse(startsAt)) / 3.6e6);
     expect(hours).toEqual([72]);
     await expectUsable(page);

@@ -101,7 +101,7 @@ longIt(
     await writeFile(web, 'http_server_config: {htp2: true}\n');
     expect((await daemon.post('/-/reload', {})).status).toBe(400);
     expect(await (await fetch(daemon.url('/tocsin/v1/status'))).json()).toMatchObject({
-      failedReload: { file: 'web-config', result: 'refused' },
+      failedReloads: [{ file: 'web-config', result: 'refused' }],
     });
     expect(await status()).toMatch(ofWeb);
     expect(await status()).not.toContain('the last reload of --config was');

@@ -47,13 +47,13 @@ export async function whoWasOnCall(
   const all = served.value.schedules.flatMap((each): OnCallNow[] => {
     const [first] = each.shifts;
     if (first?.startsAt !== timeText(at)) return [];
-    const { people, person } = first;
+    const { people } = first;
     let until: string | null = first.startsAt;
     for (const shift of each.shifts)
       if (shift.startsAt === until && isSameList(shift.people, people)) until = shift.endsAt;
     const present = schedules.find((it) => it.name === each.name);
     if (until === now && present !== undefined) until = present.until;
-    return [{ name: each.name, person, people, until }];
+    return [{ name: each.name, people, until }];
   });
   const rows = all.filter((each) => each.name === (name ?? each.name));
   if (name !== undefined && rows.length === 0) {

@@ -137,7 +137,6 @@ async function printNoise(
 function columnsFor(by: readonly string[], hasPeople: boolean): readonly Column<NoiseRow>[] {
   const names = by.map((name): Column<NoiseRow> => ({
     title: name === 'check' ? 'ALERT' : name.toUpperCase(),
-    csvTitle: name.toUpperCase(),
     text: (row) => row.by[name] ?? '',
   }));
   if (!hasPeople) return [...names, ...ALERT_COLUMNS, ...DELIVERY_COLUMNS];
@@ -147,16 +146,15 @@ function columnsFor(by: readonly string[], hasPeople: boolean): readonly Column<
     : [...names, ...ALERT_COLUMNS, ...DELIVERY_COLUMNS, ...PERSON_COLUMNS];
 }
 
-/** The duration of a row in milliseconds, by the CSV title of the column that shows it. */
+/** The duration of a row in milliseconds, by the title of the column that shows it. */
 const DURATIONS = new Map<string, (row: NoiseRow) => number | null>([
-  ['MEDIAN', ({ medianMs }) => medianMs],
+  ['LASTED', ({ medianMs }) => medianMs],
   ['QUIET-FOR', ({ quietForMs }) => quietForMs],
   ['TO-ACK', ({ ackMedianMs = null }) => ackMedianMs],
 ]);
 
 /** Returns the further column of CSV that gives a duration as a number. Returns no column if `column` is no duration. */
-function secondsColumnOf(column: Column<NoiseRow>): readonly Column<NoiseRow>[] {
-  const title = column.csvTitle ?? column.title;
+function secondsColumnOf({ title }: Column<NoiseRow>): readonly Column<NoiseRow>[] {
   const msOf = DURATIONS.get(title);
   return msOf ? [{ title: `${title}-SECONDS`, text: (row) => secondsCell(msOf(row)) }] : [];
 }
@@ -164,7 +162,7 @@ function secondsColumnOf(column: Column<NoiseRow>): readonly Column<NoiseRow>[] 
 const PERSON_COLUMNS: readonly Column<NoiseRow>[] = [
   { title: 'PAGES', text: ({ pages = 0 }) => String(pages) },
   { title: 'NIGHT-PAGES', text: ({ nightPages = 0 }) => String(nightPages) },
-  { title: 'ACKNOWLEDGED', csvTitle: 'acks', text: ({ acks = 0 }) => String(acks) },
+  { title: 'ACKNOWLEDGED', text: ({ acks = 0 }) => String(acks) },
   {
     title: 'TO-ACK',
     text: ({ ackMedianMs = null }) => (ackMedianMs === null ? '' : spanText(ackMedianMs)),
@@ -176,7 +174,6 @@ const ALERT_COLUMNS: readonly Column<NoiseRow>[] = [
   { title: 'FIRINGS', text: ({ firings }) => String(firings) },
   {
     title: 'LASTED',
-    csvTitle: 'MEDIAN',
     text: ({ medianMs }) => (medianMs === null ? '' : spanText(medianMs)),
     csvText: ({ medianMs }) => (medianMs === null ? '' : preciseSpanText(medianMs)),
   },
@@ -191,6 +188,6 @@ const DELIVERY_COLUMNS: readonly Column<NoiseRow>[] = [
   { title: 'NOTIFIED', text: ({ notified }) => String(notified) },
   { title: 'FAILED', text: ({ failed }) => String(failed) },
   { title: 'UNCERTAIN', text: ({ uncertain }) => String(uncertain) },
-  { title: 'STALE', csvTitle: 'needless', text: ({ needless }) => String(needless) },
-  { title: 'AT-NIGHT', csvTitle: 'asleep', text: ({ asleep }) => String(asleep) },
+  { title: 'STALE', text: ({ needless }) => String(needless) },
+  { title: 'AT-NIGHT', text: ({ asleep }) => String(asleep) },
 ];

@@ -2,7 +2,7 @@
  * The schemas of the JSON documents that the subcommands print with `-o json`. Each document names its schema and
  * version, such as `tocsin.alerts/1`. `docs/schema` has the same schemas as JSON Schema.
  *
- * Within one version, fields may be added but are never changed or removed.
+ * Within one version, fields may be added, but never change their meaning. The changelog announces each removed field.
  */
 
 import { z } from 'zod';

@@ -26,14 +26,9 @@ export function outputOption(formats: readonly string[] = FORMATS): Option {
 
 export interface Column<Row> {
   readonly title: string;
-  /**
-   * The CSV header, if it differs from the title. Programs depend on CSV headers, so a header stays when its title
-   * changes.
-   */
-  readonly csvTitle?: string;
   /** Returns the cell for people. An empty string means "nothing", and a table shows it as `-`. */
   readonly text: (row: Row) => string;
-  /** Returns the CSV cell, if it differs from `text`. A CSV cell stays when the text for people changes. */
+  /** Returns the CSV cell, if it differs from `text`. */
   readonly csvText?: (row: Row) => string;
 }
 
@@ -159,7 +154,7 @@ export function cellLines<Row>(
     return [...markdownHead(columns.map(({ title }) => title)), ...lines];
   }
   const lines = rows.map((row) => csvLine(columns.map(({ text, csvText = text }) => csvText(row))));
-  return [csvHead(columns.map(({ csvTitle, title }) => csvTitle ?? title)), ...lines];
+  return [csvHead(columns.map(({ title }) => title)), ...lines];
 }
 
 /** Formats a size in decimal units, such as `512 B`, `12.3 kB` or `4.5 MB`. */

@@ -17,7 +17,7 @@ import type { FailedReload, HttpModules } from './modules.ts';
 export function statusJson(
   { historyReach, monitors, node, troubles }: HttpModules,
   views: readonly DeliveryView[],
-): Omit<NodeStatusAnswer, 'active' | 'disk' | 'failedReload' | 'failedReloads'> {
+): Omit<NodeStatusAnswer, 'active' | 'disk' | 'failedReloads'> {
   const { failedAnnouncements = [], startedAt, upgrade, ...status } = node.status();
   const unannounced = failedAnnouncements.map(({ detail, integration, since }) => ({
     integration,

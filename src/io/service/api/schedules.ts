@@ -6,7 +6,6 @@ import { inPath, inQuery, json, required, type Operations } from './operation.ts
 import { partsSchema } from './problems.ts';
 import { unreachableOnCallSchema } from './unreachable.ts';
 
-const person = z.string().nullable().describe('The first person on call, or null if nobody is.');
 const people = stringList.describe(
   'Everybody on call. The list has several people if they share a turn or an override, or if their rotations are on call together.',
 );
@@ -14,7 +13,6 @@ const people = stringList.describe(
 export const onCallNowSchema = z.object({
   name: z.string(),
   team: owningTeam,
-  person,
   people,
   until: optionalTime.describe(
     'When the people on call change. Null if that is not within 400 days.',
@@ -26,7 +24,6 @@ export type OnCallNow = z.infer<typeof onCallNowSchema>;
 
 export const shiftSchema = z.lazy(() =>
   z.object({
-    person,
     people,
     startsAt: time,
     endsAt: time,
@@ -156,7 +153,6 @@ export type AddedOverride = z.infer<typeof addedOverrideSchema>;
 const overrideSchema = z.lazy(() =>
   z.object({
     id: z.string(),
-    person: z.string().describe('The first of `people`, or an empty string.'),
     people: stringList.describe('The people of the override. Empty if it puts nobody on call.'),
     missingPeople: stringList
       .optional()
@@ -196,7 +192,7 @@ const scheduleSchema = z.lazy(() =>
     backsUp: z.string().optional().describe('The schedule that this schedule backs up.'),
     override: z.string().nullable().describe('The id of the override that is in force.'),
     next: z
-      .object({ person: z.string(), people, startsAt: time, endsAt: optionalTime })
+      .object({ people, startsAt: time, endsAt: optionalTime })
       .nullable()
       .describe('The first people on call from `until` on; null if none within 400 days.'),
     people: stringList.describe('The people in the rotations of the schedule.'),

@@ -467,7 +467,6 @@ export const nodeStatusSchema = z.lazy(() =>
       .object({ name: z.string(), of: stringList })
       .optional()
       .describe('`shard` of the configuration; absent without it.'),
-    failedReload: failedReloadSchema.nullable().describe('The first item of `failedReloads`.'),
     failedReloads: z
       .array(failedReloadSchema)
       .describe(

@@ -80,7 +80,7 @@ oidc:
       const listed = (await answer.json()) as ListedShift[];
       return listed
         .slice(0, 4)
-        .map(({ person }) => person)
+        .map(({ people }) => people.join())
         .join(' ');
     },
   };

@@ -164,7 +164,7 @@ async function changeNumber({ members, twilio }: Company, gita: User): Promise<v
 /** Returns who is on call in each of the next three shifts of the primary schedule of payments. */
 async function turnsOfPayments({ members }: Company): Promise<readonly (string | null)[]> {
   const shifts = await read<ListedShift[]>(members[0], 'schedules/payments-primary/shifts');
-  return shifts.slice(0, 3).map(({ person }) => person);
+  return shifts.slice(0, 3).map(({ people }) => people.join());
 }
 
 /** Gita is away for the next 15 days, which include all of her next primary shift. */

@@ -325,8 +325,8 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     await button('Save the rotation').click();
     await page.getByRole('list', { name: 'Schedules' }).waitFor();
     const turnsOf = async (name: string) => {
-      const shifts = (await api(`tocsin/v1/schedules/${name}/shifts`)) as { person: string }[];
-      return shifts.map(({ person }) => person);
+      const shifts = (await api(`tocsin/v1/schedules/${name}/shifts`)) as { people: string[] }[];
+      return shifts.map(({ people }) => people.join());
     };
     expect((await turnsOf('secondary')).slice(0, 3)).toEqual(
       (await turnsOf('primary')).slice(1, 4),
@@ -398,8 +398,8 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
     await button('Save the rotation').click();
     await page.getByRole('list', { name: 'Schedules' }).waitFor();
     for (const name of ['primary', 'secondary']) {
-      const shifts = (await api(`tocsin/v1/schedules/${name}/shifts`)) as { person: string }[];
-      const people = shifts.slice(0, 4).map(({ person }) => person);
+      const shifts = (await api(`tocsin/v1/schedules/${name}/shifts`)) as { people: string[] }[];
+      const people = shifts.slice(0, 4).map(({ people }) => people.join());
       expect(people.toSorted()).toEqual(['ana', 'ben', 'gita', 'ines']);
     }
   });

@@ -333,8 +333,8 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
     await button('Save the rotation').click();
     await expect.poll(() => hashOf(page)).toBe('#/setup/alerts');
     expect(await api('tocsin/v1/schedules')).toMatchObject([
-      { name: 'primary', person: 'ana' },
-      { name: 'secondary', person: 'ben' },
+      { name: 'primary', people: ['ana'] },
+      { name: 'secondary', people: ['ben'] },
     ]);
     expect(await defined('escalations/on-call')).toMatchObject({
       definition: { steps: [{ notify: ['primary'], wait: '5m' }, { notify: ['secondary'] }] },

@@ -55,8 +55,11 @@ export async function startSample(): Promise<Sample> {
   const backupKey = (await readFile(path.join(dataDir, BACKUP_KEY_FILE), 'utf8')).trim();
   const admin = await signIn(url, backupKey, 'ana', 'admin');
   // The sample ends with an alert that pages the payments team, so this responder has something to answer.
-  const onCall = await admin.send<{ name: string; person: string }[]>('GET', 'tocsin/v1/schedules');
-  const paged = onCall.find(({ name }) => name === 'payments-primary')?.person ?? '';
+  const onCall = await admin.send<{ name: string; people: string[] }[]>(
+    'GET',
+    'tocsin/v1/schedules',
+  );
+  const paged = onCall.find(({ name }) => name === 'payments-primary')?.people[0] ?? '';
   const responder = await signIn(url, backupKey, paged, 'responder');
   await addMissingKinds(admin.send, inboxPort);
   // A new node makes its key for the tags of secrets a little later.

@@ -39,10 +39,10 @@ it('the API, the command line and the calendar keep the shifts of a rotation tha
     `/tocsin/v1/schedules/primary/shifts?from=${from}`,
   )) as ListedShift[];
   expect(shifts).toMatchObject([
-    { person: null, people: [], unknown: true, startsAt: from },
-    { person: null, people: [], noSchedule: true },
-    { person: 'ana', people: ['ana'] },
-    { person: 'ben', people: ['ben'] },
+    { people: [], unknown: true, startsAt: from },
+    { people: [], noSchedule: true },
+    { people: ['ana'] },
+    { people: ['ben'] },
   ]);
   expect(shifts.slice(1).map((it) => it.startsAt)).toEqual(
     shifts.slice(0, -1).map((it) => it.endsAt),

@@ -117,7 +117,6 @@ export function tocsinRoutes(
     const views = await c.get('work').steps(deliveriesInterruptibly(modules.node.view().state));
     const mayReload = c.get('scopes').includes('admin');
     const failedReloads = modules.failedReloads().map((each) => failedReloadJson(each, mayReload));
-    const reloads = { failedReload: failedReloads[0] ?? null, failedReloads };
     const status = statusJson(modules, views);
     const active = await c.get('work').steps(activeCounts(stateAtTime(modules)));
     // Skip this while the node replays its log. Checks would look unmatched, because their series are still missing.
@@ -131,7 +130,7 @@ export function tocsinRoutes(
       clientTime(modules.node),
     );
     const ofAccess = access !== null && warnings.length > 0 && { accessWarnings: warnings };
-    return c.json({ ...status, ...reloads, ...ofAccess, active, attention: needs, disk });
+    return c.json({ ...status, failedReloads, ...ofAccess, active, attention: needs, disk });
   });
   const config = configText(modules.redactConfig);
   serve(API.administration.config, async (c) => c.json(await configJson(modules, config)));

@@ -62,7 +62,6 @@ export function* shiftsBetween(
 
 export function shiftJson(shift: Shift): ListedShift {
   return {
-    person: shift.people[0] ?? null,
     ...shift,
     startsAt: iso(shift.startsAt),
     endsAt: iso(shift.endsAt),
@@ -73,7 +72,6 @@ export function* onCallNow(roster: Roster, now: number): Interruptible<OnCallNow
   const { people, until } = yield* dutyFrom(roster, now, now + RANGE_MS_MAX);
   return {
     name: roster.schedule.name,
-    person: people[0] ?? null,
     people,
     until: until === null ? null : iso(until),
   };
@@ -88,13 +86,11 @@ export function* scheduleDetails(roster: Roster, now: number): Interruptible<Sch
   for (let at = until; at !== null && next === null;) {
     const duty: Duty = yield* dutyFrom(roster, at, horizon);
     const endsAt = duty.until === null ? null : iso(duty.until);
-    const [person] = duty.people;
-    if (person !== undefined) next = { person, people: duty.people, startsAt: iso(at), endsAt };
+    if (duty.people.length > 0) next = { people: duty.people, startsAt: iso(at), endsAt };
     at = duty.until;
   }
   return {
     name: schedule.name,
-    person: people[0] ?? null,
     until: until === null ? null : iso(until),
     location: schedule.zone,
     ...(schedule.backsUp !== undefined && { backsUp: schedule.backsUp }),
@@ -132,7 +128,6 @@ function overrideJson(config: Config, override: ShownOverride): ListedOverride {
   const missingPeople = people.filter((person) => !isPersonIn(config, person));
   return {
     id: override.id,
-    person: override.person,
     people,
     ...(missingPeople.length > 0 && { missingPeople }),
     startsAt: iso(override.startsAt),

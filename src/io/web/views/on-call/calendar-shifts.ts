@@ -42,7 +42,7 @@ export function useShifts(schedule: ScheduleDetails, { from, present, to }: Peri
   const past = spansOf(
     [
       ...(schedules.find(({ name }) => name === schedule.name)?.shifts ?? []),
-      ...unknown.map((each) => ({ ...each, person: null, people: [], unknown: true as const })),
+      ...unknown.map((each) => ({ ...each, people: [], unknown: true as const })),
     ],
     true,
   );

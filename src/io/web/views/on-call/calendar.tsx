@@ -84,7 +84,7 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
       <li key={day} aria-current={day === today ? 'date' : undefined}>
         <h3>{dayText(day)}</h3>
         {own.slice(0, SHIFTS_PER_DAY_MAX).map(({ shift, start, end, isServed }) => {
-          const { away, override, people, person, unknown } = shift;
+          const { away, override, people, unknown } = shift;
           // Until the past has arrived, the running shift is cut at the present, which is not its real start.
           const begins =
             start >= dayStart && !(start === shifts[0]?.start && page === 0 && end > present);
@@ -95,7 +95,7 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
               ? day === today
               : start >= dayStart || day === first;
           const tone =
-            person === null ? 'bad gap' : TONES[names.indexOf(people.join()) % TONES.length];
+            people.length === 0 ? 'bad gap' : TONES[names.indexOf(people.join()) % TONES.length];
           const classes = [
             unknown ? 'shift unknown' : `shift tone-${tone}`,
             isListed && 'listed',
@@ -114,7 +114,7 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
               {...(unknown && { title: 'The history does not say who was on call' })}
               {...(!isOver && { type: 'button', onClick: () => edit({ shift, span, part }) })}
             >
-              {person === null && <Icon name={unknown ? 'question' : 'warning'} />}
+              {people.length === 0 && <Icon name={unknown ? 'question' : 'warning'} />}
               {begins && <span>{hourText(start)}</span>}
               <Names people={people} nobody={unknown ? 'unknown' : 'nobody'} />
               {away && <bdi class="soft">for {away.map((each) => each.person).join(', ')}</bdi>}

@@ -97,7 +97,7 @@ function Now({ path, query }: Route) {
     )
     .toSorted(
       (a, b) =>
-        Number(a.person !== null) - Number(b.person !== null) ||
+        Number(a.peopleOnCall.length > 0) - Number(b.peopleOnCall.length > 0) ||
         Number(mine.has(b)) - Number(mine.has(a)),
     );
   const hasTeams = all.some(({ team }) => team !== undefined);
@@ -113,7 +113,7 @@ function Now({ path, query }: Route) {
   const chosen =
     all.find(({ name }) => name === path[0]) ??
     [...own, ...cards].find((each) => found.includes(each));
-  const gaps = all.filter(({ person }) => person === null).length;
+  const gaps = all.filter(({ peopleOnCall }) => peopleOnCall.length === 0).length;
   const searched = text === '' ? all.length : Infinity;
   return (
     <div class="page on-call">
@@ -220,5 +220,5 @@ function Now({ path, query }: Route) {
 }
 
 function hasGap(schedules: readonly ScheduleDetails[]): boolean {
-  return schedules.some(({ person }) => person === null);
+  return schedules.some(({ peopleOnCall }) => peopleOnCall.length === 0);
 }

@@ -71,16 +71,16 @@ interface ScheduleCardProps {
 }
 
 function ScheduleCard({ schedule, isChosen, onCover }: ScheduleCardProps) {
-  const { name, next, override, peopleOnCall, person, until } = schedule;
+  const { name, next, override, peopleOnCall, until } = schedule;
   const q = route.value.query.get('q');
-  const isGapNext = person !== null && until !== null && next?.startsAt !== until;
+  const isGapNext = peopleOnCall.length > 0 && until !== null && next?.startsAt !== until;
   return (
-    <li class={person === null ? 'card tone-bad' : 'card'}>
+    <li class={peopleOnCall.length === 0 ? 'card tone-bad' : 'card'}>
       <a class="soft" href={linkTo(['on-call', name], q ? { q } : {})} aria-current={isChosen}>
         <bdi>{name}</bdi>
       </a>
       <strong>
-        <Icon name={person === null ? 'warning' : 'person'} />
+        <Icon name={peopleOnCall.length === 0 ? 'warning' : 'person'} />
         <PeopleLinks people={peopleOnCall} nobody="Nobody" />
         {override !== null && <span class="count">override</span>}
       </strong>

@@ -16,7 +16,9 @@ import { PeopleLinks } from './names.tsx';
 
 export function Schedules({ query }: TabProps) {
   const states = useOnCall().value?.schedules ?? [];
-  const empty = states.filter(({ person }) => person === null).map(({ name }) => name);
+  const empty = states
+    .filter(({ peopleOnCall }) => peopleOnCall.length === 0)
+    .map(({ name }) => name);
   const purpose = (
     <>
       A schedule says which of the <a href={watchedLink('people')}>people</a> is on call. A step of
@@ -38,12 +40,12 @@ export function Schedules({ query }: TabProps) {
             key={name}
             kind="schedules"
             item={item}
-            isBad={state?.person === null}
+            isBad={state?.peopleOnCall.length === 0}
             tools={calendar}
           >
             {state !== undefined && (
               <p>
-                {state.person === null ? (
+                {state.peopleOnCall.length === 0 ? (
                   <Mark tone="bad" icon="warning">
                     Nobody is on call
                   </Mark>

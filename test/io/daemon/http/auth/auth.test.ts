@@ -132,11 +132,10 @@ describe('each route with each credential', () => {
     const status = async (scope: Scope): Promise<unknown> =>
       (await ask(harness, 'GET /tocsin/v1/status', `Bearer ${tokenOf(scope)}`)).json();
     expect(await status('read')).toMatchObject({
-      failedReload: { result: 'refused', problems: null },
-      failedReloads: [{ problems: null }],
+      failedReloads: [{ result: 'refused', problems: null }],
     });
     expect(await status('admin')).toMatchObject({
-      failedReload: { problems: [problems] },
+      failedReloads: [{ problems: [problems] }],
     });
   });
 

@@ -198,7 +198,7 @@ describe('an absence', () => {
     const path = `schedules/primary/overrides/${overrides[0]?.id}`;
     const { schedules } = await company.ok<OnCallAnswer>('GET', 'on-call?schedule=primary');
     expect(schedules[0]?.overrides).toMatchObject([
-      { id: overrides[0]?.id, person: 'dan', absence: { id, person: 'ana' } },
+      { id: overrides[0]?.id, people: ['dan'], absence: { id, person: 'ana' } },
     ]);
     await company.ok('DELETE', path);
     expect((await company.send('DELETE', path))[0]).toBe(404);

@@ -165,10 +165,10 @@ describe('the preview of a schedule', () => {
     const backedUp = { name: 'primary', rotations: [{ ...ROTATION, people: ['ann'] }] };
 
     const shifts = (await harness.post(preview, { schedule, backedUp })).json() as {
-      person: string;
+      people: string[];
     }[];
 
-    expect(new Set(shifts.map(({ person }) => person))).toEqual(new Set(['ben']));
+    expect(new Set(shifts.flatMap(({ people }) => people))).toEqual(new Set(['ben']));
   });
 
   test.each([

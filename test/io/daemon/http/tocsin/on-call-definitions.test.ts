@@ -159,7 +159,7 @@ describe('people, schedules and escalations', () => {
       escalations: [{ steps: [{ notify: ['schedules/primary 2'] }, { notify: ['office'] }] }],
     });
     expect((await get('on-call')).json()).toMatchObject({
-      schedules: [{}, { overrides: [{ person: 'people/ann 2', ignored: false }] }],
+      schedules: [{}, { overrides: [{ people: ['people/ann 2'], ignored: false }] }],
     });
     expect(JSON.stringify(harness.node.view().state.config?.command.config)).toContain('hunter2');
     expect([...faultsOfDefinitions(harness.node.view().state)]).toEqual([]);

@@ -41,9 +41,9 @@ describe('the routes of schedules', () => {
   it('say who is on call, until when, and who is next', async () => {
     const harness = await open();
     expect((await read<unknown[]>(harness, BASE)).filter((_, i) => [0, 1, 4].includes(i))).toEqual([
-      { name: 'primary', person: 'ana', people: ['ana'], until: hours(23) },
-      { name: 'later', person: null, people: [], until: hours(1) },
-      { name: ODD, person: 'cy', people: ['cy'], until: null },
+      { name: 'primary', people: ['ana'], until: hours(23) },
+      { name: 'later', people: [], until: hours(1) },
+      { name: ODD, people: ['cy'], until: null },
     ]);
     await harness.post(`${BASE}/primary/overrides`, { ...BODY, person: 'ana', comment: 'swap' });
     const { people, schedules } = await read<OnCallAnswer>(harness, '/tocsin/v1/on-call');
@@ -52,10 +52,10 @@ describe('the routes of schedules', () => {
       {
         until: hours(23),
         override: 'fresh-1',
-        next: { person: 'ben', people: ['ben'], startsAt: hours(23), endsAt: hours(47) },
+        next: { people: ['ben'], startsAt: hours(23), endsAt: hours(47) },
         overrides: [{ id: 'fresh-1', author: 'ana', comment: 'swap', ignored: false }],
       },
-      { location: 'UTC', next: { person: 'cy', people: ['cy'], startsAt: hours(1), endsAt: null } },
+      { location: 'UTC', next: { people: ['cy'], startsAt: hours(1), endsAt: null } },
     ]);
     expect(await read(await openHarness(), BASE)).toEqual([]);
   });
@@ -63,8 +63,8 @@ describe('the routes of schedules', () => {
   it('list the future without the history, and then call the past unknown', async () => {
     const harness = await open();
     expect(await read(harness, `${BASE}/primary/shifts?from=${hours(-5)}&to=${hours(2)}`)).toEqual([
-      { person: null, people: [], startsAt: hours(-5), endsAt: hours(0), unknown: true },
-      { person: 'ana', people: ['ana'], startsAt: hours(0), endsAt: hours(2) },
+      { people: [], startsAt: hours(-5), endsAt: hours(0), unknown: true },
+      { people: ['ana'], startsAt: hours(0), endsAt: hours(2) },
     ]);
     const past = `from=${hours(-5)}&to=${hours(-2)}`;
     expect((await harness.get(`${BASE}/primary/shifts?${past}`)).status).toBe(503);
@@ -77,11 +77,11 @@ describe('the routes of schedules', () => {
     const rotations = [rotation({ people, start: NOON, shiftMs: 24 * HOUR })];
     const schedules = [{ name: 'primary', zone: 'UTC', rotations }];
     const harness = await openHarness({}, { receivers: PEOPLE, schedules });
-    const both = { person: 'ana', people: ['ana', 'ben'] };
+    const both = { people: ['ana', 'ben'] };
     expect(await read(harness, BASE)).toEqual([{ name: 'primary', ...both, until: hours(24) }]);
     expect(await read(harness, `${BASE}/primary/shifts?to=${hours(48)}`)).toEqual([
       { ...both, startsAt: hours(0), endsAt: hours(24) },
-      { person: 'cy', people: ['cy'], startsAt: hours(24), endsAt: hours(48) },
+      { people: ['cy'], startsAt: hours(24), endsAt: hours(48) },
     ]);
     const { text } = await harness.get(`${BASE}/primary/calendar.ics?person=ben&to=${hours(48)}`);
     expect(text.match(/SUMMARY:.*/g)).toEqual(['SUMMARY:ana and ben on call (primary)']);
@@ -93,9 +93,9 @@ describe('the routes of schedules', () => {
     expect(posted.json()).toEqual({ id: 'fresh-1' });
     const shifts = await read<ListedShift[]>(harness, `${BASE}/primary/shifts`);
     expect(shifts.slice(0, 3)).toEqual([
-      { person: 'ana', people: ['ana'], startsAt: hours(0), endsAt: hours(1) },
-      { person: 'cy', people: ['cy'], startsAt: hours(1), endsAt: hours(2), override: 'fresh-1' },
-      { person: 'ana', people: ['ana'], startsAt: hours(2), endsAt: hours(23) },
+      { people: ['ana'], startsAt: hours(0), endsAt: hours(1) },
+      { people: ['cy'], startsAt: hours(1), endsAt: hours(2), override: 'fresh-1' },
+      { people: ['ana'], startsAt: hours(2), endsAt: hours(23) },
     ]);
     expect(shifts.at(-1)?.endsAt).toBe(hours(28 * 24));
     const cancel = async (name: string) =>
@@ -113,15 +113,15 @@ describe('the routes of schedules', () => {
     await post(harness, ['cy', 'ben'], 2);
     await post(harness, [], 1);
     expect(await read(harness, `${BASE}/primary/shifts?to=${hours(3)}`)).toMatchObject([
-      { person: null, people: [], override: 'fresh-2' },
-      { person: 'cy', people: ['cy', 'ben'], override: 'fresh-1' },
-      { person: 'ana', people: ['ana'] },
+      { people: [], override: 'fresh-2' },
+      { people: ['cy', 'ben'], override: 'fresh-1' },
+      { people: ['ana'] },
     ]);
     expect((await read<OnCallAnswer>(harness, '/tocsin/v1/on-call')).schedules[0]).toMatchObject({
       override: 'fresh-2',
       overrides: [
-        { person: '', people: [], ignored: false },
-        { person: 'cy', people: ['cy', 'ben'], ignored: false },
+        { people: [], ignored: false },
+        { people: ['cy', 'ben'], ignored: false },
       ],
     });
   });
@@ -477,7 +477,7 @@ describe('tocsin oncall', () => {
     });
     expect(JSON.parse((await run('who primary -o json')).stdout)).toEqual({
       schema: 'tocsin.schedules/1',
-      schedules: [{ name: 'primary', person: 'cy', people: ['cy'], until: hours(2) }],
+      schedules: [{ name: 'primary', people: ['cy'], until: hours(2) }],
     });
     await run('override berlin cy --start 2027-03-27T18:00 --end 09:00');
     expect(
@@ -539,13 +539,11 @@ schedules: [{name: s, location: Europe/Berlin, rotations: [{people: [ana], start
       schema: 'tocsin.shifts/1',
       shifts: [
         {
-          person: null,
           people: [],
           startsAt: '2027-03-27T23:00:00.000Z',
           endsAt: '2027-03-28T01:00:00.000Z',
         },
         {
-          person: 'ana',
           people: ['ana'],
           startsAt: '2027-03-28T01:00:00.000Z',
           endsAt: '2027-03-31T22:00:00.000Z',
