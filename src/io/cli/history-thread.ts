@@ -143,8 +143,7 @@ function contextOf(job: Running, ended: Promise<void>): QueryContext {
     onProgress();
     return performance.now() - sliceFromMs < SLICE_MS ? undefined : pause();
   };
-  const { acceptsParts } = job.query;
-  return { present: job.present, onProgress, checkpoint, ended, acceptsParts };
+  return { present: job.present, onProgress, checkpoint, ended };
 }
 
 /** Calls `work` with a promise that resolves once `work` has succeeded or failed. */

@@ -17,7 +17,7 @@ export interface NodeError {
 /** An error or a warning about the key `path` of a definition. The path of the whole definition is empty. */
 export type NodeProblem = Readonly<Record<'detail' | 'path', string>>;
 
-/** The header with which a request asks for the code of an error. */
+/** The header that asks for the code of an error. Without it, `/api/v2` and `/-/reload` send only the sentence. */
 export const ACCEPT_CODES = { accept: `*/*, ${PROBLEM_JSON}` } as const;
 
 const partsSchema = z.object({

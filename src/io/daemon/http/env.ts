@@ -21,6 +21,8 @@ export interface HttpEnv {
      * revoke credentials, or a session may end, meanwhile.
      */
     readonly mayStay: () => boolean;
+    /** Set only for paths below `/tocsin/v1`. */
+    isTocsinApi?: true;
     /** Set only for paths below `/ping/`. */
     ping?: {
       /** The name of the heartbeat, or null if the path matches none that this node knows. */

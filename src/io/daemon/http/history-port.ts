@@ -19,8 +19,6 @@ export interface HistoryQuery {
   readonly isBackground?: boolean;
   /** Set if the client has the scope `admin`. It is no part of `url`, because the client writes the query of `url`. */
   readonly isAdmin?: true;
-  /** Set if the client has asked for the parts of an error, and not only for its sentence. */
-  readonly acceptsParts?: true;
   /** Set if the query may wait for its turn without a time limit, because its client gets signs of life meanwhile. */
   readonly isPatient?: true;
   /** The last applied entry when the query arrived. The answer ends there. By default, it ends where its work begins. */

@@ -7,7 +7,6 @@
 
 import type { Context, MiddlewareHandler } from 'hono';
 import { hasScope } from '#base/ports/principal.ts';
-import type { MissingIncident } from '#replay/incident-document/open.ts';
 import { INCIDENT_PATH } from '#service/api/history.ts';
 import { TOCSIN_API } from '#service/api/operation.ts';
 import { ALERTMANAGER_PAST, API, OPERATIONS } from '#service/api/operations.ts';
@@ -15,7 +14,7 @@ import { WHAT_IF_BYTES_MAX } from '#service/api/what-if-request.ts';
 import { rowAt } from '#state/store/paged-table.ts';
 import { TABLE_ACCESS } from '#views/table-access.ts';
 import { bytesBody, refusedBody } from './body/request-body.ts';
-import { acceptsParts, problem } from './body/responses.ts';
+import { problem, refusedQuery } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';
 import type { History, HistoryQuery } from './history-port.ts';
 import type { HttpModules } from './modules.ts';
@@ -52,12 +51,9 @@ export function historyRoutes(
 ): void {
   serve(API.history.timeline, (c) => fromHistory(c, prefix, history));
   serve(API.history.incidents, (c) => fromHistory(c, prefix, history));
-  serve(API.history.incident, async (c) => {
+  serve(API.history.incident, (c) => {
     const url = `${INCIDENT_PATH}?id=${encodeURIComponent(c.req.param('id') ?? '')}`;
-    const answer = await askHistory(c, history, { url });
-    if (answer.status !== 404) return answer;
-    const { code, detail } = (await answer.json()) as MissingIncident;
-    return problem(c, 404, detail, { code });
+    return askHistory(c, history, { url });
   });
   serve(API.history.explain, (c) => fromHistory(c, prefix, history));
   serve(API.history.pages, (c) => fromHistory(c, prefix, history));
@@ -144,9 +140,9 @@ export async function askHistory(
   history: History,
   query: HistoryQuery,
 ): Promise<Response> {
-  const asked: HistoryQuery = acceptsParts(c) ? { ...query, acceptsParts: true } : query;
-  const answer = await history.ask(asked, c.get('exchange').endSignal());
+  const answer = await history.ask(query, c.get('exchange').endSignal());
   c.header('Cache-Control', 'no-store');
+  if (answer.ok && answer.status >= 400) return refusedQuery(c, answer);
   if (answer.ok) {
     for (const [name, value] of Object.entries(answer.headers)) c.header(name, value);
     return c.newResponse(answer.body, answer.status as 200);

@@ -153,6 +153,11 @@ function routesOf(
     return ownPathOf(prefix, path, () => request.headers.get('authorization'));
   };
   const app = new Hono<HttpEnv>({ getPath });
+  // This comes first, because any later middleware may refuse the request, and needs to know the form of the error.
+  app.use(`${prefix}${TOCSIN_API}/*`, (c, next) => {
+    c.set('isTocsinApi', true);
+    return next();
+  });
   app.use(access.headers);
   app.use(access.rate);
   app.use(`${pingRoot}/*`, pingTargets(pingRoot, modules));

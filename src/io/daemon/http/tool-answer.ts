@@ -8,7 +8,7 @@
 import type { Context } from 'hono';
 import type { Clock } from '#base/ports/system.ts';
 import type { ToolLine } from '#service/api/history.ts';
-import { problem } from './body/responses.ts';
+import { problem, refusedQuery } from './body/responses.ts';
 import type { HttpEnv } from './env.ts';
 import type { History, HistoryAnswer, HistoryQuery, QueryState } from './history-port.ts';
 
@@ -43,8 +43,7 @@ export async function askToolOf(
     c.header('Retry-After', '5');
     return problem(c, first.status, first.message);
   }
-  if (first !== PAUSE && first.status !== 200)
-    return c.newResponse(first.body, first.status as 200, first.headers);
+  if (first !== PAUSE && first.status !== 200) return refusedQuery(c, first);
   const pieces = piecesOf(asked, isPatient);
   let next: ReturnType<typeof pieces.next> | undefined;
   const pull = async (controller: ReadableStreamDefaultController<Uint8Array>): Promise<void> => {

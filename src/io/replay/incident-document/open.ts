@@ -13,7 +13,7 @@ import type { Unknown } from '../recording/unknown.ts';
 import { unknownText } from '../timeline/unknown-events.ts';
 import { incidentDocument } from './document.ts';
 
-export interface MissingIncident {
+interface MissingIncident {
   readonly code: Extract<ProblemCode, `incident-${string}`>;
   readonly detail: string;
 }

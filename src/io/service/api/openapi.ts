@@ -15,7 +15,7 @@ import { readingsSchema, timelineLineSchema, toolLineSchema } from './history.ts
 import { explainedAlertSchema, explanationSchema, notificationSchema } from './notifications.ts';
 import { TOCSIN_API, type Bodies, type Operation, type Parameter } from './operation.ts';
 import { AT, OPERATIONS } from './operations.ts';
-import { PROBLEM_JSON, problemPartsSchema, problemSchema } from './problems.ts';
+import { PROBLEM_JSON, problemSchema } from './problems.ts';
 import { sendersSchema } from './senders.ts';
 import { attentionSchema, memberSchema, membersSchema, nodeStatusSchema } from './status.ts';
 import { storiesSchema } from './stories.ts';
@@ -42,7 +42,6 @@ const NAMED = {
   Observed: observedSchema,
   PersonDefinition: ITEM_SCHEMAS.people,
   Problem: problemSchema,
-  ProblemParts: problemPartsSchema,
   Readings: readingsSchema,
   Receiver: ITEM_SCHEMAS.receivers,
   ReloadEvent: reloadEventSchema,
@@ -153,7 +152,7 @@ function operationJson(operation: Operation, schemaOf: (schema: z.ZodType) => Js
       ...(operation.canWait && { 202: { description: 'Waiting.', content: content(answer) } }),
       default: {
         description: 'The request failed, or its outcome is unknown; the body gives the reason.',
-        content: content({ 'application/json': problemSchema, [PROBLEM_JSON]: problemPartsSchema }),
+        content: content({ [PROBLEM_JSON]: problemSchema }),
       },
     },
   };

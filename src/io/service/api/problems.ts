@@ -1,6 +1,6 @@
 /**
- * The body of an error response. It is one sentence as a JSON string, which is what Alertmanager's clients expect. A
- * client that accepts `application/problem+json` gets the sentence with its parts, and so never has to parse the sentence.
+ * The body of an error response of Tocsin's own API, and the parts of a warning. An error has a sentence for people, and
+ * parts for programs, so a client never has to parse the sentence.
  */
 
 import { z } from 'zod';
@@ -14,8 +14,6 @@ import {
 export type { FormMessage, MessageCode, Warning };
 
 export const PROBLEM_JSON = 'application/problem+json';
-
-export const problemSchema = z.string().describe('The problem, its location, and how to fix it.');
 
 /** The errors on which a client acts. A released code never changes. */
 export type ProblemCode =
@@ -63,9 +61,9 @@ export const partsSchema = z
   .optional()
   .describe('The same errors or warnings in parts, for a form. Absent if there are none.');
 
-export const problemPartsSchema = z.lazy(() =>
+export const problemSchema = z.lazy(() =>
   z.object({
-    detail: z.string().describe('The sentence that other clients get as a JSON string.'),
+    detail: z.string().describe('The problem, its location, and how to fix it.'),
     code: z
       .string()
       .optional()
@@ -78,7 +76,7 @@ export const problemPartsSchema = z.lazy(() =>
   }),
 );
 
-/** What a client may know about an error, apart from its sentence. A member of an earlier release sends no parts. */
-export type ProblemParts = Omit<z.infer<typeof problemPartsSchema>, 'detail' | 'code'> & {
+/** What a client may know about an error, apart from its sentence. */
+export type ProblemParts = Omit<z.infer<typeof problemSchema>, 'detail' | 'code'> & {
   readonly code?: ProblemCode;
 };

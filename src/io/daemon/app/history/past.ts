@@ -41,8 +41,6 @@ export interface QueryContext {
   readonly checkpoint: Checkpoint;
   /** Resolves when the whole answer has been sent, or the query was cancelled. */
   readonly ended: Promise<void>;
-  /** Whether the client has asked for the parts of an error. */
-  readonly acceptsParts?: true | undefined;
 }
 
 export class Past {
@@ -64,7 +62,7 @@ export class Past {
     target.searchParams.delete('at');
     const offsetMs = moment.wallAt - moment.now;
     this.#node.show(moment.view, moment.now, { ...asked.present, offsetMs });
-    const headers = { ...(asked.acceptsParts && { Accept: PROBLEM_JSON }) };
+    const headers = { Accept: PROBLEM_JSON };
     const response = await this.#routes.request(target, { headers });
     response.headers.set('Tocsin-Index', String(moment.view.index));
     response.headers.set('Tocsin-At', timeText(moment.wallAt));
@@ -151,9 +149,10 @@ async function unknown(recording: Recording, text: string): Promise<Response> {
   return response;
 }
 
-/** Returns an error response, whose body is the message as a JSON string. Pass `parts` only if the client accepts them. */
+/**
+ * Returns an error of the history thread: the message as a JSON string, or an object if the error has `parts`. The HTTP
+ * server then gives the error the form that its client expects.
+ */
 export function refused(status: number, message: string, parts?: ProblemParts): Response {
-  if (parts === undefined) return Response.json(message, { status });
-  const headers = { 'Content-Type': PROBLEM_JSON };
-  return Response.json({ detail: message, ...parts }, { status, headers });
+  return Response.json(parts === undefined ? message : { detail: message, ...parts }, { status });
 }

@@ -134,8 +134,7 @@ export class HistoryQueries {
         return performance.now() - beganMs;
       },
     });
-    if (!result.ok)
-      return refused(result.status, result.message, asked.acceptsParts && result.parts);
+    if (!result.ok) return refused(result.status, result.message, result.parts);
     const { from, to, warnings } = result.preview;
     const unknown = unknownIn(recording, Date.parse(from), { kind: 'time', at: Date.parse(to) });
     const preview = recording.clock.inWallTime(result.preview);

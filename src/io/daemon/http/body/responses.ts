@@ -1,6 +1,6 @@
 /**
- * Builds the responses that all routes share: errors, as the bare JSON string that Alertmanager's clients expect;
- * statuses for refused proposals; and long lists, which are streamed in slices.
+ * Builds the responses that all routes share: errors, statuses for refused proposals, and long lists, which are streamed
+ * in slices.
  *
  * A list of any length blocks the event loop for at most one slice. It still shows one consistent state, because states
  * are immutable.
@@ -14,17 +14,21 @@ import { worded } from '#base/lib/text/form-messages.ts';
 import type { DefinitionsChanged } from '#base/ports/definitions.ts';
 import type { Proposed } from '#base/ports/ingest.ts';
 import type { Refusal } from '#service/actions/action.ts';
-import { PROBLEM_JSON, problemPartsSchema, type ProblemParts } from '#service/api/problems.ts';
+import { PROBLEM_JSON, problemSchema, type ProblemParts } from '#service/api/problems.ts';
 import type { HttpEnv } from '../env.ts';
+import type { HistoryAnswer } from '../history-port.ts';
 import { HTTP_LIMITS } from '../limits.ts';
 import { pieceOfWork, type RequestWork } from '../server/request-work.ts';
 
-/** Returns whether the client has asked for the parts of an error, by its `Accept` header. */
+/**
+ * Returns whether an error is sent as an object, with its parts. Tocsin's own API always does that. On other paths, a
+ * client must ask for it in its `Accept` header, because Alertmanager's clients expect a bare JSON string.
+ */
 export function acceptsParts(c: Context<HttpEnv>): boolean {
-  return c.req.header('Accept')?.includes(PROBLEM_JSON) === true;
+  return c.get('isTocsinApi') === true || c.req.header('Accept')?.includes(PROBLEM_JSON) === true;
 }
 
-/** Responds with an error. Only a client that asks for `parts` gets them. A request that gets 429 has changed nothing. */
+/** Responds with an error. {@link acceptsParts} decides whether it has the `parts`. A request that gets 429 has changed nothing. */
 export function problem(
   c: Context<HttpEnv>,
   status: ContentfulStatusCode,
@@ -38,9 +42,21 @@ export function problem(
 /** Returns the sentence of an error response. Returns null for any other body, such as an error in the form of a vendor. */
 export async function problemIn(response: Response): Promise<string | null> {
   const type = response.headers.get('Content-Type') ?? '';
-  if (type === PROBLEM_JSON) return problemPartsSchema.parse(await response.clone().json()).detail;
+  if (type === PROBLEM_JSON) return problemSchema.parse(await response.clone().json()).detail;
   const body: unknown = type.startsWith('application/json') ? await response.clone().json() : null;
   return typeof body === 'string' ? body : null;
+}
+
+/** Responds with an error that the history thread has answered: a sentence as a JSON string, or a sentence with its parts. */
+export async function refusedQuery(
+  c: Context<HttpEnv>,
+  { body, headers, status }: Extract<HistoryAnswer, { readonly ok: true }>,
+): Promise<Response> {
+  const error = (await new Response(body).json()) as string | (ProblemParts & { detail: string });
+  const { detail, ...parts } = typeof error === 'string' ? { detail: error } : error;
+  for (const [name, value] of Object.entries(headers))
+    if (name.toLowerCase() !== 'content-type') c.header(name, value);
+  return problem(c, status as ContentfulStatusCode, detail, parts);
 }
 
 /** Responds with 400 to input that could not be parsed, and says how to fix it. */

@@ -22,6 +22,8 @@ import type { TLSSocket } from 'node:tls';
 import { getRequestListener } from '@hono/node-server';
 import type { Hono } from 'hono';
 import type { LogLimiter } from '#base/lib/log-limiter.ts';
+import { TOCSIN_API } from '#service/api/operation.ts';
+import { PROBLEM_JSON } from '#service/api/problems.ts';
 import type { TlsSettings, WebSettings } from '../auth/web-settings.ts';
 import type { HttpCounters } from '../counters.ts';
 import type { HttpEnv } from '../env.ts';
@@ -220,21 +222,26 @@ class ProtocolServer {
       return false;
     }
     const { connection, stream } = exchange;
+    const { method = '', url = '' } = request;
     const isPipelined =
       stream === null && connection.exchanges.size > HTTP_LIMITS.pipelinedRequests;
     if (connection.isReserved || isPipelined) closeAfter(response);
     if (isPipelined) {
       counters.overLimit('pipelined-requests');
       refuse(
+        url,
         response,
         `more than ${HTTP_LIMITS.pipelinedRequests} requests in flight on one connection`,
       );
       return false;
     }
-    const { method = '', url = '' } = request;
     if (connection.isReserved && !isUrgent(method, url, request.headers.authorization)) {
       counters.overLimit('connections');
-      refuse(response, 'too many open connections: only probes and pushes are served; retry later');
+      refuse(
+        url,
+        response,
+        'too many open connections: only probes and pushes are served; retry later',
+      );
       return false;
     }
     return true;
@@ -314,10 +321,11 @@ function closeAfter(response: Outgoing): void {
 }
 
 /** Responds with 503 without running any route or middleware, so that a rejection is cheap. */
-function refuse(response: Outgoing, message: string): void {
-  const head = { 'Content-Type': 'application/json', 'Retry-After': '1' };
-  response.writeHead(503, head);
-  response.end(JSON.stringify(message));
+function refuse(url: string, response: Outgoing, message: string): void {
+  const isTocsinApi = url.includes(`${TOCSIN_API}/`);
+  const type = isTocsinApi ? PROBLEM_JSON : 'application/json';
+  response.writeHead(503, { 'Content-Type': type, 'Retry-After': '1' });
+  response.end(JSON.stringify(isTocsinApi ? { detail: message, code: 'not-applied' } : message));
 }
 
 function serverOptions({ clientAuth, context }: TlsSettings): object {

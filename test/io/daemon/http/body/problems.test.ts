@@ -1,4 +1,4 @@
-/** An error is a JSON string. Only a client that asks for `application/problem+json` gets its parts. */
+/** An error of Tocsin's own API is an object with a code. An error of API v2 is a JSON string, unless the client asks for more. */
 
 import { expect, test } from 'vitest';
 import { openClient } from '../hosted-graphite/client.ts';
@@ -19,26 +19,28 @@ async function acknowledgeUnknown(accept, file?) {
   });
 }
 
-test.for(['*/*', 'application/json', 'application/*'])(
-  'a client that accepts %s gets the released string',
-  async (accept) => {
-    const { headers, text } = await acknowledgeUnknown(accept);
+test('API v2 gives a client that does not ask for more a JSON string', async () => {
+  const { harness } = await openClient();
 
-    expect(headers.get('Content-Type')).toBe('application/json');
-    expect(text).toBe('"none of these alerts is firing"');
+  const { headers, json } = await harness.request('/api/v2/nothing');
+
+  expect(headers.get('Content-Type')).toBe('application/json');
+  expect(json()).toBe('route not found: GET /api/v2/nothing');
+});
+
+test.for(['*/*', 'application/json', BOTH])(
+  'a client that accepts %s gets the sentence and its code',
+  async (accept) => {
+    const answer = await acknowledgeUnknown(accept);
+
+    expect(answer.status).toBe(404);
+    expect(answer.headers.get('Content-Type')).toBe('application/problem+json');
+    expect(answer.json()).toEqual({ detail: 'none of these alerts is firing', code: 'not-firing' });
   },
 );
 
-test('a client that asks for the parts gets the sentence and its code', async () => {
-  const answer = await acknowledgeUnknown(BOTH);
-
-  expect(answer.status).toBe(404);
-  expect(answer.headers.get('Content-Type')).toBe('application/problem+json');
-  expect(answer.json()).toEqual({ detail: 'none of these alerts is firing', code: 'not-firing' });
-});
-
-test('a shard names the notifying cluster to such a client too', async () => {
-  const answer = await acknowledgeUnknown(BOTH, SHARD);
+test('a shard names the notifying cluster', async () => {
+  const answer = await acknowledgeUnknown('*/*', SHARD);
 
   expect(answer.json()).toEqual({ detail: expect.stringContaining('Send the request there') });
 });
@@ -69,7 +71,7 @@ test.for(['/tocsin/v1/nothing', '/tocsin/v1/finalize'])(
   async (path) => {
     const { harness } = await openClient();
 
-    const answer = await harness.request(path, { headers: { Accept: BOTH } });
+    const answer = await harness.request(path);
 
     expect(answer.json()).toMatchObject({ code: 'unknown-route' });
   },
