@@ -12,6 +12,7 @@ import { z } from 'zod';
 import { EXIT, type ExitCode } from '#base/exit.ts';
 import { printable } from '#base/lib/text/characters.ts';
 import { counted } from '#base/lib/text/counted.ts';
+import { warningSentences } from '#base/lib/text/form-messages.ts';
 import {
   DEFINITION_KINDS,
   definitionKey,
@@ -52,8 +53,7 @@ const storedSchema = z.object({
 const putSchema = z.object({
   version: z.number(),
   definition: z.unknown(),
-  warnings: z.array(z.string()).default([]),
-  warningParts: z.array(z.object({ path: z.string() })).default([]),
+  warningParts: z.array(z.object({ detail: z.string(), path: z.string() })).default([]),
 });
 
 /** The definitions that the cluster already has, keyed by `KIND/NAME`. */
@@ -127,7 +127,7 @@ async function printChange(
   io: Terminals,
 ): Promise<ExitCode> {
   if (!asked.ok) return printFailure({ ...asked, message: printable(asked.message) }, io);
-  const { warnings = [] } = asked.value;
+  const warnings = warningSentences(asked.value);
   await new Output(io.stderr).lines(warnings.map((each) => printable(`warning: ${each}`)));
   await new Output(io.stdout).lines([printable(done)]);
   return EXIT.ok;
@@ -254,8 +254,7 @@ async function apply(
   const input = { name, query: { onlyIfChanged: true }, body };
   const asked = await ask(withAnswer(operationsOfKind(kind).put, putSchema), input, flags);
   if (!asked.ok) return asked;
-  const { definition, version, warningParts, warnings: details } = asked.value;
-  const warnings = details.map((detail, i) => ({ detail, path: warningParts[i]?.path ?? '' }));
+  const { definition, version, warningParts: warnings } = asked.value;
   const change = version === before?.version ? 'unchanged' : 'changed';
   return {
     ok: true,

@@ -6,6 +6,7 @@
 import { EXIT, type ExitCode } from '#base/exit.ts';
 import { printable } from '#base/lib/text/characters.ts';
 import { counted } from '#base/lib/text/counted.ts';
+import { warningSentences } from '#base/lib/text/form-messages.ts';
 import { offsetText } from '#base/lib/time/time-text.ts';
 import { offsetAt } from '#base/lib/time/zone.ts';
 import { REFERRED_KINDS } from '#commands/config/definitions.ts';
@@ -75,7 +76,9 @@ export async function previewDefinitions(
       await stderr.lines([located(details, asked.problems[0]?.path ?? '')]);
       return EXIT.refused;
     }
-    await stderr.lines(asked.value.warnings.map((each) => printable(`note: ${name}: ${each}`)));
+    await stderr.lines(
+      warningSentences(asked.value).map((each) => printable(`note: ${name}: ${each}`)),
+    );
     previews.push({ name, ...asked.value });
   }
   await new Output(io.stdout).lines(linesOf(withLocalTimes(previews, flags), flags.output));
@@ -115,6 +118,7 @@ function linesOf(checks: readonly Named[], format: Format): readonly string[] {
         checks: checks.map((each) => ({
           ...each,
           alerts: each.alerts.length,
+          warnings: warningSentences(each),
           warningParts: undefined,
         })),
       };

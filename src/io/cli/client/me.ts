@@ -2,6 +2,7 @@
 
 import { Argument, Command, Option } from 'commander';
 import { EXIT, type ExitCode } from '#base/exit.ts';
+import { warningSentences } from '#base/lib/text/form-messages.ts';
 import { OWN_CHANNEL_TYPES, type OwnChannelType } from '#commands/on-call/channel-codes.ts';
 import type { AnswerOf } from '#service/api/operation-types.ts';
 import { ME_OPERATIONS, type OwnChannel, type OwnOverview } from '#service/api/people/me.ts';
@@ -184,8 +185,10 @@ async function printChange(
   io: Terminals,
 ): Promise<ExitCode> {
   if (!asked.ok) return printFailure(asked, io);
-  const { pending, warnings = [] } = withLocalTimes(asked.value, flags);
-  await new Output(io.stderr).lines(warnings.map((each) => `warning: ${each}`));
+  const { pending } = withLocalTimes(asked.value, flags);
+  await new Output(io.stderr).lines(
+    warningSentences(asked.value).map((each) => `warning: ${each}`),
+  );
   await new Output(io.stdout).lines([
     pending === undefined
       ? 'your channels are saved'

@@ -5,6 +5,7 @@
 
 import { Command, Option } from 'commander';
 import { EXIT, type ExitCode } from '#base/exit.ts';
+import { warningSentences } from '#base/lib/text/form-messages.ts';
 import { DAY_MS } from '#base/lib/time/durations.ts';
 import { timeTextIn } from '#base/lib/time/time-text.ts';
 import { localTimeIn } from '#base/lib/time/zone.ts';
@@ -375,8 +376,10 @@ async function override(
   };
   const added = await ask(SCHEDULE_OPERATIONS.createOverride, { name, body }, flags);
   if (!added.ok) return added;
-  const { warnings = [], overrides = [added.value] } = added.value;
-  await new Output(io.stderr).lines(warnings.map((each) => `warning: ${each}`));
+  const { overrides = [added.value] } = added.value;
+  await new Output(io.stderr).lines(
+    warningSentences(added.value).map((each) => `warning: ${each}`),
+  );
   return { ok: true, value: flags.dryRun ? [DRY_RUN] : overrides.map(({ id }) => id) };
 }
 

@@ -190,6 +190,7 @@ const LISTS = Object.fromEntries(
 
 /** The keys of an answer that only a form needs. The command line prints the sentences alone. */
 const FOR_FORMS = { warningParts: true } as const;
+const warnings = z.array(z.string()).describe('The sentence of each warning.');
 
 /** The schema of every document, keyed by the NAME in `tocsin.NAME/VERSION`. */
 export const DOCUMENTS: Readonly<Record<string, z.ZodType>> = {
@@ -273,12 +274,15 @@ export const DOCUMENTS: Readonly<Record<string, z.ZodType>> = {
   preview: previewSchema.pick({ series: true, alerts: true, notifications: true }).extend({
     schema: z.literal('tocsin.preview/1'),
     checks: z
-      .array(previewSchema.omit(FOR_FORMS).extend({ name: z.string(), alerts: z.number() }))
+      .array(
+        previewSchema.omit(FOR_FORMS).extend({ name: z.string(), alerts: z.number(), warnings }),
+      )
       .describe('Each check of the file; the other fields are their sums.'),
   }),
   invitation: invitationSchema.omit(FOR_FORMS).extend({
     schema: z.literal('tocsin.invitation/1'),
     person: z.string(),
+    warnings,
   }),
   token: createdTokenSchema.extend({ schema: z.literal('tocsin.token/1') }),
   finalize: finalizedSchema.extend({ schema: z.literal('tocsin.finalize/1') }),

@@ -6,6 +6,7 @@
 import { EXIT, type ExitCode } from '#base/exit.ts';
 import { printable } from '#base/lib/text/characters.ts';
 import { counted } from '#base/lib/text/counted.ts';
+import { warningSentences } from '#base/lib/text/form-messages.ts';
 import { timeText, timeTextIn } from '#base/lib/time/time-text.ts';
 import {
   SCHEDULE_OPERATIONS,
@@ -93,7 +94,7 @@ export async function postOverrides(
     }
     posted++;
     await tell(`posted ${textOf(override)}`);
-    for (const warning of added.value.warnings ?? []) await complain(`warning: ${warning}`);
+    for (const warning of warningSentences(added.value)) await complain(`warning: ${warning}`);
     for (const other of present.filter(
       (each) => each.author !== author && overlap(each, override),
     )) {

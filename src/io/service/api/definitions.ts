@@ -9,7 +9,7 @@ import { optionalTime, owningTeam, stringList, trueOrAbsent } from './common-sch
 import { unknownSchema } from './evaluations.ts';
 import { intakeAction, intakeFormat } from './intakes.ts';
 import { AT_ANY_TIME, inHeader, inPath, inQuery, json, type Operations } from './operation.ts';
-import { partsSchema } from './problems.ts';
+import { messageList } from './problems.ts';
 import { unreachableSchema } from './unreachable.ts';
 
 export { DEFINITION_KINDS, type DefinitionKind };
@@ -189,11 +189,7 @@ const itemOf = <Status extends z.ZodType>(status: Status) =>
       .record(z.string(), z.unknown())
       .describe('The item of the configuration as it was written; secrets are `<secret>`.'),
     status,
-    warnings: z
-      .array(z.string())
-      .optional()
-      .describe('Present only in the response to `PUT`, and only if there are warnings.'),
-    warningParts: partsSchema,
+    warningParts: messageList('The warnings about the definition, in the response to `PUT`.'),
   });
 
 export const ITEM_SCHEMAS = {
@@ -227,8 +223,7 @@ export type DefinitionItem<Kind extends DefinitionKind = DefinitionKind> = z.inf
 /** The answer to a deletion or a rename. */
 export const doneSchema = z.object({
   ok: z.literal(true),
-  warnings: z.array(z.string()).optional().describe('Present only if there are warnings.'),
-  warningParts: partsSchema,
+  warningParts: messageList('The warnings about the change.'),
 });
 
 const dependentsSchema = z.lazy(() =>
@@ -250,10 +245,9 @@ const dependentsSchema = z.lazy(() =>
       )
       .readonly()
       .describe('The first 50 users. Of the file, only schedules, policies and teams are listed.'),
-    consequences: stringList.describe(
+    consequenceParts: messageList(
       'What a deletion would do to firing alerts, acknowledgements and overrides.',
     ),
-    consequenceParts: partsSchema,
   }),
 );
 
@@ -342,15 +336,13 @@ export const plannedChangeSchema = z.strictObject({
 export type PlannedChange = z.infer<typeof plannedChangeSchema>;
 
 const changeWarningsSchema = z.object({
-  warnings: stringList.describe('The warnings that the change would cause.'),
-  warningParts: partsSchema,
-  existing: stringList.describe('The warnings that apply both with and without the change.'),
-  existingParts: partsSchema,
+  warningParts: messageList('The warnings that the change would cause.'),
+  existingParts: messageList('The warnings that apply both with and without the change.'),
   isIncomplete: z
     .literal(true)
     .optional()
     .describe(
-      'Present if there are too many alerts or series to work out the consequences. One of the `warnings` says so too.',
+      'Present if there are too many alerts or series to work out the consequences. One of the `warningParts` says so too.',
     ),
   refusal: z
     .string()

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { FIELD_TYPES, FORM_KINDS, type FormField, type FormKind } from '#base/ports/forms.ts';
 import { stringList, time } from './common-schemas.ts';
 import { AT_ANY_TIME, inPath, json, type Operations } from './operation.ts';
-import { partsSchema } from './problems.ts';
+import { messageList } from './problems.ts';
 import { backupOfferSchema, shiftSchema } from './schedules.ts';
 
 export { FORM_KINDS, type FormField, type FormKind };
@@ -74,25 +74,15 @@ const ownBackupsSchema = z
     'The people whom the edit makes their own backup within a year. Absent if there are none.',
   );
 
-const absenceWarningsSchema = z
-  .array(z.string())
-  .optional()
-  .describe(
-    'Sentences that say who gets a shift while they are away, and who takes that shift. Absent if there are none.',
-  );
+const absencePartsSchema = messageList(
+  'The warnings that say who gets a shift while they are away, and who takes that shift.',
+);
 
 const onCallPreviewSchema = z.lazy(() =>
   z.object({
     movedShifts: z.array(movedShiftSchema),
-    absenceWarnings: absenceWarningsSchema,
-    absenceParts: partsSchema,
-    invitationWarnings: z
-      .array(z.string())
-      .optional()
-      .describe(
-        'Sentences that say who has never opened their invitation. Absent if there are none.',
-      ),
-    invitationParts: partsSchema,
+    absenceParts: absencePartsSchema,
+    invitationParts: messageList('The warnings that say who has never opened their invitation.'),
     ownBackups: ownBackupsSchema,
     endedRotations: z
       .array(z.number())
@@ -102,8 +92,7 @@ const onCallPreviewSchema = z.lazy(() =>
         definition: z.record(z.string(), z.unknown()),
         from: time.describe('When the first new list of people applies.'),
         movedShifts: z.array(movedShiftSchema).describe('The shifts that would still move.'),
-        absenceWarnings: absenceWarningsSchema,
-        absenceParts: partsSchema,
+        absenceParts: absencePartsSchema,
         ownBackups: ownBackupsSchema,
       })
       .nullable()

@@ -7,7 +7,7 @@ import { REFERRED_KINDS, type ReferredKind } from '#commands/config/definitions.
 import { labels, optionalTime, stringList, time } from './common-schemas.ts';
 import { readingsSchema } from './history.ts';
 import { json, type Operations } from './operation.ts';
-import { partsSchema } from './problems.ts';
+import { messageList } from './problems.ts';
 
 /** The path of the preview, relative to the root of the API. */
 export const PREVIEW_PATH = '/preview';
@@ -56,12 +56,9 @@ export const previewSchema = z.object({
     .describe(
       'True if a limit was reached, so that the preview covers only the part between `from` and `to`.',
     ),
-  warnings: z
-    .array(z.string())
-    .describe(
-      'Likely mistakes in the check, and explanations of what the preview could not cover.',
-    ),
-  warningParts: partsSchema,
+  warningParts: messageList(
+    'Likely mistakes in the check, and explanations of what the preview could not cover.',
+  ),
 });
 
 const plotSchema = z

@@ -54,12 +54,13 @@ const formMessageSchema = z.lazy(() =>
   }),
 ) as z.ZodType<FormMessage>;
 
-/** Stands beside a list of sentences. A member of an earlier release sends only the sentences. */
-export const partsSchema = z
-  .array(formMessageSchema)
-  .readonly()
-  .optional()
-  .describe('The same errors or warnings in parts, for a form. Absent if there are none.');
+/** Returns the schema of a list of errors or warnings. `description` says what the list holds. */
+export const messageList = (description: string) =>
+  z
+    .array(formMessageSchema)
+    .readonly()
+    .optional()
+    .describe(`${description} Absent if there are none.`);
 
 export const problemSchema = z.lazy(() =>
   z.object({
@@ -68,7 +69,7 @@ export const problemSchema = z.lazy(() =>
       .string()
       .optional()
       .describe('Names the error, if a client may want to act on it. Expect new codes.'),
-    problems: partsSchema,
+    problems: messageList('The single problems of a refused definition.'),
     filter: z
       .string()
       .optional()

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { failingIntegrationSchema } from './alert-details.ts';
 import { labels, owningTeam, stringList, time, trueOrAbsent } from './common-schemas.ts';
 import { inQuery, json, type Operations } from './operation.ts';
-import { partsSchema } from './problems.ts';
+import { messageList } from './problems.ts';
 
 /** The most routes that `GET /routing` lists, because a page shows all of them. `count` tells if there are more. */
 export const ROUTES_LISTED_MAX = 2_000;
@@ -206,8 +206,7 @@ const subscriptionPreviewSchema = z.lazy(() =>
         }),
       )
       .describe('The other policies that matching alerts can page.'),
-    warnings: stringList.describe('The warnings that saving would give.'),
-    warningParts: partsSchema,
+    warningParts: messageList('The warnings that saving would give.'),
     unknown: stringList.describe('The parts of the last 24 hours that could not be read.'),
   }),
 );

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { optionalTime, owningTeam, stringList, time } from './common-schemas.ts';
 import { inPath, inQuery, json, required, type Operations } from './operation.ts';
-import { partsSchema } from './problems.ts';
+import { messageList } from './problems.ts';
 import { unreachableOnCallSchema } from './unreachable.ts';
 
 const people = stringList.describe(
@@ -132,12 +132,9 @@ export const addedOverrideSchema = overrideIdSchema.extend({
     .readonly()
     .optional()
     .describe('With `replaces`: all new overrides. `id` is the id of the first.'),
-  warnings: stringList
-    .optional()
-    .describe(
-      'Present if the override leaves fewer people on call, names a person who is away, puts a person on call in two steps of one policy, or changes a schedule that no policy in use names.',
-    ),
-  warningParts: partsSchema,
+  warningParts: messageList(
+    'The warnings that the override leaves fewer people on call, names a person who is away, puts a person on call in two steps of one policy, or changes a schedule that no policy in use names.',
+  ),
   backups: z
     .array(calendarSchema)
     .readonly()

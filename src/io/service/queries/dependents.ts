@@ -53,11 +53,10 @@ export function* dependentsOf(
     ...(yield* referrersOf(at.state, definitionKey(kind, name))),
     ...(kind === 'people' ? yield* overridesNaming(at.state, name, wallNow) : []),
   ];
-  const { warningParts, warnings } = warningFields(yield* consequencesOf(at, kind, name, wallNow));
+  const { warningParts } = warningFields(yield* consequencesOf(at, kind, name, wallNow));
   return {
     count: users.length,
     usedBy: users.slice(0, LISTED_MAX),
-    consequences: warnings,
     consequenceParts: warningParts,
   };
 }

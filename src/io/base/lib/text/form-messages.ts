@@ -39,10 +39,16 @@ export function partsOf(warning: Warning): FormMessage {
   return worded(message, hint);
 }
 
-/** Returns the released list of sentences of an answer. If there are any, their parts stand beside it. */
-export function warningFields(all: readonly Warning[]): {
-  warnings: string[];
-  warningParts?: FormMessage[];
-} {
-  return { warnings: all.map(detailOf), ...(all.length > 0 && { warningParts: all.map(partsOf) }) };
+/** Returns the key `warningParts` of an answer, or no key if there is no warning. */
+export function warningFields(all: readonly Warning[]): { warningParts?: FormMessage[] } {
+  return all.length === 0 ? {} : { warningParts: all.map(partsOf) };
+}
+
+/** Returns the sentence of each warning of an answer, as the command line prints it. */
+export function warningSentences({
+  warningParts = [],
+}: {
+  readonly warningParts?: readonly FormMessage[] | undefined;
+}): string[] {
+  return warningParts.map(detailOf);
 }

@@ -2,6 +2,7 @@
 
 import { EXIT } from '#base/exit.ts';
 import { counted } from '#base/lib/text/counted.ts';
+import { warningSentences } from '#base/lib/text/form-messages.ts';
 import { timeText, timeTextIn } from '#base/lib/time/time-text.ts';
 import {
   ABSENCE_OPERATIONS,
@@ -62,8 +63,10 @@ export async function away(person: string, flags: AwayFlags, io: Terminals): Pro
   const body: PostedAway = { ...times, cover, author, comment, dryRun };
   const asked = await ask(ABSENCE_OPERATIONS.away, { name: person, body }, flags);
   if (!asked.ok) return asked;
-  const { id = null, overrides, partlyCovered = [], warnings } = asked.value;
-  await new Output(io.stderr).lines(warnings.map((each) => `warning: ${each}`));
+  const { id = null, overrides, partlyCovered = [] } = asked.value;
+  await new Output(io.stderr).lines(
+    warningSentences(asked.value).map((each) => `warning: ${each}`),
+  );
   const lines = [
     `${person} is away ${spanText(times, flags.tz ?? zone)}${id === null ? '' : ` (absence ${id})`}.`,
     ...partlyCovered.map(
@@ -130,8 +133,10 @@ export async function leave(person: string, flags: LeaveFlags, io: Terminals): P
   const body = { successor, dryRun };
   const asked = await ask(ABSENCE_OPERATIONS.leave, { name: person, body }, flags);
   if (!asked.ok) return asked;
-  const { changed, ended, handedOver, schedules, tokens = [], warnings } = asked.value;
-  await new Output(io.stderr).lines(warnings.map((each) => `warning: ${each}`));
+  const { changed, ended, handedOver, schedules, tokens = [] } = asked.value;
+  await new Output(io.stderr).lines(
+    warningSentences(asked.value).map((each) => `warning: ${each}`),
+  );
   const definitions = changed.map(({ kind, name }) => `${kind}/${name}`).join(', ') || 'none';
   const lines = [
     ...calendarLines(schedules, onCall.value, flags),

@@ -3,6 +3,7 @@
 import { Argument, Command } from 'commander';
 import { z } from 'zod';
 import { EXIT, type ExitCode } from '#base/exit.ts';
+import { warningSentences } from '#base/lib/text/form-messages.ts';
 import { PASSWORD_CHARACTERS_MIN } from '#base/lib/text/password-length.ts';
 import { ROLES, type Role } from '#commands/cluster/roles.ts';
 import {
@@ -40,7 +41,9 @@ export function accountCommand(io: CommandIo): Command {
   const print = async (change: Change, result: string): Promise<void> => {
     const asked = await change;
     if (!asked.ok) return io.finish(await printFailure(asked, io));
-    await new Output(io.stderr).lines(asked.value.warnings.map((each) => `warning: ${each}`));
+    await new Output(io.stderr).lines(
+      warningSentences(asked.value).map((each) => `warning: ${each}`),
+    );
     await new Output(io.stdout).lines([`${asked.value.person} ${result}.`]);
     io.finish(EXIT.ok);
   };

@@ -2,6 +2,7 @@
 
 import { Command, Option } from 'commander';
 import { EXIT, type ExitCode } from '#base/exit.ts';
+import { warningSentences } from '#base/lib/text/form-messages.ts';
 import { ROLES, type Role } from '#commands/cluster/roles.ts';
 import { ACCOUNT_OPERATIONS, type InvitationAnswer } from '#service/api/people/accounts.ts';
 import { ask, printFailure, type NodeFlags } from '../../shared/ask-node.ts';
@@ -47,11 +48,13 @@ async function invite(name: string, flags: Flags, io: Terminals): Promise<ExitCo
   const body = { role: flags.role, createPerson: true };
   const asked = await ask(ACCOUNT_OPERATIONS.invite, { name, body }, flags);
   if (!asked.ok) return printFailure(asked, io);
-  const { expiresAt, isNewPerson, role, url, warnings } = withLocalTimes(asked.value, flags);
+  const { expiresAt, isNewPerson, role, url } = withLocalTimes(asked.value, flags);
+  const warnings = warningSentences(asked.value);
   const document = {
     schema: 'tocsin.invitation/1',
     person: name,
     ...asked.value,
+    warnings,
     warningParts: undefined,
   };
   await new Output(io.stdout).lines([

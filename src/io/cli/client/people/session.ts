@@ -3,6 +3,7 @@
 import { Command } from 'commander';
 import { EXIT, type ExitCode } from '#base/exit.ts';
 import { counted } from '#base/lib/text/counted.ts';
+import { warningSentences } from '#base/lib/text/form-messages.ts';
 import { SESSION_OPERATIONS, type SignedInUser } from '#service/api/people/sessions.ts';
 import { ask, askAndPrint, printFailure, type NodeFlags } from '../../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands } from '../../shared/client.ts';
@@ -56,8 +57,10 @@ function list(flags: ListFlags, io: Terminals): Promise<ExitCode> {
 async function end(user: string, flags: NodeFlags, io: Terminals): Promise<ExitCode> {
   const asked = await ask(SESSION_OPERATIONS.end, { user }, flags);
   if (!asked.ok) return printFailure(asked, io);
-  const { ended, warnings } = asked.value;
-  await new Output(io.stderr).lines(warnings.map((each) => `warning: ${each}`));
+  const { ended } = asked.value;
+  await new Output(io.stderr).lines(
+    warningSentences(asked.value).map((each) => `warning: ${each}`),
+  );
   await new Output(io.stdout).lines([`Ended ${counted(ended, 'session')} of ${user}.`]);
   return EXIT.ok;
 }

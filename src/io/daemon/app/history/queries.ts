@@ -6,6 +6,7 @@
  */
 
 import type { Parsed } from '#base/lib/parsed.ts';
+import { warningFields } from '#base/lib/text/form-messages.ts';
 import { HOUR_MS, MINUTE_MS, parseDuration } from '#base/lib/time/durations.ts';
 import { NOTED_FIRINGS_PATH } from '#base/ports/noted-firings.ts';
 import { Previewer } from '#replay/preview/previewer.ts';
@@ -135,10 +136,10 @@ export class HistoryQueries {
       },
     });
     if (!result.ok) return refused(result.status, result.message, result.parts);
-    const { from, to, warnings } = result.preview;
+    const { from, to, warningParts = [] } = result.preview;
     const unknown = unknownIn(recording, Date.parse(from), { kind: 'time', at: Date.parse(to) });
     const preview = recording.clock.inWallTime(result.preview);
-    return Response.json({ ...preview, warnings: [...warnings, ...unknown] });
+    return Response.json({ ...preview, ...warningFields([...warningParts, ...unknown]) });
   }
 
   async #open({ checkpoint, ended, present }: QueryContext): Promise<Recording | Response> {

@@ -104,7 +104,7 @@ async function sendCode(
   const isUnconfirmed = type === 'sms' && sent?.result === 'unconfirmed';
   const warnings = [...change.warnings, ...(isUnconfirmed ? [UNCONFIRMED] : [])];
   const answer: ChangedChannels = { channels: shownChannels(own), pending: pendingJson(issued) };
-  return c.json({ ...answer, ...(warnings.length > 0 && warningFields(warnings)) }, 202);
+  return c.json({ ...answer, ...warningFields(warnings) }, 202);
 }
 
 /** Returns the response with 429 if the person cannot get another code now, or else null. */
@@ -164,6 +164,6 @@ async function save(
   const channels = shownChannels({ ...own, person });
   return c.json({
     channels,
-    ...(warnings.length > 0 && warningFields(warnings)),
+    ...warningFields(warnings),
   } satisfies ChangedChannels);
 }

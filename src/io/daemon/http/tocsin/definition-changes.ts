@@ -124,7 +124,7 @@ type Outcome = readonly Warning[] | Response;
 
 function done(c: Context<HttpEnv>, warnings: Outcome): Response {
   if (warnings instanceof Response) return warnings;
-  return c.json({ ok: true, ...(warnings.length > 0 && warningFields(warnings)) });
+  return c.json({ ok: true, ...warningFields(warnings) });
 }
 
 /** An invalid draft gets status 200 and a `refusal`, because a form asks while the user is still typing. */
@@ -169,7 +169,6 @@ function byCause(all: readonly Warning[], ofStored: readonly Warning[]): ChangeW
   const existing = warningFields(all.filter((each) => known.has(keyOf(each))));
   return {
     ...warningFields(all.filter((each) => !known.has(keyOf(each)))),
-    existing: existing.warnings,
     existingParts: existing.warningParts,
     ...(all.includes(TOO_LARGE_FOR_DRY_RUN) && { isIncomplete: true }),
   };

@@ -4,7 +4,7 @@
  */
 
 import type { Context } from 'hono';
-import { detailOf, partsOf } from '#base/lib/text/form-messages.ts';
+import { partsOf } from '#base/lib/text/form-messages.ts';
 import { timeText } from '#base/lib/time/time-text.ts';
 import type { Config } from '#commands/config/config.ts';
 import type { Model } from '#commands/config/definitions.ts';
@@ -46,9 +46,7 @@ export async function postOnCallPreview(
   const [now, work] = [clientTime(node), c.get('work')];
   const effectsOf = async (
     model: Model,
-  ): Promise<
-    Pick<OnCallPreview, 'absenceParts' | 'absenceWarnings' | 'movedShifts' | 'ownBackups'>
-  > => {
+  ): Promise<Pick<OnCallPreview, 'absenceParts' | 'movedShifts' | 'ownBackups'>> => {
     const edited = withDraft(config, name, model);
     const found = await work.steps(newOwnBackups(config, edited, now));
     const ownBackups = found.map(({ from, offer, other, person, policy }) => ({
@@ -64,10 +62,7 @@ export async function postOnCallPreview(
     );
     const moved = await work.steps(movedShifts(config, edited, now));
     return {
-      ...(absent.length > 0 && {
-        absenceWarnings: absent.map(detailOf),
-        absenceParts: absent.map(partsOf),
-      }),
+      ...(absent.length > 0 && { absenceParts: absent.map(partsOf) }),
       movedShifts: moved.map((each) => ({ ...each, warning: each.warning.detail })),
       ...(ownBackups.length > 0 && { ownBackups }),
     };
@@ -75,10 +70,7 @@ export async function postOnCallPreview(
   const invited = await work.steps(invitationWarningsOf(state, config, draft.model, now));
   const preview: OnCallPreview = {
     ...(await effectsOf(draft.model)),
-    ...(invited.length > 0 && {
-      invitationWarnings: [...invited],
-      invitationParts: invited.map(partsOf),
-    }),
+    ...(invited.length > 0 && { invitationParts: invited.map(partsOf) }),
     endedRotations: [],
     deferred: null,
   };

@@ -275,14 +275,18 @@ function* answerOf(
     login: person?.login ?? leaver,
     groups,
   });
-  const calendars = yield* calendarsOf(change, [...schedules].sort(), wallTime);
+  const { warnings: ofShifts, ...calendars } = yield* calendarsOf(
+    change,
+    [...schedules].sort(),
+    wallTime,
+  );
   const silences = yield* silenceWarnings(before, leaver, now);
   const tokens = yield* tokensMadeBy(before, leaver, wallTime);
   const lastAdmin = yield* onlyAdminWarnings(before, leaver);
   const warnings = [
     ...lastAdmin,
     ...(yield* voidedLinkWarnings(before, (each) => each === leaver, wallTime)),
-    ...calendars.warnings,
+    ...ofShifts,
     ...silences,
     ...stillLetIn,
     ...tokens.warnings,

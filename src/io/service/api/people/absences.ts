@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { stringList, time } from '../common-schemas.ts';
 import { inPath, json, type Operations } from '../operation.ts';
-import { partsSchema } from '../problems.ts';
+import { messageList } from '../problems.ts';
 import {
   absenceSchema,
   overrideIdSchema,
@@ -51,10 +51,9 @@ export const awaySchema = z.lazy(() =>
       .array(calendarSchema)
       .readonly()
       .describe('The resulting shifts during the absence, for the first 20 changed schedules.'),
-    warnings: stringList.describe(
-      'When the cover is away too, who is their own backup, and which policies name the person directly.',
+    warningParts: messageList(
+      'The warnings that say when the cover is away too, who is their own backup, and which policies name the person directly.',
     ),
-    warningParts: partsSchema,
     backupOffers: backupOffersSchema,
   }),
 );
@@ -93,10 +92,9 @@ export const leaveSchema = z.lazy(() =>
       .array(calendarSchema)
       .readonly()
       .describe('The resulting shifts of the next 12 weeks, for the first 20 changed schedules.'),
-    warnings: stringList.describe(
-      'When the successor is away or their own backup, and each grant or password that still lets the leaver in.',
+    warningParts: messageList(
+      'The warnings that say when the successor is away or their own backup, and which grant or password still lets the leaver in.',
     ),
-    warningParts: partsSchema,
     tokens: stringList
       .optional()
       .describe(

@@ -6,7 +6,7 @@ import { TOKEN_TEAMS_MAX } from '#commands/cluster/accounts.ts';
 import { ROLES, SCOPES } from '#commands/cluster/roles.ts';
 import { actorSchema, optionalTime, stringList, time } from '../common-schemas.ts';
 import { inPath, json, type Operations } from '../operation.ts';
-import { partsSchema } from '../problems.ts';
+import { messageList } from '../problems.ts';
 
 const role = z.enum(ROLES);
 const scopes = z.array(z.enum(SCOPES));
@@ -45,8 +45,7 @@ export const invitationSchema = z.object({
   expiresAt: time,
   role,
   isNewPerson: z.boolean(),
-  warnings: stringList,
-  warningParts: partsSchema,
+  warningParts: messageList('The warnings about the invitation.'),
 });
 
 export type InvitationAnswer = z.infer<typeof invitationSchema>;
@@ -56,8 +55,7 @@ export const putAccountSchema = z.object({ role });
 export const changedAccountSchema = z.object({
   person: z.string(),
   role: role.nullable().describe('Null if the account has ended.'),
-  warnings: stringList,
-  warningParts: partsSchema,
+  warningParts: messageList('The warnings about the change.'),
 });
 
 export type ChangedAccount = z.infer<typeof changedAccountSchema>;

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { OWN_CHANNEL_TYPES } from '#commands/on-call/channel-codes.ts';
 import { inQuery, json, type Operations } from '../operation.ts';
-import { partsSchema } from '../problems.ts';
+import { messageList } from '../problems.ts';
 import { receiverTestedSchema } from '../receivers.ts';
 
 /** The most channels in one request. The wanted channels wait in the state until their code is verified. */
@@ -51,8 +51,7 @@ export type PendingCode = z.infer<typeof pendingSchema>;
 export const changedChannelsSchema = z.object({
   channels: z.array(ownChannelSchema).readonly().describe('The channels that apply now.'),
   pending: pendingSchema.optional().describe('Present with status 202: the code that was sent.'),
-  warnings: z.array(z.string()).readonly().optional(),
-  warningParts: partsSchema,
+  warningParts: messageList('The warnings about the channels.'),
 });
 
 export type ChangedChannels = z.infer<typeof changedChannelsSchema>;

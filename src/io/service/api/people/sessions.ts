@@ -1,9 +1,9 @@
 /** The API schemas for the sessions of users who have signed in with an account or with the provider. */
 
 import { z } from 'zod';
-import { stringList, time } from '../common-schemas.ts';
+import { time } from '../common-schemas.ts';
 import { inPath, json, type Operations } from '../operation.ts';
-import { partsSchema } from '../problems.ts';
+import { messageList } from '../problems.ts';
 
 export const signedInUserSchema = z.object({
   user: z.string().describe('The name under which the audit records the user.'),
@@ -16,8 +16,9 @@ export type SignedInUser = z.infer<typeof signedInUserSchema>;
 
 export const endedSessionsSchema = z.object({
   ended: z.number().describe('The number of sessions that have ended.'),
-  warnings: stringList.describe('The grants with which the user can sign in again.'),
-  warningParts: partsSchema,
+  warningParts: messageList(
+    'The warnings that name the grants with which the user can sign in again.',
+  ),
 });
 
 export type EndedSessions = z.infer<typeof endedSessionsSchema>;

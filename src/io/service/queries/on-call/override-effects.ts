@@ -40,7 +40,7 @@ export function* overrideEffects(
   state: Pick<State, 'accounts'>,
   { before, planned, stored, wanted }: NewOverride,
   now: number,
-): Interruptible<Pick<AddedOverride, 'backupOffers' | 'backups' | 'warningParts' | 'warnings'>> {
+): Interruptible<Pick<AddedOverride, 'backupOffers' | 'backups' | 'warningParts'>> {
   const { config, schedule } = before;
   const rosterOf = rostersIn(config, stored);
   const [roster = before, from] = [rosterOf(schedule.name), Math.max(wanted.startsAt, now)];
@@ -83,7 +83,7 @@ export function* overrideEffects(
     to,
   );
   return {
-    ...(all.length > 0 && warningFields(all)),
+    ...warningFields(all),
     ...(backups.length > 0 && { backups }),
     ...backupOffersField(ownBackups),
   };

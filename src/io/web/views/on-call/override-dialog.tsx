@@ -94,7 +94,7 @@ export function OverrideDialog({ schedule, people, shift, part, onClose, ...firs
       const posted = { people: takers, ...times, ...only, author, comment };
       const hold = (preview: AddedOverride): void => setHeld({ choice, preview, takers });
       run(async () => {
-        const seen = held?.preview.warnings;
+        const seen = held?.preview.warningParts;
         if (await postOverride(schedule, posted, outcome, isConfirmed ? undefined : hold, seen))
           onClose();
       });

@@ -44,7 +44,7 @@ export async function postOverride(
   { people, ...rest }: NewOverride,
   outcome: string,
   hold?: (preview: AddedOverride) => void,
-  seen: readonly string[] = [],
+  seen: readonly FormMessage[] = [],
 ): Promise<boolean> {
   const post = (dryRun: boolean) =>
     call('POST /schedules/{name}/overrides', {

@@ -53,8 +53,8 @@ export function useTurnWarnings(
       }),
     );
     return previews.flatMap((each) => [
-      ...(each.invitationParts ?? each.invitationWarnings ?? []),
-      ...(each.absenceParts ?? each.absenceWarnings ?? []),
+      ...(each.invitationParts ?? []),
+      ...(each.absenceParts ?? []),
     ]);
   });
 }

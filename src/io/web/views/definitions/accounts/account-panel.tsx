@@ -53,7 +53,7 @@ export function AccountPanel({ isNew = false, person }: AccountPanelProps) {
   const { isBusy, problem, run } = useAction();
   const role = chosen ?? account?.role ?? 'responder';
   const isOwn = signedInName() === person;
-  const change = async <T extends Pick<InvitationAnswer, 'warnings'>>(
+  const change = async <T extends Pick<InvitationAnswer, 'warningParts'>>(
     request: Promise<T>,
   ): Promise<T> => {
     const answer = await request;

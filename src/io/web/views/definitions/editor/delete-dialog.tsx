@@ -76,7 +76,7 @@ export function DeleteDialog({
     );
   }
   const isLoading = (value === null && problem === null) || found.isBusy;
-  const consequences = value?.consequenceParts ?? value?.consequences ?? [];
+  const consequences = value?.consequenceParts ?? [];
   const further = consequences.length === 0 ? warnings : withoutCodes(warnings, REPEATED);
   return (
     <Dialog title={`Delete this ${noun}?`} onClose={onClose}>

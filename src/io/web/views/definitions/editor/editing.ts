@@ -151,7 +151,7 @@ export function useEditing(subject: Subject) {
     .filter((each) => !subject.hasOwnNotice?.(each))
     .map((each) => ({
       ...warningOf(each, form),
-      isExisting: found?.existing.includes(each.detail),
+      isExisting: existingIn(found).some(({ detail }) => detail === each.detail),
     }));
 
   useEffect(() => {
@@ -256,7 +256,7 @@ export function useEditing(subject: Subject) {
         setBusy(asked.length === 0);
         if (!(await confirmWarnings({ form, warnings: asked }))) return resumeEditing();
         setBusy(true);
-        seen.push(...caused, ...outcome.existing);
+        seen.push(...caused, ...existingIn(outcome));
       }
       if (isRename && prepared !== null) await storeAndRename(prepared, over, to, answered);
       else answered.push(...(await store(prepared, over, to)));

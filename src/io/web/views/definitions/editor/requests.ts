@@ -120,9 +120,9 @@ export async function dryRun(
     });
   } catch (error) {
     const isRefused = [400, 401, 403].some((status) => hasStatus(error, status));
-    if (isRefused) return { warnings: [], existing: [] };
+    if (isRefused) return {};
     const unknown = unknownConsequencesWarning('the dry run has failed');
-    return { warnings: [unknown.detail], warningParts: [unknown], existing: [] };
+    return { warningParts: [unknown] };
   }
 }
 

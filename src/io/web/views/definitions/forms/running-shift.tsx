@@ -81,8 +81,7 @@ export function useRunningShift(editing: Editing) {
         ? editing.change((before) => ({ ...before, backs_up: offer.backsUp }))
         : saveBackupKey(offer),
     onKeyAdded: (): void => setAddedKeys(addedKeys + 1),
-    absenceWarnings:
-      (deferred ?? value)?.absenceParts ?? (deferred ?? value)?.absenceWarnings ?? [],
+    absenceWarnings: (deferred ?? value)?.absenceParts ?? [],
     /** When the new list of people would apply, or undefined if no list needs to wait. */
     deferredFrom: value?.deferred?.from,
     /** The definition that saving would store. Until the server's first answer, it is the stored definition. */

@@ -4,7 +4,7 @@ import { resource } from '../../../core/api.ts';
 import { read, RequestError } from '../../../core/request.ts';
 import { dryRun, writeItem } from '../editor/requests.ts';
 import { confirmWarnings, showLateWarnings } from './warnings.tsx';
-import { warningsIn, withoutCodes } from './words.ts';
+import { existingIn, warningsIn, withoutCodes } from './words.ts';
 
 /** Works like `writeItem`, but rejects if the user declines to save. */
 export const writeChecked: typeof writeItem = async (kind, name, definition, over) => {
@@ -17,7 +17,7 @@ export const writeChecked: typeof writeItem = async (kind, name, definition, ove
       : await read(resource('/forms/{kind}', { kind })).catch(() => undefined);
   if (!(await confirmWarnings({ form, warnings }))) throw new RequestError(400, 'Not saved.');
   const saved = await writeItem(kind, name, definition, over);
-  const seen = [...found.warnings, ...found.existing];
+  const seen = [...warningsIn(found), ...existingIn(found)];
   await showLateWarnings('Saved, with a warning', { form, warnings: warningsIn(saved) }, seen);
   return saved;
 };

@@ -9,7 +9,6 @@ import { sentencesOf } from '../editor/problems.ts';
 import type { Path } from '../forms/values.ts';
 
 interface WithWarnings {
-  readonly warnings?: readonly string[] | undefined;
   readonly warningParts?: readonly FormMessage[] | undefined;
 }
 
@@ -23,14 +22,13 @@ interface ShownWarning {
   readonly remedy?: { readonly label: string; readonly value?: string };
 }
 
-/** Returns the warnings of an answer. A member of an earlier release sends only sentences, which get no field. */
 export function warningsIn(answer: WithWarnings | null | undefined): readonly FormMessage[] {
-  return answer?.warningParts ?? distinct(answer?.warnings ?? []);
+  return answer?.warningParts ?? [];
 }
 
 /** Returns the warnings of a dry run that the stored definition has too. */
 export function existingIn(answer: ChangeWarnings | null): readonly FormMessage[] {
-  return warningsIn({ warnings: answer?.existing, warningParts: answer?.existingParts });
+  return answer?.existingParts ?? [];
 }
 
 /** Returns each warning once. A sentence without parts stays whole. */

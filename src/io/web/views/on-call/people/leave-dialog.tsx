@@ -38,7 +38,11 @@ export function LeaveDialog({ onClose, person }: LeaveDialogProps) {
   const save = async (): Promise<void> => {
     const answer = await call('POST /people/{name}/leave', { name: person, body });
     showMessage(`${person} has left${successor && `, and ${successor} has taken over`}.`);
-    void showLateWarnings(`${person} has left`, { warnings: warningsIn(answer) }, value?.warnings);
+    void showLateWarnings(
+      `${person} has left`,
+      { warnings: warningsIn(answer) },
+      value?.warningParts,
+    );
     onClose();
     go(watchedLink('people'));
   };

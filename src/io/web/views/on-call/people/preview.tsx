@@ -68,7 +68,7 @@ export function ColleagueField({
   );
 }
 
-interface WarningsProps extends Pick<AddedOverride, 'backupOffers' | 'warningParts' | 'warnings'> {
+interface WarningsProps extends Pick<AddedOverride, 'backupOffers' | 'warningParts'> {
   /** Called when the user has added the key `backs_up`, so that the preview is out of date. */
   readonly onKeyAdded: () => void;
 }
