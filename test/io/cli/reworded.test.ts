@@ -57,7 +57,7 @@ it('apply shows each problem at its key', async () => {
 });
 
 it('apply shows a warning at its key', async () => {
-  const answer = { version: 1, definition: {}, warnings: ['too low'], warningParts: [PROBLEMS[1]] };
+  const answer = { version: 1, definition: {}, warningParts: [PROBLEMS[1]] };
 
   const { code, lines } = await run('apply FILE', 201, answer);
 

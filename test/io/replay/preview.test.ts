@@ -29,6 +29,7 @@ import { define, ownRoute, put } from '../../support/scenario-definitions.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { override, PEOPLE, rotation } from '../../support/schedules.ts';
 import { thorough } from '../../support/thorough.ts';
+import { warningsIn } from '../../support/warnings.ts';
 import { packBySeries, record, temporaryFolder } from '../cli/recording.ts';
 import { recorded, scenarioWith as scenarioOfFile } from './incident.ts';
 
@@ -221,7 +222,7 @@ describe('the preview of a check that ran', () => {
         const folder = await written(scenario.wait('10m'), snapshotsAt);
         const preview = await previewOf(scenario, change, { folder, from });
         expect(sorted(preview)).toEqual(sorted(happened(scenario, change.name)));
-        expect(preview.warnings).toEqual([]);
+        expect(warningsIn(preview)).toEqual([]);
         const packed = await temporaryFolder();
         const sketch = { batches: scenario.log, snapshotsAt, segmentBytesMax: 3_000 };
         await packBySeries(await record(packed, sketch), (sequence) => sequence % 4 > 0);
@@ -246,7 +247,9 @@ describe('a preview', () => {
     );
     expect(linesOf(scenario, preview)).toEqual(['servers.a.cpu 1:00-9:00']);
     expect(preview).toMatchObject({ series: 2, notifications: { new: 2 }, truncated: false });
-    expect(preview.warnings).toEqual(['this node has no readings before 2026-01-05T00:00:00.000Z']);
+    expect(warningsIn(preview)).toEqual([
+      'this node has no readings before 2026-01-05T00:00:00.000Z',
+    ]);
   });
 
   it('replaces a check of the file, with its state and its routes', async () => {
@@ -285,7 +288,7 @@ describe('a preview', () => {
       scenario.wait('1m').reading('servers.a.cpu', i % 30 === 5 ? 95 : 5);
     const preview = await previewOf(scenario, HIGH, { folder: await recorded(scenario, [25], 25) });
     expect(linesOf(scenario, preview)).toEqual(['servers.a.cpu 36:00-37:00']);
-    expect(preview.warnings).toEqual([`this node has no readings before ${preview.from}`]);
+    expect(warningsIn(preview)).toEqual([`this node has no readings before ${preview.from}`]);
   });
 
   it('gives no reading of a forgotten series to the one that has its id', async () => {
@@ -307,7 +310,7 @@ describe('a preview', () => {
     expect(linesOf(scenario, again)).toEqual(['servers.a.cpu 0:01-', 'servers.b.cpu 20:00-']);
     const cut = await previewOf(scenario, HIGH, { elapsedMs });
     expect(cut).toMatchObject({ truncated: true, to: '2026-01-05T00:01:02.000Z' });
-    expect(cut.warnings.join()).toContain('limit of 10 s for reading the log');
+    expect(warningsIn(cut).join()).toContain('limit of 10 s for reading the log');
   });
 
   it.each([
@@ -332,7 +335,7 @@ describe('a preview', () => {
 
       expect(preview).toMatchObject({ truncated: true, to: iso(scenario.now) });
       expect(linesOf(scenario, preview)).toEqual(['servers.a.cpu 16:30-16:31']);
-      expect(preview.warnings).toEqual([expect.stringContaining(`begins at ${preview.from}`)]);
+      expect(warningsIn(preview)).toEqual([expect.stringContaining(`begins at ${preview.from}`)]);
       expect(await previewOf(scenario, HIGH, { ...asking, elapsedMs: () => 0 })).toEqual(preview);
     },
   );
@@ -369,7 +372,7 @@ describe('a preview', () => {
     }
     const any = expressionCheck({ series: { cpu: 'servers.*.cpu' }, value: 'max(cpu)', above: 90 });
     const preview = await previewOf(scenario.at('10:01'), put(any), { from: '00:00' });
-    expect(preview.warnings).toEqual([expect.stringContaining('in steps of 4 s')]);
+    expect(warningsIn(preview)).toEqual([expect.stringContaining('in steps of 4 s')]);
     expect(preview.alerts).toMatchObject([
       { startsAt: '2026-01-05T00:01:43.000Z', endsAt: '2026-01-05T00:06:43.000Z' },
     ]);
@@ -550,7 +553,7 @@ it.each([
     for (let i = 0; i < 400; i++) scenario.wait('10s').reading('a', i);
     const sketch = { series: 'a', value: `percentile(series, 95, ${window})`, above: 1e9 };
 
-    const { warnings } = await previewOf(scenario, put(expressionCheck(sketch)));
+    const warnings = warningsIn(await previewOf(scenario, put(expressionCheck(sketch))));
 
     expect(warnings.filter((each) => each.includes('estimate'))).toEqual(expected);
   },

@@ -218,7 +218,6 @@ async function allCases(): Promise<readonly Case[]> {
       definition,
       name,
     });
-    expect(warningsIn(answer).map(detailOf)).toEqual(answer.warnings);
     cases.push(caseOfWarnings(change, path, warningsIn(answer)));
   }
   for (const [kind, warnings] of warningsOfWebSettings())
@@ -247,18 +246,19 @@ it('keeps the field and the button of every message that is reworded', async () 
 it('shows the whole sentence of an earlier member above the form', () => {
   const message = 'Cron: is wrong; grace: is missing.';
   expect(problemsOf({ message, parts: {} })).toEqual([{ key: '', text: message }]);
-  const warnings = warningsIn({ warnings: ["cron: is odd (hint: write '0 3 * * *')"] });
-  expect(warnings.map((each) => shownWarning('heartbeats', each))).toEqual([
-    ['above the form ()', "Cron: is odd (hint: write '0 3 * * *')."],
-  ]);
 });
 
-it('sends a refusal as the same sentence with and without its parts, and sends no secret', async () => {
+it('sends a refusal with the same words in its sentence and in its parts, and sends no secret', async () => {
   const company = await Company.open();
   const definition = { webhook_configs: [{ url: 'hunter2' }, {}] };
-  const [, sentence] = await company.send('PUT', 'definitions/people/x', definition);
-  const refused = await ask<ProblemParts>(company, 'PUT', 'people/x', definition);
+  const refused = await ask<ProblemParts & { detail: string }>(
+    company,
+    'PUT',
+    'people/x',
+    definition,
+  );
   const dryRun = await ask<ChangeWarnings>(company, 'POST', 'people/x/dry-run', { definition });
+  const sentence = refused.detail;
 
   expect(refused.problems?.map(detailOf).join('; ')).toBe(sentence);
   expect(dryRun.refusal).toBe(sentence);

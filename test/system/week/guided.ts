@@ -28,6 +28,7 @@ import {
 } from '../../../src/io/web/views/setup/team.ts';
 import type { ApiHarness } from '../../io/daemon/http/harness.ts';
 import { KEY } from '../../io/daemon/http/tocsin/intake-harness.ts';
+import { warningsIn } from '../../support/warnings.ts';
 import { EXTERNAL_URL, numberOf, PEOPLE, type Setup, type Team } from './team.ts';
 
 /** The rotation begins when the rotation of the usual team begins, so that the same people are on call. */
@@ -109,7 +110,7 @@ async function clusterOf(harness: ApiHarness): Promise<Cluster> {
     const put = { method: 'PUT', body: JSON.stringify(definition) };
     const answer = await harness.request(`/tocsin/v1/definitions/${kind}/${name}`, put);
     expect([answer.status, answer.text]).toEqual([201, expect.any(String)]);
-    expect((answer.json() as DefinitionItem).warnings ?? []).toEqual([]);
+    expect(warningsIn(answer.json())).toEqual([]);
     return answer.json();
   };
   return {

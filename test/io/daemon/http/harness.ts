@@ -70,6 +70,8 @@ export interface ApiResponse {
   readonly text: string;
   /** The body as JSON; throws when it is not JSON. */
   readonly json: () => unknown;
+  /** Like `json`, but returns only the sentence `detail` if the body is an error in `application/problem+json`. */
+  readonly jsonOrDetail: () => unknown;
 }
 
 export interface ApiHarness {
@@ -295,7 +297,10 @@ async function answered(url: string, init: RequestInit = {}): Promise<ApiRespons
   const response = await fetch(url, { redirect: 'manual', ...init });
   const text = await response.text();
   const { status, headers } = response;
-  return { status, headers, text, json: () => JSON.parse(text) as unknown };
+  const json = (): unknown => JSON.parse(text);
+  const isProblem = headers.get('Content-Type') === 'application/problem+json';
+  const jsonOrDetail = () => (isProblem ? (json() as { detail: string }).detail : json());
+  return { status, headers, text, json, jsonOrDetail };
 }
 
 function bodyOf(body: unknown): string | Uint8Array<ArrayBuffer> {

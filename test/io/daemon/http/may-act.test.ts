@@ -69,7 +69,7 @@ describe('a route whose own scope is too weak', () => {
       },
     );
 
-    expect([answer.status, answer.json()]).toEqual([
+    expect([answer.status, answer.jsonOrDetail()]).toEqual([
       403,
       `token viewer is not authorized: scope ${scope} is required`,
     ]);

@@ -24,6 +24,9 @@ function silence(alertname: string): object {
 
 const ack = (alertname: string): object => ({ author: 'ann', filter: `alertname=${alertname}` });
 const naming = (text: string): object => ({ warnings: [expect.stringContaining(text)] });
+const namingInParts = (text: string): object => ({
+  warningParts: [{ detail: expect.stringContaining(text) }],
+});
 
 describe('a shard', () => {
   it.each([SHARD, WITH_DIRECT_ROUTE])('refuses what stops no notification', async (file) => {
@@ -42,8 +45,8 @@ describe('a shard', () => {
     ] as const) {
       const answer = await send(method, path, body);
       expect([path, answer.status]).toEqual([path, status]);
-      expect(answer.json()).toContain(`shard a, which forwards its alerts`);
-      expect(answer.json()).toContain(` at ${NOTIFIER}. `);
+      expect(answer.jsonOrDetail()).toContain(`shard a, which forwards its alerts`);
+      expect(answer.jsonOrDetail()).toContain(` at ${NOTIFIER}. `);
     }
     expect(harness.node.view().state.silences.size).toBe(0);
     expect(await ok('GET', '/tocsin/v1/acks')).toEqual([]);
@@ -68,7 +71,9 @@ describe('a shard', () => {
   ])('warns of %s %s', async (method, path, body, warning) => {
     const answer = await (await openClient(SHARD)).send(method, path, body);
     expect(answer.status).toBe(201);
-    expect(answer.json()).toMatchObject(naming(warning));
+    // Hosted Graphite's API has its warnings as sentences.
+    const expected = path.startsWith('/tocsin') ? namingInParts(warning) : naming(warning);
+    expect(answer.json()).toMatchObject(expected);
     expect(answer.text).toContain(NOTIFIER);
   });
 });
@@ -83,12 +88,12 @@ describe('other clusters', () => {
 
   it('warn of a check only once shards forward to them', async () => {
     const { harness, ok } = await openClient();
-    expect(await ok('PUT', '/tocsin/v1/checks/A', CHECK)).not.toHaveProperty('warnings');
+    expect(await ok('PUT', '/tocsin/v1/checks/A', CHECK)).not.toHaveProperty('warningParts');
     expect(await ok('POST', '/api/v2/silences', silence('A'))).not.toHaveProperty('warnings');
     const terms = { cluster: '', periodMs: 1e4, refreshMs: 6e4, settleMs: 1, shards: ['a'] };
     harness.node.fold([{ kind: 'sender', sender: 'a', signal: 'alive', terms }]);
     expect(await ok('PUT', '/tocsin/v1/checks/B', CHECK)).toMatchObject(
-      naming('the series that only the shards get'),
+      namingInParts('the series that only the shards get'),
     );
   });
 });

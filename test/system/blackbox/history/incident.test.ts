@@ -5,7 +5,6 @@ import { readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { incidentAddress } from '../../../../src/io/base/lib/text/incident-id.ts';
 import { incidentDocumentSchema } from '../../../../src/io/service/api/incident.ts';
-import { PROBLEM_JSON } from '../../../../src/io/service/api/problems.ts';
 import { fingerprintOf } from '../../../projections/on-call/scenario.ts';
 import { inProcess } from '../in-process.ts';
 import { configFile, scratch, start, tocsin, until } from '../program.ts';
@@ -36,15 +35,15 @@ it('a node serves an incident, names what is wrong with an id, and writes the re
     [incidentAddress(Date.now(), '0'.repeat(16)), 'incident-unknown'],
     [incidentAddress(Date.parse('2020-01-01'), fingerprint), 'incident-not-recorded'],
   ]) {
-    const answer = await fetch(node.url(path + id), { headers: { Accept: PROBLEM_JSON } });
+    const answer = await fetch(node.url(path + id));
     expect([answer.status, await answer.json()]).toEqual([
       404,
       { code, detail: expect.any(String) },
     ]);
   }
-  expect(await (await fetch(node.url(`${path}1`))).json()).toMatch(
-    /^"1" is not the id of an incident/,
-  );
+  expect(await (await fetch(node.url(`${path}1`))).json()).toMatchObject({
+    detail: expect.stringMatching(/^"1" is not the id of an incident/),
+  });
 
   const url = node.url('');
   const { code, stdout } = await tocsin('report', `${url}/#/incidents/${address}`, '--url', url);

@@ -3,6 +3,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, it } from 'vitest';
+import { withSentences } from '../../../support/warnings.ts';
 import { inProcess } from '../in-process.ts';
 import { configFile, Receiver, scratch, start, until } from '../program.ts';
 
@@ -37,9 +38,9 @@ checks: [{name: Own, series: load, above: 1, severity: critical, routes: [{recei
       pagedNow: ['annabel'],
       alwaysFiring: ['Watchdog'],
       ownRouted: ['Own'],
-      warnings: [],
       unknown: [],
     });
+  expect(await preview(subscription)).not.toHaveProperty('warningParts');
   const quick = await daemon.post('/tocsin/v1/subscription-preview', {
     subscription,
     onlyFiring: true,
@@ -51,7 +52,7 @@ checks: [{name: Own, series: load, above: 1, severity: critical, routes: [{recei
     ]),
   });
   expect(await preview({ matchers: ['alertname="Meltdown"'], receiver: 'gossip' })).toMatchObject({
-    warnings: [expect.stringContaining('by the subscription "bystanders"')],
+    warningParts: withSentences([expect.stringContaining('by the subscription "bystanders"')]),
   });
 
   const matchers = ['severity="critical"', 'alertname!="Watchdog"'];

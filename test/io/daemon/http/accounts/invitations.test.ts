@@ -117,7 +117,7 @@ it('names the mistake in a request, and commits nothing', async () => {
   const { node, send } = await openSite();
   const { index } = node.view();
   const refusal = async (name: string, body: object) =>
-    (await send(KEY, `POST people/${name}/invitation`, body)).json();
+    (await send(KEY, `POST people/${name}/invitation`, body)).jsonOrDetail();
   expect(await refusal('ana', { role: 'boss' })).toBe(
     'role: write one of viewer, responder, editor, admin',
   );

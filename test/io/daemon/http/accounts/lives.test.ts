@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { setRole } from '../../../../support/accounts.ts';
+import { withSentences } from '../../../../support/warnings.ts';
 import { NOON } from '../harness.ts';
 import { HOOK } from '../teams/company.ts';
 import { basic, KEY, openSite } from './site.ts';
@@ -12,7 +13,7 @@ it('reads the role at each request, and warns when the last admin goes', async (
   const { join, ok, send } = await openSite();
   const ana = await join('ana', 'admin');
   expect(await ok(ana, 'PUT people/ana/account', { role: 'viewer' })).toMatchObject({
-    warnings: [expect.stringContaining('no admin can sign in')],
+    warningParts: withSentences([expect.stringContaining('no admin can sign in')]),
   });
   expect((await send(ana, 'POST acks', {})).text).toContain('ask an admin for the role responder');
 });
@@ -51,7 +52,9 @@ it("follows the API's rename of a person and of a team", async () => {
   expect(await ok(ana, 'GET me')).toMatchObject({ name: 'anna', person: 'anna' });
   expect(await ok(script, 'GET me')).toMatchObject({ teams: ['lake'] });
   expect(await ok(KEY, 'POST people/anna/leave', { successor: 'ben' })).toMatchObject({
-    warnings: expect.arrayContaining([expect.stringContaining('invitations for "ben"')]),
+    warningParts: expect.arrayContaining(
+      withSentences([expect.stringContaining('invitations for "ben"')]),
+    ),
     tokens: ['script'],
     ended: { accounts: 1, sessions: 1 },
   });
@@ -93,7 +96,9 @@ it.for([
 ])('refuses a token with %j', async (wrong) => {
   const { send } = await openSite();
   const answer = await send(KEY, 'POST tokens', { name: 'ci', scopes: ['read'], ...wrong });
-  expect(`${answer.status} ${String(answer.json())}`).toContain(`400 ${Object.keys(wrong)[0]}`);
+  expect(`${answer.status} ${String(answer.jsonOrDetail())}`).toContain(
+    `400 ${Object.keys(wrong)[0]}`,
+  );
 });
 
 it('checks known credentials without a leader, and calls no credential wrong then', async () => {
@@ -164,7 +169,9 @@ it.for(['PUT people/ana/account', 'POST people/ana/invitation'])(
     const ana = await join('ana', 'admin');
     const { url = '' } = await ok(ana, 'POST people/ben/invitation', { role: 'admin' });
     expect(await ok(KEY, request, { role: 'viewer' })).toMatchObject({
-      warnings: expect.arrayContaining([expect.stringContaining('invitations for "ben" end')]),
+      warningParts: expect.arrayContaining(
+        withSentences([expect.stringContaining('invitations for "ben" end')]),
+      ),
     });
     expect((await redeem(url.split('/').at(-1) ?? '')).status).toBe(410);
   },

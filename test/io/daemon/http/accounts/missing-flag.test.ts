@@ -3,6 +3,7 @@
 import { hashSync } from 'bcryptjs';
 import { expect, it } from 'vitest';
 import { account, memberWithAccounts } from '../../../../support/accounts.ts';
+import { withSentences } from '../../../../support/warnings.ts';
 import { HOOK } from '../teams/company.ts';
 import { basic, cookieOf, KEY, openSite } from './site.ts';
 
@@ -71,7 +72,9 @@ it('makes no anonymous change if it learns of the accounts only while it catches
 it("opens the port again when the last admin's account ends, and says so", async () => {
   const { ok, status } = await openWithoutFlag();
   expect(await ok(KEY, 'DELETE people/ana/account')).toMatchObject({
-    warnings: expect.arrayContaining([expect.stringContaining('lets everybody in')]),
+    warningParts: expect.arrayContaining(
+      withSentences([expect.stringContaining('lets everybody in')]),
+    ),
   });
   expect(await status({}, 'GET acks')).toBe(200);
 });

@@ -87,7 +87,7 @@ it('redeems a link while guesses from many addresses fill the queue', async () =
 it('quotes no part of a malformed body', async () => {
   const { harness } = await openSite();
   const answer = await harness.post('/tocsin/v1/sign-in', `{"password": ${PASSWORD}}`);
-  expect([answer.status, answer.json()]).toEqual([400, 'the body is not JSON']);
+  expect([answer.status, answer.jsonOrDetail()]).toEqual([400, 'the body is not JSON']);
 });
 
 it('changes the password of one account in one request at a time', async () => {

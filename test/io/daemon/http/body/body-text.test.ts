@@ -37,7 +37,9 @@ it('Latin-1 is refused with its place, except in alerts, which must not be lost'
   const refusal = 'the body is not UTF-8: it has an invalid byte, at line 1, column';
 
   expect((await post('/api/v2/silences', SILENCE)).json()).toContain(`${refusal} 39`);
-  expect((await post('/tocsin/v1/observations', READINGS)).json()).toContain(`${refusal} 28`);
+  expect((await post('/tocsin/v1/observations', READINGS)).jsonOrDetail()).toContain(
+    `${refusal} 28`,
+  );
   expect(await post('/api/v2/alerts', ALERTS)).toMatchObject({ status: 200 });
 });
 
@@ -61,7 +63,9 @@ it('UTF-16 without a byte order mark is refused with a fix', async () => {
 it('an invisible character in a line of readings is named', async () => {
   const harness = await openHarness();
 
-  expect((await harness.post('/tocsin/v1/observations', 'a\u00a01\nb\u200b 2')).json()).toBe(
+  expect(
+    (await harness.post('/tocsin/v1/observations', 'a\u00a01\nb\u200b 2')).jsonOrDetail(),
+  ).toBe(
     'line 1: is not "name value" or "name value time": it has <no-break space U+00A0>; ' +
       'line 2: invalid series name "b<zero-width space U+200B>"',
   );

@@ -3,6 +3,7 @@
 import { writeFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
 import { ME_OPERATIONS } from '../../../../../src/io/service/api/people/me.ts';
+import { withSentences } from '../../../../support/warnings.ts';
 import { inProcess } from '../../../../system/blackbox/in-process.ts';
 import { scratch } from '../../../../system/blackbox/program.ts';
 import { BENS, codeIn, NEW, OLD, openRig, otherThan } from './rig.ts';
@@ -106,7 +107,7 @@ describe('a new destination', () => {
 
     expect(asked.json()).toMatchObject({
       pending: { to: '+1500555012' },
-      warnings: [expect.stringContaining('has 9 digits after +1')],
+      warningParts: withSentences([expect.stringContaining('has 9 digits after +1')]),
     });
   });
 });
@@ -187,7 +188,7 @@ it('warns a person who removes their last channel for quiet messages', async () 
   const { put } = await openRig({ ntfy_configs: [{ topic: 't' }], twilio_configs });
 
   expect((await put(sms(OLD, { urgency: 'high' }))).text).toContain('takes quiet messages');
-  expect((await put(sms(OLD))).json()).not.toHaveProperty('warnings');
+  expect((await put(sms(OLD))).json()).not.toHaveProperty('warningParts');
 });
 
 it.each(['<secret>', 'not a key'])('refuses %s in words for the dialog', async (to) => {

@@ -6,6 +6,7 @@ import { expect, it } from 'vitest';
 import { OPEN } from '../../../../../src/io/daemon/http/auth/web-settings.ts';
 import { receiver } from '../../../../support/scenario-config.ts';
 import { PEOPLE, rotation } from '../../../../support/schedules.ts';
+import { warningsIn } from '../../../../support/warnings.ts';
 import { NOON, openHarness } from '../harness.ts';
 
 const HASH = hashSync('secret', 4);
@@ -136,11 +137,11 @@ it('refuses a login that another person has', async () => {
 it.each([
   ['root', [expect.stringContaining('the user "root" is an admin')]],
   ['a.sliva', [expect.stringContaining('has no user "a.sliva"')]],
-  ['a.silva', undefined],
+  ['a.silva', []],
 ])('%s gets the warnings %j', async (login, warnings) => {
   const { putPerson } = await open();
 
-  const answer = (await putPerson('ana', login)).json() as { warnings?: readonly string[] };
+  const answer = (await putPerson('ana', login)).json();
 
-  expect(answer.warnings).toEqual(warnings);
+  expect(warningsIn(answer)).toEqual(warnings);
 });

@@ -6,6 +6,7 @@ import type { PageList } from '../../../../../src/io/service/api/pages.ts';
 import type { AwayAnswer, LeaveAnswer } from '../../../../../src/io/service/api/people/absences.ts';
 import type { OnCallAnswer } from '../../../../../src/io/service/api/schedules.ts';
 import { override } from '../../../../support/schedules.ts';
+import { warningsIn, withSentences } from '../../../../support/warnings.ts';
 import { Company, day, shiftsText, weekly } from './company.ts';
 
 const HOLIDAY = { startsAt: day(3), endsAt: day(17), cover: 'dan', author: 'ana' };
@@ -28,7 +29,8 @@ describe('an absence', () => {
   it('replaces the person and nobody else in every schedule, in one entry', async () => {
     const company = await Company.open();
     const { index } = company;
-    const { overrides, warnings } = await away(company);
+    const answer = await away(company);
+    const [{ overrides }, warnings] = [answer, warningsIn(answer)];
     expect(company.index).toBe(index + 1);
     expect(await company.shifts('primary')).toBe('0 ana, 3 dan, 7 ben, 14 cem');
     expect(await company.shifts('secondary')).toBe('0 ben, 7 cem, 14 dan, 17 ana');
@@ -61,7 +63,7 @@ describe('an absence', () => {
   it('warns where the cover is their own backup, and of policies that name the person', async () => {
     const company = await Company.open();
     await company.put('escalations/direct', { steps: [{ notify: ['ana'] }] });
-    expect((await away(company, { cover: 'ben' })).warnings).toEqual([
+    expect(warningsIn(await away(company, { cover: 'ben' }))).toEqual([
       expect.stringMatching(
         /^"ben" is their own backup, first on 2024-03-08: .*"primary" and "secondary".*"ops"/,
       ),
@@ -85,7 +87,7 @@ describe('an absence', () => {
   it('warns that an earlier absence of the person stays', async () => {
     const company = await Company.open();
     await away(company);
-    expect((await away(company, { cover: 'fay' })).warnings).toEqual([
+    expect(warningsIn(await away(company, { cover: 'fay' }))).toEqual([
       expect.stringMatching(/^"ana" is away .* already, with the cover "dan"/),
     ]);
   });
@@ -106,7 +108,7 @@ describe('an absence', () => {
       endsAt: day(10),
     });
     const warningsUntil = async (days: number) =>
-      (await away(company, { endsAt: day(days), dryRun: true })).warnings;
+      warningsIn(await away(company, { endsAt: day(days), dryRun: true }));
     expect(await warningsUntil(8)).toEqual([]);
     expect(await warningsUntil(12)).toEqual([
       expect.stringMatching(/^"dan" is away from 2024-03-13T12:00 until 2024-03-15T12:00/),
@@ -154,7 +156,7 @@ describe('an absence', () => {
     );
     const draft = { kind: 'schedules', name: 'primary', definition };
     expect(await company.ok('POST', 'on-call-preview', draft)).toMatchObject({
-      absenceWarnings: [warning],
+      absenceParts: withSentences([warning]),
     });
     expect(await company.put('schedules/primary', definition)).toContainEqual(warning);
     expect(await company.shifts('primary')).toBe('0 ben, 7 ana, 8 dan, 12 ana, 14 cem');
@@ -184,11 +186,12 @@ describe('an absence', () => {
     const { index } = company;
     expect(await company.override('primary', ['ana'], 5, 6, { dryRun: true })).toEqual({
       id: '',
-      warnings,
-      warningParts: warnings.map((detail: unknown) => expect.objectContaining({ detail })),
+      warningParts: withSentences(warnings),
     });
     expect(company.index).toBe(index);
-    expect(await company.override('primary', ['ana'], 5, 6)).toMatchObject({ warnings });
+    expect(await company.override('primary', ['ana'], 5, 6)).toMatchObject({
+      warningParts: withSentences(warnings),
+    });
     expect(await company.shifts('primary', 7)).toBe('0 ana, 3 dan, 4 dan, 5 ana, 6 dan');
   });
 
@@ -243,7 +246,7 @@ describe('an absence', () => {
       'ana will stay on call while away',
     );
     expect(await company.ok('DELETE', 'definitions/people/dan')).toMatchObject({
-      warnings: [expect.stringMatching(/^"ana" is away .*no cover is left/)],
+      warningParts: withSentences([expect.stringMatching(/^"ana" is away .*no cover is left/)]),
     });
     expect(await company.shifts('primary', 7)).toBe('0 ana');
   });

@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { readConfig } from '../../../../../src/io/config/read.ts';
+import { withSentences } from '../../../../support/warnings.ts';
 import { Company, day, weekly } from './company.ts';
 
 const SECONDARY = { ...weekly('ben', 'cem', 'ana'), backs_up: 'primary' };
@@ -72,9 +73,9 @@ describe('a schedule with backs_up', () => {
     await company.override('primary', ['ben'], 1, 4);
     const absence = { startsAt: day(2), endsAt: day(3), cover: 'dan', author: 'cem' };
     expect(await company.ok('POST', 'people/cem/away', absence)).toMatchObject({
-      warnings: [
+      warningParts: withSentences([
         expect.stringMatching(/^"ben" is their own backup, .*nobody else in the rotation/),
-      ],
+      ]),
     });
     expect(await company.shifts('secondary', 7)).toBe('0 ben, 1 cem, 2 ben, 3 cem, 4 ben');
   });
@@ -83,13 +84,15 @@ describe('a schedule with backs_up', () => {
     const company = await withBackup();
     await company.ok('POST', 'people/ben/away', { endsAt: day(1), cover: 'ana', author: 'ben' });
     expect(await company.override('secondary', ['ana'], 2, 3)).toMatchObject({
-      warnings: [expect.stringMatching(/^"ana" is on call in "primary" .*takes the next person/)],
+      warningParts: withSentences([
+        expect.stringMatching(/^"ana" is on call in "primary" .*takes the next person/),
+      ]),
     });
     expect(await company.shifts('secondary', 7)).toBe('0 cem, 1 ben, 2 cem, 3 ben');
     expect(await company.ok('POST', 'people/cem/leave', { successor: 'ben' })).toMatchObject({
-      warnings: expect.not.arrayContaining([
-        expect.stringContaining('own backup, first on 2024-03-12'),
-      ]),
+      warningParts: expect.not.arrayContaining(
+        withSentences([expect.stringContaining('own backup, first on 2024-03-12')]),
+      ),
     });
     expect(await company.shifts('secondary', 14)).toMatch(/ 7 ana$/);
   });
@@ -98,18 +101,22 @@ describe('a schedule with backs_up', () => {
     const leave = async (successor: string) =>
       (await withBackup()).ok('POST', 'people/cem/leave', { successor, dryRun: true });
     expect(await leave('ben')).toMatchObject({
-      warnings: expect.arrayContaining([
-        expect.stringMatching(
-          /"secondary" has "ana" on call, and not "ben", .*first on 2024-03-12/,
-        ),
-      ]),
+      warningParts: expect.arrayContaining(
+        withSentences([
+          expect.stringMatching(
+            /"secondary" has "ana" on call, and not "ben", .*first on 2024-03-12/,
+          ),
+        ]),
+      ),
     });
     expect(JSON.stringify(await leave('dan'))).not.toContain('on call, and not');
   });
 
   it('is offered where somebody is their own backup', async () => {
     expect(await (await Company.open()).override('primary', ['ben'], 1, 2)).toMatchObject({
-      warnings: [expect.stringContaining('add `backs_up: primary` to the schedule "secondary"')],
+      warningParts: withSentences([
+        expect.stringContaining('add `backs_up: primary` to the schedule "secondary"'),
+      ]),
       backupOffers: [{ schedule: 'secondary', backsUp: 'primary' }],
     });
   });

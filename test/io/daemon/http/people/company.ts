@@ -3,6 +3,7 @@
 import { expect } from 'vitest';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import type { ListedShift } from '../../../../../src/io/service/api/schedules.ts';
+import { warningsIn } from '../../../../support/warnings.ts';
 import { NOON, openHarness, type ApiHarness } from '../harness.ts';
 
 const FILE = `
@@ -58,7 +59,7 @@ export class Company {
       method,
       body: JSON.stringify(body),
     });
-    return [answer.status, answer.json() as T];
+    return [answer.status, answer.jsonOrDetail() as T];
   }
 
   /** Sends a request that must succeed. */
@@ -70,8 +71,8 @@ export class Company {
 
   /** Stores a definition, and returns the warnings. */
   async put(path: string, definition: object): Promise<readonly string[]> {
-    const answer = await this.ok<{ warnings?: string[] }>('PUT', `definitions/${path}`, definition);
-    return answer.warnings ?? [];
+    const answer = await this.ok('PUT', `definitions/${path}`, definition);
+    return warningsIn(answer);
   }
 
   async definition(path: string): Promise<unknown> {

@@ -9,6 +9,7 @@ import { pairingSince } from '../../../../../src/projections/fold/alerting/reloa
 import { runToCompletion } from '../../../../../src/projections/fold/state/store/interruptible.ts';
 import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { faultsOfDefinitions } from '../../../../support/invariants/definitions.ts';
+import { warningsIn } from '../../../../support/warnings.ts';
 import { NOON } from '../harness.ts';
 import { Company, day, person, shiftsText, weekly } from './company.ts';
 
@@ -37,7 +38,8 @@ describe('a person who leaves', () => {
     expect(await company.shifts('secondary', 28)).toBe('0 dan, 7 cem, 14 ana, 21 dan');
     expect(await company.shifts('filed')).toBe('0 fay, 2 cem+dan, 4 fay');
     expect((await company.send('GET', 'definitions/people/ben'))[0]).toBe(404);
-    expect(answer).toMatchObject({ handedOver: { overrides: 1 }, warnings: [] });
+    expect(answer).toMatchObject({ handedOver: { overrides: 1 } });
+    expect(warningsIn(answer)).toEqual([]);
     // The journal and the timeline take their renames from this pairing.
     const { receivers, schedules } = runToCompletion(
       pairingSince(state, before.config?.command.config),
@@ -145,7 +147,7 @@ describe('a person who leaves', () => {
         comment: 'x',
       });
     }
-    expect((await leave(company)).warnings).toEqual([
+    expect(warningsIn(await leave(company))).toEqual([
       expect.stringMatching(
         /^the silences of "ben" stay.*: \S+ for \{alertname="Disk"\} until \S+ \(/,
       ),
@@ -160,7 +162,7 @@ describe('a person who leaves', () => {
     expect(shiftsText(preview.schedules[0]?.shifts.slice(0, 3) ?? [])).toBe(
       '0 ana, 14 cem, 21 ana',
     );
-    expect(preview.warnings).toEqual([
+    expect(warningsIn(preview)).toEqual([
       expect.stringMatching(/^"ana" is their own backup, first on 2024-03-05/),
     ]);
     expect(await leave(company, { successor: 'ana' })).toEqual(preview);
@@ -170,7 +172,7 @@ describe('a person who leaves', () => {
     const company = await Company.open();
     const holiday = { startsAt: day(21), endsAt: day(28), cover: 'ben', author: 'ana' };
     await company.ok('POST', 'people/ana/away', holiday);
-    expect((await leave(company, { successor: 'ana' })).warnings).toContainEqual(
+    expect(warningsIn(await leave(company, { successor: 'ana' }))).toContainEqual(
       expect.stringMatching(
         /^"ana" is away from 2024-03-26T12:00 until 2024-04-02T12:00 .*no cover is left/,
       ),
@@ -204,7 +206,7 @@ describe('a person who leaves', () => {
       headers: { authorization: 'Bearer secret' },
       body: '{"successor": "dan"}',
     });
-    return (answer.json() as LeaveAnswer).warnings;
+    return warningsIn(answer.json());
   }
 
   it('causes warnings about sessions and a password, even without an address and a login', async () => {
@@ -276,9 +278,9 @@ describe('a person who leaves without a successor', () => {
       '%s moves no running shift of others, and the next person stays the backup',
       async (name, ...expected) => {
         const company = await teamOfFour(start, weeksPassed);
-        const { schedules, warnings } = await leaveAlone(company, name, true);
+        const { schedules, warningParts } = await leaveAlone(company, name, true);
         expect(schedules.map(({ shifts }) => shiftsText(shifts.slice(0, 4)))).toEqual(expected);
-        expect(warnings).toEqual([]);
+        expect(warningParts).toBeUndefined();
         await leaveAlone(company, name);
         expect([
           await company.shifts('primary', 28),
@@ -401,7 +403,7 @@ describe('sessions', () => {
         { user: 'Ana@example.com', person: 'ana', sessions: 2 },
         { user: 'ida (42)', person: null, sessions: 1 },
       ]);
-      expect(await company.ok('DELETE', `sessions/${name}`)).toEqual({ ended: 2, warnings: [] });
+      expect(await company.ok('DELETE', `sessions/${name}`)).toEqual({ ended: 2 });
       expect(sessionsOf(company)).toEqual(['guest']);
       expect(await company.ok('GET', 'audit?limit=1')).toMatchObject({
         events: [{ action: 'endSessions', subject: 'Ana@example.com' }],

@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { account, invite } from '../../../../support/accounts.ts';
+import { warningsIn } from '../../../../support/warnings.ts';
 import { Company, day, weekly } from './company.ts';
 
 /** Ana has opened her invitation, and has a second link for a new password. Ben and Dan are only invited. Cem has no account. */
@@ -35,7 +36,7 @@ it.each([
 ])('%s %s names who has never opened their invitation (%#)', async (method, path, body, who) => {
   const company = await openCompany();
 
-  const { warnings = [] } = await company.ok<{ warnings?: string[] }>(method, path, body);
+  const warnings = warningsIn(await company.ok(method, path, body));
 
   expect(/("\w+"(?:, "\w+")* ha\w+) never opened/.exec(warnings.join())?.[1]).toBe(who);
 });

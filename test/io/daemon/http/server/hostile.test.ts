@@ -134,7 +134,7 @@ describe('bodies', () => {
       body: gzipSync(body),
     });
     expect(answer.status).toBe(413);
-    expect(answer.json()).toMatch(
+    expect(answer.jsonOrDetail()).toMatch(
       /^the body has more than \d+ (items|readings): split the request$/,
     );
     expect(harness.node.view().index).toBe(1);

@@ -58,7 +58,7 @@ it('creates a definition with a slash, and asks the history with the slash escap
   expect((await harness.request(`${path}/mistyped/`, init)).status).toBe(404);
   harness.askHistory = ({ url }) => Promise.resolve({ ok: false, status: 503, message: url });
   const past = await harness.get('/tocsin/v1/schedules/ü%2024/7/shifts?at=1');
-  expect(past.json()).toBe('/tocsin/v1/schedules/%C3%BC%2024%2F7/shifts?at=1');
+  expect(past.jsonOrDetail()).toBe('/tocsin/v1/schedules/%C3%BC%2024%2F7/shifts?at=1');
 });
 
 it('removes no definition whose name only resembles the name in the path', async () => {

@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { ackUrlOf } from '../../../../../src/io/base/lib/ack-links.ts';
 import { readerZone, timeText } from '../../../../../src/io/base/lib/text/reader-time.ts';
 import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
+import { warningsIn } from '../../../../support/warnings.ts';
 import { basic, KEY, openSite, type Client } from '../accounts/site.ts';
 import { HOOK } from './company.ts';
 
@@ -123,9 +124,7 @@ it('a policy that keeps only its chat warns of the catch-all, until the catch-al
     });
   const preview = async (draft: object) =>
     JSON.stringify(
-      (await ok(KEY, 'POST definitions/escalations/pay/dry-run', { definition: draft }))[
-        'warnings'
-      ],
+      warningsIn(await ok(KEY, 'POST definitions/escalations/pay/dry-run', { definition: draft })),
     ).replaceAll('\\', '');
   await ok(KEY, 'PUT definitions/teams/core', { people: ['ana'] });
   await ok(KEY, 'PUT definitions/escalations/others', { ...policy('east'), team: 'core' });
@@ -161,5 +160,5 @@ it('a quiet policy that keeps only its chat gets no warning', async () => {
   const answer = await ok(KEY, 'POST definitions/escalations/quiet/dry-run', {
     definition: quiet('room'),
   });
-  expect(answer['warnings'] ?? []).toEqual([]);
+  expect(warningsIn(answer)).toEqual([]);
 });

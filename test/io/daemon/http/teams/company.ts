@@ -105,7 +105,7 @@ export async function openCompany() {
     const { index } = harness.node.view();
     const answer = await send(...args);
     expect(harness.node.view().index).toBe(index);
-    return `${answer.status} ${String(answer.json())}`;
+    return `${answer.status} ${String(answer.jsonOrDetail())}`;
   };
   const company = { harness, ok, refused, reload, send };
   if (setupBatches !== undefined) {

@@ -6,6 +6,7 @@ import { readConfig } from '../../../../../src/io/config/read.ts';
 import { readOwnPart } from '../../../../../src/io/config/sharding/own-part.ts';
 import { readWebFile } from '../../../../../src/io/config/web.ts';
 import { changesBetween } from '../../../../../src/io/replay/timeline/configuration-changes.ts';
+import { withSentences } from '../../../../support/warnings.ts';
 import { openVendorSite } from '../auth/vendor.ts';
 import { openHarness } from '../harness.ts';
 import { FILE, openCompany, type Client } from './company.ts';
@@ -119,7 +120,10 @@ describe('the key team', () => {
 
     const answer = await send('gita', 'PUT checks/Load', { ...OWNED, above: 9 });
 
-    expect([answer.status, answer.json()]).toEqual([403, expect.stringContaining('"search"')]);
+    expect([answer.status, answer.jsonOrDetail()]).toEqual([
+      403,
+      expect.stringContaining('"search"'),
+    ]);
     expect(await ok('gita', 'GET checks/Load')).toMatchObject({ definition: { above: 5 } });
   });
 
@@ -192,7 +196,9 @@ describe('references', () => {
     const { ok } = await openCompany();
     await ok('sam', 'PUT checks/Load', { ...CHECK, team: 'search' });
     expect(await ok('admin', 'POST teams/search/rename', { name: 'find' })).toMatchObject({
-      warnings: [expect.stringContaining('these tokens still list it: "bothToken"')],
+      warningParts: withSentences([
+        expect.stringContaining('these tokens still list it: "bothToken"'),
+      ]),
     });
     await ok('admin', 'POST people/sam/rename', { name: 'samuel' });
     expect(await ok('sam', 'GET checks/Load')).toMatchObject({ definition: { team: 'find' } });

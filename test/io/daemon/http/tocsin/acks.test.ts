@@ -143,7 +143,10 @@ describe('the API', () => {
       [{ author: 'ben', filter: '{alertname="C"}' }, 404, 'firing'],
     ] as const) {
       const answer = await harness.post(ACKS, body);
-      expect([answer.status, answer.json()]).toEqual([status, expect.stringContaining(text)]);
+      expect([answer.status, answer.jsonOrDetail()]).toEqual([
+        status,
+        expect.stringContaining(text),
+      ]);
     }
     expect(await authors(harness)).toEqual({});
   });

@@ -68,7 +68,7 @@ describe('PUT and DELETE', () => {
     await put('receivers/web', {});
     await put('checks/Load', { ...LOAD, routes: [{ receiver: 'web' }] });
     const used = await remove('receivers/web');
-    expect([used.status, used.json()]).toEqual([409, expect.stringContaining('"Load"')]);
+    expect([used.status, used.jsonOrDetail()]).toEqual([409, expect.stringContaining('"Load"')]);
   });
 
   test('a check can exclude series', async () => {
@@ -113,7 +113,7 @@ describe('PUT and DELETE', () => {
     ];
     for (const [path, body, message] of cases) {
       const answer = await put(path, body);
-      expect([answer.status, answer.json()]).toEqual([400, expect.stringMatching(message)]);
+      expect([answer.status, answer.jsonOrDetail()]).toEqual([400, expect.stringMatching(message)]);
     }
     expect(harness.node.view().index).toBe(index);
   });
@@ -142,7 +142,7 @@ test('a definition with a setting of a new fold rule gets 409 until the upgrade 
   const excluding = { ...LOAD, exclude: ['load.b'] };
 
   const early = await put(excluding);
-  expect([early.status, early.json()]).toEqual([
+  expect([early.status, early.jsonOrDetail()]).toEqual([
     409,
     expect.stringMatching(/^exclude of a check: .*finalize/),
   ]);

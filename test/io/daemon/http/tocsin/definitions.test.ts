@@ -148,7 +148,7 @@ receivers:
       { name: '404' },
     ]);
     const absent = await harness.get('/tocsin/v1/time_intervals/day');
-    expect([absent.status, absent.json()]).toEqual([404, 'time interval not found: day']);
+    expect([absent.status, absent.jsonOrDetail()]).toEqual([404, 'time interval not found: day']);
   });
 
   it('give each of several checks with one name its own counts, through reloads and forgotten series', async () => {

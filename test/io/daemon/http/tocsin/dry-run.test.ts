@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { formOf } from '../../../../../src/io/config/forms/form.ts';
 import type { ChangeWarnings } from '../../../../../src/io/service/api/definitions.ts';
 import { warningOf } from '../../../../../src/io/web/views/definitions/warnings/words.ts';
+import { warningsIn, withSentences } from '../../../../support/warnings.ts';
 import { Company, person, weekly } from '../people/company.ts';
 
 const dryRun = (company: Company, path: string, body: object) =>
@@ -28,11 +29,11 @@ it('gives the warnings of the write, also about firing alerts, and changes nothi
   await company.harness.request('/api/v2/alerts', { method: 'POST', body });
   const before = JSON.stringify(company.harness.node.view());
   const definition = { urgency: 'low', steps: [{ notify: ['ben'] }] };
-  const { warningParts = [], warnings } = await dryRun(company, 'escalations/db', {
+  const { warningParts = [] } = await dryRun(company, 'escalations/db', {
     definition,
     name: 'data',
   });
-  expect((await dryRun(company, 'subscriptions/db', { definition: null })).warnings).not.toEqual(
+  expect(warningsIn(await dryRun(company, 'subscriptions/db', { definition: null }))).not.toEqual(
     [],
   );
   expect(JSON.stringify(company.harness.node.view())).toBe(before);
@@ -41,7 +42,7 @@ it('gives the warnings of the write, also about firing alerts, and changes nothi
     'Step 1',
   ]);
   expect(await company.ok('PUT', 'definitions/escalations/db', definition)).toMatchObject({
-    warnings,
+    warningParts,
   });
 });
 
@@ -51,9 +52,9 @@ it('does not blame a change for a warning that the stored definition has too', a
   expect(
     await dryRun(company, 'heartbeats/job', { definition: { cron: '* 3 * * *', grace: '2m' } }),
   ).toEqual({
-    warnings: [],
-    existing: [expect.stringContaining('every minute')],
-    existingParts: [expect.objectContaining({ path: 'cron' })],
+    existingParts: [
+      expect.objectContaining({ path: 'cron', detail: expect.stringContaining('every minute') }),
+    ],
   });
 });
 
@@ -62,7 +63,7 @@ it('warns about a policy also on an installation with many series', async () => 
   await company.put('escalations/db', { steps: [{ notify: ['ana'] }] });
   addManySeries(company);
   const definition = { steps: [{ notify: ['ben'] }] };
-  expect((await dryRun(company, 'escalations/db', { definition })).warnings.join()).toContain(
+  expect(warningsIn(await dryRun(company, 'escalations/db', { definition })).join()).toContain(
     'step 1',
   );
 });
@@ -77,11 +78,9 @@ it('works out what the edit of a check does, however many series the check does 
 
   const answer = await dryRun(company, 'checks/Load', { definition });
 
-  expect(answer.warnings.join()).toContain('"ops"');
+  expect(warningsIn(answer).join()).toContain('"ops"');
   expect(answer).toEqual({
-    warnings: await company.put('checks/Load', definition),
-    warningParts: expect.any(Array),
-    existing: [],
+    warningParts: withSentences(await company.put('checks/Load', definition)),
   });
 });
 
@@ -98,9 +97,12 @@ it('says so if the old or the new pattern of a check matches too many series for
     ['Wide', null],
   ] as const) {
     expect(await dryRun(company, `checks/${name}`, { definition })).toEqual({
-      warnings: [expect.stringContaining('has not worked out')],
-      warningParts: [expect.objectContaining({ path: '' })],
-      existing: [],
+      warningParts: [
+        expect.objectContaining({
+          path: '',
+          detail: expect.stringContaining('has not worked out'),
+        }),
+      ],
       isIncomplete: true,
     });
   }

@@ -71,6 +71,6 @@ describe('an import', () => {
     const notifications = [notification(0, 1), { ...notification(1, 0), firing: ['x', 'y'] }];
     const answer = await harness.post(PATH, { notifications });
     expect(answer.status).toBe(400);
-    expect(answer.json()).toBe('notifications.1.firing.0: must be 16 hexadecimal digits');
+    expect(answer.jsonOrDetail()).toBe('notifications.1.firing.0: must be 16 hexadecimal digits');
   });
 });

@@ -3,6 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { stateChanges } from '../../../../../src/io/daemon/http/tocsin/state-changes.ts';
+import { withSentences } from '../../../../support/warnings.ts';
 import { openHarness, type ApiHarness } from '../harness.ts';
 import { harnessWithIntakes, event, KEY } from './intake-harness.ts';
 
@@ -168,10 +169,10 @@ describe('an intake of the API', () => {
 
   test('says what its deletion would end', async () => {
     expect(await read(await withOpenAlert(), 'definitions/intakes/kuma/dependents')).toMatchObject({
-      consequences: [
+      consequenceParts: withSentences([
         '1 open alert will end without a recovery',
         expect.stringContaining('refused'),
-      ],
+      ]),
     });
   });
 });

@@ -5,6 +5,7 @@ import { parse } from 'yaml';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import { lacksLinkKey } from '../../../../../src/projections/fold/alerting/on-call/acks.ts';
 import { get } from '../../../../../src/projections/fold/state/store/table.ts';
+import { withSentences } from '../../../../support/warnings.ts';
 import { openHarness } from '../harness.ts';
 
 interface Channel {
@@ -45,7 +46,7 @@ describe('a tagged mask', () => {
   test('keeps its channel, also if that channel now looks like a removed channel', async () => {
     const { exported, save, stored } = await open('people', [A, { ...B, after: '5m' }]);
     const [, { url }] = await exported();
-    expect((await save({ url })).json()).not.toHaveProperty('warnings');
+    expect((await save({ url })).json()).not.toHaveProperty('warningParts');
     expect(stored()).toEqual([B]);
   });
 
@@ -62,7 +63,9 @@ describe('a tagged mask', () => {
     const { exported, save, stored } = await open('receivers', [A, B, C]);
     const [a, b, c] = await exported('?tagged=true');
     await save(b, c);
-    expect((await save(a, b)).json()).toMatch(/^webhook_configs\[0\].url: .*not stored any more/);
+    expect((await save(a, b)).jsonOrDetail()).toMatch(
+      /^webhook_configs\[0\].url: .*not stored any more/,
+    );
     expect(stored()).toEqual([B, C]);
     await save(b);
     expect(stored()).toEqual([B]);
@@ -71,7 +74,7 @@ describe('a tagged mask', () => {
   test('can be mixed with plain masks and new secrets', async () => {
     const { exported, save, stored } = await open('receivers', [A, B]);
     const [a] = await exported('?tagged=true');
-    expect((await save(PLAIN, C, a)).json()).not.toHaveProperty('warnings');
+    expect((await save(PLAIN, C, a)).json()).not.toHaveProperty('warningParts');
     expect(stored()).toEqual([B, C, A]);
   });
 
@@ -93,7 +96,7 @@ describe('a tagged mask', () => {
     async (credentials) => {
       const { save } = await open('receivers', [A]);
       const saved = await save({ ...A, http_config: { authorization: { credentials } } });
-      expect(saved.json()).toMatch(/credentials: .*mistyped/);
+      expect(saved.jsonOrDetail()).toMatch(/credentials: .*mistyped/);
     },
   );
 
@@ -130,7 +133,9 @@ describe('a tagged mask', () => {
 describe('a plain mask among channels that look alike', () => {
   test('is refused if nothing says which channel was removed', async () => {
     const { save, stored } = await open('receivers', [A, B]);
-    expect((await save(PLAIN)).json()).toMatch(/fits several stored items.*export --tagged/);
+    expect((await save(PLAIN)).jsonOrDetail()).toMatch(
+      /fits several stored items.*export --tagged/,
+    );
     expect(stored()).toEqual([A, B]);
   });
 
@@ -146,14 +151,14 @@ describe('a plain mask among channels that look alike', () => {
   ])('gets one warning if %s', async (_, before, after, warning) => {
     const { save } = await open('receivers', before);
     expect((await save(...after)).json()).toMatchObject({
-      warnings: [expect.stringMatching(warning)],
+      warningParts: withSentences([expect.stringMatching(warning)]),
     });
   });
 
   test('never takes a secret that another channel spells out', async () => {
     const { save, stored } = await open('receivers', [A, B]);
     for (let i = 0; i < 2; i++) {
-      expect((await save(PLAIN, { ...A, ...QUIET })).json()).not.toHaveProperty('warnings');
+      expect((await save(PLAIN, { ...A, ...QUIET })).json()).not.toHaveProperty('warningParts');
       expect(stored()).toEqual([B, { ...A, ...QUIET }]);
     }
   });
@@ -165,7 +170,7 @@ describe('a plain mask among channels that look alike', () => {
     });
     const [a, b, c] = [signed('A', 'tokA'), signed('B', 'tokB'), signed('C', 'tokC')];
     const { save, stored } = await open('receivers', [a, b]);
-    expect((await save(signed('B'), signed('A'))).json()).not.toHaveProperty('warnings');
+    expect((await save(signed('B'), signed('A'))).json()).not.toHaveProperty('warningParts');
     expect(stored()).toEqual([b, a]);
     await save(c, signed('B'), signed('A'));
     expect(stored()).toEqual([c, b, a]);
@@ -176,13 +181,17 @@ describe('a plain mask among channels that look alike', () => {
   test('keeps the order, and warns, if a channel is inserted before edited channels', async () => {
     const alerts = (channel: Channel, max_alerts: number) => ({ ...channel, max_alerts });
     const { save, stored } = await open('receivers', [alerts(A, 1), alerts(B, 2)]);
-    expect((await save(C, alerts(PLAIN, 3), alerts(PLAIN, 4))).json()).toHaveProperty('warnings');
+    expect((await save(C, alerts(PLAIN, 3), alerts(PLAIN, 4))).json()).toHaveProperty(
+      'warningParts',
+    );
     expect(stored()).toEqual([C, alerts(A, 3), alerts(B, 4)]);
   });
 
   test('gets no warning if each channel stays in its place', async () => {
     const { save, stored } = await open('receivers', [A, B]);
-    expect((await save(PLAIN, { ...PLAIN, ...QUIET }, C)).json()).not.toHaveProperty('warnings');
+    expect((await save(PLAIN, { ...PLAIN, ...QUIET }, C)).json()).not.toHaveProperty(
+      'warningParts',
+    );
     expect(stored()).toEqual([A, { ...B, ...QUIET }, C]);
   });
 });

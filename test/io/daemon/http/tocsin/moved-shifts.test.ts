@@ -6,6 +6,7 @@ import { readConfig } from '../../../../../src/io/config/read.ts';
 import type { OnCallPreview } from '../../../../../src/io/service/api/forms.ts';
 import { movedShiftWarnings } from '../../../../../src/io/service/queries/on-call/moved-shifts.ts';
 import { runToCompletion } from '../../../../../src/projections/fold/state/store/interruptible.ts';
+import { warningsIn } from '../../../../support/warnings.ts';
 import { NOON, openHarness } from '../harness.ts';
 
 const FILE = {
@@ -42,12 +43,12 @@ async function open(...rotations: object[]) {
     const init = { method: 'PUT', body: JSON.stringify(body) };
     const answer = await harness.request(`/tocsin/v1/definitions/${path}`, init);
     if (answer.status > 201) throw new Error(answer.text);
-    return (answer.json() as { warnings?: string[] }).warnings ?? [];
+    return warningsIn(answer.json());
   };
   const preview = async (definition: object, kind = 'schedules', name = 'primary') =>
     (
       await harness.post('/tocsin/v1/on-call-preview', { kind, name, definition })
-    ).json() as OnCallPreview;
+    ).jsonOrDetail() as OnCallPreview;
   await save(onlyOn('tuesday'), 'time_intervals/days');
   await save(scheduleOf(...rotations));
   return { harness, preview, save };

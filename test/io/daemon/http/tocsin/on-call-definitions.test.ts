@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import { faultsOfDefinitions } from '../../../../support/invariants/definitions.ts';
+import { warningsIn } from '../../../../support/warnings.ts';
 import { NOON, openHarness, type ApiResponse, type ApiHarness } from '../harness.ts';
 
 const FILE = `
@@ -51,7 +52,7 @@ async function openWithAll() {
   return api;
 }
 
-const outcome = (answer: ApiResponse): unknown => [answer.status, answer.json()];
+const outcome = (answer: ApiResponse): unknown => [answer.status, answer.jsonOrDetail()];
 const refusal = (status: number, text: string): unknown => [status, expect.stringContaining(text)];
 
 describe('people, schedules and escalations', () => {
@@ -223,11 +224,11 @@ describe('people, schedules and escalations', () => {
   test('get the warnings that a file would get', async () => {
     const { put } = await openWithAll();
     const warnings = async (path: string, body: object): Promise<unknown> =>
-      ((await put(`definitions/${path}`, body)).json() as { warnings?: unknown }).warnings;
+      warningsIn((await put(`definitions/${path}`, body)).json());
     const gap = expect.stringContaining('nobody is on call in the schedule "s"') as unknown;
     await put('time_intervals/days', { time_intervals: [{ weekdays: ['sunday:saturday'] }] });
     const rotations = [{ ...ROTATION, active_time_intervals: ['days'] }];
-    expect(await warnings('schedules/s', { rotations })).toBeUndefined();
+    expect(await warnings('schedules/s', { rotations })).toEqual([]);
     const mondays = { time_intervals: [{ weekdays: ['monday'] }] };
     expect(await warnings('time_intervals/days', mondays)).toContainEqual(gap);
     expect(await warnings('schedules/s', { rotations })).toContainEqual(

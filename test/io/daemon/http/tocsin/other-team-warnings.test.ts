@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import type { ChangeWarnings } from '../../../../../src/io/service/api/definitions.ts';
+import { warningsIn } from '../../../../support/warnings.ts';
 import { Company } from '../people/company.ts';
 
 /** Search takes the alerts with its label, and platform is the catch-all. The team docs owns no policy. */
@@ -51,7 +52,7 @@ it.each([
   const warnings = await company.put(path, definition);
 
   expect(/^team: .* would go to (.*?), and /m.exec(warnings.join('\n'))?.[1]).toBe(paged);
-  expect(planned.warnings).toEqual(warnings);
+  expect(warningsIn(planned)).toEqual(warnings);
 });
 
 it('proposes no label if the own routes would still page the other team', async () => {

@@ -78,7 +78,10 @@ describe('POST /escalations/next', () => {
       [await firing({ receivers: [receiver('team')] }), good, 404, 'policy'],
     ] as const) {
       const answer = await harness.post(NEXT, body);
-      expect([answer.status, answer.json()]).toEqual([status, expect.stringContaining(text)]);
+      expect([answer.status, answer.jsonOrDetail()]).toEqual([
+        status,
+        expect.stringContaining(text),
+      ]);
     }
   });
 });
@@ -179,7 +182,7 @@ describe('/pages', () => {
       [{ incident: '412' }, 'write an id such as'],
     ] as const) {
       const answer = await harness.post(PAGES, { ...PAGE, ...change });
-      expect([answer.status, answer.json()]).toEqual([400, expect.stringContaining(text)]);
+      expect([answer.status, answer.jsonOrDetail()]).toEqual([400, expect.stringContaining(text)]);
     }
     const ids = Array.from({ length: PAGES_MAX }, (_, id) => String(id));
     harness.node.fold(ids.map((id) => ({ kind: 'page', labels: ['id', id], ...PAGE })));

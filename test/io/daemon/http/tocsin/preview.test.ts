@@ -25,7 +25,7 @@ describe('POST /preview', () => {
       });
       expect([response.status, await response.json()]).toEqual([
         400,
-        expect.stringContaining(message),
+        expect.objectContaining({ detail: expect.stringContaining(message) }),
       ]);
     }
   });
@@ -44,7 +44,7 @@ describe('POST /preview', () => {
       method: 'POST',
       body: JSON.stringify({ check, from: 1 }),
     });
-    expect(await response.json()).toBe(`up to ${committed}`);
+    expect(await response.json()).toEqual({ detail: `up to ${committed}` });
   });
 
   it('needs no name, and is cancelled when its client leaves', async () => {

@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readConfig } from '../../../../../src/io/config/read.ts';
 import { faultsOfDefinitions } from '../../../../support/invariants/definitions.ts';
+import { warningsIn } from '../../../../support/warnings.ts';
 import { NOON, openHarness } from '../harness.ts';
 
 const FILE = `
@@ -34,9 +35,7 @@ async function open(definitions: Readonly<Record<string, object>>, file = FILE) 
       expect([...faultsOfDefinitions(harness.node.view().state)]).toEqual([]);
       if (status !== 200)
         return `${status} ${JSON.stringify(JSON.parse(text)).replaceAll('\\"', '"')}`;
-      return ['renamed', ...((JSON.parse(text) as { warnings?: string[] }).warnings ?? [])].join(
-        '\n',
-      );
+      return ['renamed', ...warningsIn(JSON.parse(text))].join('\n');
     },
     exported: async (): Promise<unknown> => parse((await send('GET', 'definitions')).text),
   };

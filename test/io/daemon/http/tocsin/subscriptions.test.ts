@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { readConfig } from '../../../../../src/io/config/read.ts';
+import { warningsIn, withSentences } from '../../../../support/warnings.ts';
 import { problemsOf, warningsOf } from '../../../config/reading.ts';
 import { openHarness, type ApiResponse } from '../harness.ts';
 
@@ -29,7 +30,7 @@ async function open(file = FILE) {
   return { get: send('GET'), put: send('PUT'), remove: send('DELETE'), post: send('POST') };
 }
 
-const outcome = (answer: ApiResponse): unknown => [answer.status, answer.json()];
+const outcome = (answer: ApiResponse): unknown => [answer.status, answer.jsonOrDetail()];
 const refusal = (status: number, text: string): unknown => [status, expect.stringContaining(text)];
 
 describe('a subscription of the API', () => {
@@ -56,7 +57,7 @@ describe('a subscription of the API', () => {
     await post('/api/v2/alerts', [{ labels: { alertname: 'Down', severity: 'critical' } }]);
     expect(outcome(await put(PATH, CRITICAL))).toEqual([
       201,
-      expect.not.objectContaining({ warnings: expect.anything() }),
+      expect.not.objectContaining({ warningParts: expect.anything() }),
     ]);
     expect((await get('/api/v2/alerts')).json()).toMatchObject([
       { receivers: [{ name: 'team' }, { name: '(subscription production)' }] },
@@ -105,10 +106,9 @@ describe('a subscription of the API', () => {
     expect((await get(`${PATH}/dependents`)).json()).toEqual({
       count: 0,
       usedBy: [],
-      consequences: warnings,
       consequenceParts: warningParts,
     });
-    expect((await remove(PATH)).json()).toEqual({ ok: true, warnings, warningParts });
+    expect((await remove(PATH)).json()).toEqual({ ok: true, warningParts });
     expect((await get(`${PATH}/dependents`)).status).toBe(404);
     expect(outcome(await remove('definitions/people/ann'))).toEqual(
       refusal(409, 'the policy "spare", the policy "urgent"'),
@@ -118,16 +118,16 @@ describe('a subscription of the API', () => {
   test('gets a warning if it duplicates a route or another subscription', async () => {
     const { put } = await open();
     expect((await put(PATH, { ...CRITICAL, escalation: 'slow' })).json()).toMatchObject({
-      warnings: [
+      warningParts: withSentences([
         expect.stringContaining(
           '{severity="critical", team="db"} pages twice through the policy "slow": by the route {team="db"}',
         ),
-      ],
+      ]),
     });
-    expect((await put(PATH, CRITICAL)).json()).not.toHaveProperty('warnings');
+    expect((await put(PATH, CRITICAL)).json()).not.toHaveProperty('warningParts');
     expect((await put(`${PATH}2`, { ...CRITICAL, matchers: ['env="prod"'] })).json()).toMatchObject(
       {
-        warnings: [expect.stringContaining('by the subscription "production"')],
+        warningParts: withSentences([expect.stringContaining('by the subscription "production"')]),
       },
     );
   });
@@ -288,7 +288,7 @@ escalations:
 
   test('saving a subscription that takes alerts from a catch-all warns of that', async () => {
     const { put } = await openWithCatchAll();
-    const { warnings } = (await put(OWN, PAYMENTS)).json() as { warnings: string[] };
+    const warnings = warningsIn((await put(OWN, PAYMENTS)).json());
     expect(warnings).toEqual([YIELDS]);
   });
 
@@ -307,10 +307,10 @@ escalations:
       ),
     ];
     const preview = await post('subscription-preview', { subscription, onlyFiring: true });
-    expect(preview.json()).toMatchObject({ takenOver: 1, warnings });
-    expect((await put(OWN, wider)).json()).toMatchObject({ warnings });
+    expect(preview.json()).toMatchObject({ takenOver: 1, warningParts: withSentences(warnings) });
+    expect((await put(OWN, wider)).json()).toMatchObject({ warningParts: withSentences(warnings) });
     expect((await put(OWN, wider)).json()).toMatchObject({
-      warnings: [expect.not.stringContaining('firing')],
+      warningParts: withSentences([expect.not.stringContaining('firing')]),
     });
   });
 
@@ -372,7 +372,7 @@ escalations:
     expect(await preview(PAYMENTS)).toMatchObject({
       matching: 1,
       alsoPaged: [],
-      warnings: [YIELDS],
+      warningParts: withSentences([YIELDS]),
     });
     await put(OWN, PAYMENTS);
     expect(await preview({ ...CRITICAL, name: 'production', otherwise: true })).toMatchObject({
@@ -396,7 +396,10 @@ escalations:
     const { put, remove } = await openWithCatchAll();
     await put(OWN, PAYMENTS);
     expect((await remove(OWN)).json()).toMatchObject({
-      warnings: [expect.stringContaining('will no longer escalate by'), expect.anything()],
+      warningParts: withSentences([
+        expect.stringContaining('will no longer escalate by'),
+        expect.anything(),
+      ]),
     });
   });
 });

@@ -133,6 +133,6 @@ describe('the preview of a silence', () => {
     const harness = await openHarness();
     const answer = await harness.get(`/tocsin/v1/silences/preview${query}`);
     expect(answer.status).toBe(400);
-    expect(answer.json()).toContain(why);
+    expect(answer.jsonOrDetail()).toContain(why);
   });
 });

@@ -70,7 +70,7 @@ describe('POST /tocsin/v1/observations', () => {
     const harness = await openHarness();
     const answer = await harness.post('/tocsin/v1/observations', body);
     expect(answer.status).toBe(400);
-    expect(answer.json()).toBe(message);
+    expect(answer.jsonOrDetail()).toBe(message);
     expect(harness.node.view().index).toBe(1);
   });
 
@@ -329,7 +329,7 @@ describe('GET /tocsin/v1/explain', () => {
     const harness = await openHarness();
     const answer = await harness.get(`/tocsin/v1/explain${query}`);
     expect(answer.status).toBe(400);
-    expect(answer.json()).toContain(message);
+    expect(answer.jsonOrDetail()).toContain(message);
   });
 });
 

@@ -109,7 +109,7 @@ it('is no successor, and is not offered for a page by hand', async () => {
   await send('PUT', 'definitions/people/bob', CHANNEL);
 
   expect(await send('POST', 'people/bob/leave', { successor: 'ann' })).toMatch(
-    /^400 "successor: .*has no channel/,
+    /^400 \{"detail":"successor: .*has no channel/,
   );
   expect(await send('GET', 'pages')).not.toContain('"ann"');
 });
