@@ -6,7 +6,7 @@
 import { z } from 'zod';
 
 export const noiseRow = z.object({
-  by: z.record(z.string(), z.string()).describe('The value of each `--by`.'),
+  by: z.record(z.string(), z.string()).describe('The value of each dimension of `--group-by`.'),
   firings: z.number(),
   medianMs: z.number().nullable().describe('The median duration of a firing.'),
   flaps: z.number(),
