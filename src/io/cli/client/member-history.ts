@@ -20,7 +20,7 @@ type Row = HistoryReach & { readonly name: string };
 
 const COLUMNS: readonly Column<Row>[] = [
   { title: 'HISTORY OF', text: ({ name }) => name },
-  { title: 'LOG SINCE', text: ({ logFrom }) => logFrom ?? '' },
+  { title: 'LOG SINCE', text: ({ logRanges: [oldest] = [] }) => (oldest ? startText(oldest) : '') },
   { title: 'JOURNAL SINCE', text: ({ journal }) => (journal === null ? '' : startText(journal)) },
   { title: 'JOURNAL SIZE', text: ({ journalBytes }) => bytesText(journalBytes) },
   { title: 'HOLES', text: (row) => `${row.holeCount}${row.isRepairing ? ', repairing' : ''}` },
@@ -119,8 +119,8 @@ function lostLogWarnings(
   { history, name }: Reported,
   others: readonly Reported[],
 ): readonly string[] {
-  const kept = rowsOf(others).flatMap((row) => logTimesOf(row));
-  const lost = kept.reduce(without, history ? logTimesOf(history) : []);
+  const kept = rowsOf(others).flatMap((row) => logRangesOf(row));
+  const lost = kept.reduce(without, history ? logRangesOf(history) : []);
   if (lost.length === 0) return [];
   return [
     `warning: no other member that answers has the log ${rangesText(lost, lost.length)}`,
@@ -129,18 +129,11 @@ function lostLogWarnings(
   ];
 }
 
-/**
- * Returns the ranges of a member's log with epoch milliseconds in place of indexes, because members of 0.5.0 report only
- * the time at which their log begins.
- */
-function logTimesOf({ logFrom, logRanges }: HistoryReach): HistoryRange[] {
-  const ranges = logRanges ?? (logFrom === null ? [] : [{ from: logFrom, to: null }]);
-  return ranges.map(({ from, to }) => ({
-    from,
-    to: to ?? 'now',
-    fromIndex: from === null ? 0 : Date.parse(from),
-    toIndex: to === null ? Number.MAX_SAFE_INTEGER : Date.parse(to),
-  }));
+/** Returns the ranges of a member's log. The range that still grows has no end, because the member will get all later entries. */
+function logRangesOf({ logRanges = [] }: HistoryReach): HistoryRange[] {
+  return logRanges.map((range) =>
+    range.to === null ? { ...range, to: 'now', toIndex: Number.MAX_SAFE_INTEGER } : range,
+  );
 }
 
 function lostJournalWarnings(

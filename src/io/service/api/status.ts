@@ -352,11 +352,7 @@ const rangeSchema = z.object({
   to: optionalTime,
 });
 
-/** Members of 0.5.0 report only `logFrom`. */
 const logReachSchema = z.object({
-  logFrom: optionalTime.describe(
-    'The time of the oldest entry of the log, including the copies from other members. Null if unknown.',
-  ),
   logRanges: z
     .array(rangeSchema)
     .readonly()

@@ -123,8 +123,8 @@ it(
       expect(await member.get(`/tocsin/v1/history/incidents/${ids[0]}`)).toMatchObject({
         id: ids[0],
       });
-      const { logFrom } = await reachOf(member);
-      expect(Date.parse(logFrom ?? '')).toBeLessThan(firedAt);
+      const { logRanges } = await reachOf(member);
+      expect(Date.parse(logRanges?.[0]?.from ?? '')).toBeLessThan(firedAt);
       expect(stdout).toMatch(new RegExp(`^${name} +\\S+ .* 0 +[\\d.]+ .?B$`, 'm'));
     }
     const asked = await inProcess(

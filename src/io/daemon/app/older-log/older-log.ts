@@ -135,13 +135,12 @@ export class OlderLog implements OlderLogKeeper {
 
   /** Reads no file. `ownFromAt` is the log time of the first entry of the node's own log, or 0 if it is unknown. */
   reach(ownFromAt: number): OlderLogReach {
-    const [{ all }, log] = [this.#copies, this.#node?.own.log];
+    const log = this.#node?.own.log;
     const failure = this.#failure?.to === this.#gap()?.to ? this.#failure : null;
     const hasOthers = (this.#node?.peers().members().length ?? 0) > 0;
     const hasFormer = (this.#former?.all.length ?? 0) > 0;
     const problem = (hasFormer ? this.#formerFailure?.problem : null) ?? failure?.problem;
     return {
-      logFrom: timeOrNull(all.find(({ firstAt }) => firstAt > 0)?.firstAt ?? ownFromAt),
       ...(log && this.#limits && { logRanges: this.#ranges(log, ownFromAt) }),
       olderLogBytes: bytesOf(this.#pieces()),
       isCopyingLog: hasFormer || (hasOthers && this.#gap() !== null && failure === null),

@@ -37,7 +37,6 @@ describe('a new member', () => {
       10, 30, 60, 70, 90, 120, 140, 150, 180, 200,
     ]);
     expect(member.reach).toMatchObject({
-      logFrom: textOf(1),
       logRanges: [{ fromIndex: 1, toIndex: 200, from: textOf(1), to: null }],
     });
     const [name = ''] = await readdir(`${folderOf(member)}/1-70/log`);
@@ -90,7 +89,7 @@ describe('a member that does not answer', () => {
     ]);
 
     source.isDown = false;
-    await until(() => member.reach.logFrom === textOf(1));
+    await until(() => member.reach.logRanges?.[0]?.from === textOf(1));
     expect(logWarnings([reported('n2', member)])).toEqual([]);
   });
 
@@ -192,7 +191,7 @@ describe('a bad copy', () => {
     expect(await member.copies()).toEqual([]);
 
     member.onWire = (bytes) => bytes;
-    await until(() => member.reach.logFrom === textOf(1));
+    await until(() => member.reach.logRanges?.[0]?.from === textOf(1));
     expect(await readdir(folderOf(member))).toEqual(['1-30']);
   });
 
@@ -224,7 +223,7 @@ describe('a bad copy', () => {
       await member.retention.enforce();
 
       await until(() => warningsOf(member).includes('copy of the older log discarded'));
-      await until(() => member.reach.logFrom === textOf(1));
+      await until(() => member.reach.logRanges?.[0]?.from === textOf(1));
       expect(await member.recorded()).toMatchObject({ runs: ['1-30'], damage: [] });
     },
   );
@@ -246,15 +245,12 @@ describe('a bad copy', () => {
   );
 });
 
-it('a removal names the log that no other member has, also of a member of 0.5.0', async () => {
+it('a removal names the log that no other member has', async () => {
   const old = await newcomer(await founder(200));
   const short = await newcomer(old, { retentionMs: HOUR_MS });
-  const released = { reach: { logFrom: textOf(1) } };
   const lost = `warning: no other member that answers has the log from ${textOf(1)} to ${textOf(140)}`;
 
   expect(removalWarnings(reported('n1', old), [reported('n2', short)])[0]).toBe(lost);
-  expect(removalWarnings(reported('n1', released), [reported('n2', short)])[0]).toBe(lost);
   expect(removalWarnings(reported('n1', old), [])[0]).toContain(`from ${textOf(1)} to now`);
   expect(removalWarnings(reported('n2', short), [reported('n1', old)])).toEqual([]);
-  expect(removalWarnings(reported('n1', old), [reported('n2', released)])).toEqual([]);
 });
