@@ -150,8 +150,7 @@ function* flushOf(
   const key = groupOfTimer(timer);
   const isTick = key === timer;
   const node = routeOfGroup(state, stored);
-  // A what-if also decides on old states, in which no leader gave alerts to a catch-all.
-  const hasCatchAlls = routingOf(config).yielding.isInUse && hasRule(state, 'wakingTeams');
+  const { isInUse: hasCatchAlls } = routingOf(config).yielding;
   const fromCatchAll = hasCatchAlls ? yield* catchAlls.leaving(stored, node) : [];
   // The catch-all must not page for the alerts that leave its group with this decision.
   const group = fromCatchAll.length === 0 ? stored : withoutAlerts(stored, fromCatchAll);
