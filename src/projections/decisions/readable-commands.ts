@@ -69,6 +69,7 @@ type ReleasedKind =
   | 'intake'
   | 'closePage';
 
+type NewKind = Exclude<CommandKind, ReleasedKind>;
 type KindWithRule = Extract<
   (typeof NEW_RULES)[keyof typeof NEW_RULES],
   { readonly kind: string }
@@ -79,10 +80,10 @@ type KindWithRule = Extract<
  * could append the command while a member runs the previous release, and that member would exit.
  */
 type RuleForEveryKind = Record<
-  `a rule with kind '${Exclude<CommandKind, ReleasedKind | KindWithRule>}'`,
+  `a rule with kind '${Exclude<NewKind, KindWithRule>}'`,
   FoldRuleDefinition
 >;
-void (NEW_RULES satisfies RuleForEveryKind);
+NEW_RULES satisfies RuleForEveryKind;
 
 /** Returns the commands without the kinds and fields that need a newer reducer version than the cluster has. */
 export function readableCommands(

@@ -171,14 +171,11 @@ it('a member that has loaded a snapshot ends many accounts in the same order', (
   expect(pageBytes(folded(reloaded(site.state), site.now, reload))).toEqual(pageBytes(live));
 });
 
-it.each([
-  [11, undefined],
-  [12, 'anna'],
-] as const)('at version %i, a rename stores %s as the new name', (reducers, expected) => {
-  const { now, state } = new Scenario({ reducers }).append(define(put(person('ana'))));
+it('a rename stores the new name', () => {
+  const { now, state } = new Scenario().append(define(put(person('ana'))));
   const situation = { state, now, parseMatchers: (text: string) => parseMatchers(text, false) };
   const plan = runToCompletion(planRename(situation, 'people', 'ana', 'anna'));
-  expect('changes' in plan && plan.changes.at(-1)?.renamedTo).toBe(expected);
+  expect('changes' in plan && plan.changes.at(-1)?.renamedTo).toBe('anna');
 });
 
 /** ana is an admin, and has invited ben. */

@@ -5,7 +5,7 @@ import type { Config } from '../../../src/commands/config/config.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
 import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { matchers } from '../../support/scenario-config.ts';
-import { Scenario } from '../../support/scenario.ts';
+import type { Scenario } from '../../support/scenario.ts';
 import { A, ack, scenarioOf, fingerprintOf, MINUTE, onCall, toPeople } from './scenario.ts';
 
 /** The alert `A` gets one policy for each of `timeouts`, which are in minutes. Null is a policy without a timeout. */

@@ -5,7 +5,7 @@ import type { Config } from '../../../src/commands/config/config.ts';
 import type { OnCallSchedule, Rotation } from '../../../src/commands/on-call/schedules.ts';
 import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { noticeText } from '../../../src/projections/views/shift-notice-text.ts';
-import { Scenario } from '../../support/scenario.ts';
+import type { Scenario } from '../../support/scenario.ts';
 import { override, rotation } from '../../support/schedules.ts';
 import { A, ack, scenarioOf, end, MINUTE, onCall, policy, START } from './scenario.ts';
 
