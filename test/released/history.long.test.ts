@@ -28,7 +28,8 @@ it.skipIf(!hasTool('faketime')).for(['575f8a6d', '044f716f'])(
     const question = `/tocsin/v1/history/explain?alert=alertname=Over&to=${events.at(-1).lastIndex}`;
     const storiesOn = async (daemon: Daemon): Promise<Stories['stories']> => {
       const { stories, unknown } = await stored.ask<Stories>(daemon, question);
-      return unknown.length === 0 ? stories : [];
+      expect(unknown).toEqual([]);
+      return stories;
     };
 
     const dataDirOf = (i: number) => (i === 0 ? stored.dataDir : `${stored.folder}/n${i + 1}`);
@@ -38,9 +39,9 @@ it.skipIf(!hasTool('faketime')).for(['575f8a6d', '044f716f'])(
       const options = { dataDir: dataDirOf(i), name: `n${i + 1}`, flags: flagsOf[i] };
       daemons[i] = await stored.start(options);
     };
-    const addMember = async (i: number, other?: Daemon): Promise<void> => {
+    const addMember = async (i: number, other?: Daemon, retention = RETENTION): Promise<void> => {
       const join = other === undefined ? [] : ['--join', other.addresses.peer];
-      flagsOf[i] = [...join, ...(await lasting('--peer')), ...RETENTION];
+      flagsOf[i] = [...join, ...(await lasting('--peer')), ...retention];
       await startMember(i);
       await together(daemons);
     };
@@ -103,7 +104,7 @@ it.skipIf(!hasTool('faketime')).for(['575f8a6d', '044f716f'])(
     for (const i of daemons.keys()) await destroyMember(i);
     daemons.length = 0;
     expect(await stored.tocsin('restore', backup, dataDirOf(0))).toMatchObject({ code: 0 });
-    for (const i of [0, 1, 2]) await addMember(i, daemons[0]);
+    for (const i of [0, 1, 2]) await addMember(i, daemons[0], []);
     await expectSameStory('after the restore');
   },
 );
