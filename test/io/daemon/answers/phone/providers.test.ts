@@ -189,7 +189,7 @@ describe('a channel with its own credentials and no URL', () => {
       body,
     });
 
-    expect(saved.json()).toMatchObject({ warnings: [both('ntfy.sh')] });
+    expect(saved.json()).toMatchObject({ warningParts: [{ detail: both('ntfy.sh') }] });
     const later = { ntfy_api_url: 'http://user:planted-4@127.0.0.1:1/' };
     const found = runToCompletion(otherServerWarningsOfApi(harness.node.view().state, later));
     expect(found).toEqual([both('ntfy.sh')]);
@@ -218,7 +218,11 @@ describe('a pasted number', () => {
 
     expect([saved.status, saved.json()]).toMatchObject([
       201,
-      { warnings: [expect.stringContaining('twilio_configs[1].to: has too few digits')] },
+      {
+        warningParts: [
+          { detail: expect.stringContaining('twilio_configs[1].to: has too few digits') },
+        ],
+      },
     ]);
     expect(JSON.stringify(harness.node.view().state)).not.toContain('\u202d');
     expect((await harness.get(path)).text).toContain('+15005550010');
