@@ -195,12 +195,12 @@ async function factsOfUse(main: string, runner: Runner): Promise<string[]> {
   );
   facts.push(...jsonFacts('webhook', JSON.stringify(receiver.notifications[0])));
   facts.push(...jsonFacts('listening', JSON.stringify(node.addresses)));
-  for (const route of READS) await ask('GET', route);
-  facts.push(...(await documentedRoutes(node)), ...metricFacts(await ask('GET', '/metrics')));
   // A node lists the ranges of its log only after its first round of retention, some seconds after its start.
   await until(async () =>
     JSON.stringify(await node.get('/tocsin/v1/status')).includes('"logRanges"'),
   );
+  for (const route of READS) await ask('GET', route);
+  facts.push(...(await documentedRoutes(node)), ...metricFacts(await ask('GET', '/metrics')));
   for (const line of WHILE_RUNNING) await run(line);
   await ask('POST', '/api/v2/alerts', [{ labels: {} }]);
   // `snapshot diff` needs a change between the last two snapshots, and the first entry of each minute is followed by a
