@@ -1,7 +1,10 @@
 /** `what-if` and `tune` with `--url`, on a running cluster, with the token of a CI job. */
 
 import { createHash } from 'node:crypto';
+import { once } from 'node:events';
 import { mkdir, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { HistoryThread } from '../../../../src/io/daemon/app/history/history-thread.ts';
 import { openHarness } from '../../../io/daemon/http/harness.ts';
@@ -76,10 +79,14 @@ it('a follower answers, and the leader only if no follower can', async () => {
   const ask = (...urls: readonly string[]) =>
     inProcess('what-if', '--set', 'checks.Hot.above=99', '--url', urls.join());
 
+  // This server answers as a follower does that is not ready.
+  const unready = createServer((_, response) => response.writeHead(503).end());
+  await once(unready.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void unready.close());
+
   const [byFollower, byLeader] = [
     await ask(leader.url(''), follower.url('')),
-    // This address answers as a member does that lacks the route.
-    await ask(follower.url('/earlier-release'), leader.url('')),
+    await ask(`http://127.0.0.1:${(unready.address() as AddressInfo).port}`, leader.url('')),
   ];
 
   expect(byFollower.stderr).toContain(`the answer comes from ${follower.url('')}`);
