@@ -27,6 +27,7 @@ import { BROTLI } from '../../log/by-series/segments.ts';
 import { check, config } from '../../support/scenario-config.ts';
 import { put } from '../../support/scenario-definitions.ts';
 import { Scenario } from '../../support/scenario.ts';
+import { warningsIn } from '../../support/warnings.ts';
 import { copiesOf, packBySeries, record, temporaryFolder } from '../cli/recording.ts';
 import { ask } from './incident.ts';
 
@@ -216,7 +217,7 @@ describe('a damaged block', () => {
       'or is damaged there',
     );
     expect(preview.truncated).toBe(true);
-    expect(preview.warnings.join()).toMatch(/entry \d+ of the log is missing or damaged/);
+    expect(warningsIn(preview).join()).toMatch(/entry \d+ of the log is missing or damaged/);
   });
 
   it('leaves the other commands of the segment', async () => {
