@@ -243,7 +243,7 @@ it('keeps the field and the button of every message that is reworded', async () 
   }
 });
 
-it('shows the whole sentence of an earlier member above the form', () => {
+it('shows the whole sentence of an error without parts above the form', () => {
   const message = 'Cron: is wrong; grace: is missing.';
   expect(problemsOf({ message, parts: {} })).toEqual([{ key: '', text: message }]);
 });

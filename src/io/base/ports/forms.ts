@@ -93,7 +93,7 @@ export interface Hint extends Pick<FormField, Wording | Behaviour> {
   readonly keys?: Readonly<Record<string, Hint | null>>;
 }
 
-/** The errors and warnings that a form treats specially. A released code never changes. */
+/** The errors and warnings that a form treats specially. Programs rely on these codes, so do not rename a code. */
 export const MESSAGE_CODES = [
   'required',
   'needs-channel',

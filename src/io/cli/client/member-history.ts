@@ -10,7 +10,6 @@ import { bytesText, cellText, tableLines, type Column } from '../shared/render-t
 /** The most ranges that one warning names. */
 const NAMED_RANGES_MAX = 3;
 
-/** Members of earlier releases report no `history`. */
 interface Reported {
   readonly name: string;
   readonly history?: HistoryReach | undefined;

@@ -186,8 +186,8 @@ export function readDefinition(
 }
 
 /**
- * Returns `twilio_configs` of a definition, with its pasted phone numbers rewritten. Every leader reads the stored text
- * again, and a leader of an earlier release would refuse a pasted number.
+ * Returns `twilio_configs` of a definition, with its pasted phone numbers rewritten. So the stored text, which users
+ * see and export, has no invisible characters or typographic separators in a number.
  */
 function storedTwilioChannels({ twilio_configs: list }: Readonly<Record<string, unknown>>): object {
   if (!Array.isArray(list)) return {};

@@ -185,7 +185,7 @@ function availabilityCells({ periods, summary }: Review, { isCsv }: Layout): Cel
   const rows = (['current', 'previous'] as const).flatMap((period) => {
     const { availability } = periods[period];
     const isLeftOut = !isCsv && period === 'previous' && summary.previous === null;
-    if (availability === undefined || isLeftOut) return [];
+    if (isLeftOut) return [];
     const { downMs, percent, unknownMs, upMs } = availability;
     const share = percent === null ? UNKNOWN : `${percent}${isCsv ? '' : '%'}`;
     return [[period, share, ...[upMs, downMs, unknownMs].map(timeCell)]];

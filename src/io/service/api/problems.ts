@@ -15,7 +15,7 @@ export type { FormMessage, MessageCode, Warning };
 
 export const PROBLEM_JSON = 'application/problem+json';
 
-/** The errors on which a client acts. A released code never changes. */
+/** The errors on which a client acts. Programs rely on these codes, so do not rename a code. */
 export type ProblemCode =
   /** None of the alerts that the request names is firing. */
   | 'not-firing'

@@ -88,7 +88,7 @@ const availability = z
     downMs: z.number(),
     unknownMs: z.number().describe('The time that counts neither as up nor as down.'),
   })
-  .describe("Tocsin's own availability. Releases up to 0.6.0 leave it out.");
+  .describe("Tocsin's own availability.");
 
 const periodSchema = z.lazy(() =>
   z.object({
@@ -98,7 +98,7 @@ const periodSchema = z.lazy(() =>
       .array(z.object({ from: time, to: time, reason: z.string() }))
       .describe('The times that the history lacks. The figures may then be too low.'),
     outages: outageList,
-    availability: availability.optional(),
+    availability,
     days: z.array(
       z.object({
         day: z.string().describe('The date in `zone`.'),

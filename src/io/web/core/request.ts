@@ -32,7 +32,7 @@ const NO_CREDENTIALS = 'The server asks who you are.';
 export class RequestError extends Error {
   /** The HTTP status, or 0 if there was no response. */
   readonly status: number;
-  /** Decide by these parts, and never by the message. A member of an earlier release sends none. */
+  /** Decide by these parts, and never by the message. Some errors have none. */
   readonly parts: ProblemParts;
 
   constructor(status: number, message: string, parts: ProblemParts = {}) {
@@ -170,7 +170,7 @@ export async function fetchResponse(
 }
 
 /**
- * Reads an error response of Tocsin: a sentence with its parts, or only the sentence from a member of an earlier release.
+ * Reads an error response of Tocsin: a sentence with its parts, or only the sentence, as API v2 may send it.
  * Returns null for any other body, such as the HTML page of a proxy.
  */
 export async function ownErrorIn(response: Response): Promise<RequestError | null> {

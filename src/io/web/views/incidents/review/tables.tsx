@@ -293,10 +293,8 @@ const AVAILABILITY: Readonly<Record<string, Measure<Times>>> = {
 };
 
 export function Availability({ review }: ReviewProps) {
-  const [current, previous] = [review.periods.current, review.periods.previous].map(
-    ({ availability }) => availability,
-  );
-  if (current === undefined || previous === undefined) return null;
+  const current = review.periods.current.availability;
+  const previous = review.periods.previous.availability;
   const row = {
     current: current.percent === null ? null : current,
     previous: previous.percent === null ? null : previous,
