@@ -167,7 +167,9 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
       .poll(() => admin.page.locator('textarea').last().inputValue())
       .toMatch(/labels: \{team: payments\}\nteam: payments/);
     await admin.go('#/on-call?show=teams&team=platform');
-    await textOf(home).toContain('Critical alerts page the team, unless another team takes them.');
+    await textOf(home).toContain(
+      'Alerts above a warning page the team, unless another team takes them.',
+    );
 
     await go('#/checks?edit=checks');
     const yaml = page.locator('textarea').last();
