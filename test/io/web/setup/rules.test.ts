@@ -11,6 +11,7 @@ import {
   prometheusLines,
   restartText,
 } from '../../../../src/io/web/views/setup/addresses.ts';
+import { URGENT, WARNINGS } from '../../../../src/io/web/views/setup/matchers.ts';
 import { androidLink, serverOf } from '../../../../src/io/web/views/setup/ntfy.ts';
 import { ownDefinitions } from '../../../../src/io/web/views/setup/own.ts';
 import { lastHandOver, scheduleOf, turnsOf } from '../../../../src/io/web/views/setup/rotation.ts';
@@ -177,7 +178,6 @@ const subscription = (name: string, escalation: string, ...matchers: string[]) =
 test.each(['cleo', 'db-shifts'])(
   'the setup finds its renamed definitions beside a policy that pages %s',
   (whom) => {
-    const warnings = ['severity="warning"', 'alertname!~"Watchdog|DeadMansSwitch|DemoWaveHigh"'];
     const own = ownDefinitions({
       schedules: [item('db-shifts'), item('week')],
       policies: [
@@ -188,10 +188,10 @@ test.each(['cleo', 'db-shifts'])(
       ],
       subscriptions: [
         subscription('db', 'db', 'team="db"'),
-        subscription('db-later', 'db-later', ...warnings),
+        subscription('db-later', 'db-later', ...WARNINGS),
         subscription('ops', 'ops', 'team="web"', 'severity="critical"'),
-        subscription('quiet', 'later', ...warnings, 'env!="staging"'),
-        subscription('urgent', 'ops', 'env != staging', 'severity = critical', warnings[1]),
+        subscription('quiet', 'later', ...WARNINGS, 'env!="staging"'),
+        subscription('urgent', 'ops', 'env != staging', URGENT[0].replace('!~', ' !~ '), URGENT[1]),
       ],
     });
     expect(own).toMatchObject({
