@@ -36,3 +36,10 @@ it.each([
 
   expect(await readSecretFile(file)).toEqual(secrets);
 });
+
+it('a file in UTF-16 without a byte order mark is refused with its place and a fix', async () => {
+  const file = path.join(await temporaryFolder(), 'secret');
+  await writeFile(file, `${SECRET}\r\n`, 'utf16le');
+
+  await expect(readSecretFile(file)).rejects.toThrow(/secret:1:2: is not UTF-8.*hint: save it/);
+});

@@ -6,7 +6,7 @@
 
 import { readFile, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { decodeText } from '#base/lib/text/text.ts';
+import { decodeText, textProblemLine } from '#base/lib/text/text.ts';
 import type { Clock, Logger } from '#base/ports/system.ts';
 import { sharedGroupOf } from '#storage/disk/private-files.ts';
 import type { FailedReload } from '../../http/modules.ts';
@@ -16,7 +16,7 @@ import { StartupError } from '../process/startup-error.ts';
 /** Returns the secrets in `file`. Rejects with a {@link StartupError} that names the flag. */
 export async function readSecretFile(file: string): Promise<readonly string[]> {
   try {
-    return secretsIn(await readFile(file));
+    return secretsIn(await readFile(file), file);
   } catch (error) {
     throw new StartupError(
       `--cluster-secret-file ${file} cannot be used: ${(error as Error).message}.`,
@@ -25,9 +25,15 @@ export async function readSecretFile(file: string): Promise<readonly string[]> {
 }
 
 /** Also accepts a file that is not valid text, because random bytes are a good secret. */
-function secretsIn(bytes: Buffer): readonly string[] {
+function secretsIn(bytes: Buffer, file: string): readonly string[] {
   const text = decodeText(bytes);
-  return parseSecrets(text.ok ? text.value : bytes.toString());
+  if (text.ok) return parseSecrets(text.value);
+  try {
+    return parseSecrets(bytes.toString());
+  } catch (error) {
+    // UTF-16 without a byte order mark ends in a line of one zero byte, which would be reported as a short secret.
+    throw text.lossy === undefined ? new Error(textProblemLine(file, text)) : error;
+  }
 }
 
 /** Warns about each of `files` that users other than its owner can read. `what` names the secret in the warning. */
