@@ -153,7 +153,10 @@ function problemsOfShared(file: string, text: string): readonly Problem[] {
 
 export type ConfigText =
   | { readonly ok: true; readonly value: string }
-  /** If the only problem is invalid bytes, `lossy` has the text with U+FFFD in place of the invalid bytes. */
+  /**
+   * Only a problem of the encoding has the key `lossy`. It holds the text with U+FFFD in place of the invalid bytes, or
+   * undefined if nothing of the text is readable.
+   */
   | { readonly ok: false; readonly problem: Problem; readonly lossy?: string | undefined };
 
 /**

@@ -248,7 +248,10 @@ class SourceFiles {
     this.stamps.push(await fileStamp(source.file));
     const text = await readConfigText(source.file, FLAG);
     if (text.ok) return text.value;
-    return this.problem(source, problemText(text.problem));
+    // Only a problem of the encoding has a place in the file, and a hint that applies here.
+    const { problem } = text;
+    const message = 'lossy' in text ? problemText(problem) : `${source.file}: ${problem.message}`;
+    return this.problem(source, message);
   }
 
   readSecret(source: WebSource): Promise<string | null> {
