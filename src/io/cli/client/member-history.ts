@@ -1,11 +1,11 @@
 /** Describes how far back the history of each member reaches, for `tocsin status` and `tocsin members remove`. */
 
-import { counted } from '#base/lib/text/counted.ts';
+import { bytesText, counted } from '#base/lib/text/counted.ts';
 import { DAY_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
 import { spanText } from '#base/lib/time/time-text.ts';
 import { SLEW_RATE } from '#commands/cluster/clock-records.ts';
 import type { HistoryRange, HistoryReach } from '#service/api/status.ts';
-import { bytesText, cellText, tableLines, type Column } from '../shared/render-table.ts';
+import { cellText, tableLines, type Column } from '../shared/render-table.ts';
 
 /** The most ranges that one warning names. */
 const NAMED_RANGES_MAX = 3;

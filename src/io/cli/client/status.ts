@@ -8,7 +8,7 @@
 
 import { Command } from 'commander';
 import { EXIT, type ExitCode } from '#base/exit.ts';
-import { counted } from '#base/lib/text/counted.ts';
+import { bytesText, counted } from '#base/lib/text/counted.ts';
 import { unreachedText } from '#base/lib/text/failure-text.ts';
 import { MINUTE_MS } from '#base/lib/time/durations.ts';
 import { RULE_OPERATIONS } from '#service/api/rules.ts';
@@ -20,13 +20,7 @@ import { withNodeOptions } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { pathOf } from '../shared/node-operations.ts';
 import { Output } from '../shared/render-output.ts';
-import {
-  bytesText,
-  cellText,
-  outputOption,
-  tableLines,
-  type Column,
-} from '../shared/render-table.ts';
+import { cellText, outputOption, tableLines, type Column } from '../shared/render-table.ts';
 import { zoneOption } from '../shared/time-flags.ts';
 import { accountsWarnings, downWarnings, loginNotes, peerWarnings } from './member-health.ts';
 import {

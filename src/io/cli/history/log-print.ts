@@ -1,15 +1,10 @@
 /** Formats the rows of `tocsin log`. Every format is streamed, so memory does not grow with the range. */
 
 import { csvHead, csvLine } from '#base/lib/text/csv.ts';
+import { markdownHead, markdownLine } from '#base/lib/text/markdown.ts';
 import { timeOrNull, timeTextIn } from '#base/lib/time/time-text.ts';
 import type { CommandRow, ReadingRow } from '#replay/entries/entry-rows.ts';
-import {
-  fitLine,
-  markdownHead,
-  markdownLine,
-  splitTime,
-  wrapLine,
-} from '../shared/render-cells.ts';
+import { fitLine, splitTime, wrapLine } from '../shared/render-cells.ts';
 import { cellText, type Format } from '../shared/render-table.ts';
 import { padToWidth, widthOf } from '../shared/render-width.ts';
 import { flushText } from './log-flushes.ts';

@@ -5,6 +5,7 @@
  */
 
 import { csvHead, csvLine } from '#base/lib/text/csv.ts';
+import { markdownHead, markdownLine } from '#base/lib/text/markdown.ts';
 import { timeTextIn } from '#base/lib/time/time-text.ts';
 import { eventJson } from '#replay/timeline/event-json.ts';
 import type { TableRow } from '#replay/timeline/table-rows.ts';
@@ -14,7 +15,7 @@ import {
   type EventKind,
   type TimelineEvent,
 } from '#replay/timeline/timeline-event.ts';
-import { markdownHead, markdownLine, splitTime, WIDTH_MIN } from '../shared/render-cells.ts';
+import { splitTime, WIDTH_MIN } from '../shared/render-cells.ts';
 import { cellText, type Format } from '../shared/render-table.ts';
 import { padToWidth, prefixOf, widthOf } from '../shared/render-width.ts';
 

@@ -1,16 +1,6 @@
-/** Formats rows as Markdown, and fits lines to the width of a terminal. */
+/** Fits lines to the width of a terminal. */
 
 import { prefixOf, widthOf } from './render-width.ts';
-
-export function markdownLine(cells: readonly string[]): string {
-  const safe = cells.map((cell) => cell.replace(/[\\|`*_<>[\]]/g, '\\$&').replace(/\r?\n/g, ' '));
-  return `| ${safe.join(' | ')} |`;
-}
-
-/** Returns the header row of a Markdown table and the separator line below it. */
-export function markdownHead(titles: readonly string[]): readonly string[] {
-  return [markdownLine(titles), `|${titles.map(() => '---').join('|')}|`];
-}
 
 /** Cuts a line to the width of the terminal. A line that was cut ends in `…`. */
 export function fitLine(line: string, width: number | undefined): string {

@@ -6,9 +6,10 @@
 import { Option } from 'commander';
 import { escapedLine } from '#base/lib/text/characters.ts';
 import { csvHead, csvLine } from '#base/lib/text/csv.ts';
+import { markdownHead, markdownLine } from '#base/lib/text/markdown.ts';
 import type { ListName, ListRow } from './documents.ts';
 import { listSchemaName } from './list-schema.ts';
-import { markdownHead, markdownLine, INDENT, WIDTH_MIN, wrapLine } from './render-cells.ts';
+import { INDENT, WIDTH_MIN, wrapLine } from './render-cells.ts';
 import { padToWidth, widthOf } from './render-width.ts';
 
 /**
@@ -155,18 +156,6 @@ export function cellLines<Row>(
   }
   const lines = rows.map((row) => csvLine(columns.map(({ text, csvText = text }) => csvText(row))));
   return [csvHead(columns.map(({ title }) => title)), ...lines];
-}
-
-/** Formats a size in decimal units, such as `512 B`, `12.3 kB` or `4.5 MB`. */
-export function bytesText(bytes: number): string {
-  const units = ['B', 'kB', 'MB', 'GB', 'TB'];
-  let value = bytes;
-  let unit = 0;
-  while (value >= 999.95 && unit < units.length - 1) {
-    value /= 1000;
-    unit++;
-  }
-  return `${unit === 0 ? value : value.toFixed(1)} ${units[unit] ?? ''}`;
 }
 
 function widest(max: number, cell: string | undefined): number {

@@ -1,10 +1,11 @@
 /** `tocsin snapshot ls` lists the snapshots with their sizes, and shows how many bytes each one added to the store. */
 
 import { EXIT, type ExitCode } from '#base/exit.ts';
+import { bytesText } from '#base/lib/text/counted.ts';
 import { timeTextIn } from '#base/lib/time/time-text.ts';
 import type { Manifest } from '#base/ports/snapshots.ts';
 import type { ListRow } from '../shared/documents.ts';
-import { bytesText, listLines, type Column, type Format } from '../shared/render-table.ts';
+import { listLines, type Column, type Format } from '../shared/render-table.ts';
 import { printedZone, type ZoneFlag } from '../shared/time-flags.ts';
 import { stateText, inSession, type Session, type SnapshotIo } from './snapshot-session.ts';
 import { surveyOf } from './snapshot-survey.ts';

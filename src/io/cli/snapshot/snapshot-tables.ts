@@ -1,12 +1,13 @@
 /** Prints a state as text tables, such as its series, firing alerts, notifications and timers. */
 
+import { bytesText } from '#base/lib/text/counted.ts';
 import type { Manifest } from '#base/ports/snapshots.ts';
 import type { ConfState } from '#raft/types.ts';
 import { rowsOfPage } from '#state/store/page-rows.ts';
 import { TABLES, type State, type TableName } from '#state/tables.ts';
 import type { SectionRows } from '#state/tables/layout.ts';
 import { pagesOf, sizesOf, tableOf } from '#state/tables/snapshot-pages.ts';
-import { bytesText, cellText, terminalLines, type Column } from '../shared/render-table.ts';
+import { cellText, terminalLines, type Column } from '../shared/render-table.ts';
 import { padToWidth, widthOf } from '../shared/render-width.ts';
 import type { Damage } from './snapshot-damage.ts';
 import type { ShownRows } from './snapshot-filter.ts';

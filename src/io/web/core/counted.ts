@@ -1,9 +1,3 @@
-/**
- * Formats a number with its noun. The server has a similar function, but the web interface cannot import code of the
- * server.
- */
+/** Formats a number with its noun. The web interface writes every count with commas, as in `4,000 alerts`. */
 
-/** Returns a phrase such as `1 alert` or `4,000 alerts`. Pass `plural` if the plural is not formed by adding an s. */
-export function counted(count: number, singular: string, plural = `${singular}s`): string {
-  return `${count.toLocaleString('en')} ${count === 1 ? singular : plural}`;
-}
+export { countedWithCommas as counted } from '#base/lib/text/counted.ts';

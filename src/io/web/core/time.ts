@@ -45,6 +45,12 @@ export function spanText(ms: number): string {
   return `${count}${name}${isFine ? ` ${rest}${lesserName}` : ''}`;
 }
 
+/** Formats how long a request or a job took, such as `80 ms`, `1.4 s` or `2m 5s`. */
+export function runTimeText(ms: number): string {
+  if (ms < 1_000) return `${Math.round(ms)} ms`;
+  return ms < 60_000 ? `${(ms / 1_000).toFixed(1)} s` : spanText(ms);
+}
+
 /** Formats a time relative to `from`, such as `12m ago` or `in 40s`. */
 export function relativeText(at: number, from: number): string {
   const ms = from - at;

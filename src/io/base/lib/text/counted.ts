@@ -1,4 +1,4 @@
-/** Formats counts for people. */
+/** Formats counts and sizes for people. The browser loads this file too. */
 
 /** Returns `1 check` or `2 checks`. Pass `plural` for a noun or phrase whose plural does not just add an s. */
 export function counted(count: number, singular: string, plural = `${singular}s`): string {
@@ -17,4 +17,16 @@ export function countedWithCommas(
 /** Returns the number with commas between thousands: `12,000`. */
 export function withCommas(count: number): string {
   return count.toLocaleString('en-US');
+}
+
+/** Formats a size in decimal units, such as `512 B`, `12.3 kB` or `4.5 MB`. */
+export function bytesText(bytes: number): string {
+  const units = ['B', 'kB', 'MB', 'GB', 'TB'];
+  let value = bytes;
+  let unit = 0;
+  while (value >= 999.95 && unit < units.length - 1) {
+    value /= 1000;
+    unit++;
+  }
+  return `${unit === 0 ? value : value.toFixed(1)} ${units[unit] ?? ''}`;
 }

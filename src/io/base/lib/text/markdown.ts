@@ -19,9 +19,18 @@ export function tableLines(table: {
   readonly more: string;
 }): readonly string[] {
   const { columns, more, rows } = table;
-  const row = (cells: readonly Cell[]): string => `| ${cells.map(cellText).join(' | ')} |`;
-  const head = [row(columns), `|${columns.map(() => '---').join('|')}|`];
-  return [...head, ...rows.map(row), ...(more === '' ? [] : ['', escapeMarkdown(more)])];
+  const after = more === '' ? [] : ['', escapeMarkdown(more)];
+  return [...markdownHead(columns), ...rows.map(markdownLine), ...after];
+}
+
+/** Returns the header row of a table, and the separator line below it. */
+export function markdownHead(titles: readonly string[]): readonly string[] {
+  return [markdownLine(titles), `|${titles.map(() => '---').join('|')}|`];
+}
+
+/** Returns one row of a table. */
+export function markdownLine(cells: readonly Cell[]): string {
+  return `| ${cells.map(cellText).join(' | ')} |`;
 }
 
 function cellText(cell: Cell): string {

@@ -5,7 +5,7 @@ import { Mark } from '../../components/mark.tsx';
 import { Problem } from '../../components/notices.tsx';
 import { Time } from '../../components/time/time.tsx';
 import { resource } from '../../core/api.ts';
-import { spanText } from '../../core/time.ts';
+import { runTimeText } from '../../core/time.ts';
 import { usePolledData } from './data.ts';
 
 const MARKS = {
@@ -41,7 +41,7 @@ function PingLine({ at, durationMs, exitStatus, kind, output, runId }: PingAnswe
   return (
     <li>
       <Mark {...MARKS[kind]} /> <Time at={at} as="second" />{' '}
-      {durationMs !== null && <span>ran {durationText(durationMs)} </span>}
+      {durationMs !== null && <span>ran {runTimeText(durationMs)} </span>}
       {exitStatus !== null && <span>exit status {exitStatus} </span>}
       {runId !== null && (
         <span class="soft small" title={runId}>
@@ -51,8 +51,4 @@ function PingLine({ at, durationMs, exitStatus, kind, output, runId }: PingAnswe
       {output.trim() !== '' && <pre>{output.trimEnd()}</pre>}
     </li>
   );
-}
-
-function durationText(ms: number): string {
-  return ms < 1_000 ? `${ms}ms` : spanText(ms);
 }

@@ -3,6 +3,7 @@
  * active configuration.
  */
 
+import { bytesText } from '#base/lib/text/counted.ts';
 import { isMissed, toleranceSentence, votersOf } from '#base/lib/text/failure-tolerance.ts';
 import type { NodeStatusAnswer } from '#service/api/status.ts';
 import { Button } from '../../components/button.tsx';
@@ -17,7 +18,6 @@ import { signOut } from '../../core/credentials.ts';
 import { useData, usePolling } from '../../core/data.ts';
 import { pastPoint } from '../../core/past.ts';
 import type { Route } from '../../core/router.ts';
-import { bytesText } from '../../core/sizes.ts';
 import { Audit } from './audit.tsx';
 import { Configurations } from './configurations.tsx';
 import { Elections } from './elections.tsx';

@@ -19,7 +19,7 @@ import { watchedLink } from '../../core/attention.ts';
 import { useData } from '../../core/data.ts';
 import { channelName } from '../../core/integrations.ts';
 import { linkTo } from '../../core/router.ts';
-import { failedText } from '../../core/time.ts';
+import { failedText, runTimeText } from '../../core/time.ts';
 
 /** The number of cards shown at first. More would push the list of notifications off the screen. */
 const SHOWN_MAX = 8;
@@ -94,7 +94,7 @@ function Card({ isChosen, isOfPerson, onTest, ...each }: CardProps) {
       <AnswersMark keys={[integration]} />
       <p class="soft small">
         {delivered.toLocaleString('en')} delivered
-        {medianMs !== null && `, half of them within ${durationText(medianMs)}`}
+        {medianMs !== null && `, half of them within ${runTimeText(medianMs)}`}
         {each.rejected > 0 && `, ${each.rejected} not delivered`}
         {each.unconfirmed !== undefined && `, ${each.unconfirmed} unconfirmed`}
         {each.uncertain > 0 && `, ${each.uncertain} uncertain`}
@@ -127,11 +127,6 @@ function Card({ isChosen, isOfPerson, onTest, ...each }: CardProps) {
       </p>
     </li>
   );
-}
-
-/** Formats a short duration, such as `80 ms` or `1.4 s`. */
-export function durationText(ms: number): string {
-  return ms < 1_000 ? `${Math.round(ms)} ms` : `${(ms / 1_000).toFixed(1)} s`;
 }
 
 interface TestProps {
@@ -176,7 +171,7 @@ function Test({ receiver, onClose }: TestProps) {
                   </Mark>
                 )}
                 <span class="soft small">
-                  {durationText(tookMs)}
+                  {runTimeText(tookMs)}
                   {status > 0 && `, status ${status}`}
                   {detail !== '' && `: ${detail}`}
                 </span>

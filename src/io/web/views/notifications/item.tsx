@@ -15,7 +15,7 @@ import { useData } from '../../core/data.ts';
 import { filtersText } from '../../core/filters.ts';
 import { channelName } from '../../core/integrations.ts';
 import { go, linkTo, route } from '../../core/router.ts';
-import { durationText } from './integrations.tsx';
+import { runTimeText } from '../../core/time.ts';
 
 interface ItemProps {
   readonly notification: NotificationAnswer;
@@ -75,7 +75,7 @@ function countText({ endings, firing, resolved, unnamed = [] }: NotificationAnsw
 function tookText({ attempts, tries }: NotificationAnswer): string {
   const last = attempts.at(-1);
   if (tries > 1) return `${tries} tries`;
-  return last === undefined ? '' : durationText(last.tookMs);
+  return last === undefined ? '' : runTimeText(last.tookMs);
 }
 
 function Details({ isOfPerson, notification }: Omit<ItemProps, 'isOpen'>) {
@@ -97,7 +97,7 @@ function Details({ isOfPerson, notification }: Omit<ItemProps, 'isOpen'>) {
             <li key={startedAt}>
               <span class="soft">{tries - attempts.length + position + 1}</span>
               <Time at={startedAt} as="second" day={startedAt ?? 0} />
-              <span>{durationText(tookMs)}</span>
+              <span>{runTimeText(tookMs)}</span>
               <span>
                 {answerText(result)} <span class="soft">(sent by {node})</span>
               </span>
