@@ -16,7 +16,7 @@ import { RUN_MS_MAX, testSeeds } from './seeds.ts';
 import { reportOn } from './shortest.ts';
 
 /** Any seeds would do. These seeds reach rare rows of the coverage table, which saves further runs. */
-const FIXED = [20, 81, 96, ...thorough([5, 7, 8, 26, 30, 37, 44, 46, 48, 93, 97, 102], [])];
+const FIXED = [20, 81, 96, 510, ...thorough([5, 7, 8, 26, 30, 37, 44, 46, 48, 93, 97, 102], [])];
 /**
  * Runs that once failed, each for a reason of its own. They use the kinds of faults that there were then,
  * because others make a different schedule of the same seed.
