@@ -97,8 +97,14 @@ class Player {
     }
     for (const { answer, request } of step.exchanges) {
       const response = await send(node, asIfSentNow(request));
-      const about = `the answer to ${request.path} differs from the recording. ${fix}`;
-      expect(answerOf(response.status, await response.text()), about).toMatchObject(answer);
+      const given = answerOf(response.status, await response.text());
+      try {
+        expect(given).toMatchObject(answer);
+      } catch (cause) {
+        throw new Error(`the answer to ${request.path} differs from the recording. ${fix}`, {
+          cause,
+        });
+      }
     }
     return step.result;
   }

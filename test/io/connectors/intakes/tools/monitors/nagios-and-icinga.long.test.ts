@@ -1,6 +1,7 @@
 /** A real Nagios and a real Icinga follow the manual's recipes. After a recovery that they leave out, the next problem pages. */
 
 import { describe, expect, it } from 'vitest';
+import { until } from '../../../../../system/blackbox/program.ts';
 import { followScript } from '../recipe.ts';
 import { acknowledgeAll, acknowledgers } from '../team.ts';
 import { startMonitor, type MonitorName } from './nagios-and-icinga.ts';
@@ -31,7 +32,7 @@ async function startSite(name: MonitorName) {
       ),
     pagedFor: (text: string) => causes(`a page for ${text}`, () => recipe.pagedFor(text)),
     allClosed: () =>
-      causes('the close', async () => expect.poll(() => recipe.summaries()).toEqual([])),
+      causes('the close', () => until(async () => (await recipe.alerts()).length === 0)),
   };
 }
 

@@ -30,7 +30,7 @@ export interface Monitor {
   /** Writes a command again and again, as a check would, until `holds` is true. */
   readonly repeat: (command: string, holds: () => Promise<boolean>) => Promise<void>;
   /** Waits for an effect that the tool's requests have on the node. */
-  readonly causes: (effect: string, wait: () => Promise<unknown>) => Promise<void>;
+  readonly causes: (effect: string, wait: () => Promise<void>) => Promise<void>;
   /** Waits until the log of Nagios has this text. */
   readonly logged: (text: string) => Promise<void>;
 }
@@ -54,7 +54,7 @@ export async function startMonitor(name: MonitorName, recipe: Recipe): Promise<M
       await until(holds);
     },
     async causes(effect, wait) {
-      await fromSender(node, `wait for ${effect}`, async () => void (await wait()));
+      await fromSender(node, `wait for ${effect}`, wait);
       await wait();
     },
     logged: (text) =>
