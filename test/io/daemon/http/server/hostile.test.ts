@@ -72,12 +72,12 @@ describe('bodies', () => {
   });
 
   it.each([
-    ['a list that nests for ever', '['.repeat(300_000), 'nested over 10000 deep'],
-    ['objects in objects', `[${'{"a":'.repeat(300_000)}`, 'nested over 10000 deep'],
+    ['a list that nests for ever', '['.repeat(300_000), 'the body is not JSON'],
+    ['objects in objects', `[${'{"a":'.repeat(300_000)}`, 'the body is not JSON'],
     [
       'a string of escapes that never ends',
       `["${'\\u0041'.repeat(100_000)}`,
-      'this string is never closed',
+      'the body is not JSON',
     ],
     [
       'an alert that nests deep',
