@@ -1,6 +1,6 @@
 /** `tocsin page --incident`, against a node whose history knows the incident, does not know it, or is busy. */
 
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { fingerprint } from '../../../src/commands/labels.ts';
 import { incidentAddress } from '../../../src/io/base/lib/text/incident-id.ts';
 import { pageCommand } from '../../../src/io/cli/client/page.ts';
