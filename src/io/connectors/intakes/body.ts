@@ -1,14 +1,14 @@
 /**
- * Reads the body of a request to an intake, however its sender has encoded or wrapped it: JSON in any charset, a form,
+ * Reads the body of a request to an intake, however its sender has encoded or wrapped it: JSON, a form,
  * or JSON inside a form, a string or a list.
  *
  * The content decides, because the Content-Type is often wrong. curl calls everything a form, and PowerShell sends a
  * hash table as a form even if the script says `application/json`.
  */
 
+import { legacyHookDecode, normalizeEncoding } from '@exodus/bytes/encoding.js';
 import { isObject } from '#base/lib/text/json-values.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
-import { inUtf8 } from './charsets.ts';
 import { encodedFields, multipartFields, percentDecoded, type FormField } from './forms.ts';
 import { NO_LIMITS, NO_MEMORY, parseJson, type ParsedJson, type ParseRules } from './json.ts';
 import { INTAKE_LIMITS } from './limits.ts';
@@ -66,13 +66,20 @@ export function* readBody(
 
 const QUOTE = Buffer.from('"');
 
+/** Converts bytes from the charset that `contentType` declares. An invalid byte becomes U+FFFD, so that no page is lost. */
+function inUtf8(bytes: Buffer, contentType: string): Buffer {
+  const [, label = ''] = /charset=["']?([\w.:-]{1,40})/i.exec(contentType) ?? [];
+  const encoding = normalizeEncoding(label) ?? 'utf-8';
+  return encoding === 'utf-8' ? bytes : Buffer.from(legacyHookDecode(bytes, encoding));
+}
+
 /** Parses JSON, and takes an object out of the strings and lists that a sender has put around it. */
 function* readJson(
   bytes: Buffer,
   contentType: string,
   rules: ParseRules,
 ): Interruptible<ParsedJson> {
-  let json = yield* inUtf8(bytes, contentType);
+  let json = inUtf8(bytes, contentType);
   if (json !== bytes && !rules.charge(json.length)) return NO_MEMORY;
   for (let removed = 0; ; removed++) {
     const parsed = yield* parseJson(json, rules);
@@ -105,7 +112,7 @@ function* readForm(
   let count = 0;
   for (const [name, value] of encoded) {
     if (++count > FORM_FIELDS_MAX) return { ok: false, excess: `over ${FORM_FIELDS_MAX} fields` };
-    const [nameText, text] = [yield* inUtf8(name, contentType), yield* inUtf8(value, contentType)];
+    const [nameText, text] = [inUtf8(name, contentType), inUtf8(value, contentType)];
     if (!rules.charge(nameText.length + text.length)) return NO_MEMORY;
     if (name.length > 0) fields.set(nameText.toString(), text.toString());
     yield;

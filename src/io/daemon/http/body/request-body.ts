@@ -329,6 +329,8 @@ function rejectBody(c: Context<HttpEnv>, { limit, message, status }: BodyFault):
 
 interface Read {
   readonly bytes: Buffer;
+  /** Whether the body had a byte order mark. `bytes` is then UTF-8, whatever charset the request declares. */
+  readonly hadMark: boolean;
   /** The length of the body as received. Smaller bodies are parsed first. */
   readonly size: number;
   readonly holding: Holding;
@@ -386,7 +388,7 @@ export async function bytesBody(
     const text = toUtf8(whole);
     const growth = text.length - length;
     if (growth > 0 && !holding.take(growth)) return rejectBody(c, tooMuchInFlight(c));
-    return { ok: true, value: { bytes: text, size: length, holding } };
+    return { ok: true, value: { bytes: text, hadMark: text !== whole, size: length, holding } };
   } catch (error) {
     return {
       ok: false,

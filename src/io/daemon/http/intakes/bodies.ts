@@ -36,7 +36,9 @@ export async function receiveBody(
   const bytesMax = Math.min(takesList ? Infinity : HTTP_LIMITS.itemBytes, work.bodyBytesMax);
   const read = await bytesBody(c, bytesMax, packingOf(c));
   if (!read.ok) return () => Promise.resolve(read);
-  const { bytes, holding } = read.value;
+  const { bytes, hadMark, holding } = read.value;
+  const declared = c.req.header('content-type');
+  const contentType = hadMark ? declared?.split(';')[0] : declared;
   let charged = 0;
   return async () => {
     if (mayBeEmpty && bytes.length === 0) return { ok: true, value: {} };
@@ -50,7 +52,7 @@ export async function receiveBody(
       charged = Math.max(charged, memory.needed);
       return memory.isGranted;
     };
-    const task = readBody(bytes, c.req.header('content-type'), { takesList, charge });
+    const task = readBody(bytes, contentType, { takesList, charge });
     const parsed = await work.steps(task, bytes.length);
     if (parsed.ok) return parsed;
     // A retry helps only if the body would fit without the other requests.

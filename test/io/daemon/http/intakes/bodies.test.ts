@@ -47,7 +47,7 @@ describe('a body', () => {
   it.each<[string, string | Buffer, string?]>([
     ['a form', FORM_TEXT, FORM],
     ['a form that claims to be JSON', FORM_TEXT],
-    ['a form in Latin-1', FORM_TEXT.replace('%C3%B6', '%F6'), FORM],
+    ['a form in Latin-1', FORM_TEXT.replace('%C3%B6', '%F6'), `${FORM}; charset=ISO-8859-1`],
     ['a form with few escapes', 'alert_uid=shop&&title=Störung: a%26b %2B 90%\n', FORM],
     ['a multipart form', MULTIPART, 'multipart/form-data; boundary=b0'],
     ['JSON that claims to be a form', JSON_TEXT, FORM],
@@ -62,10 +62,9 @@ describe('a body', () => {
     ['JSON in single quotes', `'${JSON_TEXT}'`],
     ['JSON with escaped quotes', JSON_TEXT.replaceAll('"', '\\"')],
     ['declared Latin-1', latin1(JSON_TEXT), 'application/json; charset=iso-8859-1'],
-    ['undeclared Latin-1', latin1(JSON_TEXT)],
-    ['Latin-1 that claims to be UTF-8', latin1(JSON_TEXT), 'application/json; charset=utf-8'],
-    ['Latin-1 with an unknown charset', latin1(JSON_TEXT), 'text/plain; charset=ansi'],
-    ['UTF-8 that claims to be Latin-1', JSON_TEXT, 'text/plain; charset=ISO-8859-1'],
+    ['UTF-8 with an unknown charset', JSON_TEXT, 'text/plain; charset=ansi'],
+    ['UTF-8 with a mark, declared as Latin-1', `\uFEFF${JSON_TEXT}`, 'text/plain; charset=latin1'],
+    ['declared UTF-16 with a mark', utf16(`\uFEFF${JSON_TEXT}`), 'text/plain; charset=utf-16'],
     ['UTF-8 with a byte order mark', `\uFEFF${JSON_TEXT}\r\n`],
     ['UTF-16 with a byte order mark', utf16(`\uFEFF${JSON_TEXT}\r\n`)],
     ['UTF-16BE', utf16(JSON_TEXT).swap16(), 'application/json; charset=utf-16be'],
@@ -86,6 +85,7 @@ describe('a body', () => {
     [latin1('5 \x80 \x96 \x93ok\x94'), '5 € – “ok”', 'text/plain; charset="windows-1252"'],
     [latin1('\xd1\xe1\xee\xe9'), 'Сбой', 'application/json;charset=windows-1251'],
     [latin1('\x95\x5c'), '表', 'application/json; charset=Shift_JIS'],
+    [latin1('Störung'), 'St\uFFFDrung'],
     [Buffer.from('Störung ä').subarray(0, -1), 'Störung \uFFFD'],
   ])('keeps the text of a template (%#)', async (written, expected, type) => {
     const harness = await open();
