@@ -32,10 +32,9 @@ async function listIncidents(data: string, now: string): Promise<readonly string
   const { stdout } = await inProcess('incidents', data, ...flags);
   const endsAt = new Date(now).setUTCMilliseconds(0);
   const age = (time: string) => String(Math.round((endsAt - Date.parse(time)) / 60_000));
-  // An id has a date. The page that adds a responder has an id as a label, so its fingerprint depends on the date too.
+  // An id has a date.
   return stdout
     .replaceAll(/\d{8}-\d{4}-(?=[\da-f]{16})/g, '')
-    .replaceAll(/.*,Page from .*/g, (line) => line.replaceAll(/\b[\da-f]{16}\b/g, ''))
     .split('\n')
     .map((line) => line.replace(/^\d[^,]+/, age));
 }
@@ -57,7 +56,8 @@ it('has the same incidents, pages and answers on every date', { timeout: 600_000
   expect(stages).toContain('The first page was sent | 30s');
   expect(stages).toContain('raj acknowledged | 21m30s');
   expect(incidents).toContainEqual(expect.stringMatching(/^2016,.*RaidDegraded.*"quin, raj"/));
-  expect(incidents.filter((line) => /^1680,.*HostDown.*rack 7/.test(line))).toHaveLength(60);
+  // The last two columns say that the incident has 60 alerts, and began in the range.
+  expect(incidents).toContainEqual(expect.stringMatching(/^1680,.*HostDown.*rack 7.*,60,false$/));
   expect(incidents).toContainEqual(expect.stringMatching(/^1192,.*payments-backlog.*settlement/));
   for (const date of sampled(OTHER_DATES, 3))
     expect({ date, ...(await storyOfSample(date)) }).toEqual({ date, incidents, stages });
