@@ -72,7 +72,7 @@ describe('the status of a monitor', () => {
     const scenario = new Scenario({ config: config({ monitors: [db] }), reducers });
     return {
       scenario,
-      status: () => monitorStatus(scenario.state, db, { leader: 'n1' }),
+      status: () => monitorStatus(scenario.state, db, 'n1'),
       report: (node: string, part: string, problem: string | null) =>
         scenario.append({ kind: 'polls', node, results: [{ monitor: 'db', part, problem }] }),
       hears: (...voters: string[]) => scenario.append({ kind: 'pollers', voters, learners: [] }),

@@ -128,7 +128,7 @@ test('results reach every member, and only their changes are written', async () 
     }
   };
   const problems = () =>
-    hosts.map((host) => monitorStatus(nodeOf(host).view().state, DB, { leader: null }).problem);
+    hosts.map((host) => monitorStatus(nodeOf(host).view().state, DB, null).problem);
 
   await poll(10, () => null);
   expect(count('polls')).toBe(0);

@@ -98,8 +98,6 @@ monitors: [{name: p, prometheus: {url: 'http://127.0.0.1:1', rule_files: ['rules
     ],
   });
   expect(
-    after?.command.config.monitors.map(
-      (each) => monitorStatus(state, each, { leader: null }).problem,
-    ),
+    after?.command.config.monitors.map((each) => monitorStatus(state, each, null).problem),
   ).toEqual([expect.stringContaining('has no alerting rule')]);
 });
