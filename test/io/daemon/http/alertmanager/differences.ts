@@ -96,7 +96,7 @@ export const STATUS_DIFFERENCES: readonly Difference[] = [
   },
   {
     name: 'text-after-the-body',
-    explains: ({ theirs, ours }) => isTaken(theirs) && ours.text.includes('expected the end'),
+    explains: ({ theirs, ours }) => isTaken(theirs) && ours.text.includes('character after JSON'),
   },
   {
     name: 'byte-order-mark',
