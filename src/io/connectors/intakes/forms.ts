@@ -12,8 +12,7 @@ export type FormField = readonly [name: Buffer, value: Buffer];
 export function* encodedFields(bytes: Buffer, countMax: number): Interruptible<FormField[]> {
   const text = withSpaces(bytes);
   yield;
-  // `unescape` gives one character for each escaped byte, and keeps a `%` that begins no escape.
-  const form = parse(text, '&', '=', { maxKeys: countMax, decodeURIComponent: unescape });
+  const form = parse(text, '&', '=', { maxKeys: countMax, decodeURIComponent: unescaped });
   yield;
   return Object.entries(form).flatMap(([name, values]) =>
     [values ?? ''].flat().map((value) => [bytesOf(name), bytesOf(value)] as const),
@@ -22,8 +21,11 @@ export function* encodedFields(bytes: Buffer, countMax: number): Interruptible<F
 
 /** Replaces `+` and the escapes in one value of a form. */
 export function percentDecoded(bytes: Buffer): Buffer {
-  return bytesOf(unescape(withSpaces(bytes)));
+  return bytesOf(unescaped(withSpaces(bytes)));
 }
+
+/** Gives one character for each escaped byte, and keeps any other `%`. `unescape` alone would also read `%u4e00`. */
+const unescaped = (text: string): string => unescape(text.replaceAll('%u', '%25u'));
 
 const [PLUS, SPACE] = [0x2b, 0x20];
 

@@ -105,6 +105,13 @@ describe('a body', () => {
     expect(summaries(harness)).toEqual([['shop', TITLE]]);
   });
 
+  it('that is a form keeps ids apart that differ in an escape such as %u4e00', async () => {
+    const harness = await open();
+    for (const id of ['db-%u4e00', 'db-%u4f00'])
+      await post(harness, `alert_uid=${id}&title=Down`, FORM);
+    expect(openIds(harness).toSorted()).toEqual(['db-%u4e00', 'db-%u4f00']);
+  });
+
   it('that is a form with the fields of an alert is not replaced by JSON in a field', async () => {
     const harness = await open();
     const json = encodeURIComponent('{"alert_uid": "a", "state": "ok"}');
