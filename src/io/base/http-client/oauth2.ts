@@ -154,7 +154,7 @@ async function askForToken(
     config.grant_type === JWT_BEARER
       ? await ask({
           grant_type: JWT_BEARER,
-          assertion: await signedAssertion(config, secret, modules.clock.now()),
+          assertion: signedAssertion(config, secret, modules.clock.now()),
         })
       : await askWithSecret(config, secret, ask);
   if ('token' in last) return last;

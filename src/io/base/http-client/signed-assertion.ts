@@ -1,9 +1,9 @@
 /**
  * Creates the signed JWT with which an OAuth 2 client authenticates without a client secret (RFC 7523, section 2.1).
- * The claims and defaults are the same as in prometheus/common. The package `jose` is loaded on first use.
+ * The claims and defaults are the same as in prometheus/common.
  */
 
-import { createPrivateKey, randomUUID } from 'node:crypto';
+import { createSign, randomUUID } from 'node:crypto';
 import { UnusableSetting } from '../lib/secret-files.ts';
 import type { HttpConfig } from '../schema/http-config.ts';
 
@@ -12,9 +12,10 @@ const LASTS_S = 600;
 
 type Claims = Omit<NonNullable<HttpConfig['oauth2']>, 'tls_config'>;
 
-/** Returns the JWT. Throws {@link UnusableSetting} unless `key` is an RSA key in PEM of at least 2048 bits. */
-export async function signedAssertion(config: Claims, key: string, nowMs: number): Promise<string> {
-  const { client_certificate_key_id: kid = '', signature_algorithm: algorithm } = config;
+/** Returns the JWT. Throws {@link UnusableSetting} unless `key` is an RSA key in PEM. */
+export function signedAssertion(config: Claims, key: string, nowMs: number): string {
+  const { client_certificate_key_id: kid = '', signature_algorithm: given } = config;
+  const alg = given || 'RS256';
   const issuedAt = Math.floor(nowMs / 1_000);
   const scopes = config.scopes ?? [];
   const claims = {
@@ -27,14 +28,16 @@ export async function signedAssertion(config: Claims, key: string, nowMs: number
     ...(scopes.length > 0 ? { scope: scopes.join(' ') } : {}),
     ...config.claims,
   };
-  const header = { alg: algorithm || 'RS256', typ: 'JWT', ...(kid === '' ? {} : { kid }) };
-  const { SignJWT } = await import('jose/jwt/sign');
+  const header = { alg, typ: 'JWT', ...(kid === '' ? {} : { kid }) };
+  const signed = [header, claims]
+    .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
+    .join('.');
   try {
-    return await new SignJWT(claims).setProtectedHeader(header).sign(createPrivateKey(key));
+    return `${signed}.${createSign(`RSA-SHA${alg.slice(2)}`)
+      .update(signed)
+      .sign(key, 'base64url')}`;
   } catch {
     // The error of OpenSSL is dropped, because it may quote a part of the key.
-    throw new UnusableSetting(
-      'oauth2.client_certificate_key: is no RSA key in PEM of at least 2048 bits',
-    );
+    throw new UnusableSetting('oauth2.client_certificate_key: is no RSA key in PEM');
   }
 }

@@ -185,32 +185,36 @@ describe('a receiver that wants a token of OAuth 2', () => {
     ]);
   });
 
-  test('may require an assertion that the client signs', async () => {
-    const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 2_048 });
-    const key = JSON.stringify(privateKey.export({ type: 'pkcs8', format: 'pem' }));
-    const server = await startSink(() => ({ status: 200, body: '{"access_token":"signed"}' }));
-    const url = `${server.proxyUrl}/token`;
-    const grant = 'urn:ietf:params:oauth:grant-type:jwt-bearer';
-    const login =
-      `oauth2: {client_id: one, token_url: '${url}', grant_type: '${grant}', scopes: [a, b], ` +
-      `client_certificate_key_id: k1, client_certificate_key: ${key}, claims: {team: web}}, `;
-    const answer = () => ({ status: 200, body: '' });
-    const { requests } = await sendThrough('webhook', item, answer, {}, login);
+  test.for([2_048, 1_024])(
+    'may require an assertion that the client signs, with a key of %i bits',
+    async (modulusLength) => {
+      const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength });
+      const key = JSON.stringify(privateKey.export({ type: 'pkcs8', format: 'pem' }));
+      const server = await startSink(() => ({ status: 200, body: '{"access_token":"signed"}' }));
+      const url = `${server.proxyUrl}/token`;
+      const grant = 'urn:ietf:params:oauth:grant-type:jwt-bearer';
+      const login =
+        `oauth2: {client_id: one, token_url: '${url}', grant_type: '${grant}', scopes: [a, b], ` +
+        `client_certificate_key_id: k1, client_certificate_key: ${key}, claims: {team: web}}, `;
+      const answer = () => ({ status: 200, body: '' });
+      const { requests } = await sendThrough('webhook', item, answer, {}, login);
 
-    expect(requests[0]?.headers['authorization']).toBe('Bearer signed');
-    const form = new URLSearchParams(server.requests[0]?.body);
-    expect(form.get('grant_type')).toBe(grant);
-    const [header = '', claims = '', signature = ''] = (form.get('assertion') ?? '').split('.');
-    const verifier = createVerify('RSA-SHA256').update(`${header}.${claims}`);
-    expect(verifier.verify(publicKey, signature, 'base64url')).toBe(true);
-    const read = (part: string) => JSON.parse(Buffer.from(part, 'base64url').toString()) as object;
-    expect(read(header)).toEqual({ alg: 'RS256', typ: 'JWT', kid: 'k1' });
-    expect(read(claims)).toMatchObject({
-      iss: 'one',
-      sub: 'one',
-      aud: url,
-      scope: 'a b',
-      team: 'web',
-    });
-  });
+      expect(requests[0]?.headers['authorization']).toBe('Bearer signed');
+      const form = new URLSearchParams(server.requests[0]?.body);
+      expect(form.get('grant_type')).toBe(grant);
+      const [header = '', claims = '', signature = ''] = (form.get('assertion') ?? '').split('.');
+      const verifier = createVerify('RSA-SHA256').update(`${header}.${claims}`);
+      expect(verifier.verify(publicKey, signature, 'base64url')).toBe(true);
+      const read = (part: string) =>
+        JSON.parse(Buffer.from(part, 'base64url').toString()) as object;
+      expect(read(header)).toEqual({ alg: 'RS256', typ: 'JWT', kid: 'k1' });
+      expect(read(claims)).toMatchObject({
+        iss: 'one',
+        sub: 'one',
+        aud: url,
+        scope: 'a b',
+        team: 'web',
+      });
+    },
+  );
 });
