@@ -121,7 +121,7 @@ test('a profile gives the region and a role, and the SDK prints nothing', async 
   const printed = [vi.spyOn(process, 'emitWarning'), vi.spyOn(console, 'warn')];
   const nested = 's3 =\n  region = other\n';
   const role = `role_arn = ${ROLE}\nsource_profile = base\n`;
-  write('config', `[profile ops]\nregion = ${region} # near\n${nested}${role}`);
+  write('config', `[profile ops]\nRegion = ${region} # near\n${nested}${role}`);
   write('credentials', `[base]\n${keysOf('BASE')}`);
 
   await Promise.all([publish('profile: ops'), publish('profile: ops')]);

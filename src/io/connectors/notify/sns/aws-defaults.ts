@@ -41,5 +41,7 @@ async function readProfile(name: string): Promise<Readonly<Record<string, string
   // The call fails if the user has no home directory, as in some containers. That is not an error, because a receiver
   // with its own keys needs no file.
   const files = await loadSharedConfigFiles({ ignoreCache: true }).catch(() => null);
-  return { ...files?.configFile[name], ...files?.credentialsFile[name] };
+  const keys = Object.entries({ ...files?.configFile[name], ...files?.credentialsFile[name] });
+  // AWS's command and its SDK for Go also accept `Region`.
+  return Object.fromEntries(keys.map(([key, value]) => [key.toLowerCase(), value]));
 }
