@@ -1,7 +1,7 @@
 /** Turns the JSON or the HTML page with which a service refuses a request into a text for people. */
 
 import { blankOut, blankOutCut, printable } from '#base/http-client/redaction.ts';
-import { textOfHtml } from '#base/lib/text/html-text.ts';
+import { textOfHtml, titleOfHtml } from '#base/lib/text/html-text.ts';
 import { jsonObject } from '#base/lib/text/json-values.ts';
 
 /** The keys under which services put their error message. If a response has several of them, the first one counts. */
@@ -14,8 +14,6 @@ const CUT_MESSAGE = new RegExp(
 
 /** Matches the start of an HTML page, such as the error page of a proxy. */
 const PAGE_START = /^(?:<[?!][^>]*>\s*)*<(?:!doctype html|html|head|title|body)\b/i;
-/** Matches the title of a page, and its closing tag unless the page is cut off before that tag. */
-const TITLE = /<title\b[^<>]*>(.*?)(<\/title>|$)/is;
 
 type Field = readonly [path: string, text: string];
 
@@ -50,9 +48,8 @@ function partsOf(detail: string): readonly [message: string, others: string] | u
  */
 export function pageText(start: string, isCut: boolean, secrets: readonly string[]): string | null {
   if (!PAGE_START.test(start)) return null;
-  const [, titleHtml = '', closingTag] = TITLE.exec(start) ?? [];
-  const title = textOfHtml(titleHtml);
-  const endsAtCut = isCut && (title === '' || closingTag === '');
+  const { isWhole, title } = titleOfHtml(start);
+  const endsAtCut = isCut && (title === '' || !isWhole);
   const text = (endsAtCut ? blankOutCut : blankOut)(title || textOfHtml(start), secrets);
   return printable(text) || 'an HTML page';
 }

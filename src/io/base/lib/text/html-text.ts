@@ -26,3 +26,9 @@ export function textOfHtml(html: string): string {
     .replace(/ ?\n\s*/g, '\n')
     .trim();
 }
+
+/** Returns the title of a page, or '' if it has none. `isWhole` is false if the HTML ends in the middle of the title. */
+export function titleOfHtml(html: string): { readonly title: string; readonly isWhole: boolean } {
+  const [, titleHtml = '', closingTag] = /<title\b[^<>]*>(.*?)(<\/title>|$)/is.exec(html) ?? [];
+  return { title: textOfHtml(titleHtml), isWhole: closingTag !== '' };
+}

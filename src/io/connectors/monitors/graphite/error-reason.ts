@@ -1,7 +1,7 @@
 /** Finds the reason in an error response of Graphite, which is a line of text, an HTML page or a Python traceback. */
 
 import { blankOutCut, printable } from '#base/http-client/redaction.ts';
-import { textOfHtml } from '#base/lib/text/html-text.ts';
+import { textOfHtml, titleOfHtml } from '#base/lib/text/html-text.ts';
 
 /** How much of a body is searched. A traceback has a few kilobytes. */
 const SEARCHED_BYTES_MAX = 64 * 1024;
@@ -18,9 +18,9 @@ export function reasonIn(body: Buffer, secrets: readonly string[]): string {
   return printable(blankOutCut(reason, secrets)).slice(0, QUOTED_LENGTH_MAX).toWellFormed();
 }
 
-/** Returns the text of an HTML page. If the page has a traceback, returns only its last line, which names the error. */
+/** Returns the text of an HTML page, or else its title. If the page has a traceback, returns only its last line, which names the error. */
 function textOfPage(html: string): string {
-  const text = textOfHtml(html);
+  const text = textOfHtml(html) || titleOfHtml(html).title;
   const hasTraceback = text.includes('Traceback (most recent call last):');
   return hasTraceback ? text.slice(text.lastIndexOf('\n') + 1) : text;
 }
