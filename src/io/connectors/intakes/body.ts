@@ -60,8 +60,7 @@ export function* readBody(
   }
   // Plain text such as `load=5` looks like a form too.
   const isForm = /urlencoded/i.test(contentType) || bytes.includes('&') || /^%7B/i.test(rest);
-  if (!isForm) return yield* json(bytes);
-  return yield* readForm(yield* encodedFields(bytes, FORM_FIELDS_MAX + 1), contentType, rules);
+  return yield* isForm ? readForm(encodedFields(bytes), contentType, rules) : json(bytes);
 }
 
 const QUOTE = Buffer.from('"');

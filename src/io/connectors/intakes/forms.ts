@@ -1,42 +1,41 @@
 /** Splits a URL-encoded or a multipart form into its fields. The fields stay bytes, because their charset may be any. */
 
-import { parse } from 'node:querystring';
 import type { Interruptible } from '#state/store/interruptible.ts';
 
 export type FormField = readonly [name: Buffer, value: Buffer];
 
 /**
- * Returns the first `countMax` fields of a URL-encoded form. `URLSearchParams` cannot be used: it knows only UTF-8, and
- * Node.js garbles the umlaut in `title=Störung at 90%`.
+ * Yields the fields of a URL-encoded form. A field without `=` has an empty value. `URLSearchParams` cannot be used: it knows
+ * only UTF-8, and Node.js garbles the umlaut in `title=Störung at 90%`.
  */
-export function* encodedFields(bytes: Buffer, countMax: number): Interruptible<FormField[]> {
-  const text = withSpaces(bytes);
-  yield;
-  const form = parse(text, '&', '=', { maxKeys: countMax, decodeURIComponent: unescaped });
-  yield;
-  return Object.entries(form).flatMap(([name, values]) =>
-    [values ?? ''].flat().map((value) => [bytesOf(name), bytesOf(value)] as const),
-  );
+export function* encodedFields(bytes: Buffer): Generator<FormField> {
+  for (let at = 0; at < bytes.length;) {
+    const found = bytes.indexOf('&', at);
+    const field = bytes.subarray(at, found < 0 ? bytes.length : found);
+    const equals = field.includes('=') ? field.indexOf('=') : field.length;
+    yield [percentDecoded(field.subarray(0, equals)), percentDecoded(field.subarray(equals + 1))];
+    at += field.length + 1;
+  }
 }
 
-/** Replaces `+` and the escapes in one value of a form. */
+const [PERCENT, PLUS, SPACE] = [0x25, 0x2b, 0x20];
+
+/** The value of each byte as a hexadecimal digit, or NaN. */
+const DIGITS = Array.from({ length: 256 }, (_, byte) => parseInt(String.fromCharCode(byte), 16));
+
+/** Replaces `+` and the escapes of a form. A `%` that begins no escape stays, as in `title=Disk at 90%`. */
 export function percentDecoded(bytes: Buffer): Buffer {
-  return bytesOf(unescaped(withSpaces(bytes)));
+  const decoded = Buffer.alloc(bytes.length);
+  const digitAt = (at: number): number => DIGITS[bytes[at] ?? 0] as number;
+  let length = 0;
+  for (let at = 0; at < bytes.length; at++) {
+    const byte = bytes[at] as number;
+    const escaped = byte === PERCENT ? 16 * digitAt(at + 1) + digitAt(at + 2) : NaN;
+    if (escaped >= 0) at += 2;
+    decoded[length++] = escaped >= 0 ? escaped : byte === PLUS ? SPACE : byte;
+  }
+  return decoded.subarray(0, length);
 }
-
-/** Gives one character for each escaped byte, and keeps any other `%`. `unescape` alone would also read `%u4e00`. */
-const unescaped = (text: string): string => unescape(text.replaceAll('%u', '%25u'));
-
-const [PLUS, SPACE] = [0x2b, 0x20];
-
-/** Returns one character for each byte, with a space for `+`. `parse` would need half a second for 4 MiB of `+`. */
-function withSpaces(bytes: Buffer): string {
-  const copy = Buffer.from(bytes);
-  for (let at = 0; at < copy.length; at++) if (copy[at] === PLUS) copy[at] = SPACE;
-  return copy.toString('latin1');
-}
-
-const bytesOf = (text: string): Buffer => Buffer.from(text, 'latin1');
 
 /** The headers of a part are searched for its name up to this many bytes. */
 const HEADER_BYTES_MAX = 1_024;
