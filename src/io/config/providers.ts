@@ -15,18 +15,13 @@ export function providersIn(global: GlobalSettings): Providers {
     const { item } = INTEGRATIONS.find(({ schema }) => schema.type === type)?.schema ?? {};
     return item?.safeParse(withProvider(type, treeOf(channel), global)).success === true;
   };
-  const providerOf = (type: string, channel: object) =>
-    isValid(type, channel)
-      ? { takesAnswers: isValid(type, { ...channel, interactive: true }) }
-      : null;
   // The origin and the path leave out a password or a token that the URL may contain.
   const ntfy = URL.parse(global.ntfy_api_url ?? '');
-  const hasBot = Boolean(global.telegram_bot_token) || Boolean(global.telegram_bot_token_file);
   return {
-    sms: providerOf('twilio', { to: PHONE }),
-    call: providerOf('twilio', { to: PHONE, type: 'call' }),
-    pushover: providerOf('pushover', { user_key: 'user' }),
+    sms: isValid('twilio', { to: PHONE }),
+    call: isValid('twilio', { to: PHONE, type: 'call' }),
+    pushover: isValid('pushover', { user_key: 'user' }),
     ntfy: ntfy && { url: ntfy.origin + ntfy.pathname },
-    ...(hasBot && { telegram: { takesAnswers: true } }),
+    telegram: Boolean(global.telegram_bot_token) || Boolean(global.telegram_bot_token_file),
   };
 }

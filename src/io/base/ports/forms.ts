@@ -9,22 +9,22 @@ export const FORM_KINDS = DEFINITION_KINDS.filter(
 
 export type FormKind = (typeof FORM_KINDS)[number];
 
-/** For each kind of channel, its provider in the section `global`, or null if `global` has no such provider. */
+/** Says for each kind of channel whether the section `global` has its provider. For ntfy, it names the server. */
 export interface Providers {
-  readonly sms: AnswerProvider | null;
-  readonly call: AnswerProvider | null;
-  readonly pushover: AnswerProvider | null;
+  readonly sms: boolean;
+  readonly call: boolean;
+  readonly pushover: boolean;
+  readonly telegram: boolean;
   readonly ntfy: { readonly url: string } | null;
-  /** Present only if `global` has the token of a bot. */
-  readonly telegram?: AnswerProvider;
 }
 
-interface AnswerProvider {
-  /** Whether the provider's settings allow a channel to have `interactive: true`. */
-  readonly takesAnswers: boolean;
-}
-
-export const NO_PROVIDERS: Providers = { sms: null, call: null, pushover: null, ntfy: null };
+export const NO_PROVIDERS: Providers = {
+  sms: false,
+  call: false,
+  pushover: false,
+  telegram: false,
+  ntfy: null,
+};
 
 /** A value of the type `yaml` has no input field, and can be edited only as text. */
 export const FIELD_TYPES = [

@@ -17,7 +17,7 @@ export function withProviderFields(form: FormField, providers: Providers): FormF
       if (!provided.includes(field.key ?? '')) return field;
       const { isMain: _isMain, ...rest } = field;
       const isServer = field.key === 'api_url';
-      const placeholder = isServer && 'url' in provider ? provider.url : 'from global';
+      const placeholder = isServer && provider !== true ? provider.url : 'from global';
       return { ...rest, placeholder, ...(isServer && { help: HELP }) };
     };
     return { ...list, item: { ...list.item, fields: list.item.fields.map(folded) } };

@@ -14,7 +14,6 @@ export { FORM_KINDS, type FormField, type FormKind };
 
 const formSchema = z.looseObject({
   type: z.literal('group'),
-  canRename: z.boolean().describe('Always true, because every kind of definition can be renamed.'),
   fields: z
     .array(
       z.looseObject({
@@ -196,29 +195,23 @@ const startCommandSchema = z.object({
 
 export type StartCommand = z.infer<typeof startCommandSchema>;
 
-const answerProviderSchema = z
-  .object({
-    takesAnswers: z.boolean().describe('Whether such a channel may have `interactive: true`.'),
-  })
-  .nullable();
-
 const providersSchema = z.object({
-  sms: answerProviderSchema,
-  call: answerProviderSchema,
-  pushover: answerProviderSchema,
-  telegram: answerProviderSchema.unwrap().optional(),
+  sms: z.boolean(),
+  call: z.boolean(),
+  pushover: z.boolean(),
+  telegram: z.boolean(),
   ntfy: z.object({ url: z.string().describe('The server, without credentials.') }).nullable(),
 });
 
 const progressSchema = z.lazy(() =>
   setupSchema.extend(signsSchema.shape).extend({
     providers: providersSchema.describe(
-      'For each kind of channel, its provider in `global`, or null. With a provider, a channel needs only its destination.',
+      'For each kind of channel, whether `global` has its provider. With a provider, a channel needs only its destination.',
     ),
     omittedKeys: z
       .array(z.string())
       .describe(
-        'The keys that a new definition should not get by default: the file has a value for them, or the cluster chooses their value itself.',
+        'The keys that a new definition should not get by default: the file has a value for them.',
       ),
     fileUsers: z
       .array(z.object({ name: z.string(), person: z.string().nullable() }))

@@ -11,10 +11,9 @@ import {
   withPhone,
 } from '../../../../src/io/web/views/setup/person-definition.ts';
 
-const YES = { takesAnswers: true };
 const AROUND = {
   omittedKeys: [],
-  providers: { sms: YES, call: YES, pushover: null, ntfy: { url: 'https://ntfy.example/' } },
+  providers: { sms: true, call: true, pushover: false, ntfy: { url: 'https://ntfy.example/' } },
 };
 const to = '+15005550009';
 const [SMS, CALL] = [{ to }, { to, type: 'call' }];

@@ -31,15 +31,6 @@ function withAcceptedKeys(form: FormField, state: State): FormField {
   return { ...form, ...(fields && { fields }) };
 }
 
-/**
- * Returns the keys that a new definition does not get by default. A policy inherits the `ack_timeout` of the file, and
- * a channel without `interactive` takes answers whenever they can arrive.
- */
-function omittedKeys(state: State): string[] {
-  const hasTimeout = state.config?.command.config.ackTimeoutMs !== undefined;
-  return hasTimeout ? ['ack_timeout', 'interactive'] : ['interactive'];
-}
-
 /** Moves the field `login` out of the folded fields. */
 function withOpenLogin(form: FormField): FormField {
   const fields = form.fields?.map((each) =>
@@ -73,7 +64,7 @@ export function formRoutes(
     const usual = modules.formOf(kind, await modules.definitions.providers());
     const form = kind === 'people' && webSettings().users.size > 0 ? withOpenLogin(usual) : usual;
     const { state } = modules.node.view();
-    return c.json({ ...withAcceptedKeys(form, state), canRename: true } as object);
+    return c.json(withAcceptedKeys(form, state) as object);
   });
   serve(API.forms.previewSchedule, postSchedulePreview);
   serve(API.forms.previewOnCall, postOnCallPreview);
@@ -86,7 +77,8 @@ export function formRoutes(
       ...(await work.steps(setupOf(state, state.config))),
       ...(await work.steps(setupSigns(state))),
       providers: await modules.definitions.providers(),
-      omittedKeys: omittedKeys(state),
+      // A policy inherits the `ack_timeout` of the file.
+      omittedKeys: state.config.command.config.ackTimeoutMs === undefined ? [] : ['ack_timeout'],
       reach: modules.reach?.(state.config.command.externalUrl ?? modules.externalUrl()),
       fileUsers: isAdmin ? await work.steps(fileUsers(state, webSettings())) : undefined,
       started: isAdmin ? modules.started : undefined,

@@ -66,8 +66,8 @@ export function withPhone(person: Definition, phone: Phone, providers: Providers
 export function withNumber(person: Definition, to: string, around: Surroundings): Definition {
   const { call, sms } = around.providers;
   const channels = [
-    ...(sms === null ? [] : [{ to }]),
-    ...(call === null ? [] : [{ to, type: 'call', after: CALL_AFTER }]),
+    ...(sms ? [{ to }] : []),
+    ...(call ? [{ to, type: 'call', after: CALL_AFTER }] : []),
   ];
   const after = { ...person, twilio_configs: channels };
   return withUpdatedDefaults('people', { before: person, after, stored: person }, around);

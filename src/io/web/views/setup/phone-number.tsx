@@ -12,7 +12,7 @@ import type { Cluster } from './cluster.ts';
 import { withNumber, type Providers } from './person-definition.ts';
 
 export function offersNumber({ call, sms }: Providers): boolean {
-  return sms !== null || call !== null;
+  return sms || call;
 }
 
 /** Returns the number without the spaces around it. Throws if it lacks a country code. The server checks the rest. */
@@ -31,8 +31,8 @@ interface NumberFieldProps {
 
 export function NumberField({ providers: { call, sms }, ...field }: NumberFieldProps) {
   const help = [
-    sms !== null && 'Each page also comes as an SMS.',
-    call !== null && 'If nobody answers a page within five minutes, Tocsin calls this number.',
+    sms && 'Each page also comes as an SMS.',
+    call && 'If nobody answers a page within five minutes, Tocsin calls this number.',
   ];
   return (
     <TextField

@@ -132,19 +132,18 @@ describe('global', () => {
 });
 
 describe('the browser', () => {
-  const [answers, noAnswers] = [{ takesAnswers: true }, { takesAnswers: false }];
   const withApiKey = `twilio_api_key_sid: ${API_KEY}, twilio_api_key_secret:`;
 
   test.each([
     ['', {}],
     [LOGIN, {}],
-    [ALL, { sms: answers, call: answers, pushover: answers, ntfy: { url: PROVIDER_URL } }],
-    [`${LOGIN}, twilio_from: Ops`, { sms: noAnswers }],
-    [TWILIO.replace('twilio_auth_token:', withApiKey), { sms: answers, call: noAnswers }],
+    [ALL, { sms: true, call: true, pushover: true, ntfy: { url: PROVIDER_URL } }],
+    [`${LOGIN}, twilio_from: Ops`, { sms: true }],
+    [TWILIO.replace('twilio_auth_token:', withApiKey), { sms: true, call: true }],
     ["ntfy_api_url: 'http://u:planted@127.0.0.1:1/?auth=planted'", { ntfy: { url: PROVIDER_URL } }],
   ])('learns which providers global has: %s', async (global, providers) => {
     const answer = await (await harnessWith(global)).get('/tocsin/v1/setup');
-    const none = { sms: null, call: null, pushover: null, ntfy: null };
+    const none = { sms: false, call: false, pushover: false, telegram: false, ntfy: null };
     expect(answer.json()).toHaveProperty('providers', { ...none, ...providers });
     expect(answer.text).not.toContain('planted');
   });
