@@ -28,9 +28,9 @@ beforeAll(() => freezeStates(false));
 afterAll(() => freezeStates(true));
 
 /** Three members of `founder`, the leader first. A client pushes a new alert to a ready member twice a second. */
-async function running(founder: number, seed = 1, settings = CONFIG) {
+async function running(founder: number, seed = 1) {
   const receivers = { answer: () => ({ status: 200, afterMs: 1 }) };
-  const { cluster, hosts } = await threeMembers({ seed, founder, config: settings, receivers });
+  const { cluster, hosts } = await threeMembers({ seed, founder, config: CONFIG, receivers });
   const { time } = cluster;
   const accepted: string[] = [];
   let isPushing = true;
@@ -164,25 +164,6 @@ test('an upgraded member can go back until a leader has raised the version', asy
 
   expect(nodeOf(member).unreadiness()).toBeNull();
   await run.expectPagedOnce();
-});
-
-test('an old leader gives no monitors to an upgraded member, which could not report their readings', async () => {
-  const monitor = {
-    name: 'db',
-    type: 'tcp',
-    intervalMs: 1_000,
-    timeoutMs: 1,
-    settings: '{}',
-    pollFrom: 'any',
-  };
-  const run = await running(OLD_BUILD, 1, { ...CONFIG, monitors: [monitor] });
-  const [leader, upgraded, other] = run.hosts;
-
-  await run.restart(upgraded, NEWEST_BUILD);
-  await run.time.run(5_000);
-
-  const { pollers } = nodeOf(leader).view().state.facts;
-  expect(pollers?.voters).toEqual([leader.name, other.name].sort());
 });
 
 test('among members of the previous release that have not finalized, the first upgraded member raises the version', async () => {

@@ -15,7 +15,6 @@
 import type { Transport } from '#base/ports/transport.ts';
 import type { Trouble } from '#base/ports/troubles.ts';
 import type { Message, NodeId, RaftStatus } from '#raft/types.ts';
-import { needsPollers } from '#state/config/placement.ts';
 import type { Build } from '#state/reducers.ts';
 import type { State } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
@@ -31,7 +30,6 @@ export interface ReducerFloorModules {
   readonly isLeader: () => boolean;
   /** Whether this node follows a leader, and has folded everything that was committed when it found that leader. */
   readonly hasCaughtUp: () => boolean;
-  readonly send: (to: NodeId, frame: Frame) => void;
   /** Asks the leader to transfer leadership to this node. Never rejects. */
   readonly askToLead: () => Promise<unknown>;
 }
@@ -80,13 +78,10 @@ export class ReducerFloor {
 
   /** Advances by `count` ticks. */
   tick(count: number): void {
-    const { askToLead, hasCaughtUp, raft, send, state } = this.#modules;
+    const { askToLead, hasCaughtUp, raft } = this.#modules;
     if (this.isReached() || !hasCaughtUp()) return;
     const { leader } = raft();
     if (leader === null) return;
-    // This node cannot report polls. A leader gives no monitors to a member that says that it is stopping.
-    if (needsPollers(state()) && this.#isOld(leader))
-      send(leader, { kind: 'leaving', waits: false });
     this.#restTicks = this.#shouldTakeOver(leader) ? this.#restTicks - count : FIRST_ASK_TICKS;
     if (this.#restTicks > 0) return;
     this.#restTicks = ASK_EVERY_TICKS;

@@ -50,7 +50,6 @@ export function createConsensus(
     raft: () => raft.status(),
     isLeader: () => parts().leadership.isLeader(),
     hasCaughtUp: () => parts().leadership.hasCaughtUp(),
-    send: context.sendControl,
     askToLead: () =>
       parts().membership.ask({
         op: 'transfer',
