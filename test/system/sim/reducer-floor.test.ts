@@ -30,7 +30,11 @@ afterAll(() => freezeStates(true));
 /** Three members of `founder`, the leader first. A client pushes a new alert to a ready member twice a second. */
 async function running(founder: number, seed = 1) {
   const receivers = { answer: () => ({ status: 200, afterMs: 1 }) };
-  const { cluster, hosts } = await threeMembers({ seed, founder, config: CONFIG, receivers });
+  const log: string[] = [];
+  const { cluster, hosts } = await threeMembers(
+    { seed, founder, config: CONFIG, receivers },
+    { logged: (_host, _level, message) => void log.push(message) },
+  );
   const { time } = cluster;
   const accepted: string[] = [];
   let isPushing = true;
@@ -66,7 +70,7 @@ async function running(founder: number, seed = 1) {
     return Math.max(...times.slice(1).map((atMs, i) => atMs - times[i]));
   };
   const versions = () => hosts.map((host) => nodeOf(host).view().state.reducers.version);
-  return { cluster, hosts, time, restart, expectPagedOnce, longestPauseMs, versions };
+  return { cluster, hosts, log, time, restart, expectPagedOnce, longestPauseMs, versions };
 }
 
 const ORDERS = [
@@ -90,6 +94,7 @@ test.for(ROLLOUTS.filter((_, i) => thorough(true, i % 3 === 0)))(
     const waiting = `${first.name} waits for the upgrade of ${[second.name, last.name].sort().join(', ')}`;
     expect(nodeOf(first).troubles()).toMatchObject([{ problem: expect.stringContaining(waiting) }]);
     expect(nodeOf(first).unreadiness()).toContain(waiting);
+    expect(nodeOf(first).status().upgrade.canGoBack).toBe(false);
 
     await run.restart(second, NEWEST_BUILD, isOrderly);
     await run.time.run(6_000);
@@ -97,6 +102,7 @@ test.for(ROLLOUTS.filter((_, i) => thorough(true, i % 3 === 0)))(
     expect(run.versions()).toEqual(
       run.hosts.map((host) => (host === last ? founder : REDUCERS_MIN)),
     );
+    expect(run.log).toContainEqual(expect.stringMatching(`^members ignored.*"${last.name}"`));
     const events = auditEvents(nodeOf(first).view().state, { before: Infinity, limit: 1 });
     expect(events).toMatchObject([{ detail: `reducer version ${founder} to ${REDUCERS_MIN}` }]);
 

@@ -174,11 +174,16 @@ export async function status(
       ...answers.map((each): Row => ({ name: each.name, node: each, seen })),
       ...silent.map(({ name, nodeId, why }): Row => ({ name, node: null, nodeId, seen, why })),
     ];
+    // A member that follows the leader, and still has no way to the log, may not replace a member that fails.
+    const isAnyWaiting = answers.some(
+      ({ leader, troubles }) =>
+        leader !== null && troubles.some(({ kind }) => kind === 'no-leader'),
+    );
     // A leader that still runs the last release may not know yet that another member was upgraded.
     const { upgrade } = [seen, ...answers].find((each) => each.upgrade.canGoBack) ?? seen;
     await out.lines([
       ...tableLines(COLUMNS, rows.toSorted(byName)),
-      ...toleranceLines(seen),
+      ...(isAnyWaiting ? [] : toleranceLines(seen)),
       ...historyLines(answers.toSorted(byName)),
       ...(seen.shard === undefined ? [] : ['', `shard ${shardText(seen.shard)}`]),
       ...(seen.senders === undefined ? [] : ['', ...tableLines(SENDER_COLUMNS, seen.senders)]),

@@ -7,11 +7,13 @@
  *
  * Guarantees:
  * - This node never leads an old member, or asks it for a vote. So it leads only with a majority of upgraded members.
- * - Until then it follows an old leader and votes, if that leader's release has the frames of this release. The old members
- *   keep their majority, and go on paging.
+ * - Until then it follows an old leader and votes, if that leader's release has the frames of this release. So an old
+ *   leader keeps its majority, and goes on paging. If that leader is lost, an election may have to wait for its return.
  * - Once a majority of the voters is upgraded, it asks an old leader to hand over.
  */
 
+import { LogLimiter } from '#base/lib/log-limiter.ts';
+import type { Clock, Logger } from '#base/ports/system.ts';
 import type { Transport } from '#base/ports/transport.ts';
 import type { Trouble } from '#base/ports/troubles.ts';
 import type { Message, NodeId, RaftStatus } from '#raft/types.ts';
@@ -23,6 +25,8 @@ import type { ClusterView } from './cluster-view.ts';
 
 export interface ReducerFloorModules {
   readonly build: Build;
+  readonly clock: Clock;
+  readonly logger: Logger;
   readonly transport: Pick<Transport, 'framesLevel'>;
   readonly cluster: Pick<ClusterView, 'nameOf' | 'others' | 'voters'>;
   readonly state: () => State;
@@ -48,12 +52,16 @@ const FIRST_ASK_TICKS = 15;
 /** The ticks between two requests for leadership. A transfer that fails stops the leader's writes for an election timeout. */
 const ASK_EVERY_TICKS = 100;
 
+const IGNORED = 'members ignored: they last ran a release that is too old for this cluster';
+
 export class ReducerFloor {
   readonly #modules: ReducerFloorModules;
+  readonly #limitedLog: LogLimiter;
   #restTicks = FIRST_ASK_TICKS;
 
   constructor(modules: ReducerFloorModules) {
     this.#modules = modules;
+    this.#limitedLog = new LogLimiter(modules);
   }
 
   /** Whether the state has a reducer version at which this node may take input and answer reads. */
@@ -78,7 +86,8 @@ export class ReducerFloor {
 
   /** Advances by `count` ticks. */
   tick(count: number): void {
-    const { askToLead, hasCaughtUp, raft } = this.#modules;
+    const { askToLead, hasCaughtUp, isLeader, raft } = this.#modules;
+    if (isLeader()) this.#warnOfOldMembers();
     if (this.isReached() || !hasCaughtUp()) return;
     const { leader } = raft();
     if (leader === null) return;
@@ -100,9 +109,24 @@ export class ReducerFloor {
       kind: 'no-leader',
       problem: `${cluster.nameOf(raft().id)} waits for the upgrade of ${names.join(', ')}: the cluster has reducer version ${state().reducers.version}, and this release needs at least version ${build.reducersMin}.`,
       consequence:
-        'It takes no input until a majority of the voters has this release. Until then, only the members with the old release can notify.',
-      remedy: 'Upgrade the next member now. Do not wait until this member is ready.',
+        'It takes no input and polls no monitors until a majority of the voters has this release. Until then, only the old members can notify, and the loss of one of them may stop that.',
+      remedy:
+        'Upgrade the next member now, and do not wait until this member is ready. After that, you cannot go back to the old release.',
     };
+  }
+
+  /** An old member only knows that it has no leader, so the leader names the cause. */
+  #warnOfOldMembers(): void {
+    const { cluster, transport } = this.#modules;
+    const old = cluster
+      .others()
+      .filter((node) => transport.framesLevel(node) !== null && this.#isOld(node));
+    if (old.length === 0 || !this.#limitedLog.isDue(IGNORED)) return;
+    const names = old.map((node) => cluster.nameOf(node));
+    this.#limitedLog.warn(IGNORED, {
+      names,
+      hint: 'upgrade these members to the release of this node',
+    });
   }
 
   /** Of several upgraded voters, only the voter with the lowest id takes over. Two candidates would split the vote. */

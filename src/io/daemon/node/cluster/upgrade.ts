@@ -133,12 +133,13 @@ export class Upgrade {
   }
 
   status(): UpgradeStatus {
-    const { clock, nameOf, state } = this.#modules;
+    const { build, clock, nameOf, state } = this.#modules;
     const versions = {
       reducerVersion: state().reducers.version,
       availableVersion: this.#available(),
     };
-    if (!this.#isPending())
+    // Below the floor, nobody finalizes: the way back ends as soon as an upgraded member leads.
+    if (!this.#isPending() || versions.reducerVersion < build.reducersMin)
       return { ...versions, canGoBack: false, finalizeAt: null, waitingFor: [] };
     const { obstacles, reports } = this.#survey();
     const manual = this.#members()
