@@ -176,7 +176,7 @@ export async function status(
     ];
     // A member that follows the leader, and still has no way to the log, may not replace a member that fails.
     const isAnyWaiting = answers.some(
-      ({ leader, troubles }) =>
+      ({ leader, troubles = [] }) =>
         leader !== null && troubles.some(({ kind }) => kind === 'no-leader'),
     );
     // A leader that still runs the last release may not know yet that another member was upgraded.
