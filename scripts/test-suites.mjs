@@ -43,17 +43,18 @@ const directImports = new Map();
 
 export const PART_NAMES = Object.keys(PARTS);
 
-/** The files of `npm test`, of `npm run test:all`, and of `npm run test:senders`. */
+/** The files of `npm test`, of `npm run test:all`, of `npm run test:all -- --added`, and of `npm run test:senders`. */
 export const SUITES = {
   quick: () => SUITES.all().filter(isQuick),
   all: () => testFiles().filter((file) => !file.endsWith('.long.test.ts')),
+  added: () => SUITES.all().filter((file) => !isQuick(file)),
   senders: () => testFiles().filter((file) => importsOf(file).has(RECORDED_SENDERS)),
 };
 
 /** Whether a suite runs this script of package.json. */
 export function hasCheck(suite, script) {
   if (!script.startsWith('check:')) return false;
-  return suite === 'all' || (suite === 'quick' && !ADDED_CHECKS.has(script));
+  return suite === 'all' || suite === (ADDED_CHECKS.has(script) ? 'added' : 'quick');
 }
 
 export function filesOfPart(name) {

@@ -4,6 +4,7 @@
  *
  *     npm test                            the checks of format, lint and types, and the tests that `test/quick.txt` lists
  *     npm run test:all                    the checks and all tests, except the long tests
+ *     npm run test:all -- --added         only the checks and tests that `npm test` leaves out
  *     npm run test:long                   the long form of each test that has one, one part after the other
  *     npm run test:long -- --part=NAME    one part; the flag can be repeated
  *     npm run test:senders                runs the real monitoring tools of the intake recipes, and records their requests
@@ -60,7 +61,7 @@ process.exitCode = failed === 0 ? 0 : 1;
 function readArguments(args) {
   const valuesOf = (flag) =>
     args.filter((arg) => arg.startsWith(`${flag}=`)).map((arg) => arg.slice(flag.length + 1));
-  const [suite = 'quick'] = valuesOf('--suite');
+  const [suite = 'quick'] = args.includes('--added') ? ['added'] : valuesOf('--suite');
   const named = valuesOf('--part');
   const isWrong = (name) => suite !== 'long' || !PART_NAMES.includes(name);
   if (named.some(isWrong) || args.includes('--part')) {
@@ -69,7 +70,7 @@ function readArguments(args) {
     );
     process.exit(2);
   }
-  const vitestArgs = args.filter((arg) => !/^--(suite|part)=/.test(arg));
+  const vitestArgs = args.filter((arg) => !/^--(suite=|part=|added$)/.test(arg));
   // The argument after `-t` is the title of a test.
   const isPath = (arg, i) => !arg.startsWith('-') && vitestArgs[i - 1] !== '-t';
   const parts = named.length > 0 ? named : PART_NAMES;
@@ -79,7 +80,7 @@ function readArguments(args) {
 async function runSuite() {
   if (hasPaths) return [await runTests([])];
   if (suite === 'long') return runParts();
-  const runs = suite === 'all' ? SIDE_BY_SIDE : [[]];
+  const runs = suite === 'all' || suite === 'added' ? SIDE_BY_SIDE : [[]];
   return Promise.all([runTests(SUITES[suite](), runs), runChecks()]);
 }
 

@@ -29,7 +29,7 @@ it('the workflow runs scripts that exist', () => {
   const workflow = read('.github/workflows/ci.yml');
   expect(workflow).toContain('run: .ci/run\n');
   const named = `${read('.ci/run')}${workflow}`.match(/(?<=(^|run: )npm (run )?)(?!run)\S+/gm);
-  expect(named).toEqual(['test:all', 'test:long', 'test:senders', 'package']);
+  expect(named).toEqual(['test', 'test:all', 'test:long', 'test:senders', 'package']);
   expect(Object.keys(scripts)).toEqual(expect.arrayContaining(named!));
 });
 

@@ -18,6 +18,10 @@ const GROUPS = /^test\/(io\/(base|connectors|daemon|storage|tools)\/|io\/|repo\/
 const areasOf = (files: readonly string[]) =>
   new Set(files.map((file) => file.replace(GROUPS, '').split('/')[0]));
 
+it('`npm test` and what `test:all` adds have each file of `test:all` once', () => {
+  expect([...SUITES.quick(), ...SUITES.added()].toSorted()).toEqual(SUITES.all());
+});
+
 it('test/quick.txt lists a file of every area', () => {
   expect(areasOf(SUITES.quick())).toEqual(areasOf(SUITES.all()));
 });
