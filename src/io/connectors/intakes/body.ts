@@ -6,7 +6,6 @@
  * hash table as a form even if the script says `application/json`.
  */
 
-import { legacyHookDecode, normalizeEncoding } from '@exodus/bytes/encoding.js';
 import { isObject } from '#base/lib/text/json-values.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { encodedFields, multipartFields, percentDecoded, type FormField } from './forms.ts';
@@ -67,9 +66,17 @@ const QUOTE = Buffer.from('"');
 
 /** Converts bytes from the charset that `contentType` declares. An invalid byte becomes U+FFFD, so that no page is lost. */
 function inUtf8(bytes: Buffer, contentType: string): Buffer {
-  const [, label = ''] = /charset=["']?([\w.:-]{1,40})/i.exec(contentType) ?? [];
-  const encoding = normalizeEncoding(label) ?? 'utf-8';
-  return encoding === 'utf-8' ? bytes : Buffer.from(legacyHookDecode(bytes, encoding));
+  const [, label] = /charset=["']?([\w.:-]{1,40})/i.exec(contentType) ?? [];
+  try {
+    const decoder = new TextDecoder(label);
+    // Without `stream`, some versions of Node.js read Windows-1252 as Latin-1, which has no euro sign.
+    return decoder.encoding === 'utf-8'
+      ? bytes
+      : Buffer.from(decoder.decode(bytes, { stream: true }));
+  } catch {
+    // The charset is unknown, so the bytes count as UTF-8.
+    return bytes;
+  }
 }
 
 /** Parses JSON, and takes an object out of the strings and lists that a sender has put around it. */
