@@ -159,10 +159,7 @@ export const labelsSchema: Schema<Labels> = {
   decode: (wire, where) => checkedLabels(wire, where, false),
 };
 
-/**
- * Annotations are stored like labels, except that empty values are allowed. A build that only has reducer version 1
- * cannot read empty values; see the fold rule `emptyAnnotations`.
- */
+/** Annotations are stored like labels, except that empty values are allowed. */
 export const annotationsSchema: Schema<Labels> = {
   encode: (value, where) => checkedLabels(value, where, true),
   decode: (wire, where) => checkedLabels(wire, where, true),

@@ -18,12 +18,8 @@ export const ADMIN_ACTIONS = [
   'backup',
   'forceNewCluster',
   'mergeCluster',
-  /**
-   * Append this action only after the switch of the reducer version that it records. Releases before reducer version 8
-   * cannot read it.
-   */
   'finalizeUpgrade',
-  /** The commands `signOut` follow in the same entry. This action needs the fold rule `endedSessions`. */
+  /** The commands `signOut` follow in the same entry. */
   'endSessions',
 ] as const;
 

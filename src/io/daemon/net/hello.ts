@@ -76,10 +76,7 @@ const bootstrapHello = record({
   creator: optionalId,
 });
 
-/**
- * Returns the string that identifies a process in every hello: a random part, and the frames level that the process
- * reads. A host of level 1 treats the whole string as random, so it accepts a later build at the first attempt.
- */
+/** Returns the string that identifies a process in every hello: a random part, and the frames level that it reads. */
 export function processNonce(random: string, framesLevel: number): string {
   return `${random}${LEVEL_MARK}${framesLevel}`;
 }
