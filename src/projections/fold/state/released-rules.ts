@@ -13,8 +13,6 @@ export const RELEASED_RULES = {
    * `repeat_interval`.
    */
   unreadableAnswers: { since: 2 },
-  /** Annotations with an empty value are kept. */
-  emptyAnnotations: { since: 2 },
 
   /** The audit table records actions with their actors (ADR 22). */
   actors: { since: 3 },
