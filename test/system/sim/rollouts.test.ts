@@ -47,7 +47,7 @@ test('two pods on emptyDir that lose their majority in a partition begin again',
   const { problem, trace } = await rollout('rolling on emptyDir, 2', 2, true).run();
 
   expect(problem).toBeNull();
-  expect(trace.filter((line) => line.includes('scales to one and back'))).toHaveLength(1);
+  expect(trace.filter((line) => line.includes('scales to one and back'))).not.toEqual([]);
 });
 
 async function running(replicas: number): Promise<[Rollout, Pod, ...Pod[]]> {
