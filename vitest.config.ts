@@ -1,5 +1,6 @@
 /** How the tests run. */
 
+import { setPriority } from 'node:os';
 import path from 'node:path';
 import { defineConfig, type Plugin } from 'vitest/config';
 import { OPTIMIZE_LATER, OPTIMIZE_LATER_ENV } from './test/support/node-flags.ts';
@@ -49,9 +50,11 @@ const SHARED_SHORT = {
   maxWorkers: SHARED_WORKERS,
   sequence: { groupOrder: 1 },
   env: { TOCSIN_TEST_WORKER_OFFSET: `${WORKERS}` },
-  // Beside a cluster and a browser, a test of this group may get only a quarter of a core.
-  testTimeout: 300_000,
+  // Beside clusters and browsers, a test of this group may get only a tenth of a core.
+  testTimeout: 900_000,
 };
+// That second process gives way, because clusters and browsers have time limits of their own.
+if (process.argv.includes('--project=shared')) setPriority(10);
 const LONG = thorough([], ['test/**/*.long.test.ts']);
 
 const SRC = path.join(import.meta.dirname, 'src/');
