@@ -146,12 +146,6 @@ describe('max_series', () => {
     expect(world.offer('c')).toBe(false);
     expect(world.refused).toEqual(['max_series 2', 'max_series 1']);
   });
-
-  it('applies only when every member enforces it', () => {
-    const world = new World({ maxSeries: 1 }, 3);
-    world.scenario.readings({ a: 1, b: 1 });
-    expect(world.offer('c')).toBe(true);
-  });
 });
 
 describe('max_alerts', () => {

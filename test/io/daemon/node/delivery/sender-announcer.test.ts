@@ -8,7 +8,6 @@ import { announcementText, SENDER_HEADER } from '../../../../../src/io/base/port
 import type { Notifier } from '../../../../../src/io/base/ports/notifier.ts';
 import { SenderAnnouncer } from '../../../../../src/io/daemon/node/delivery/sender-announcer.ts';
 import { owns } from '../../../../../src/projections/fold/state/match/ownership.ts';
-import { REDUCERS_MAX } from '../../../../../src/projections/fold/state/reducers.ts';
 import { entries } from '../../../../../src/projections/fold/state/store/table.ts';
 import { check, config, receiver, route } from '../../../../support/scenario-config.ts';
 import { Scenario } from '../../../../support/scenario.ts';
@@ -28,9 +27,10 @@ function model(settings: string | null, of: readonly string[] = ['ä&', 'b']): C
 }
 
 /** A shard whose announcements reach the HTTP routes of a notifying cluster. */
-async function pair(reducers = REDUCERS_MAX) {
+async function pair() {
   const shard = new Scenario({ config: model('one') });
-  const target = await openHarness({}, {}, reducers);
+  const target = await openHarness();
+  const url = { prefix: '' };
   const sent: string[] = [];
   const pending: Promise<unknown>[] = [];
   const logged: string[] = [];
@@ -40,7 +40,7 @@ async function pair(reducers = REDUCERS_MAX) {
     const signal = new URLSearchParams(headers[SENDER_HEADER]).get('signal');
     const all = { ...headers, 'content-type': 'application/json' };
     const answer = target
-      .request(`/${path}`, { method: 'POST', headers: all, body: '[]' })
+      .request(`${url.prefix}/${path}`, { method: 'POST', headers: all, body: '[]' })
       .then((response) => {
         const { status } = response;
         onAnswer?.(response.text);
@@ -70,7 +70,7 @@ async function pair(reducers = REDUCERS_MAX) {
     }
   };
   const senders = async () => (await target.get('/tocsin/v1/senders')).json();
-  return { announcer, logged, run, senders, sent, shard, target };
+  return { announcer, logged, run, senders, sent, shard, target, url };
 }
 
 describe('a shard takes over', () => {
@@ -149,14 +149,15 @@ describe('announcements', () => {
     expect(await senders()).toMatchObject([{}, { name: 'ä&', state: 'up' }]);
   });
 
-  it('are refused until the upgrade of the target is finalized, and the shard says so', async () => {
-    const { announcer, logged, run, senders, sent, target } = await pair(7);
+  it('are repeated while the target refuses them, and the shard says so', async () => {
+    const { announcer, logged, run, senders, sent, url } = await pair();
+    url.prefix = '/wrong';
     await run(3);
-    expect([sent, await senders()]).toEqual([['0 one alive 409', '2 one alive 409'], []]);
+    expect([sent, await senders()]).toEqual([['0 one alive 404', '2 one alive 404'], []]);
     expect(announcer.failures()).toMatchObject([
-      { since: 0, detail: expect.stringContaining('tocsin members finalize') },
+      { since: 0, detail: expect.stringContaining('/wrong') },
     ]);
-    target.node.fold([{ kind: 'reducers', version: 8 }]);
+    url.prefix = '';
     await run(2);
     expect(announcer.failures()).toEqual([]);
     expect(logged).toEqual(['failed to announce this cluster', 'announcing this cluster again']);
