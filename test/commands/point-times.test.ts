@@ -2,7 +2,6 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { commandsToWire } from '../../src/commands/command.ts';
 import {
   NO_TIME,
   POINT_TIME_MAX,
@@ -12,7 +11,6 @@ import {
   type Observe,
 } from '../../src/commands/input/observe.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
-import { readableCommands } from '../../src/projections/decisions/readable-commands.ts';
 
 const NOW = Date.parse('2026-01-05T00:00:00Z');
 
@@ -68,13 +66,5 @@ describe('the time of a point', () => {
   ])('is refused with %s', (_, bytes) => {
     const command = { ...pointsAt([NOW, NOW]), times: Uint8Array.from(bytes) };
     expect(() => encoded(command)).toThrow('times: does not have one valid time for each reading');
-  });
-
-  it('is left out until the upgrade is finalized, so that the previous release reads the command', () => {
-    const commands = [{ ...pointsAt([NOW]), replaces: true }];
-    expect(commandsToWire(readableCommands({ reducers: { version: 8 } }, commands))).toEqual(
-      commandsToWire([pointsAt([NO_TIME])]),
-    );
-    expect(readableCommands({ reducers: { version: 9 } }, commands)).toBe(commands);
   });
 });

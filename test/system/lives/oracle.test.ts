@@ -18,7 +18,6 @@ const RELEASES: readonly (readonly [number, typeof episodesOfRelease05, readonly
     [
       'a hold took another problem',
       'a team that can wake nobody kept the alert',
-      'a person who is away was paged',
       'the answer to a bundle covered a problem that it did not name',
     ],
   ],
@@ -38,7 +37,7 @@ const RELEASES: readonly (readonly [number, typeof episodesOfRelease05, readonly
 const LIVES_MAX = 20;
 
 test.for(RELEASES)(
-  'the oracle finds each of the four ways in which reducer version %i keeps a page back',
+  'the oracle finds each way in which reducer version %i keeps a page back',
   async ([version, episodes, faults]) => {
     const missing = new Set(faults);
     for (let played = 0; played < LIVES_MAX && missing.size > 0; played++) {

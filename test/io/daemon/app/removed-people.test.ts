@@ -35,9 +35,11 @@ it.each([
 ])('%s %s', async (method, path, body, texts) => {
   const send = await open();
 
-  const warnings = texts.map((text) => expect.stringContaining(text));
+  const warningParts = texts.map((text) =>
+    expect.objectContaining({ detail: expect.stringContaining(text) }),
+  );
 
   expect(await send(method, path, body)).toEqual(
-    texts.length === 0 ? { ok: true } : expect.objectContaining({ warnings }),
+    texts.length === 0 ? { ok: true } : expect.objectContaining({ warningParts }),
   );
 });

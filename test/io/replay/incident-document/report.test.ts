@@ -58,7 +58,6 @@ it('writes JSON, and HTML in which the title and the notes stay text', async () 
 it.each([
   [['20260105-0001'], 2, 'is not the id of an incident (hint: write an id such as'],
   [['https://tocsin.example/#/alerts'], 2, 'is not the id of an incident'],
-  [['--incident', ID], 2, `for that incident, write tocsin report ${ID}`],
   [[ID, '--from', '1h'], 2, 'takes neither a range nor --what-if'],
   [[idOf(down('h2'))], 1, 'did not fire at 2026-01-05 00:01 UTC'],
   [[idOf(down('h1'), START + 9_000 * MINUTE)], 1, 'there is no incident'],

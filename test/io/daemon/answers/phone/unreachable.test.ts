@@ -89,7 +89,7 @@ describe('STOP', () => {
     });
     expect(status[1]).toMatch(/^ {2}ana's SMS, since /);
     const get = async (path: string) => (await phone.harness.get(`/tocsin/v1/${path}`)).json();
-    expect(await get('schedules')).toMatchObject([{ person: 'ben', unreachable: [ana] }]);
+    expect(await get('schedules')).toMatchObject([{ people: ['ben'], unreachable: [ana] }]);
     expect(await get('definitions/people/ana')).toMatchObject({ status: { unreachable: ana } });
     expect(phone.logged.join()).toMatch(/channel cannot be reached.*"person":"ana"/);
 
