@@ -379,6 +379,9 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
     const storm = Array.from({ length: 600 }, (_, host) => alertOf('Storm', host));
     const [first = {}, other] = [storm[0], alertOf('Other', 1)];
     await push([...storm, other]);
+    // The page takes its alerts from the history, which at first may have only the linked alert.
+    const document = () => get<IncidentDocument>(`history/incidents/${addressOf(first)}`);
+    await expect.poll(document).toMatchObject({ alertCount: storm.length });
     await open(`incidents/${addressOf(first)}`);
     await standing().toMatch(/^Paging you for 600 alerts/);
 
