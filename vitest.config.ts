@@ -1,12 +1,12 @@
 /** How the tests run. */
 
-import { setPriority } from 'node:os';
+import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { defineConfig, type Plugin } from 'vitest/config';
 import { OPTIMIZE_LATER, OPTIMIZE_LATER_ENV } from './test/support/node-flags.ts';
 import { CostlyFirst } from './test/support/sequencer.ts';
 import { thorough } from './test/support/thorough.ts';
-import { SHARED_WORKERS, WORKERS } from './test/support/workers.ts';
+import { WORKERS } from './test/support/workers.ts';
 
 const below = (...folders: string[]) => folders.map((folder) => `test/${folder}/**/*.test.ts`);
 const files = (...names: string[]) => names.map((name) => `test/${name}.test.ts`);
@@ -42,19 +42,11 @@ const ALONE = files(
 );
 /** These need the files of `release`, and only `npm run test:packages` runs them. */
 const PACKAGES = below('system/packages');
-/**
- * The short form of the group `shared`. Within one process of vitest, the group runs last. `test:all` gives it a second
- * process, which runs beside the other groups.
- */
-const SHARED_SHORT = {
-  maxWorkers: SHARED_WORKERS,
+/** The group `shared` seldom waits, so further workers would only compile the program again. It runs last. */
+const ONE_WORKER_FOR_EACH_CORE = {
+  maxWorkers: availableParallelism(),
   sequence: { groupOrder: 1 },
-  env: { TOCSIN_TEST_WORKER_OFFSET: `${WORKERS}` },
-  // Beside clusters and browsers, a test of this group may get only a tenth of a core.
-  testTimeout: 900_000,
 };
-// That second process gives way, because clusters and browsers have time limits of their own.
-if (process.argv.includes('--project=shared')) setPriority(10);
 const LONG = thorough([], ['test/**/*.long.test.ts']);
 
 const SRC = path.join(import.meta.dirname, 'src/');
@@ -86,7 +78,7 @@ const projects = testsPackages
         include,
         exclude: [...ALONE, ...LONG],
         isolate: thorough(name === 'blackbox', false),
-        ...(name === 'shared' && thorough({}, SHARED_SHORT)),
+        ...(name === 'shared' && thorough({}, ONE_WORKER_FOR_EACH_CORE)),
       })),
       {
         name: 'isolated',

@@ -24,12 +24,6 @@ import { ensureBuilt, ensureInstalled, root, run } from './prepare.mjs';
 import { filesOfPart, hasCheck, PART_NAMES, SUITES } from './test-suites.mjs';
 import { timeReport } from './test-times.mjs';
 
-/**
- * `test:all` runs two processes of vitest at once, with these arguments. The group `shared` only computes, so it keeps the
- * cores busy while the tests of the other groups wait for elections, timers and browsers.
- */
-const SIDE_BY_SIDE = [['--project=!shared'], ['--project=shared']];
-
 const { suite, parts, hasPaths, vitestArgs } = readArguments(process.argv.slice(2));
 const isLong = suite === 'long' || suite === 'senders';
 if (isLong) process.env.TOCSIN_TEST_LONG = '1';
@@ -51,7 +45,8 @@ if (suite === 'senders') {
 const results = await runSuite();
 for (const { lines } of results) for (const line of lines) console.log(line);
 
-const { passed, failed, skipped } = totalOf(results);
+const total = (key) => results.reduce((sum, result) => sum + result[key], 0);
+const [passed, failed, skipped] = ['passed', 'failed', 'skipped'].map(total);
 if (skipped > 0 && suite === 'quick') {
   console.log(' `npm run test:all` fetches the programs that the skipped tests need, on Debian');
 }
@@ -80,8 +75,7 @@ function readArguments(args) {
 async function runSuite() {
   if (hasPaths) return [await runTests([])];
   if (suite === 'long') return runParts();
-  const runs = suite === 'all' || suite === 'added' ? SIDE_BY_SIDE : [[]];
-  return Promise.all([runTests(SUITES[suite](), runs), runChecks()]);
+  return Promise.all([runTests(SUITES[suite]()), runChecks()]);
 }
 
 async function runParts() {
@@ -120,25 +114,13 @@ async function runChecks() {
   return result;
 }
 
-/** Runs these test files. `runs` has the further arguments of each process of vitest; the processes run at once. */
-async function runTests(files, runs = [[]]) {
+/** Runs these test files, and counts from vitest's JSON report. A file that did not load counts as one failure. */
+async function runTests(files) {
+  const folder = mkdtempSync(path.join(tmpdir(), 'tocsin-test-'));
+  const file = path.join(folder, 'report.json');
   const times = path.join(root, `node_modules/.cache/test-times-${suite}.tsv`);
   mkdirSync(path.dirname(times), { recursive: true });
   rmSync(times, { force: true });
-  const results = await Promise.all(runs.map((args) => runVitest([...args, ...files], times)));
-  const lines = [...timeReport(times, !isLong), ...results.flatMap((result) => result.lines)];
-  return { ...totalOf(results), lines };
-}
-
-function totalOf(results) {
-  const sum = (key) => results.reduce((total, result) => total + result[key], 0);
-  return { passed: sum('passed'), failed: sum('failed'), skipped: sum('skipped') };
-}
-
-/** Runs vitest, and counts from its JSON report. A file that did not load counts as one failure. */
-async function runVitest(args, times) {
-  const folder = mkdtempSync(path.join(tmpdir(), 'tocsin-test-'));
-  const file = path.join(folder, 'report.json');
   // Node.js 20 parses these authorities at every start, and tests start hundreds of processes.
   // Only the test that installs packages needs them.
   const { NODE_EXTRA_CA_CERTS: TOCSIN_TEST_REGISTRY_CA, ...inherited } = process.env;
@@ -158,12 +140,13 @@ async function runVitest(args, times) {
         '--reporter=default',
         '--reporter=json',
         `--outputFile.json=${file}`,
-        ...args,
+        ...files,
         ...vitestArgs,
       ],
       { stdio: 'inherit', env },
     );
-    return count(readReport(file), code);
+    const result = count(readReport(file), code);
+    return { ...result, lines: [...timeReport(times, !isLong), ...result.lines] };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -179,7 +162,7 @@ function count(report, code) {
     // An error outside any test, or a crash before the report, fails the run without failing a test.
     failed: code !== 0 && failed === 0 ? 1 : failed,
     skipped: report.numPendingTests + report.numTodoTests,
-    lines: [...skippedTests(report.testResults), ...failedFiles(report.testResults)],
+    lines: skippedTests(report.testResults),
   };
 }
 
@@ -188,12 +171,6 @@ function skippedTests(files) {
     const { length } = assertionResults.filter(({ status }) => !/passed|failed/.test(status));
     return length === 0 ? [] : [` skipped: ${length} in ${path.relative(root, name)}`];
   });
-}
-
-/** Names the failed files again at the end, because the other process of vitest may print long after a failure. */
-function failedFiles(files) {
-  const failed = files.filter(({ status }) => status === 'failed');
-  return failed.map(({ name }) => ` ✗ ${path.relative(root, name)}`);
 }
 
 function readReport(file) {

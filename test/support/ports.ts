@@ -7,16 +7,13 @@
 
 import { randomInt } from 'node:crypto';
 import { canListen } from '../../src/io/cli/chaos/ports.ts';
-import { SHARED_WORKERS, WORKERS } from './workers.ts';
+import { WORKERS } from './workers.ts';
 
 /** Above the ports of `tocsin chaos`, and below those that the system assigns. */
 const FIRST_PORT = 30_000;
 const PORTS = 2_768;
-const ALL_WORKERS = WORKERS + SHARED_WORKERS;
-const PORTS_PER_WORKER = Math.floor(PORTS / ALL_WORKERS);
-/** In `test:all`, two processes of vitest number their workers from 1. The second process gets an offset. */
-const WORKER_OFFSET = Number(process.env['TOCSIN_TEST_WORKER_OFFSET'] ?? 0);
-const WORKER = (WORKER_OFFSET + Number(process.env['VITEST_POOL_ID'] ?? 0)) % ALL_WORKERS;
+const PORTS_PER_WORKER = Math.floor(PORTS / WORKERS);
+const WORKER = Number(process.env['VITEST_POOL_ID'] ?? 0) % WORKERS;
 
 /** Begins anywhere, because two runs may share a machine. */
 let next = randomInt(PORTS_PER_WORKER);

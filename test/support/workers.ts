@@ -4,6 +4,3 @@ import { availableParallelism } from 'node:os';
 
 /** Tests of processes, clusters and browsers wait for half of their time. */
 export const WORKERS = 2 * availableParallelism();
-
-/** The tests of the group `shared` seldom wait, so further workers would only compile the program again. */
-export const SHARED_WORKERS = availableParallelism();
