@@ -129,7 +129,7 @@ export class ReducerFloor {
     });
   }
 
-  /** Of several upgraded voters, only the voter with the lowest id takes over. Two candidates would split the vote. */
+  /** Only the upgraded voter with the lowest id takes over, because two candidates would split the vote. */
   #shouldTakeOver(leader: NodeId): boolean {
     const { cluster, raft } = this.#modules;
     const isPreferred = (node: NodeId): boolean => node < raft().id && this.#hasThisRelease(node);
