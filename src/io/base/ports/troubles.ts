@@ -31,6 +31,8 @@ export interface Trouble {
   readonly consequence: string;
   /** What the operator should do. */
   readonly remedy: string;
+  /** True only if a source that has worked is lost, or an alert is provably lost. Such a trouble wakes somebody. */
+  readonly isCritical?: boolean;
   /** Only for `refused-sender`: the addresses of the senders that `problem` names. */
   readonly addresses?: readonly string[];
 }

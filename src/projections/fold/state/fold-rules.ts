@@ -11,7 +11,19 @@ import type { State } from './state.ts';
  * The fold rules of reducer version 14, which the previous release lacks. A live node can lack only these rules, and only
  * until its upgrade is finalized.
  */
-export const NEW_RULES = {} as const satisfies Readonly<Record<string, FoldRuleDefinition>>;
+export const NEW_RULES = {
+  /** Each trouble of Tocsin itself is an alert. */
+  troubleAlerts: { since: 14 },
+
+  /** An unanswered alert does not expire before the last step of its urgent policy has paged. */
+  unansweredOutlastsExpiry: { since: 14 },
+
+  /** A series is not forgotten while its `missing` alert fires and nobody has acknowledged that alert. */
+  missingOutlastsExpiry: { since: 14 },
+
+  /** A ping that was due while Tocsin could not receive it is unknown, and not late. */
+  unheardPings: { since: 14 },
+} as const satisfies Readonly<Record<string, FoldRuleDefinition>>;
 
 export const FOLD_RULES = { ...RELEASED_RULES, ...NEW_RULES } as const;
 
