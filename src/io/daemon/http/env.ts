@@ -39,6 +39,8 @@ export interface HttpEnv {
     };
     /** Whether an intake has refused the request for a key that a real sender may have. */
     hasUnknownKey?: boolean;
+    /** The hash of the key that a request for an intake has. */
+    intakeKeyHash?: string;
     /** The parsed JSON body. Set only for an operation of Tocsin's own API that has a body, unless the body is large. */
     body?: unknown;
     /** The authenticated actor. */

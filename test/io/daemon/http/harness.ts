@@ -228,7 +228,7 @@ interface Parts {
 function modulesOf(classicNames: boolean, parts: Parts): HttpModules {
   const { node, clock, metrics, logged } = parts;
   let count = 0;
-  const refusedSenders = new RefusedSenders(clock);
+  const refusedSenders = new RefusedSenders(clock, node);
   const log = (message: string, fields?: object): void => {
     logged.push(message);
     parts.logLines.push(JSON.stringify({ message, ...fields }));

@@ -3,15 +3,18 @@
  * senders show a 401 to nobody, so each refusal may be a lost page.
  *
  * Anybody can cause a refusal. So the table is bounded and only in memory, and the trouble quotes nothing of a request
- * but its IP address.
+ * but its IP address. The trouble is critical only for a sender with an *owner*, which shows that it is no stranger: the
+ * token, user or intake whose former credential it sends, or `Prometheus` for a Prometheus in a private network.
  */
 
 import { HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
+import type { NodeHandle } from '#base/ports/node.ts';
 import type { Clock } from '#base/ports/system.ts';
 import type { Trouble } from '#base/ports/troubles.ts';
 import { compareStrings } from '#state/store/compare-strings.ts';
+import { KnownSenders } from './known-senders.ts';
 
-/** Beyond this number of senders, the sender whose last refusal is the oldest is forgotten. */
+/** Beyond this number of senders, the sender whose last refusal is the oldest is forgotten. Strangers go first. */
 const SENDERS_MAX = 100;
 /** The trouble names this many senders, and counts the others. */
 const NAMED_MAX = 3;
@@ -20,6 +23,8 @@ const NAMED_MAX = 3;
  * only after this time, and not at all if the password has followed.
  */
 const CHALLENGE_MS = 5_000;
+/** The trouble becomes critical this long after a sender's first refusal, so that there is time to rotate a credential. */
+const GRACE_MS = 4 * MINUTE_MS;
 
 const LOST = 'Nobody is notified of what a refused sender reports.';
 const PUSH_TOKEN =
@@ -77,9 +82,12 @@ export interface Sender {
 interface Refusals {
   readonly sender: Sender;
   readonly reason: Reason;
+  /** Undefined if the sender may be a stranger. */
+  readonly owner: string | undefined;
   /** When the refusals began, in epoch milliseconds. */
   readonly since: number;
-  /** When the last refusal was, in monotonic milliseconds. */
+  /** When the first and the last refusal were, in monotonic milliseconds. */
+  readonly firstMs: number;
   readonly lastMs: number;
   /**
    * `repaired`: a request was accepted after the last refusal. `mixed`: a refusal has followed that request, as when two
@@ -98,21 +106,19 @@ interface Challenge {
 }
 
 export class RefusedSenders {
+  readonly known: KnownSenders;
   readonly #clock: Pick<Clock, 'monotonicMs' | 'now'>;
   /** Ordered by the last refusal, the oldest first. */
   readonly #senders = new Map<string, Refusals>();
 
-  constructor(clock: Pick<Clock, 'monotonicMs' | 'now'>) {
+  constructor(clock: Pick<Clock, 'monotonicMs' | 'now'>, node?: Pick<NodeHandle, 'view'>) {
     this.#clock = clock;
+    this.known = new KnownSenders(node);
   }
 
-  get isEmpty(): boolean {
-    return this.#senders.size === 0;
-  }
-
-  noteRefused(sender: Sender, reason: Reason): void {
-    // An accepted request does not repair a wrong key, because one host often runs several scripts with their own keys.
-    const key = keyOf(sender) + (reason === 'key' || reason === 'name' ? ' key' : '');
+  noteRefused(sender: Sender, reason: Reason, owner?: string): void {
+    // Behind a proxy, strangers have the address of a real sender. The owner keeps their refusals apart.
+    const key = `${keyOf(sender)} ${hasWrongKey(reason)} ${owner ?? ''}`;
     const lastMs = this.#clock.monotonicMs();
     const found = this.#senders.get(key);
     const earlier = found === undefined || this.#isQuiet(found) ? undefined : found;
@@ -122,17 +128,37 @@ export class RefusedSenders {
     this.#senders.set(key, {
       sender,
       reason,
+      owner,
       since: earlier?.since ?? this.#clock.now(),
+      firstMs: earlier?.firstMs ?? lastMs,
       lastMs,
       state: earlier === undefined || earlier.state === 'refused' ? 'refused' : 'mixed',
       challenge: reason === 'missing' ? { ...open, unanswered: open.unanswered + 1 } : undefined,
     });
-    const [oldest = key] = this.#senders.keys();
-    if (this.#senders.size > SENDERS_MAX) this.#senders.delete(oldest);
+    if (this.#senders.size <= SENDERS_MAX) return;
+    const all = [...this.#senders];
+    const [oldest = key] = all.find(([, each]) => each.owner === undefined) ?? all[0] ?? [];
+    this.#senders.delete(oldest);
   }
 
-  noteAccepted(sender: Sender, hasPassword: boolean): void {
-    const key = keyOf(sender);
+  /** `owner` is the token, user or intake whose credential the accepted request has. */
+  noteAccepted(sender: Sender, hasPassword: boolean, owner?: string): void {
+    const isNew = this.known.noteSender(keyOf(sender));
+    for (const [key, refused] of this.#senders) {
+      if (refused.sender.input !== sender.input || refused.sender.program !== sender.program)
+        continue;
+      const isSameOwner = refused.owner !== undefined && refused.owner === owner;
+      if (refused.sender.address === sender.address) {
+        // One host often runs several scripts with their own keys, so only the new key of the same intake is a repair.
+        if (isSameOwner || !hasWrongKey(refused.reason)) this.#repair(key, hasPassword);
+      } else if (isNew && (isSameOwner || sender.program === 'Prometheus')) {
+        // A pod that was replaced to get the new credential comes back at another address.
+        this.#repair(key, false);
+      }
+    }
+  }
+
+  #repair(key: string, hasPassword: boolean): void {
     let refusals = this.#senders.get(key);
     const open = hasPassword ? this.#openChallenge(refusals) : undefined;
     if (refusals !== undefined && open !== undefined) {
@@ -146,13 +172,15 @@ export class RefusedSenders {
 
   /** Returns one trouble for all refused senders, or none. `member` is the name of this node. */
   troubles(member: string): readonly Trouble[] {
+    this.known.learnFromState();
     for (const [key, refusals] of this.#senders)
       if (this.#isQuiet(refusals)) this.#senders.delete(key);
     const shown = [...this.#senders.values()]
       .flatMap((refusals) => (this.#openChallenge(refusals) ?? { before: refusals }).before ?? [])
       .filter(({ state }) => state !== 'repaired');
     if (shown.length === 0) return [];
-    const rank = ({ sender }: Refusals): number => (PROGRAMS.has(sender.program) ? 0 : 1);
+    const rank = ({ owner, sender }: Refusals): number =>
+      (owner === undefined ? 2 : 0) + (PROGRAMS.has(sender.program) ? 0 : 1);
     shown.sort((a, b) => rank(a) - rank(b) || compareStrings(refusalText(a), refusalText(b)));
     const texts = new Map(shown.map((refusals) => [refusalText(refusals), refusals]));
     const named = [...texts.values()].slice(0, NAMED_MAX);
@@ -169,9 +197,18 @@ export class RefusedSenders {
         problem: `${member} refuses ${named.map(refusalText).join('; ')}${others}.`,
         consequence: [...new Set(inputs.map(({ consequence }) => consequence))].join(' '),
         remedy: `If the sender is yours, ${remedies}. Otherwise block its address.`,
+        isCritical: shown.some((refusals) => this.#isCritical(refusals)),
         addresses: [...new Set(named.map(({ sender }) => sender.address))],
       },
     ];
+  }
+
+  #isCritical({ firstMs, lastMs, owner, sender, state }: Refusals): boolean {
+    // A heartbeat whose pings are refused fires by itself, and a refused change of a definition loses no alert.
+    if (owner === undefined || INPUTS[sender.input].consequence !== LOST) return false;
+    // If requests are accepted in between, only further refusals show that the sender is still broken.
+    const untilMs = state === 'mixed' ? lastMs : this.#clock.monotonicMs();
+    return untilMs - firstMs >= GRACE_MS;
   }
 
   #openChallenge(refusals: Refusals | undefined): Challenge | undefined {
@@ -182,6 +219,10 @@ export class RefusedSenders {
   #isQuiet({ lastMs, sender }: Refusals): boolean {
     return this.#clock.monotonicMs() - lastMs >= INPUTS[sender.input].quietMs;
   }
+}
+
+function hasWrongKey(reason: Reason): boolean {
+  return reason === 'key' || reason === 'name';
 }
 
 function keyOf({ address, input, program }: Sender): string {

@@ -6,6 +6,7 @@
 
 import type { Context } from 'hono';
 import { CLUSTER_HEADER } from '#base/lib/cluster-header.ts';
+import { keyHashOf } from '#base/lib/key-hash.ts';
 import { isObject } from '#base/lib/text/json-values.ts';
 import { WARNING_START } from '#base/lib/text/refusal-text.ts';
 import { outputsOf } from '#commands/input/heartbeats.ts';
@@ -107,6 +108,7 @@ export class IntakeRequests {
     const sent = await this.#keyOf(c, path);
     if ('status' in sent) return this.#refuseUnknown(c, route, sent);
     const { key } = sent;
+    c.set('intakeKeyHash', keyHashOf(key));
     const intake = sent.intake ?? (await findIntake(node, route, key));
     if ('status' in intake) return this.#refuseUnknown(c, route, intake, key);
     const request = { c, route, key, intake };

@@ -48,6 +48,31 @@ export class TrustedProxies {
   }
 }
 
+/** The networks that the internet does not route: private, shared, link-local and loopback addresses. */
+const PRIVATE_NETWORKS = new TrustedProxies([
+  { address: '10.0.0.0', prefix: 8 },
+  { address: '100.64.0.0', prefix: 10 },
+  { address: '127.0.0.0', prefix: 8 },
+  { address: '169.254.0.0', prefix: 16 },
+  { address: '172.16.0.0', prefix: 12 },
+  { address: '192.168.0.0', prefix: 16 },
+  { address: '::1', prefix: 128 },
+  { address: 'fc00::', prefix: 7 },
+  { address: 'fe80::', prefix: 10 },
+]);
+
+/**
+ * Whether a request of the `client` comes from a private network. Behind a proxy that is not trusted, every client has the
+ * proxy's address. So each address that a proxy has passed on must be private too.
+ */
+export function isFromPrivateNetwork(client: string, headers: IncomingMessage['headers']): boolean {
+  const forwarded = [...(headers.forwarded ?? '').matchAll(/\bfor="?([^",;]+)/gi)];
+  const hops = [headers['x-forwarded-for'], headers['x-real-ip'], forwarded.map(([, hop]) => hop)]
+    .flat()
+    .flatMap((list) => list?.split(',') ?? []);
+  return [client, ...hops].every((hop) => PRIVATE_NETWORKS.has(addressIn(hop.trim()) ?? ''));
+}
+
 /**
  * Returns the key under which limits count a client: an IPv4 address, or the /64 network of an IPv6 address. A single
  * IPv6 client usually controls its whole /64.

@@ -252,3 +252,117 @@ test('a known program is named first, and equal sentences are said once', async 
     /^n1 refuses alerts from Prometheus [^;]*; alerts from a sender [^;]*$/,
   );
 });
+
+/** Returns whether the trouble is critical after some minutes, or undefined if there is no trouble. */
+async function criticalAfter(harness: ApiHarness, minutes: number): Promise<boolean | undefined> {
+  const trouble: { readonly isCritical?: boolean } | undefined = await troubleAfter(
+    harness,
+    minutes * MINUTE,
+  );
+  return trouble?.isCritical;
+}
+
+function replaceKey(harness: ApiHarness, key: string): void {
+  const read = readConfig(CONFIG.replace(KEY, key), { file: 'tocsin.yml' });
+  if (!read.ok) throw new Error(JSON.stringify(read.problems));
+  harness.node.fold([{ kind: 'config', ...read.command }]);
+}
+
+test.each([
+  [true, PROMETHEUS],
+  [true, { ...PROMETHEUS, 'x-forwarded-for': '10.1.2.3, fd00::1' }],
+  [false, { ...PROMETHEUS, 'x-forwarded-for': '10.1.2.3, 203.0.113.7' }],
+  [false, { ...PROMETHEUS, 'x-real-ip': '203.0.113.7' }],
+  [false, { ...PROMETHEUS, forwarded: 'for="[2001:db8::1]:4711";proto=https' }],
+  [false, bearer('never-valid')],
+  [false, bearer('read')],
+  [false, basic('ann:guess')],
+])('critical is %s for a refused push with %j', async (isCritical, headers) => {
+  const harness = await securedHarness();
+  await send(harness, PUSH, headers);
+  expect(await criticalAfter(harness, 5)).toBe(isCritical);
+});
+
+test.each([bearer('push'), basic('ann:ann-pass'), basic('anybody:token-of-push')])(
+  'a sender whose credential %j was removed from the web configuration is critical',
+  async (headers) => {
+    const harness = await securedHarness();
+    expect(await send(harness, PUSH, headers)).toBe(200);
+    const hash = createHash('sha256').update('token-of-read').digest('hex');
+    harness.use({ ...OPEN, tokens: new Map([[hash, { name: 'new', scopes: SCOPES }]]) });
+    expect(await send(harness, PUSH, headers)).toBe(401);
+    expect(await criticalAfter(harness, 5)).toBe(true);
+    expect(await send(harness, PUSH, bearer('read'))).toBe(200);
+    expect(await criticalAfter(harness, 0)).toBeUndefined();
+  },
+);
+
+test.each(['revoked', 'expired'])(
+  'a token that is %s before its first use is critical',
+  async (how) => {
+    const harness = await openHarness({ web: { ...OPEN, hasAccounts: true } });
+    const add = (name: string, scope: Scope, expiresAt: number | null): void => {
+      const hash = createHash('sha256').update(`token-of-${name}`).digest('hex');
+      harness.node.fold([
+        { kind: 'token', name, hash, scopes: [scope], teams: [], expiresAt, maker: null },
+      ]);
+    };
+    add('read', 'read', null);
+    add('push', 'push', how === 'expired' ? harness.clock.now() + MINUTE : null);
+    expect(await criticalAfter(harness, 2)).toBeUndefined();
+    if (how === 'revoked') harness.node.fold([{ kind: 'revokeToken', name: 'push' }]);
+    expect(await send(harness, PUSH, bearer('push'))).toBe(401);
+    expect(await criticalAfter(harness, 5)).toBe(true);
+  },
+);
+
+test('the replaced key of an intake is critical, until its sender has the new key', async () => {
+  const harness = await securedHarness();
+  await send(harness, `POST /in/webhook/${STALE}`);
+  expect(await criticalAfter(harness, 5)).toBe(false);
+  expect(await criticalAfter(harness, 60)).toBeUndefined();
+  replaceKey(harness, 'newer-key-0123456789');
+  expect(await send(harness, `POST /in/webhook/${KEY}`)).toBe(401);
+  expect(await criticalAfter(harness, 5)).toBe(true);
+  await send(harness, 'POST /in/webhook/newer-key-0123456789');
+  expect(await criticalAfter(harness, 0)).toBeUndefined();
+});
+
+test('a short refusal wakes nobody, also while strangers keep the trouble going', async () => {
+  const harness = await securedHarness();
+  const stranger = { ...PROMETHEUS, 'x-forwarded-for': '203.0.113.7' };
+  const seen = new Set<boolean | undefined>();
+  for (let minute = 0; minute < 20; minute++) {
+    const isRotating = minute >= 8 && minute < 11;
+    await send(harness, PUSH, { ...PROMETHEUS, ...bearer(isRotating ? 'old' : 'push') });
+    await send(harness, PUSH, stranger);
+    seen.add(await criticalAfter(harness, 1));
+  }
+  expect([...seen]).toEqual([false]);
+});
+
+const prometheusAt = (address: string) =>
+  ({ input: 'alerts', address, program: 'Prometheus' }) as const;
+
+test('a thousand strangers do not push a real sender out', () => {
+  const clock = new HandClock(0);
+  const senders = new RefusedSenders(clock);
+  senders.noteRefused(prometheusAt('10.9.9.9'), 'wrong', 'Prometheus');
+  for (let i = 0; i < 1_000; i++) senders.noteRefused(prometheusAt(`2001:db8::${i}`), 'wrong');
+  clock.advance(5 * MINUTE);
+  expect(senders.troubles('n1')).toMatchObject([
+    { isCritical: true, addresses: ['10.9.9.9', expect.anything(), expect.anything()] },
+  ]);
+});
+
+test('a replacement at a new address ends the trouble, but a working replica does not', () => {
+  const clock = new HandClock(0);
+  const senders = new RefusedSenders(clock);
+  senders.noteAccepted(prometheusAt('10.0.0.2'), false);
+  senders.noteRefused(prometheusAt('10.0.0.1'), 'wrong', 'Prometheus');
+  senders.noteAccepted(prometheusAt('10.0.0.2'), false);
+  clock.advance(5 * MINUTE);
+  expect(senders.troubles('n1')).toMatchObject([{ isCritical: true }]);
+  senders.noteAccepted(prometheusAt('10.0.0.3'), false);
+  expect(senders.troubles('n1')).toEqual([]);
+});
