@@ -7,6 +7,8 @@ export const TROUBLE_KINDS = [
   'etcd-unreachable',
   'etcd-other-cluster',
   'refused-sender',
+  'readings-dropped',
+  'input-refused',
   'secret-file',
   'backup-failed',
   'accounts-flag-missing',

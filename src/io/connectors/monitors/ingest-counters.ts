@@ -7,6 +7,7 @@
 
 import type { LostReadings } from '#base/ports/ingest.ts';
 import type { Clock, Logger } from '#base/ports/system.ts';
+import { CARBON } from '#commands/input/observe.ts';
 
 /** Why readings are dropped. */
 export const DROP_REASONS = [
@@ -56,6 +57,10 @@ export interface IngestCounterTotals {
 export interface IngestCountersModules {
   readonly clock: Clock;
   readonly logger: Logger;
+  /** Turns drops into a trouble. */
+  readonly lostInput?: {
+    noteDropped(reason: DropReason, text: () => string, isPoll: boolean): void;
+  };
 }
 
 export class IngestCounters implements IngestCounterTotals {
@@ -78,6 +83,7 @@ export class IngestCounters implements IngestCounterTotals {
 
   /**
    * Counts dropped readings of a source. For the log line, `sample` returns one of them, and `host` is their sender.
+   * `line` returns a text that begins with the name of their series, if `sample` does not.
    */
   drop(
     reason: DropReason,
@@ -85,9 +91,11 @@ export class IngestCounters implements IngestCounterTotals {
     count: number,
     sample: () => string,
     host?: string,
+    line: () => string = sample,
   ): void {
     if (count === 0) return;
     this.dropped[reason] += count;
+    this.#modules.lostInput?.noteDropped(reason, line, source !== CARBON);
     const nowMs = this.#modules.clock.monotonicMs();
     const sender = host === undefined ? undefined : this.#senderOf(host, nowMs);
     const dropLog = this.#dropLogOf(reason, source, sender);

@@ -50,6 +50,7 @@ import { anonymousBytes } from './process/memory-limit.ts';
 import { memoryShares } from './process/memory-shares.ts';
 import { startCommand } from './process/start-command.ts';
 import { realClock, realRandom } from './process/system-ports.ts';
+import type { LostInput } from './troubles/lost-input.ts';
 import { SecretFiles } from './troubles/secret-files.ts';
 import { logTroubles } from './troubles/trouble-log.ts';
 
@@ -61,6 +62,7 @@ export interface HttpPortModules extends KeptHistory {
   readonly web: WebAccess | null;
   readonly logger: Logger;
   readonly metrics: Metrics;
+  readonly lostInput: LostInput;
   readonly cleanups: Cleanups;
   readonly configThread: Pick<ConfigThread, 'ask'>;
   /** Returns the section `global` of a configuration file. */
@@ -159,10 +161,11 @@ type TroubleModules = Required<Pick<HttpModules, 'refusedSenders' | 'troubles'>>
 /** Collects the troubles of all sources, and reports them in the log and the metrics. */
 function watchTroubles(
   { accounts, name, shadow: isShadow }: DaemonOptions,
-  { cleanups, globalOf, logger, metrics, node, onSecretFiles, web }: HttpPortModules,
+  { cleanups, globalOf, logger, lostInput, metrics, node, onSecretFiles, web }: HttpPortModules,
   { backups }: BackupModules,
 ): TroubleModules {
-  const refusedSenders = new RefusedSenders(realClock);
+  const refusedSenders = new RefusedSenders(realClock, node);
+  lostInput.watch(node);
   const secretFiles = new SecretFiles({ node, clock: realClock, globalOf, isShadow });
   cleanups.add('files of secrets', secretFiles.start());
   onSecretFiles(secretFiles);
@@ -172,6 +175,7 @@ function watchTroubles(
   const troubles = (): readonly Trouble[] => [
     ...node.troubles(),
     ...refusedSenders.troubles(name),
+    ...lostInput.troubles(name),
     ...secretFiles.troubles(name),
     ...(backups?.troubles() ?? []),
     ...missingFlag(),
@@ -243,6 +247,7 @@ async function listen(
       failedReloads: modules.failedReloads,
       troubles: modules.troubles,
       refusedSenders: modules.refusedSenders,
+      onLateReading: (series) => modules.lostInput.noteDropped('late', () => series),
       externalUrl: modules.externalUrl,
       reach: modules.reach,
       started: startCommand(process),

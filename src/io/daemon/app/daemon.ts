@@ -459,6 +459,7 @@ class Daemon {
       web,
       logger: this.#logger,
       metrics: this.#instruments.metrics,
+      lostInput: this.#instruments.lostInput,
       cleanups: this.#cleanups,
       configThread: this.#configThread,
       globalOf: (source) => config.globalOf(source),

@@ -20,11 +20,13 @@ import { Heap } from './process/heap.ts';
 import { anonymousBytes, cgroupMemoryLimitOr, followMemoryLimit } from './process/memory-limit.ts';
 import { MEMORY_LIMIT_MIN } from './process/memory-shares.ts';
 import { realClock } from './process/system-ports.ts';
+import { LostInput } from './troubles/lost-input.ts';
 
 export class Instruments {
   readonly descriptors = new Descriptors(realClock);
   readonly heap: Heap;
   readonly ingestCounters: IngestCounters;
+  readonly lostInput = new LostInput(realClock);
   readonly metrics: Metrics;
   /** Call this when the node starts, after its state has been loaded. */
   readonly nodeStarts: () => void;
@@ -54,7 +56,11 @@ export class Instruments {
       cleanups.add('memory limit', stop);
     }
     this.#limitWarnings = new LimitWarnings(realClock, logger);
-    this.ingestCounters = new IngestCounters({ clock: realClock, logger });
+    this.ingestCounters = new IngestCounters({
+      clock: realClock,
+      logger,
+      lostInput: this.lostInput,
+    });
     this.metrics = createMetrics({
       version: VERSION,
       revision: REVISION,
@@ -77,6 +83,7 @@ export class Instruments {
   /** Counts and logs input that a limit has rejected. */
   refused(limit: StateLimitName, count: number): void {
     this.metrics.refused?.(limit, count);
+    this.lostInput.noteRefused(limit, count);
     this.#limitWarnings.note(limit, count);
   }
 

@@ -121,6 +121,8 @@ export interface HttpModules {
   readonly troubles: () => readonly Trouble[];
   /** The table that all addresses of `--http` share. Absent for a past state. */
   readonly refusedSenders?: RefusedSenders;
+  /** Called for each posted reading that is dropped because its timestamp is too old. */
+  readonly onLateReading?: (series: string) => void;
   /**
    * Sends a test alert with the extra `labels` to each integration of a receiver. Resolves to null if there is no such
    * receiver. `receiver` is a name, or the model of a draft. With `onlySends`, the message is no test, and the node never

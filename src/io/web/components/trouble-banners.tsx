@@ -19,6 +19,8 @@ const KINDS: Readonly<Record<string, readonly [sentence: string | null, section:
   'etcd-unreachable': ['New members may not find this cluster.', 'etcd-is-unreachable'],
   'etcd-other-cluster': ['New members may not join this cluster.', 'etcd-names-another-cluster'],
   'refused-sender': ['A sender is refused, so alerts may be missing.', 'a-sender-is-refused'],
+  'readings-dropped': ['Readings are dropped, so checks may not fire.', 'readings-are-dropped'],
+  'input-refused': [null, 'a-limit-refuses-input'],
   'secret-file': [
     'A secret is unusable, so pages or polls may fail.',
     'the-file-of-a-secret-is-unusable',

@@ -246,7 +246,7 @@ export class CarbonLines {
     this.#slow++;
     const spelling = bytes.subarray(start, end);
     const text = decodeName(spelling);
-    const name = normalSeriesName(this.#prefix?.cut(text) ?? text);
+    const name = normalSeriesName(this.#withoutPrefix(text));
     if (name === null) {
       if (value !== null) this.#drop('bad-name', bytes, start, end);
       return;
@@ -302,7 +302,12 @@ export class CarbonLines {
       1,
       () => this.redact(bytes.toString('latin1', start, end)),
       this.#host,
+      () => this.#withoutPrefix(bytes.toString('utf8', start, end).trimStart()),
     );
+  }
+
+  #withoutPrefix(line: string): string {
+    return this.#prefix?.cut(line) ?? line;
   }
 }
 

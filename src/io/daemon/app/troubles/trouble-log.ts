@@ -24,6 +24,8 @@ const LINES: Readonly<Record<TroubleKind, Lines>> = {
   'etcd-unreachable': { level: 'warn', lasts: 'etcd unreachable', ended: 'etcd reachable again' },
   'etcd-other-cluster': { level: 'error', lasts: 'etcd lists a different cluster' },
   'refused-sender': { level: 'error', lasts: 'a sender is refused' },
+  'readings-dropped': { level: 'warn', lasts: 'checks miss dropped readings' },
+  'input-refused': { level: 'error', lasts: 'a limit refuses input' },
   'secret-file': { level: 'error', lasts: 'the file of a secret is unusable' },
   'backup-failed': { level: 'warn', lasts: 'backup failed' },
   'accounts-flag-missing': { level: 'warn', lasts: 'this node lacks --accounts' },

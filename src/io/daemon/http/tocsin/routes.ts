@@ -236,6 +236,7 @@ async function postObservations(
     return c.json({ index, at, count, otherShard } satisfies ObservedAnswer);
   }
   counters.readingsDropped('late', late);
+  for (const { isLate, series } of own) if (isLate) modules.onLateReading?.(series);
   if (proposed.ok) {
     const { at, index } = proposed;
     const answer: ObservedAnswer = {

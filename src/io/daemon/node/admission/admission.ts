@@ -35,7 +35,7 @@ export interface AdmissionModules {
  * The refusal while the history is over its limit. Only readings are refused, because later readings replace them,
  * whereas nothing replaces a lost alert.
  */
-const OVER_RETENTION: Refusal = {
+export const OVER_RETENTION: Refusal = {
   ok: false,
   code: 'busy',
   message:
