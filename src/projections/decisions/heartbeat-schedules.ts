@@ -28,7 +28,8 @@ export function* dueSchedules(
   for (const { key: heartbeat } of someDue(state.scheduleTimers, now, SCHEDULES_MAX)) {
     const cron = heartbeatsOf(state).get(heartbeat)?.cron ?? null;
     if (cron === null) throw new Error(`heartbeat ${heartbeat} waits for a time and has no cron`);
-    const after = existing(state.heartbeats, heartbeat).since.at;
+    const row = existing(state.heartbeats, heartbeat);
+    const after = row.nextRunAfter ?? row.since.at;
     schedules.push({ kind: 'schedule', heartbeat, cron, after, dueAt: nextCronTime(cron, after) });
     yield;
   }

@@ -125,16 +125,16 @@ describe('a gap', () => {
   it.each([
     [{}, '5:00', '25:00', '32:00'],
     [{ cron: '10 * * * *' }, '1:00', '9:00', '12:00'],
-    [{ cron: '10 * * * *' }, '5:00', '25:00', '27:00'],
+    [{ cron: '10 0 * * *' }, '5:00', '25:00', '27:00'],
     // A minute was left, and the job gets two to return.
-    [{ cron: '10 * * * *' }, '11:00', '25:00', '27:00'],
+    [{ cron: '10 0 * * *' }, '11:00', '25:00', '27:00'],
   ])('is left out of %j from %s to %s', (sketch, from, to, firesAt) => {
     const scenario = scenarioWith(sketch).at(from).dies().at(to).leads('node-2').at('59:00');
     expect(eventsOf(scenario)).toEqual([`${firesAt} overdue backup: late`]);
   });
 
   it('is left out of the grace of a start, which then lasts two minutes', () => {
-    const scenario = scenarioWith({})
+    const scenario = scenarioWith({ interval: '1d' })
       .ping('backup', 'start')
       .at('1:00')
       .dies()

@@ -52,7 +52,7 @@ const ROUTINE_FIELDS: Readonly<Partial<Record<string, RegExp>>> = {
   facts:
     /^(seriesCount|forgotten|checkIds|nextCheckId|editReadTime|audited|keptBrieflyAt|room|checkAlerts|notesSize|defineRequests|resumedAt|listeningSince|gaps)\b/,
   heartbeats:
-    /^(since|lastPingAt|cronDueAt|started|openRuns|recentPings|lastRun|wakeAt|scheduleAt)\b/,
+    /^(since|lastPingAt|cronDueAt|awaitedRun|nextRunAfter|started|openRuns|recentPings|lastRun|wakeAt|scheduleAt)\b/,
   intakes: /^(open|lastEvent)\b/,
   senders: /^(heardAt|since|holdsUntil|readyAt|wakeAt)\b/,
   alertingRules: /^(evaluatedAt|clock|hasMore|tookMs|generatorUrl|resultAt|wakeAt|sets)\b/,

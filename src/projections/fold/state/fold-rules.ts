@@ -21,7 +21,7 @@ export const NEW_RULES = {
   /** A series is not forgotten while its `missing` alert fires and nobody has acknowledged that alert. */
   missingOutlastsExpiry: { since: 14 },
 
-  /** A ping that was due while Tocsin could not receive it is unknown, and not late. */
+  /** A ping that was due while Tocsin could not receive it is unknown: Tocsin waits for a near run, or its page says so. */
   unheardPings: { since: 14 },
 } as const satisfies Readonly<Record<string, FoldRuleDefinition>>;
 

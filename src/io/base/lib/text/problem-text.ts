@@ -2,8 +2,8 @@
 
 import type { Heartbeat } from '#commands/input/heartbeats.ts';
 import { labelValue, sameLabels } from '#commands/labels.ts';
-import { dueAtOf } from '#fold/sources/heartbeats/deadlines.ts';
 import { heartbeatsOf } from '#fold/sources/heartbeats/definitions.ts';
+import { dueAtOf } from '#fold/sources/heartbeats/outages.ts';
 import type { NotifiedAlert, State } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
 import { alertTexts } from '../../template/alert-texts.ts';
@@ -69,7 +69,14 @@ export function problemOf(
 
 function jobProblem(
   alert: DescribedAlert,
-  { output = '', output_end: end = output, reason, summary = '', ...annotations }: KeyValues,
+  {
+    output = '',
+    output_end: end = output,
+    reason,
+    summary = '',
+    tocsin_outage: outage = '',
+    ...annotations
+  }: KeyValues,
   heartbeat: Heartbeat,
   {
     now,
@@ -80,7 +87,7 @@ function jobProblem(
   const { graceMs, name } = heartbeat;
   const problem = (words: string, text: string, more: KeyValues = {}): Problem => ({
     headline: `${oneLine(name)} ${words}`,
-    text: oneLine([text, summary].filter((each) => each !== '').join('; '), PROBLEM_MAX),
+    text: oneLine([text, outage, summary].filter((each) => each !== '').join('; '), PROBLEM_MAX),
     annotations: { ...more, ...annotations },
   });
   if (alert.resolved) return { headline: oneLine(name), text: '', annotations: {} };

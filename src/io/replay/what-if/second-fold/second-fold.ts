@@ -459,6 +459,7 @@ export class SecondFold {
   #isRecordedSchedule(name: string): boolean {
     const [a, b] = [get(this.#a.heartbeats, name), get(this.state.heartbeats, name)];
     if (a === undefined || a.scheduleAt === 0 || a.since.at !== b?.since.at) return false;
+    if (a.nextRunAfter !== b.nextRunAfter) return false;
     const cronIn = (state: State) => heartbeatsOf(state).get(name)?.cron ?? null;
     return isSameCron(cronIn(this.#a), cronIn(this.state));
   }

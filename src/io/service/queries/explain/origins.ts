@@ -81,8 +81,12 @@ export function heartbeatText(state: State, name: string): string | undefined {
   if (status === null) return undefined;
   const { dueAt, firesAt, lastPingAt, reason } = status;
   const ping = lastPingAt === null ? 'it has had no ping' : `its last ping was at ${lastPingAt}`;
+  const outage =
+    get(state.heartbeats, name)?.awaitedRun === undefined
+      ? ''
+      : `. Tocsin may have missed a ping during its own outage, and waits for the run at ${dueAt}`;
   return reason === null
-    ? `The heartbeat ${name} is ${status.state}: ${ping}, and it fires at ${firesAt ?? dueAt} without one`
+    ? `The heartbeat ${name} is ${status.state}: ${ping}, and it fires at ${firesAt ?? dueAt} without one${outage}`
     : `The heartbeat ${name} is down (${reason}): ${ping}, and only a success resolves it`;
 }
 

@@ -1,11 +1,19 @@
 /** The status of a heartbeat. */
 
 import { nextCronTime } from '#base/lib/time/cron.ts';
-import { deadlineOf, dueAtOf } from '#fold/sources/heartbeats/deadlines.ts';
+import type { Heartbeat } from '#commands/input/heartbeats.ts';
+import { deadlineOf } from '#fold/sources/heartbeats/deadlines.ts';
 import { heartbeatsOf } from '#fold/sources/heartbeats/definitions.ts';
+import {
+  awaitingRun,
+  dueAtOf,
+  excusingOutage,
+  nextIntervalTime,
+  nextRunAfter,
+} from '#fold/sources/heartbeats/outages.ts';
 import type { State } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
-import { heartbeatState, type DownReason } from '#state/tables/heartbeats.ts';
+import { heartbeatState, type DownReason, type HeartbeatRow } from '#state/tables/heartbeats.ts';
 import type { PingAnswer } from '../../api/definitions.ts';
 
 /** Times are RFC 3339. */
@@ -33,10 +41,22 @@ export function heartbeatStatus(state: State, name: string): HeartbeatStatus | n
     state: heartbeatState(row),
     lastPingAt: row.lastPingAt === 0 ? null : text(row.lastPingAt),
     dueAt: text(dueAtOf(heartbeat, row)),
-    firesAt: row.down === null ? text(deadlineOf(state.facts, heartbeat, row).at) : null,
+    firesAt: row.down === null ? text(firesAtOf(state, heartbeat, row)) : null,
     startedAt: row.started === null ? null : text(row.started.at),
     reason: row.down?.reason ?? null,
   };
+}
+
+/** Returns when the alert fires without a further ping. That includes the wait for the next run after an outage. */
+function firesAtOf(state: State, heartbeat: Heartbeat, row: HeartbeatRow): number {
+  const { at } = deadlineOf(state, heartbeat, row);
+  const outage = excusingOutage(state, heartbeat, row);
+  if (outage === undefined) return at;
+  const after = nextRunAfter(heartbeat, row, outage);
+  const { cron } = heartbeat;
+  const dueAt = cron === null ? nextIntervalTime(heartbeat, row, after) : nextCronTime(cron, after);
+  const awaiting = awaitingRun(row, outage, dueAt, at);
+  return awaiting === null ? at : Math.max(at, firesAtOf(state, heartbeat, awaiting));
 }
 
 /** Returns the most recent pings of a heartbeat, newest first. */

@@ -1,20 +1,13 @@
 /**
- * Computes when a heartbeat's next ping is due, and when the heartbeat goes down. Gaps in which no node listened count
- * towards neither `interval` nor `grace`.
+ * Computes when a heartbeat goes down. Gaps in which no node listened count towards neither `interval` nor `grace`.
+ * `outages.ts` decides what happens at that deadline if a gap may have swallowed the ping.
  */
 
 import type { Heartbeat } from '#commands/input/heartbeats.ts';
 import type { Facts } from '#state/state.ts';
 import type { HeartbeatRow, Instant } from '#state/tables/heartbeats.ts';
 import { endOfWait, gapsSince } from '#state/time/gaps.ts';
-
-/**
- * Returns when the next ping is due, ignoring `grace` and gaps. With `cron`, returns 0 until the leader has recorded
- * the due time.
- */
-export function dueAtOf({ cron, intervalMs }: Heartbeat, row: HeartbeatRow): number {
-  return cron === null ? row.since.at + intervalMs : row.cronDueAt;
-}
+import { dueAtOf, excusingOutage, NEXT_RUN_WITHIN_MS, type Listening } from './outages.ts';
 
 export interface Deadline {
   /** The log time of the deadline; Infinity if there is none. */
@@ -22,27 +15,43 @@ export interface Deadline {
   readonly reason: 'late' | 'overrun';
 }
 
-/** Returns when and why a heartbeat goes down unless a ping arrives first. */
-export function deadlineOf(facts: Facts, heartbeat: Heartbeat, row: HeartbeatRow): Deadline {
-  const { cron, graceMs, intervalMs } = heartbeat;
-  const after = ({ listenedAt }: Instant, ms: number): number =>
-    endOfWait(facts, listenedAt + ms, ms) + gapsSince(facts, 0);
-  const lateAt =
-    cron === null ? after(row.since, intervalMs + graceMs) : afterCron(facts, row, graceMs);
-  const overrunAt = row.started === null ? Infinity : after(row.started, graceMs);
+/** Returns when and why a heartbeat is overdue unless a ping arrives first. */
+export function deadlineOf(state: Listening, heartbeat: Heartbeat, row: HeartbeatRow): Deadline {
+  const lateAt = lateAtOf(state, heartbeat, row);
+  const overrunAt =
+    row.started === null ? Infinity : afterListening(state.facts, row.started, heartbeat.graceMs);
   return overrunAt < lateAt ? { at: overrunAt, reason: 'overrun' } : { at: lateAt, reason: 'late' };
 }
 
+function lateAtOf(state: Listening, heartbeat: Heartbeat, row: HeartbeatRow): number {
+  const { cron, graceMs, intervalMs } = heartbeat;
+  const afterDue = (): number => afterDueTime(state.facts, dueAtOf(heartbeat, row), graceMs);
+  if (cron !== null) return afterDue();
+  const afterInterval = afterListening(state.facts, row.since, intervalMs + graceMs);
+  const isAwaited = row.awaitedRun !== undefined;
+  // A short interval always gets its whole listening time, because the job may have been down together with Tocsin.
+  if (intervalMs <= NEXT_RUN_WITHIN_MS)
+    return isAwaited ? Math.max(afterInterval, afterDue()) : afterInterval;
+  // If an outage has covered the due time, the rest of a long interval could delay the page by hours.
+  const isUnheard = row.started === null && excusingOutage(state, heartbeat, row) !== undefined;
+  return isAwaited || isUnheard ? afterDue() : afterInterval;
+}
+
+/** Returns the log time at which Tocsin has listened for `ms` since an instant. */
+function afterListening(facts: Facts, { listenedAt }: Instant, ms: number): number {
+  return endOfWait(facts, listenedAt + ms, ms) + gapsSince(facts, 0);
+}
+
 /**
- * Returns the deadline of a heartbeat with `cron`. A gap does not move a time on the calendar, so only the part of a
- * gap after the due time extends the deadline.
+ * Returns the deadline of a ping that is due at a time on the calendar. A gap does not move such a time, so only the
+ * part of a gap after the due time extends the deadline.
  */
-function afterCron(facts: Facts, { cronDueAt }: HeartbeatRow, graceMs: number): number {
-  if (cronDueAt === 0) return Infinity;
+function afterDueTime(facts: Facts, dueAt: number, graceMs: number): number {
+  if (dueAt === 0) return Infinity;
   const lostMs = (facts.gaps ?? []).reduce(
-    (sum, { ms, until }) => sum + Math.max(0, Math.min(ms, until - cronDueAt)),
+    (sum, { ms, until }) => sum + Math.max(0, Math.min(ms, until - dueAt)),
     0,
   );
   const gapsMs = gapsSince(facts, 0);
-  return endOfWait(facts, cronDueAt + graceMs + lostMs - gapsMs, graceMs) + gapsMs;
+  return endOfWait(facts, dueAt + graceMs + lostMs - gapsMs, graceMs) + gapsMs;
 }

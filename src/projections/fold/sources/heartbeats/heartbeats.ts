@@ -30,8 +30,17 @@ import {
   type SourceAlert,
 } from '../../alerting/life-cycle/life-cycle.ts';
 import { asTemplate } from '../../alerting/life-cycle/raised-alerts.ts';
-import { deadlineOf, dueAtOf } from './deadlines.ts';
+import { deadlineOf } from './deadlines.ts';
 import { heartbeatsOf } from './definitions.ts';
+import {
+  awaitingRun,
+  dueAtOf,
+  excusingOutage,
+  nextIntervalTime,
+  nextRunAfter,
+  outagesOf,
+  outageText,
+} from './outages.ts';
 import { withRecentPing } from './recent-pings.ts';
 import { renamedHeartbeats } from './renames.ts';
 import { endOfRun, openRunsAfterStart } from './runs.ts';
@@ -58,7 +67,7 @@ export function ping(tx: Transaction, command: Ping): void {
     return;
   }
   const ended = {
-    ...row,
+    ...withoutAwaitedRun(row),
     ...end.runs,
     since: now(tx),
     lastPingAt: tx.at,
@@ -92,7 +101,7 @@ function withDetails(
  * newest run has exceeded `grace`: then the heartbeat is down for an overrun.
  */
 function afterSuccess(tx: Transaction, heartbeat: Heartbeat, row: HeartbeatRow): HeartbeatRow {
-  if (row.started !== null && deadlineOf(tx.facts, heartbeat, row).at <= tx.at) {
+  if (row.started !== null && deadlineOf(tx, heartbeat, row).at <= tx.at) {
     return row.down?.reason === 'overrun' ? row : markDown(tx, heartbeat, row, 'overrun');
   }
   endDownAlert(tx, heartbeat, row, 'recovered');
@@ -128,8 +137,12 @@ export function durationReading(
  */
 export function schedule(tx: Transaction, { after, cron, dueAt, heartbeat: name }: Schedule): void {
   const [heartbeat, row] = [heartbeatsOf(tx).get(name), tx.get('heartbeats', name)];
-  if (heartbeat !== undefined && row?.since.at === after && isSameCron(heartbeat.cron, cron)) {
-    if (row.cronDueAt === 0) return store(tx, heartbeat, { ...row, cronDueAt: dueAt });
+  if (heartbeat !== undefined && row !== undefined && isSameCron(heartbeat.cron, cron)) {
+    if (row.since.at === after && row.cronDueAt === 0)
+      return store(tx, heartbeat, { ...row, cronDueAt: dueAt });
+    const { nextRunAfter: asked, ...answered } = row;
+    if (asked === after)
+      return store(tx, heartbeat, checkDeadline(tx, heartbeat, answered, { after, dueAt }));
   }
   tx.note({ kind: 'ignored', command: 'schedule', subject: name, why: 'it is outdated' });
 }
@@ -145,8 +158,39 @@ export function heartbeatDue(tx: Transaction, name: string, timerAt: number): vo
   if (row.down !== null) {
     return store(tx, heartbeat, { ...row, down: raiseDownAlert(tx, heartbeat, row.down) });
   }
-  const { at, reason } = deadlineOf(tx.facts, heartbeat, row);
-  store(tx, heartbeat, at <= tx.at ? markDown(tx, heartbeat, row, reason) : row);
+  store(tx, heartbeat, checkDeadline(tx, heartbeat, row));
+}
+
+/**
+ * Marks a heartbeat as down if its deadline has passed, unless an outage lets it wait for the job's next run. With
+ * `cron`, the returned row first asks the leader when that run is due, and `recorded` is the leader's answer.
+ */
+function checkDeadline(
+  tx: Transaction,
+  heartbeat: Heartbeat,
+  row: HeartbeatRow,
+  recorded?: Pick<Schedule, 'after' | 'dueAt'>,
+): HeartbeatRow {
+  const { at, reason } = deadlineOf(tx, heartbeat, row);
+  if (at > tx.at || row.down !== null) return row;
+  const outage = excusingOutage(tx, heartbeat, row);
+  if (outage === undefined) return markDown(tx, heartbeat, row, reason);
+  const after = nextRunAfter(heartbeat, row, outage);
+  if (heartbeat.cron !== null && recorded?.after !== after) return { ...row, nextRunAfter: after };
+  const dueAt = recorded?.dueAt ?? nextIntervalTime(heartbeat, row, after);
+  return awaitingRun(row, outage, dueAt, at) ?? markDown(tx, heartbeat, row, reason);
+}
+
+function withoutAwaitedRun(row: HeartbeatRow): HeartbeatRow {
+  if (row.awaitedRun === undefined && row.nextRunAfter === undefined) return row;
+  const { awaitedRun: _awaitedRun, nextRunAfter: _nextRunAfter, ...rest } = row;
+  return rest;
+}
+
+/** Returns the row without the due times that an edit of the heartbeat's schedule has made wrong. */
+function rescheduled(last: Heartbeat, heartbeat: Heartbeat, row: HeartbeatRow): HeartbeatRow {
+  if (isSameCron(last.cron, heartbeat.cron) && last.intervalMs === heartbeat.intervalMs) return row;
+  return withoutAwaitedRun(row.cronDueAt === 0 ? row : { ...row, cronDueAt: 0 });
 }
 
 /**
@@ -167,9 +211,7 @@ export function* reloadHeartbeats(
       continue;
     }
     const down = row.down === null ? null : raiseDownAlert(tx, heartbeat, row.down);
-    const cronDueAt = isSameCron(last.cron, heartbeat.cron) ? row.cronDueAt : 0;
-    const isSame = down === row.down && cronDueAt === row.cronDueAt;
-    store(tx, heartbeat, isSame ? row : { ...row, down, cronDueAt });
+    store(tx, heartbeat, rescheduled(last, heartbeat, down === row.down ? row : { ...row, down }));
   }
 }
 
@@ -216,8 +258,7 @@ function passToSuccessor(
     endDownAlert(tx, last, row, 'check changed');
   }
   removeRow(tx, last.name, row);
-  const cronDueAt = isSameCron(last.cron, heartbeat.cron) ? row.cronDueAt : 0;
-  store(tx, heartbeat, { ...row, down, cronDueAt, wakeAt: 0, scheduleAt: 0 });
+  store(tx, heartbeat, { ...rescheduled(last, heartbeat, row), down, wakeAt: 0, scheduleAt: 0 });
 }
 
 export function removeHeartbeat(
@@ -260,7 +301,8 @@ export function* postponeHeartbeats(tx: Transaction, jumpMs: number): Interrupti
     if (row === undefined) continue;
     const [since, started] = [moved(row.since), row.started === null ? null : moved(row.started)];
     const openRuns = row.openRuns?.map((run) => ({ ...run, at: run.at + jumpMs }));
-    store(tx, heartbeat, { ...row, since, started, ...(openRuns && { openRuns }), cronDueAt: 0 });
+    const times = { since, started, ...(openRuns && { openRuns }), cronDueAt: 0 };
+    store(tx, heartbeat, { ...withoutAwaitedRun(row), ...times });
   }
 }
 
@@ -288,7 +330,13 @@ function markDown(
     tx.note({ kind: 'overdue', heartbeat: name, labels, reason, dueAt, graceMs, lastPingAt });
   }
   const { isDeferred = false, since = tx.at } = row.down ?? {};
-  const down = { since, isDeferred, reason, output, ...(outputEnd !== undefined && { outputEnd }) };
+  const outages = reason === 'failed' ? [] : outagesOf(tx, heartbeat, row);
+  const outageMs = outages.reduce((sum, { from, until }) => sum + until - from, 0);
+  const details = {
+    ...(outputEnd !== undefined && { outputEnd }),
+    ...(outageMs > 0 && { outageMs }),
+  };
+  const down = { since, isDeferred, reason, output, ...details };
   return { ...row, down: raiseDownAlert(tx, heartbeat, down) };
 }
 
@@ -303,10 +351,11 @@ function raiseDownAlert(
 ): Down {
   const pairs = [...labelPairs(heartbeat.annotations), ['reason', down.reason] as const];
   if (down.output !== '') pairs.push(['output', asTemplate(down.output)]);
-  // Do not overwrite an `output_end` annotation that the user has defined.
-  if (down.outputEnd !== undefined && !pairs.some(([name]) => name === 'output_end')) {
-    pairs.push(['output_end', asTemplate(down.outputEnd)]);
-  }
+  const addUnlessDefined = (name: string, text: string): void => {
+    if (!pairs.some(([defined]) => defined === name)) pairs.push([name, text]);
+  };
+  if (down.outputEnd !== undefined) addUnlessDefined('output_end', asTemplate(down.outputEnd));
+  if (down.outageMs !== undefined) addUnlessDefined('tocsin_outage', outageText(down.outageMs));
   const content = { annotations: annotationsFrom(pairs), value: 1, ...edit };
   const before = down.isDeferred ? 'deferred' : 'pending';
   const isDeferred = fireAlert(tx, alertOf(heartbeat), before, content) === 'deferred';
@@ -331,7 +380,8 @@ function endDownAlert(
 function store(tx: Transaction, heartbeat: Heartbeat, row: HeartbeatRow): void {
   const { cron, name } = heartbeat;
   const wakeAt = wakeTimeOf(tx, heartbeat, row);
-  const scheduleAt = cron !== null && row.cronDueAt === 0 ? row.scheduleAt || tx.at : 0;
+  const needsCronTime = cron !== null && (row.cronDueAt === 0 || row.nextRunAfter !== undefined);
+  const scheduleAt = needsCronTime ? row.scheduleAt || tx.at : 0;
   const hasSameTimers = wakeAt === row.wakeAt && scheduleAt === row.scheduleAt;
   if (hasSameTimers && row === tx.get('heartbeats', name)) return;
   moveTimer(tx, 'foldTimers', heartbeatTimer(name), row.wakeAt, wakeAt);
@@ -341,8 +391,8 @@ function store(tx: Transaction, heartbeat: Heartbeat, row: HeartbeatRow): void {
 
 function wakeTimeOf(tx: Transaction, heartbeat: Heartbeat, row: HeartbeatRow): number {
   if (row.down !== null) return row.down.isDeferred ? tx.at + DEFERRED_RETRY_MS : 0;
-  if (!expectsPings(tx, heartbeat.name, row.lastPingAt)) return 0;
-  const { at } = deadlineOf(tx.facts, heartbeat, row);
+  if (row.nextRunAfter !== undefined || !expectsPings(tx, heartbeat.name, row.lastPingAt)) return 0;
+  const { at } = deadlineOf(tx, heartbeat, row);
   return at === Infinity ? 0 : Math.max(at, tx.at);
 }
 

@@ -24,6 +24,10 @@ export interface HeartbeatRow {
    * has no `cron`.
    */
   readonly cronDueAt: number;
+  /** Present if an outage of Tocsin may have swallowed a ping, and the heartbeat expects a later run instead. */
+  readonly awaitedRun?: AwaitedRun;
+  /** Present while the leader must record the first `cron` time after this log time, which may become `awaitedRun`. */
+  readonly nextRunAfter?: number;
   /** When the newest run started, while that run is watched for taking too long. Otherwise null. */
   readonly started: Instant | null;
   /**
@@ -43,6 +47,12 @@ export interface HeartbeatRow {
   readonly wakeAt: number;
   /** The time of the heartbeat's timer in `scheduleTimers`, or 0 if it has none. */
   readonly scheduleAt: number;
+}
+
+export interface AwaitedRun {
+  readonly dueAt: number;
+  /** If further outages swallow further pings, no run that is due after this log time is awaited. */
+  readonly latestDueAt: number;
 }
 
 export interface OpenRun {
@@ -71,6 +81,8 @@ export interface Down {
   readonly output: string;
   /** The last part of the same request body. Absent if `output` is the whole body. */
   readonly outputEnd?: string;
+  /** The total length of the outages of Tocsin that may have swallowed the ping. Absent if there were none. */
+  readonly outageMs?: number;
   /** Whether the heartbeat's alert is waiting for capacity. */
   readonly isDeferred: boolean;
 }

@@ -17,7 +17,7 @@ import type { LeaderBegan } from '../transitions.ts';
  * After a gap longer than this, senders get extra time to reconnect. The inputs of a shorter gap may still be
  * queued at a member, or be sent again.
  */
-const LONG_GAP_MS = 10_000;
+export const LONG_GAP_MS = 10_000;
 /**
  * Interruptions up to this length are not recorded as gaps. A change of leader or a pause of the runtime is shorter.
  */
