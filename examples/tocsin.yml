@@ -33,6 +33,7 @@ max_series: 2000000
 max_alerts: 1000000
 max_silences: 100000
 # A series that has no reading for this long is forgotten, and its alerts resolve.
+# An unacknowledged `missing` alert keeps its series.
 series_expiry: 1d
 
 # --- When to alert -------------------------------------------------------------------------------

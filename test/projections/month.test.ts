@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
 import type { PushedAlert } from '../../src/commands/input/alerts.ts';
 import { timesField } from '../../src/commands/input/observe.ts';
-import { fingerprint, labelsFrom } from '../../src/commands/labels.ts';
+import { fingerprint, labelPairs, labelsFrom } from '../../src/commands/labels.ts';
 import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import { SeriesExpiry } from '../../src/io/daemon/node/admission/series-expiry.ts';
 import type { Outcomes } from '../../src/io/replay/what-if/outcome-models.ts';
@@ -17,6 +17,7 @@ import { seriesGenerationOf } from '../../src/projections/fold/sources/series/se
 import { INITIAL_STATE } from '../../src/projections/fold/state/initial.ts';
 import { REDUCERS_MAX } from '../../src/projections/fold/state/reducers.ts';
 import type { State } from '../../src/projections/fold/state/state.ts';
+import { entries, get } from '../../src/projections/fold/state/store/table.ts';
 import { TABLES } from '../../src/projections/fold/state/tables.ts';
 import { tableOf } from '../../src/projections/fold/state/tables/snapshot-pages.ts';
 import { freezeStates } from '../../src/projections/fold/state/transaction.ts';
@@ -288,6 +289,13 @@ function eachHour(cluster: Cluster, hour: number): readonly Command[] {
     ...senders(hour),
     ...(hour % 6 === 5 ? intakeEvents(hour) : []),
     ack({ alertname: 'Crashing', pod: podsOf(hour, 2)[1] ?? '' }),
+    // A `missing` alert keeps the series of its pod until somebody acknowledges it.
+    ...[...entries(cluster.state.alerts)]
+      .filter(
+        ([key, { origin, resolved }]) =>
+          origin?.check === 'Silent' && !resolved && get(cluster.state.acks, key) === undefined,
+      )
+      .map(([, { labels }]) => ack(Object.fromEntries(labelPairs(labels)))),
     // So many that the audit events reach their limit within ten days.
     ...Array<Command>(18).fill({ kind: 'admin', action: 'backup', subject: 'node-1', detail: '' }),
   ];

@@ -298,6 +298,20 @@ describe('a preview', () => {
     expect(linesOf(scenario, await previewOf(scenario, HIGH))).toEqual(['servers.a.cpu 3:00-']);
   });
 
+  it('ends a `missing` alert if a person has forgotten its series, but not if that has expired', async () => {
+    const scenario = scenarioWith()
+      .readings({ 'servers.a.cpu': 1, 'servers.b.cpu': 1 })
+      .at('20:00');
+    const byHand = { subject: 'servers.a.cpu', generation: 0, author: 'ana', actor: null };
+    scenario.append({ kind: 'forgetSeries', ids: Int32Array.of(0), knownUntil: 0, byHand });
+    scenario.forgets('servers.b.cpu').at('30:00');
+    const preview = await previewOf(scenario, put(check({ missing: '10m' })));
+    expect(linesOf(scenario, preview).toSorted()).toEqual([
+      'servers.a.cpu 11:00-20:00',
+      'servers.b.cpu 11:00-',
+    ]);
+  });
+
   it('reads only the new entries when it is repeated with another threshold', async () => {
     const scenario = scenarioWith();
     for (let i = 0; i < 700; i++) scenario.wait('1s').reading('servers.a.cpu', 80);

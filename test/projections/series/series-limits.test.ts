@@ -64,7 +64,11 @@ describe('a series that is forgotten', () => {
   it('ends its alert and its pending breach, and leaves no rows', () => {
     const scenario = new Scenario({ config: model });
     scenario.readings({ 'pods.a.cpu': 95, 'pods.a.up': 1 }).at('20:00');
-    expect(scenario.firing()).toHaveLength(2);
+    const firing = scenario.firing().map(({ fingerprint }) => fingerprint);
+    expect(firing).toHaveLength(2);
+    // Without an acknowledgement, the `missing` alert would keep its series.
+    const terms = { author: 'ana', comment: '', durationMs: null };
+    scenario.append({ kind: 'ack', alerts: firing, before: scenario.log.length + 1, ...terms });
     scenario.forgets('pods.a.cpu', 'pods.a.up').at('40:00');
     expect(scenario.firing()).toEqual([]);
     expect(scenario.notified().at(-1)).toContain('resolved');

@@ -62,10 +62,11 @@ export class FoldingReader extends Reader {
   #command(at: number, command: Command, before: State, after: State): void {
     if (REPLAYED_KINDS.includes(command.kind))
       this.inputs.addEvent(at, { kind: 'command', command });
-    if (command.kind === 'forgetSeries') this.#forget(at, command.ids, before, after);
+    if (command.kind === 'forgetSeries')
+      this.#forget(at, command.ids, before, after, command.byHand === undefined);
     // On a shard, a reload may free the id of any series.
     if (command.kind === 'config' && before.generations !== after.generations) {
-      this.#forget(at, this.#positions.keys(), before, after);
+      this.#forget(at, this.#positions.keys(), before, after, false);
     }
     if (command.kind !== 'observe') return;
     const { generation = 0, ids, names, replaces, values } = command;
@@ -84,7 +85,13 @@ export class FoldingReader extends Reader {
     }
   }
 
-  #forget(at: number, ids: Iterable<number>, before: State, after: State): void {
+  #forget(
+    at: number,
+    ids: Iterable<number>,
+    before: State,
+    after: State,
+    hasExpired: boolean,
+  ): void {
     const series: number[] = [];
     for (const id of ids) {
       if (rowAt(before.generations, id) === rowAt(after.generations, id)) continue;
@@ -92,7 +99,7 @@ export class FoldingReader extends Reader {
       this.#positions[id] = undefined;
     }
     const own = series.filter((position) => position >= 0);
-    if (own.length > 0) this.inputs.addEvent(at, { kind: 'forgotten', series: own });
+    if (own.length > 0) this.inputs.addEvent(at, { kind: 'forgotten', series: own, hasExpired });
   }
 
   #trackInhibitor(at: number, fingerprint: string, alert: Alert | undefined): void {

@@ -22,8 +22,8 @@ export const REPLAYED_KINDS: readonly Command['kind'][] = [
 
 export type PreviewEvent =
   | { readonly kind: 'command'; readonly command: Command }
-  /** Series were forgotten. `series` holds their positions in {@link Inputs.names}. */
-  | { readonly kind: 'forgotten'; readonly series: readonly number[] }
+  /** Series were forgotten. `series` holds their positions in {@link Inputs.names}. If they have only expired, a `missing` alert can keep them. */
+  | { readonly kind: 'forgotten'; readonly series: readonly number[]; readonly hasExpired: boolean }
   /** An alert that can inhibit the check began to fire. If `labels` is null, the alert resolved. */
   | { readonly kind: 'source'; readonly fingerprint: string; readonly labels: Labels | null };
 

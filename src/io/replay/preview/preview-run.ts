@@ -244,7 +244,7 @@ export class PreviewRun {
     this.#advanceTo(at);
     if (event.kind === 'command') this.#append(at, [event.command]);
     else if (event.kind === 'source') this.#setSource(at, event.fingerprint, event.labels);
-    else this.#forget(at, event.series);
+    else this.#forget(at, event.series, event.hasExpired);
   }
 
   /**
@@ -263,14 +263,16 @@ export class PreviewRun {
     this.#leader.start(at);
   }
 
-  #forget(at: number, positions: readonly number[]): void {
+  #forget(at: number, positions: readonly number[], hasExpired: boolean): void {
     const ids = positions.map((position) => {
       this.#ids[position] = -1;
       if (!this.#hasBegun) this.series.delete(position);
       return this.#projection.seriesId(this.#inputs.names[position] as string);
     });
     const known = Int32Array.from(ids.filter((id) => id >= 0));
-    this.#append(at, [{ kind: 'forgetSeries', ids: known, knownUntil: at }]);
+    const generation = seriesGenerationOf(this.#projection.state.facts);
+    const byHand = hasExpired ? undefined : { subject: '', generation, author: '', actor: null };
+    this.#append(at, [{ kind: 'forgetSeries', ids: known, knownUntil: at, byHand }]);
   }
 
   /**

@@ -9,6 +9,7 @@
 import type { PresentSeries, PreviewQuery } from '#base/ports/preview.ts';
 import { tagOf, type Command } from '#commands/command.ts';
 import { unpackTimes } from '#commands/input/observe.ts';
+import type { ForgetSeries } from '#commands/input/series.ts';
 import { LIMITS } from '#commands/limits.ts';
 import { seriesGenerationOf } from '#fold/sources/series/series-ids.ts';
 import type { SelectedEntry, SeriesSelection } from '#log/by-series/select.ts';
@@ -127,7 +128,7 @@ export class Scanner extends Reader {
   };
 
   #command(at: number, command: Command): void {
-    if (command.kind === 'forgetSeries') this.#forget(at, command.ids);
+    if (command.kind === 'forgetSeries') this.#forget(at, command);
     else if (command.kind === 'config') {
       // On a shard, a reload may free ids, and the command does not list them.
       this.isUncertain ||= this.#hasFreedIds && command.config.shard !== undefined;
@@ -152,7 +153,7 @@ export class Scanner extends Reader {
     return this.#assign(now.id, name);
   }
 
-  #forget(at: number, ids: Int32Array): void {
+  #forget(at: number, { byHand, ids }: ForgetSeries): void {
     const series: number[] = [];
     for (const id of ids) {
       const position = (this.#positions[id] ?? 0) - 1;
@@ -164,7 +165,8 @@ export class Scanner extends Reader {
       this.#namedIn.delete(name);
       series.push(position);
     }
-    if (series.length > 0) this.inputs.addEvent(at, { kind: 'forgotten', series });
+    const hasExpired = byHand === undefined;
+    if (series.length > 0) this.inputs.addEvent(at, { kind: 'forgotten', series, hasExpired });
   }
 
   #assign(id: number, name: string): number {

@@ -2,13 +2,16 @@
 
 import type { Command } from '#commands/command.ts';
 import { LIMITS } from '#commands/limits.ts';
-import { mayForget } from '#fold/sources/series/series-forgetting.ts';
+import { mayExpire } from '#fold/sources/series/series-forgetting.ts';
 import type { StateView } from '#views/sources/source.ts';
 
 export class ExpiringSeries {
   readonly #expiryMs: number;
   /** The time of each series' last reading, by name. The series that has been silent longest comes first. */
-  readonly #readAt = new Map<string, number>();
+  #readAt = new Map<string, number>();
+
+  /** The series that have expired, but had to be kept. An acknowledgement may let them go. */
+  readonly #kept = new Set<string>();
 
   constructor(expiryMs: number) {
     this.#expiryMs = expiryMs;
@@ -18,10 +21,18 @@ export class ExpiringSeries {
   note(at: number, commands: readonly Command[]): void {
     for (const command of commands) {
       for (const name of command.kind === 'observe' ? command.names : []) {
+        this.#kept.delete(name);
         this.#readAt.delete(name);
         this.#readAt.set(name, at);
       }
     }
+  }
+
+  /** Makes the kept series due again at `at`. Call this after an acknowledgement. */
+  reviewKept(at: number): void {
+    const kept = [...this.#kept].map((name) => [name, at - this.#expiryMs] as const);
+    this.#readAt = new Map([...kept, ...this.#readAt]);
+    this.#kept.clear();
   }
 
   /** When the next series expires, in epoch milliseconds. Infinity if there is no series. */
@@ -38,7 +49,8 @@ export class ExpiringSeries {
       if (readAt + this.#expiryMs > nextAt || ids.length === LIMITS.forgottenPerCommand) break;
       this.#readAt.delete(name);
       const id = view.seriesId(name);
-      if (id >= 0 && mayForget(view.state, id)) ids.push(id);
+      if (id >= 0 && mayExpire(view.state, id)) ids.push(id);
+      else if (id >= 0) this.#kept.add(name);
     }
     return { kind: 'forgetSeries', ids: Int32Array.from(ids), knownUntil: nextAt };
   }

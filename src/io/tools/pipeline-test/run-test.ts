@@ -136,6 +136,7 @@ export function runTest(
     const now = startAt + atMs;
     for (const action of acks)
       log.append(now, ackCommands(action, { state: log.state, now, localTimeIn }));
+    if (acks.length > 0) expiring.reviewKept(now);
   }
   advanceTo(endMs + 1);
   return log.run(endMs);

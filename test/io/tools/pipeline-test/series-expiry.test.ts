@@ -50,6 +50,16 @@ test('a series that a check requires does not expire', async () => {
   expect(fired).toEqual([expect.stringMatching(/^1[\d.]+ to end$/)]);
 });
 
+test.each([
+  ['', 'end'],
+  [`, people: [{at: 30m, ack: 'alertname="A"'}]`, '60'],
+  [`, people: [{at: 3h, ack: 'alertname="A"'}]`, '180'],
+])('a `missing` alert expires only once it is acknowledged: %#', async (people, end) => {
+  const settings = { ...TEN_HOURS, times: TEN_HOURS.times + people };
+  const fired = await episodes("series: '*.up', missing: 10m", "a.up: '1'", settings);
+  expect(fired.map((each) => each.split(' to ')[1])).toEqual([end]);
+});
+
 /** The default settings, and a job whose runs are 25 and a half hours apart. */
 const LATE_JOB = { limits: '', times: 'interval: 25h30m, end: 110h' };
 

@@ -13,7 +13,7 @@ import type { Proposed } from '#base/ports/ingest.ts';
 import type { Batch, Command } from '#commands/command.ts';
 import { LIMITS } from '#commands/limits.ts';
 import { seriesExpiryMs } from '#decisions/series-expiry.ts';
-import { mayForget } from '#fold/sources/series/series-forgetting.ts';
+import { mayExpire } from '#fold/sources/series/series-forgetting.ts';
 import type { State } from '#state/state.ts';
 import { rowAt } from '#state/store/paged-table.ts';
 import { rowsVisited } from '#state/store/visited.ts';
@@ -26,6 +26,11 @@ const ROWS_PER_TICK = 6_250;
 /** How many rounds run within the expiry time, and the bounds on the time between two rounds. */
 const ROUNDS_PER_EXPIRY = 24;
 const ROUND_MS = { min: 10_000, max: 3_600_000 };
+/**
+ * A round begins at most this long after an acknowledgement, which may let a series expire. A regular round could come
+ * only after the acknowledgement has timed out.
+ */
+const AFTER_ACK_MS = 60_000;
 
 export interface SeriesExpiryModules {
   readonly state: () => State;
@@ -50,13 +55,15 @@ export class SeriesExpiry {
     this.#modules = modules;
   }
 
-  /** Records the readings of a folded entry. */
+  /** Records the readings and acknowledgements of a folded entry. */
   applied({ at, commands }: Batch): void {
     this.#foldedAt = at;
     const seconds = secondsOf(at);
     for (const command of commands) {
       if (command.kind === 'observe') this.#note(command.ids, seconds);
       else if (command.kind === 'forgetSeries') this.#note(command.ids, 0);
+      else if (command.kind === 'ack')
+        this.#nextRoundAt = Math.min(this.#nextRoundAt, at + AFTER_ACK_MS);
     }
   }
 
@@ -105,7 +112,7 @@ export class SeriesExpiry {
       // A series' first readings carry its name and no id, so its time starts at this first check. An unused id gets no
       // time, because the next series with that id would inherit it.
       if (seen === 0) this.#lastSeen[id] = rowAt(state.series, id) === undefined ? 0 : seconds;
-      else if (isHeard && seen < idleSince && mayForget(state, id)) idle.push(id);
+      else if (isHeard && seen < idleSince && mayExpire(state, id)) idle.push(id);
     }
     this.#nextId = id < facts.seriesCount ? id : 0;
     return idle;

@@ -25,13 +25,14 @@ import { ensureInstance, removeInstance } from '../conditions/instance-rows.ts';
 import { forgetTracks } from '../conditions/tracks.ts';
 import { READ_AT_LOG_TIME } from '../windows/samples.ts';
 import { endBreach } from './breaches.ts';
+import { isKeptByMissingAlert } from './kept-series.ts';
 import { forgetReadTime } from './read-times.ts';
 import { freeSeriesIds, isFreedSince } from './series-ids.ts';
 import { unwatch, watchers } from './series.ts';
 
 /**
  * Folds the `forgetSeries` command. A series is skipped if a check requires it. An expired series is also skipped if it
- * had a reading after the leader chose it.
+ * had a reading after the leader chose it, or if an alert about its missing readings keeps it.
  */
 export function* forgetSeries(tx: Transaction, command: ForgetSeries): Interruptible<void> {
   const { byHand, ids, knownUntil } = command;
@@ -40,7 +41,9 @@ export function* forgetSeries(tx: Transaction, command: ForgetSeries): Interrupt
     const why = 'a member may not forget series';
     tx.note({ kind: 'ignored', command: 'forgetSeries', subject, why });
   } else if (byHand === undefined) {
-    yield* removeAll(tx, ids, (id) => hasReadingSince(tx, id, knownUntil));
+    const isKept = (id: number): boolean =>
+      hasReadingSince(tx, id, knownUntil) || isKeptByMissingAlert(tx.base, id);
+    yield* removeAll(tx, ids, isKept);
   } else {
     yield* forgetByHand(tx, ids, byHand);
   }
@@ -127,6 +130,11 @@ export function mayForget(state: State, id: number): boolean {
   const name = rowAt(state.series, id);
   if (name === undefined || countsFailures(state, name) || isRequired(state, name)) return false;
   return !checksOfSeries(checksOf(state.config, state.facts), name).some(mustExist);
+}
+
+/** Whether a series that has had no reading for `series_expiry` may be removed now. */
+export function mayExpire(state: State, id: number): boolean {
+  return mayForget(state, id) && !isKeptByMissingAlert(state, id);
 }
 
 /** Whether a check requires its series to exist. That is true of a `missing` check whose pattern has no wildcards. */

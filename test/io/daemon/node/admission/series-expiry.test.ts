@@ -14,7 +14,11 @@ const HOUR_MS = 3_600_000;
 class Member {
   readonly scenario = new Scenario({ config: null }).config(
     config({
-      checks: [check({ series: 'pods.*' }), check({ name: 'Up', series: 'up', missing: '1m' })],
+      checks: [
+        check({ series: 'pods.*' }),
+        check({ name: 'Up', series: 'up', missing: '1m' }),
+        check({ name: 'Silent', series: 'hosts.*', missing: '10m' }),
+      ],
     }),
   );
   readonly proposed: Command[] = [];
@@ -75,6 +79,19 @@ it('a series without a reading for 26 hours is forgotten, and a series with read
   await member.hours(4, 'pods.b');
   expect(member.names()).toEqual(['up', 'pods.b']);
   expect(member.proposed).toHaveLength(1);
+});
+
+it('a dead host stays until its alert is acknowledged, even if that acknowledgement is brief', async () => {
+  const member = new Member();
+  await member.hours(1, 'hosts.a');
+  await member.hours(30.1);
+  expect([member.names(), member.proposed]).toEqual([['up', 'hosts.a'], []]);
+  const { scenario } = member;
+  const alerts = scenario.firing().map(({ fingerprint }) => fingerprint);
+  const terms = { author: 'ana', comment: '', durationMs: HOUR_MS / 4 };
+  member.fold({ kind: 'ack', alerts, before: scenario.log.length + 1, ...terms });
+  await member.hours(0.1);
+  expect(member.names()).toEqual(['up']);
 });
 
 it('a breach that is in the log and not yet folded keeps its series', async () => {
