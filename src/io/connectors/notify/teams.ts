@@ -2,12 +2,12 @@
  * Code shared by the two Microsoft Teams integrations: fitting a card into the size limit, and classifying responses.
  */
 
-import { fits } from '#base/lib/text/truncate.ts';
 import {
   CONNECTOR_REMEDY,
   CONNECTORS_ENDED,
   isConnectorHost,
-} from '#base/schema/teams-connectors.ts';
+} from '#base/lib/net/teams-connectors.ts';
+import { fits } from '#base/lib/text/truncate.ts';
 import { cutTitle } from './fitted-fields.ts';
 import { goJson } from './go-json.ts';
 import {

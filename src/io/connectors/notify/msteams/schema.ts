@@ -4,7 +4,7 @@ import {
   CONNECTOR_REMEDY,
   CONNECTORS_ENDED,
   connectorWarning,
-} from '#base/schema/teams-connectors.ts';
+} from '#base/lib/net/teams-connectors.ts';
 import {
   checkWebhookUrl,
   integrationSchema,

@@ -1,7 +1,7 @@
 /** The settings of `msteamsv2_configs`, as Alertmanager 0.34 has them. */
 
+import { connectorWarning } from '#base/lib/net/teams-connectors.ts';
 import { good } from '#base/lib/parsed.ts';
-import { connectorWarning } from '#base/schema/teams-connectors.ts';
 import {
   checkWebhookUrl,
   integrationSchema,
