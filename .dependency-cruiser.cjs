@@ -28,8 +28,8 @@ const EXCEPTIONS = {
   'fold/alerting/notifications/failures.ts': [
     'fold/sources/(conditions/compiled-checks|series/series).ts',
   ],
-  // The command that closes a page by hand also closes the alert of an intake.
-  'fold/alerting/on-call/pages.ts': ['fold/sources/intakes/events.ts'],
+  // The command that closes a page by hand also closes the alert of an intake, and the trouble of a lost source.
+  'fold/alerting/on-call/pages.ts': ['fold/sources/(intakes/events|troubles/troubles).ts'],
   // A person who is deleted, and not renamed, is signed out.
   'fold/alerting/reload/renames.ts': ['fold/admin/cluster/sessions.ts'],
 };

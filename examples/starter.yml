@@ -20,8 +20,12 @@ route:
   group_wait: 5s          # how long a new group waits for more alerts
   group_interval: 1m      # the pause before a changed group is notified again
   repeat_interval: 4h     # the pause before an unchanged group is notified again
+  routes:
+    # Prometheus sends Watchdog all the time. It needs no message, because Tocsin pages when it stops.
+    - {matchers: [alertname="Watchdog"], receiver: nobody}
 
 receivers:
+  - name: nobody
   # This receiver gets every alert. To use it, uncomment a channel,
   # then try it with: tocsin check receiver default
   - name: default
@@ -29,9 +33,8 @@ receivers:
     # slack_configs: [{api_url_file: slack-url.txt, channel: '#alerts', send_resolved: true, send_acknowledged: true}]
     # pagerduty_configs: [{routing_key_file: pagerduty-key.txt}]
 
-# If a channel has failed for five minutes, Tocsin raises the alert TocsinDeliveryFailing.
-# After the setup, it reaches the person on call as a warning, without a sound.
-delivery_failures: {severity: warning}
+# If a source stops, a channel fails or an alert reaches nobody, Tocsin raises the alert TocsinTrouble.
+trouble_alerts: true
 
 # Prometheus pushes its alerts to port 9093, and needs no check.
 # Checks evaluate the Graphite lines that arrive on port 2003. To send a line from bash:

@@ -28,6 +28,7 @@ import {
   type SetMember,
   type SetReducers,
 } from './cluster/membership.ts';
+import { reportTroublesSchema, type ReportTroubles } from './cluster/troubles.ts';
 import { applyConfigSchema, type ApplyConfig } from './config/config.ts';
 import { defineSchema, type Define } from './config/definitions.ts';
 import {
@@ -173,6 +174,7 @@ export type Command =
   | HandOverSeries
   | SetPollers
   | ReportPolls
+  | ReportTroubles
   | Evaluation;
 
 export type CommandKind = Command['kind'];
@@ -287,6 +289,7 @@ const FAMILIES: { readonly [K in CommandKind]: Family } = {
   page: { tag: 39, version: 1, schema: pageSchema, upcasters: [] },
   intake: { tag: 54, version: 1, schema: intakeRequestSchema, upcasters: [] },
   closePage: { tag: 40, version: 1, schema: closePageSchema, upcasters: [] },
+  troubles: { tag: 66, version: 1, schema: reportTroublesSchema, upcasters: [] },
 };
 
 export const COMMAND_KINDS = Object.keys(FAMILIES) as readonly CommandKind[];

@@ -139,6 +139,11 @@ function estimatedBytes(command: Command): number {
         (sum, { monitor, part, problem }) => sum + maxBytes([monitor, part, problem ?? '']),
         512,
       );
+    case 'troubles':
+      return command.troubles.reduce(
+        (sum, { annotations, labels }) => sum + maxBytes(labels) + maxBytes(annotations),
+        512 + 32 * command.lastResorts.length,
+      );
     case 'ack':
     case 'unack':
     case 'escalate':

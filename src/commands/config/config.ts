@@ -283,6 +283,8 @@ export const configSchema = record(
     teams: list(teamSchema, TEAMS_MAX),
     /** The teams of the file's definitions. A definition of the API has its team in its row. See `teamOf`. */
     ownerships: list(ownershipSchema, LIMITS.configText),
+    /** The key `trouble_alerts`. See `raisesTroubles`. */
+    troubleAlerts: flag,
   },
 );
 

@@ -1,4 +1,4 @@
-/** The command `page` opens a page by hand, and the command `closePage` closes it, or closes the alert of an intake. */
+/** The command `page` opens a page by hand, and the command `closePage` closes it. `closePage` also closes the alert of an intake, and the trouble of a lost source. */
 
 import { actorField } from '../actor.ts';
 import { labelsSchema } from '../labels.ts';

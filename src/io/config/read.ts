@@ -189,6 +189,9 @@ function readSections(
   const sharding = readShard(reader);
   const monitors = readMonitors(reader);
   const checks = readChecks(reader, sources, monitors, sharding.shard);
+  const troubleAlerts = reader.read(SECTIONS.trouble_alerts, reader.sections['trouble_alerts'], [
+    'trouble_alerts',
+  ]);
   const config = {
     resolveTimeoutMs: global.resolveTimeoutMs,
     receivers,
@@ -203,6 +206,7 @@ function readSections(
     ...sharding,
     ...readTeams(reader, names),
     ...readOwnerships(reader, names, sharding),
+    ...(troubleAlerts !== undefined && { troubleAlerts }),
   };
   const subscriptions = readSubscriptions(reader, names);
   warnOfRepeatedSources(reader, config);

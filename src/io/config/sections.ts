@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { lazy, list, maps, maybe, text } from '#base/schema/fields.ts';
+import { flag, lazy, list, maps, maybe, text } from '#base/schema/fields.ts';
 import { globalFields } from '#base/schema/global.ts';
 import type { DefinitionKind } from '#commands/config/definitions.ts';
 import { LIMITS } from '#commands/limits.ts';
@@ -55,6 +55,7 @@ export const SECTIONS = {
   teams: maybe(maps(teamFields)),
   ack_timeout: maybe(period),
   ...LIMIT_FIELDS,
+  trouble_alerts: maybe(flag),
   delivery_failures: deliveryFailuresFields,
   hosted_graphite: hostedGraphiteFields,
   shard: shardFields,

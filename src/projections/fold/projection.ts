@@ -90,6 +90,8 @@ import { seriesIdsOf } from './sources/series/series-ids.ts';
 import { observe } from './sources/series/series.ts';
 import { acceptHandOver } from './sources/shards/accept-hand-over.ts';
 import { SteadyWindows } from './sources/steps/steady.ts';
+import { noteReadings, reviewHeardSources } from './sources/troubles/heard-sources.ts';
+import { reportTroubles } from './sources/troubles/troubles.ts';
 
 /** The result of folding one entry. */
 export interface Applied {
@@ -214,6 +216,7 @@ export class Projection {
     const commands = yield* reduceFrom(leads ? 1 : 0, tx, batch.commands, this.#build);
     if (tx.tracksToEvaluate.size > 0) yield* evaluateMarkedTracks(tx);
     if (tx.instancesToEvaluate.size > 0) yield* evaluateMarkedInstances(tx);
+    yield* reviewHeardSources(tx);
     yield* reviewGroups(tx);
     let state = yield* tx.finish();
     let { transitions } = tx;
@@ -317,6 +320,7 @@ function* reduce(
     case 'observe':
       yield* observe(tx, command);
       notePoll(tx, command.source);
+      noteReadings(tx, command);
       return;
     case 'alerts':
       yield* pushAlerts(tx, command);
@@ -462,6 +466,8 @@ function* reduce(
     case 'polls':
       reportPolls(tx, command);
       return;
+    case 'troubles':
+      return yield* reportTroubles(tx, command);
     case 'lost':
       tx.note(command);
       return;

@@ -39,6 +39,8 @@ export const TABLE_ACCESS = {
   alertingRules: READERS,
   labelSets: READERS,
   polls: READERS,
+  heardSources: READERS,
+  troubles: READERS,
   alerts: READERS,
   acks: READERS,
   notes: READERS,

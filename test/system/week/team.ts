@@ -108,6 +108,12 @@ escalations:
 ${sections}`;
   }
 
+  /** From now on, ntfy answers each message to this person with 502. */
+  breaksPhoneOf(person: string): void {
+    this.#ntfy.intercept = ({ body }) =>
+      body['topic'] === person ? { status: 502, body: {} } : undefined;
+  }
+
   get ntfyOrigin(): string {
     return this.#ntfy.origin;
   }

@@ -30,6 +30,8 @@ export const TABLE_CONTENTS: Readonly<Record<TableName, string>> = {
   alertingRules: 'The last evaluation of each Prometheus rule, with its error.',
   labelSets: 'The pending and firing alerts of Prometheus rules.',
   polls: 'The last poll of each monitor, with its failures.',
+  heardSources: 'The sources that have worked, and when each last delivered.',
+  troubles: 'The troubles of Tocsin itself that fire as alerts, and who reports each.',
   alerts: 'The alerts that fire, or that have just resolved.',
   acks: 'The acknowledgements: which person has taken which alert, and until when.',
   notes: 'The notes that people have written on alerts.',

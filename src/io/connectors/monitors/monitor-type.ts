@@ -30,6 +30,8 @@ export interface MonitorContext extends PollingModules {
   readonly lateAfterMs: number;
   /** Returns the conditions of the checks that currently watch a series. */
   readonly conditionsOf: (series: string) => readonly Condition[];
+  /** Resolves to true while a critical trouble reaches nobody. The dead man's switch then gets no ping. */
+  readonly hasUnheardTrouble?: () => Promise<boolean>;
 }
 
 /** The keys that all monitor types have, in milliseconds. Their defaults and bounds are handled in one place. */

@@ -36,7 +36,7 @@ export interface MonitorsOptions {
   readonly lateAfterMs?: number;
 }
 
-export interface MonitorsModules {
+export interface MonitorsModules extends Pick<MonitorContext, 'hasUnheardTrouble'> {
   readonly clock: Clock;
   /** Returns the conditions of the checks that currently watch a series. */
   readonly conditionsOf: (series: string) => readonly Condition[];

@@ -9,6 +9,7 @@ import { providerFetch } from '#base/http-client/provider-fetch.ts';
 import { isLoopback, parseAddress } from '#base/lib/net/addresses.ts';
 import { lateness } from '#base/lib/time/point-time.ts';
 import { timeText } from '#base/lib/time/time-text.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
 import type { Definitions } from '#base/ports/definitions.ts';
 import type { NodeHandle } from '#base/ports/node.ts';
 import type { SnapshotStore } from '#base/ports/snapshots.ts';
@@ -24,6 +25,7 @@ import { sendTest } from '#connectors/notify/test-notification.ts';
 import type { Reach } from '#service/api/forms.ts';
 import type { HistoryReach } from '#service/api/status.ts';
 import { reportTest } from '../answers/obstacle-reports.ts';
+import { accessWarnings } from '../http/accounts/warnings.ts';
 import { isFlagMissing, watchMissingFlag } from '../http/auth/missing-flag.ts';
 import { RefusedSenders } from '../http/auth/refused-senders.ts';
 import { OPEN } from '../http/auth/web-settings.ts';
@@ -52,6 +54,7 @@ import { startCommand } from './process/start-command.ts';
 import { realClock, realRandom } from './process/system-ports.ts';
 import type { LostInput } from './troubles/lost-input.ts';
 import { SecretFiles } from './troubles/secret-files.ts';
+import { TroubleAlerts } from './troubles/trouble-alerts.ts';
 import { logTroubles } from './troubles/trouble-log.ts';
 
 export interface HttpPortModules extends KeptHistory {
@@ -99,7 +102,25 @@ export async function bindHttp(options: DaemonOptions, modules: HttpPortModules)
     ...watchTroubles(options, modules, backups),
     backupKey,
     history: journal.attach(history),
+    historyReach: (): HistoryReach => ({
+      ...historyReachOf(journal.status(), modules.olderLog),
+      ...(backups.backups && { backup: backupStatusOf(backups.backups) }),
+    }),
   };
+  const { logger, node } = modules;
+  const troubleAlerts = new TroubleAlerts({
+    ...shared,
+    localTimeIn,
+    accessWarnings: () =>
+      options.accounts
+        ? accessWarnings(
+            node.view().state,
+            web?.settings ?? { ...OPEN, hasAccounts: true },
+            clientTime(node),
+          )
+        : [],
+  });
+  cleanups.add('alerts of troubles', troubleAlerts.start(realClock, logger));
   const first = await listen(options, options.http, shared);
   onAddress(first.address);
   const servers = [first];
@@ -191,7 +212,8 @@ async function listen(
   modules: HttpPortModules &
     BackupModules &
     TroubleModules &
-    Pick<HttpModules, 'backupKey' | 'history'>,
+    Pick<HttpModules, 'backupKey' | 'history'> &
+    Required<Pick<HttpModules, 'historyReach'>>,
 ): Promise<HttpServer> {
   const {
     backupKey,
@@ -238,10 +260,7 @@ async function listen(
       lateness: (time) => lateness(time, { nowMs: clientTime(node), limitMs: lateAfterMs }),
       monitors,
       backup: modules.backup,
-      historyReach: () => ({
-        ...historyReachOf(modules.journal.status(), modules.olderLog),
-        ...(modules.backups && { backup: backupStatusOf(modules.backups) }),
-      }),
+      historyReach: modules.historyReach,
       backupKey,
       reload,
       failedReloads: modules.failedReloads,

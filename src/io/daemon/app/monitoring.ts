@@ -6,14 +6,18 @@
  */
 
 import { asyncScheduler } from 'rxjs';
+import { runInSlices } from '#base/lib/long-work.ts';
 import { parseAddress } from '#base/lib/net/addresses.ts';
+import { localTimeIn } from '#base/lib/time/zone.ts';
 import type { NodeHandle } from '#base/ports/node.ts';
 import type { MonitorReport } from '#base/ports/status.ts';
 import type { Logger } from '#base/ports/system.ts';
 import type { IngestCounters } from '#connectors/monitors/ingest-counters.ts';
 import { Monitors } from '#connectors/monitors/monitors.ts';
+import { hasUnheardTrouble } from '#service/queries/troubles/reach.ts';
 import { monitorsOf, needsPollers, shareOf } from '#state/config/placement.ts';
 import { readingConditionsOf } from '#views/conditions/reading-conditions.ts';
+import { localTimeOf } from '../http/modules.ts';
 import { realClock, realRandom } from './process/system-ports.ts';
 import { senderClock } from './sender-clock.ts';
 
@@ -46,6 +50,12 @@ export function runMonitors(
     {
       clock: senderClock(node, realClock),
       conditionsOf: (series) => readingConditionsOf(node.view().state, series),
+      hasUnheardTrouble: () => {
+        const at = { state: node.view().state, now: node.time().at };
+        return runInSlices(
+          hasUnheardTrouble({ ...at, localTimeIn: localTimeOf({ node, localTimeIn }) }),
+        );
+      },
       ingest: node,
       ingestCounters,
       logger,

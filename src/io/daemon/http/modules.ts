@@ -204,7 +204,10 @@ export function clientTime(node: Pick<NodeHandle, 'time'>): number {
 }
 
 /** Returns a function that converts a log time to a local time on the believed clock. */
-export function localTimeOf({ node, localTimeIn }: HttpModules): LocalTimeIn {
+export function localTimeOf({
+  node,
+  localTimeIn,
+}: Pick<HttpModules, 'localTimeIn' | 'node'>): LocalTimeIn {
   const { offsetMs } = node.time();
   return (at, zone) => localTimeIn(at + offsetMs, zone);
 }

@@ -74,6 +74,7 @@ export function* changesInterruptibly(before: Applied, after: Applied): Sentence
     teams: yield* changesIn('teams'),
     ownerships: yield* ownershipChanges(a, b),
     ackTimeoutMs: fieldChanges('acknowledgements', ackTimeoutOf(a), ackTimeoutOf(b)),
+    troubleAlerts: a.troubleAlerts === b.troubleAlerts ? [] : ['another setting of trouble_alerts'],
     timeIntervals: yield* changesIn('time_intervals'),
     inhibitRules: yield* countedChanges('inhibition rule', a.inhibitRules, b.inhibitRules),
     resolveTimeoutMs: fieldChanges('global', globalOf(a), globalOf(b)),

@@ -137,6 +137,7 @@ const EVENTS_BY_COMMAND: Readonly<Record<CommandKind, readonly (typeof DEFINITIO
   takeOver: [checks.breach],
   pollers: [monitors.pollers],
   polls: [monitors.poll],
+  troubles: [alerts.firing, alerts.resolved],
   connections: [connection],
   obstacle: [obstacle],
   evaluation: [rules.rule, checks.breach],

@@ -1,8 +1,7 @@
-/** Closes the alerts of intakes, and pages by hand. Any other alert goes on firing until its source resolves it. */
+/** Closes the alerts of intakes, pages by hand, and the troubles of lost sources. Any other alert goes on firing until its source resolves it. */
 
 import type { Principal } from '#base/ports/principal.ts';
 import type { ClosePage } from '#commands/on-call/pages.ts';
-import { intakeOriginOf } from '#fold/alerting/life-cycle/shared-alerts.ts';
 import type { Alert } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { existing } from '#state/store/table.ts';
@@ -48,8 +47,7 @@ export function* close(
 }
 
 function closeCommand(fingerprint: string, alert: Alert, { actor, author }: Principal): ClosePage {
-  // A cluster that is too old for intakes has pages by hand, and would refuse `closedBy`.
-  const closedBy = intakeOriginOf(alert) && { closedBy: author.toWellFormed() };
+  const closedBy = alert.page === undefined && { closedBy: author.toWellFormed() };
   return { kind: 'closePage', fingerprint, actor, ...closedBy };
 }
 
@@ -57,8 +55,8 @@ function nothingToClose({ notClosed: [first], notClosedCount }: CloseAnswer): st
   const others =
     notClosedCount > 1 ? ` It is the first of ${notClosedCount} alerts that match.` : '';
   return (
-    'not closed: a person can close only the alert of an intake, or a page by hand. ' +
-    `The alert ${first?.fingerprint ?? ''} is neither: ${first?.reason ?? ''}.${others} ` +
+    'not closed: a person can close only the alert of an intake, a page by hand, or the trouble of a lost source. ' +
+    `The alert ${first?.fingerprint ?? ''} is none of these: ${first?.reason ?? ''}.${others} ` +
     'To stop the notifications, acknowledge or silence the alert.'
   );
 }

@@ -172,7 +172,7 @@ export const integrationSchema = z.lazy(() =>
 export type IntegrationAnswer = z.infer<typeof integrationSchema>;
 
 const originKind = z
-  .enum(['check', 'expression', 'heartbeat', 'rule', 'sender', 'schedule', 'intake'])
+  .enum(['check', 'expression', 'heartbeat', 'rule', 'sender', 'schedule', 'intake', 'trouble'])
   .describe('The kind of source that raises the alert. `check` means a plain check.');
 
 const evaluation = evaluationSchema

@@ -13,7 +13,12 @@ import type { State } from './state.ts';
  */
 export const NEW_RULES = {
   /** Each trouble of Tocsin itself is an alert. */
-  troubleAlerts: { since: 14 },
+  troubleAlerts: {
+    since: 14,
+    kind: 'troubles',
+    setting: 'trouble_alerts',
+    usedBy: ({ config }) => config.troubleAlerts !== undefined,
+  },
 
   /** An unanswered alert does not expire before the last step of its urgent policy has paged. */
   unansweredOutlastsExpiry: { since: 14 },

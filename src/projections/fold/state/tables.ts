@@ -51,6 +51,7 @@ import {
   REVIEW_TIMERS,
   SCHEDULE_TIMERS,
 } from './tables/timers.ts';
+import { HEARD_SOURCES, TROUBLES } from './tables/troubles.ts';
 import { UNDECIDED } from './tables/undecided.ts';
 import { WITHHELD } from './tables/withheld.ts';
 
@@ -79,6 +80,8 @@ export const TABLES = {
   alertingRules: ALERTING_RULES,
   labelSets: LABEL_SETS,
   polls: POLLS,
+  heardSources: HEARD_SOURCES,
+  troubles: TROUBLES,
   alerts: ALERTS,
   acks: ACKS,
   notes: NOTES,

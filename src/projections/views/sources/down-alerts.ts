@@ -1,8 +1,9 @@
 /**
- * Implements `AlertSource` for heartbeats, forwarding shards and schedules. Each has one alert while it is down or has a
- * near gap, and that alert is never pending.
+ * Implements `AlertSource` for heartbeats, forwarding shards, schedules and troubles. Each row of their tables has at most
+ * one alert, and that alert is never pending.
  */
 
+import { TROUBLE_ALERT_NAME } from '#commands/cluster/troubles.ts';
 import { labelValue, sameLabels, type Labels } from '#commands/labels.ts';
 import { gapLabels, SCHEDULE_GAP } from '#fold/alerting/on-call/schedules/gap-alert.ts';
 import { heartbeatsOf } from '#fold/sources/heartbeats/definitions.ts';
@@ -98,4 +99,12 @@ export const SCHEDULE_GAPS = sourceOf({
     labels: gapLabels(name),
     since: gap?.since ?? 0,
   }),
+});
+
+export const TROUBLES = sourceOf({
+  kind: 'trouble',
+  tableOf: ({ troubles }) => troubles,
+  keyLabel: 'subject',
+  phaseOf: () => 'firing',
+  alertOf: (_state, _key, { labels }) => ({ check: TROUBLE_ALERT_NAME, labels, since: 0 }),
 });

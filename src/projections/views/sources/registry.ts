@@ -9,7 +9,7 @@ import type { Labels } from '#commands/labels.ts';
 import { deferredCount, limitReached } from '#fold/alerting/alerts/deferrals.ts';
 import type { State } from '#state/state.ts';
 import { runToCompletion, type Interruptible } from '#state/store/interruptible.ts';
-import { HEARTBEATS, SCHEDULE_GAPS, SENDERS } from './down-alerts.ts';
+import { HEARTBEATS, SCHEDULE_GAPS, SENDERS, TROUBLES } from './down-alerts.ts';
 import { EXPRESSION_CHECKS } from './expression-checks.ts';
 import { INTAKES } from './intakes.ts';
 import { addCounts } from './phase-counts.ts';
@@ -25,6 +25,7 @@ export const ALERT_SOURCES: Readonly<Record<SourceKind, AlertSource>> = {
   sender: SENDERS,
   schedule: SCHEDULE_GAPS,
   intake: INTAKES,
+  trouble: TROUBLES,
 };
 
 const ALL = Object.values(ALERT_SOURCES);

@@ -1,5 +1,6 @@
 /** Chooses the labels that say where an alert fires, such as its host, and that tell alerts of one name apart. */
 
+import { TROUBLE_ALERT_NAME } from '#commands/cluster/troubles.ts';
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '#commands/input/intakes.ts';
 import { labelPairs, labelsFromList, labelValue, type Labels } from '#commands/labels.ts';
 import { isOfIntake } from '#fold/alerting/alerts/machines.ts';
@@ -50,8 +51,13 @@ function withoutIntakeLabels(labels: Labels): Labels {
   );
 }
 
+function isTrouble(labels: Labels): boolean {
+  return labelValue(labels, 'alertname') === TROUBLE_ALERT_NAME;
+}
+
 /** Returns the names of the labels that make up the places of these alerts, which all have the same name. */
 export function placeLabels(namesakes: readonly Labels[]): readonly string[] {
+  if (isTrouble(namesakes[0] ?? [])) return ['subject'];
   const alerts = namesakes.map(withoutIntakeLabels);
   const present = new Set(
     alerts.flatMap((labels) => [...labelPairs(labels)].map(([name]) => name)),
@@ -110,7 +116,7 @@ export function placeText(labels: Labels, names: readonly string[]): string {
       if (value === '') return [];
       // The place of a failing channel is that channel, and not the series that counts its failures.
       if (name === 'series') return integrationOfSeries(value) ?? value;
-      return SELF_EVIDENT.has(name) ? value : `${oneLine(name)}=${value}`;
+      return SELF_EVIDENT.has(name) || isTrouble(labels) ? value : `${oneLine(name)}=${value}`;
     })
     .join(' ');
 }

@@ -8,7 +8,7 @@
  * Whatever the target does results in readings, and never stops the monitor.
  */
 
-import type { Observable } from 'rxjs';
+import { concatMap, defer, EMPTY, type Observable } from 'rxjs';
 import type { ServerCertificates } from '#base/http-client/connection.ts';
 import type { Monitor } from '#commands/config/config.ts';
 import { certDaysReadings } from '../cert-days.ts';
@@ -58,7 +58,12 @@ function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> 
     return { readings, problem };
   };
   const onFailure = failureWith(readingsOf(monitor.name, 0, null));
-  return polling(monitor, context, () => abortable(request), onFailure);
+  const hasUnheardTrouble = monitor.name === 'dead-mans-switch' && context.hasUnheardTrouble;
+  const attempt = (): Observable<PollResult> =>
+    hasUnheardTrouble
+      ? defer(hasUnheardTrouble).pipe(concatMap((isHeld) => (isHeld ? EMPTY : abortable(request))))
+      : abortable(request);
+  return polling(monitor, context, attempt, onFailure);
 }
 
 interface ProbeResponse {

@@ -126,6 +126,11 @@ const COMMANDS: {
       vanished: fingerprints,
     },
   },
+  troubles: {
+    reporter: node,
+    troubles: { labels, annotations: emptyList },
+    lastResorts: { fingerprint },
+  },
   clock: {},
   forgetSeries: {
     byHand: { subject: field.pseudonym('subject'), author: field.person, actor: ACTOR },

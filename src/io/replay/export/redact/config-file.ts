@@ -74,6 +74,8 @@ export function configFileOf(config: Config, context: Context): string {
     ownerships: {},
     // Left out, because the pseudonym of a series hashes to a different shard than its real name.
     shard: {},
+    // An export has the recorded troubles. Without its monitors, it cannot follow the sources behind them.
+    troubleAlerts: { trouble_alerts: false },
     ackTimeoutMs: { ack_timeout: config.ackTimeoutMs && durationText(config.ackTimeoutMs) },
   };
   const file = Object.fromEntries(Object.values(sections).flatMap((each) => Object.entries(each)));

@@ -12,6 +12,7 @@ import {
   incidentAddress,
   parseIncidentAddress,
 } from '#base/lib/text/incident-id.ts';
+import { LOST_SOURCE, TROUBLE_ALERT_NAME } from '#commands/cluster/troubles.ts';
 import { receiverOfSubscription, subscriptionOfReceiver } from '#commands/config/subscriptions.ts';
 import { INTAKE_LABEL } from '#commands/input/intakes.ts';
 import { marksOf, senderOf, withMark, withSender } from '#commands/input/senders.ts';
@@ -29,7 +30,7 @@ import { SEVERITY_WORDS } from '#fold/alerting/alerts/severity-ranks.ts';
 import { SCHEDULE_GAP } from '#fold/alerting/on-call/schedules/gap-alert.ts';
 import { isPartial, type CaptureInPart } from '#fold/sources/conditions/input-patterns.ts';
 import { SHARD_DOWN, SHARD_DOWN_SEVERITY } from '#fold/sources/senders/senders.ts';
-import { PAGE_RECEIVER, REASSIGNED_RECEIVER } from '#state/match/page-routes.ts';
+import { LAST_RESORT_NAMES, PAGE_RECEIVER, REASSIGNED_RECEIVER } from '#state/match/page-routes.ts';
 import { FAILURES_ALERT_NAME, FAILURES_SERIES } from '#state/tables/failures.ts';
 import { NotExported } from '../not-exported.ts';
 
@@ -48,6 +49,9 @@ const KEPT = new Set([
   PAGE_ALERT_NAME,
   PAGE_RECEIVER,
   REASSIGNED_RECEIVER,
+  TROUBLE_ALERT_NAME,
+  LOST_SOURCE,
+  ...Object.values(LAST_RESORT_NAMES),
 ]);
 
 /** Makes a pseudonym look like an IP address. It has no dots, because it may be a part of a series name. */

@@ -303,6 +303,8 @@ const TABLES: Redactors<Tables, StateContext> = {
   obstacles: redactObstacles,
   imported: tableOf(keyOfImport, { notified: mapOf(integration, field.IMPORTED_ALERTS) }),
   polls: emptyTable,
+  heardSources: emptyTable,
+  troubles: tableOf(fingerprint, { labels, annotations: emptyList, reporters: each(field.node) }),
   channelCodes: emptyTable,
   secrets: emptyTable,
   sessions: emptyTable,

@@ -16,19 +16,26 @@ const NAMES_MAX = 10;
 
 type ExpiredAlerts = NonNullable<NonNullable<NodeStatusAnswer['attention']>['expiredAlerts']>;
 
-/** The alert of an intake does not count, because `close_after` is the normal end for a tool that reports no recovery. */
+/**
+ * The alert of an intake does not count, because `close_after` is the normal end for a tool that reports no recovery.
+ * Neither does an alert without a sender.
+ */
 function isNoLongerReported({ origin, page, resolved, unrecovered }: Alert): boolean {
-  return resolved && unrecovered === 'expired' && origin?.kind !== 'intake' && page === undefined;
+  if (!resolved || unrecovered !== 'expired') return false;
+  return origin?.kind !== 'intake' && origin?.kind !== 'trouble' && page === undefined;
 }
 
 /** Counts and names the alerts that are no longer reported. Returns null if there are none. */
-export function* expiredAlerts(state: State): Interruptible<ExpiredAlerts | null> {
+export function* expiredAlerts(
+  state: State,
+  counts: (alert: Alert) => boolean = () => true,
+): Interruptible<ExpiredAlerts | null> {
   const names = new Set<string>();
   const first = new TopN<string>(NAMES_MAX, compareStrings);
   let count = 0;
   for (const [, alert] of entries(state.alerts)) {
     yield;
-    if (!isNoLongerReported(alert)) continue;
+    if (!isNoLongerReported(alert) || !counts(alert)) continue;
     count++;
     const name = labelValue(alert.labels, 'alertname') || '(no name)';
     if (!names.has(name)) first.offer(name);

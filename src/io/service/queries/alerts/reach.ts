@@ -202,6 +202,27 @@ export function findingJson({
   };
 }
 
+/** Calls `visit` for each active alert that reaches nobody, apart from the alerts that are dropped on purpose. */
+export function* visitUnreached(
+  at: StateAtTime<AlertingState>,
+  visit: (fingerprint: string, alert: Alert, finding: Finding) => void,
+): Interruptible<void> {
+  const { now, state } = at;
+  const finder = new ReachFinder(at);
+  for (const [key, group] of entries(state.groups)) {
+    yield;
+    if (finder.presentDeadEndOf(routeOfGroup(state, group)) === null) continue;
+    for (const fingerprint of group.alerts) {
+      yield;
+      const alert = get(state.alerts, fingerprint);
+      // An alert in several groups is visited only in its first.
+      if (alert === undefined || alert.groups[0] !== key || !isFiring(alert, now)) continue;
+      const finding = yield* finder.of(fingerprint, alert);
+      if (finding !== null && !finding.isOnPurpose) visit(fingerprint, alert, finding);
+    }
+  }
+}
+
 const NAMES_MAX = 10;
 
 /**
@@ -211,29 +232,19 @@ const NAMES_MAX = 10;
 export function* alertsReachingNobody(
   at: StateAtTime<AlertingState>,
 ): Interruptible<ReachingNobody | null> {
-  const { now, state } = at;
-  const finder = new ReachFinder(at);
   const rankByName = new Map<string, number>();
   let count = 0;
-  let worst: { alert: Alert; finding: Finding; name: string; rank: number } | undefined;
-  for (const [key, group] of entries(state.groups)) {
-    yield;
-    if (finder.presentDeadEndOf(routeOfGroup(state, group)) === null) continue;
-    for (const fingerprint of group.alerts) {
-      yield;
-      const alert = get(state.alerts, fingerprint);
-      // An alert in several groups is counted only in its first.
-      if (alert === undefined || alert.groups[0] !== key || !isFiring(alert, now)) continue;
-      const finding = yield* finder.of(fingerprint, alert);
-      if (finding === null || finding.isOnPurpose) continue;
-      count++;
-      const name = labelValue(alert.labels, 'alertname') || '(no name)';
-      const rank = SEVERITY_RANKS[severityOfLabels(alert.labels)];
-      rankByName.set(name, Math.min(rank, rankByName.get(name) ?? rank));
-      if (worst === undefined || byUrgency([name, rank], [worst.name, worst.rank]) < 0)
-        worst = { alert, finding, name, rank };
-    }
-  }
+  let worst = undefined as
+    | { alert: Alert; finding: Finding; name: string; rank: number }
+    | undefined;
+  yield* visitUnreached(at, (_, alert, finding) => {
+    count++;
+    const name = labelValue(alert.labels, 'alertname') || '(no name)';
+    const rank = SEVERITY_RANKS[severityOfLabels(alert.labels)];
+    rankByName.set(name, Math.min(rank, rankByName.get(name) ?? rank));
+    if (worst === undefined || byUrgency([name, rank], [worst.name, worst.rank]) < 0)
+      worst = { alert, finding, name, rank };
+  });
   if (worst === undefined) return null;
   const first = new TopN<RankedName>(NAMES_MAX, byUrgency);
   for (const each of rankByName) yield void first.offer(each);

@@ -56,6 +56,7 @@ export function originOf(
       text: gap ? gapSummary(schedule, gap.period) : `The schedule ${schedule} has no near gap`,
     };
   }
+  if (kind === 'trouble') return { ...known, text: labelValue(alert.annotations, 'summary') };
   if (kind === 'rule') return { ...known, text: labelSetText(state, fingerprint) };
   const condition = plainCondition(state, check, labels);
   return { ...known, limits: condition && limitsOf(condition) };

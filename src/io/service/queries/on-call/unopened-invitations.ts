@@ -18,15 +18,18 @@ type Accounts = Pick<State, 'accounts'>;
 /** The most people that the warning names. It only counts the others. */
 const NAMED_MAX = 10;
 
-/** Returns one warning, or none. A person without an account was never invited, and does not count. */
+/** A person without an account was never invited, and does not count. */
+export function hasUnopenedInvitation({ accounts }: Accounts, person: string): boolean {
+  const account = get(accounts, person);
+  return account !== undefined && account.password === undefined;
+}
+
+/** Returns one warning, or none. */
 export function unopenedInvitationWarnings(
-  { accounts }: Accounts,
+  state: Accounts,
   people: Iterable<string>,
 ): readonly string[] {
-  const invited = [...new Set(people)].filter((person) => {
-    const account = get(accounts, person);
-    return account !== undefined && account.password === undefined;
-  });
+  const invited = [...new Set(people)].filter((person) => hasUnopenedInvitation(state, person));
   if (invited.length === 0) return [];
   const first = invited.sort(compareStrings).slice(0, NAMED_MAX);
   const names = listText(

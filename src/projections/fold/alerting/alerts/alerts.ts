@@ -191,8 +191,11 @@ export function withLinks(row: Alert, before: Alert | undefined): Alert {
     before;
   const link = awaitedBy ?? continuedIn ?? formerOrigins ?? others ?? replaces;
   const mark = ackEndOwedTo ?? expiredAck ?? hasPausedEscalation ?? hasReturned ?? returnsSinceAck;
-  const { continuesUntil, isWithCatchAll, reassigned } = before;
-  if ((link ?? dip ?? mark ?? continuesUntil ?? reassigned ?? isWithCatchAll) === undefined)
+  const { continuesUntil, isWithCatchAll, lastResort, reassigned } = before;
+  if (
+    (link ?? dip ?? mark ?? continuesUntil ?? reassigned ?? isWithCatchAll ?? lastResort) ===
+    undefined
+  )
     return row;
   const isNewOccurrence = before.resolved && !row.resolved;
   return {
@@ -210,6 +213,7 @@ export function withLinks(row: Alert, before: Alert | undefined): Alert {
     ...(replaces !== undefined && { replaces }),
     ...(reassigned !== undefined && { reassigned }),
     ...(isWithCatchAll !== undefined && { isWithCatchAll }),
+    ...(lastResort !== undefined && { lastResort }),
     ...(continuesUntil !== undefined && { continuesUntil }),
   };
 }

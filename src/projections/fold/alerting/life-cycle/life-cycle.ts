@@ -119,7 +119,8 @@ function raiseOptions(
     // The annotations of an alert that has a reading are rendered as templates.
     return {
       reading: hasTemplates(alert) ? value : null,
-      limitFactor,
+      // A trouble is never deferred, because a full state is one of the troubles.
+      limitFactor: alert.kind === 'trouble' ? null : limitFactor,
       beginsAnew: false,
       source,
     };

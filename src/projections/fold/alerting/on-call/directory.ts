@@ -11,6 +11,7 @@ import {
 } from '#commands/config/config.ts';
 import type { EscalationPolicy } from '#commands/on-call/escalations.ts';
 import type { OnCallSchedule } from '#commands/on-call/schedules.ts';
+import { lastResortNamed } from '#state/match/page-routes.ts';
 import {
   configOf,
   routeOfGroup,
@@ -20,6 +21,7 @@ import {
   type RouteNode,
 } from '#state/match/routing.ts';
 import type { Alert, Group, State } from '#state/state.ts';
+import { lastResortPolicy } from './last-resort.ts';
 
 export interface Directory {
   readonly schedules: ReadonlyMap<string, OnCallSchedule>;
@@ -101,7 +103,11 @@ const PAGE_WAIT_MS = 10 * 60_000;
 export function policyOf(config: Config, name: string | undefined): EscalationPolicy | undefined {
   if (name === undefined) return undefined;
   const policy = directoryOf(config).policies.get(name);
-  if (policy !== undefined || !routingOf(config).pages.names.has(name)) return policy;
+  if (policy !== undefined) return policy;
+  if (!routingOf(config).pages.names.has(name)) {
+    const lastResort = lastResortNamed(name);
+    return lastResort && lastResortPolicy(config, lastResort);
+  }
   const backups = config.schedules?.filter(({ backsUp }) => backsUp === name) ?? [];
   const names = backups.length === 0 ? [[name]] : [[name], backups.map((each) => each.name)];
   return { name, steps: names.map((notify) => ({ notify, waitMs: PAGE_WAIT_MS })) };

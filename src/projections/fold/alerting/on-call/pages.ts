@@ -10,6 +10,7 @@ import { audit } from '#state/audit.ts';
 import type { Alert } from '#state/state.ts';
 import type { Transaction } from '#state/transaction.ts';
 import { closeByHand } from '../../sources/intakes/events.ts';
+import { closeTrouble, isOfLostSource } from '../../sources/troubles/troubles.ts';
 import { beginFiring, resolveAlert } from '../alerts/alerts.ts';
 import { tickNow } from '../alerts/groups.ts';
 import { intakeOriginOf } from '../life-cycle/shared-alerts.ts';
@@ -59,6 +60,7 @@ export function closePage(tx: Transaction, command: ClosePage): void {
   const alert = tx.get('alerts', key);
   const intake = alert?.resolved === false ? intakeOriginOf(alert) : undefined;
   if (intake !== undefined) return closeByHand(tx, intake, command);
+  if (alert?.resolved === false && isOfLostSource(alert)) return closeTrouble(tx, alert, command);
   if (alert?.page === undefined || alert.resolved)
     return tx.note({
       kind: 'ignored',

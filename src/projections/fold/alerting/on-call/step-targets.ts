@@ -182,7 +182,7 @@ export function coveredName(staff: Staff, policy: EscalationPolicy, name: string
   const cover = staff.onCall.coverOf(name);
   if (cover === name) return name;
   const { config } = configOf(staff.state).command;
-  const isPageByHand = !directoryOf(config).policies.has(policy.name);
+  const isPageByHand = policy.name === name && !directoryOf(config).policies.has(policy.name);
   const hasChannel = integrationsOf(routingOf(config), cover).some((each) => serves(each, policy));
   return hasChannel && !isPageByHand ? cover : name;
 }

@@ -1,8 +1,9 @@
 /**
- * Builds the routes of pages by hand and of reassignments. Such a route is outside the routing tree, so no alert can
+ * Builds the routes of pages by hand, of reassignments and of last resorts. Such a route is outside the routing tree, so no alert can
  * reach it by its labels. It has no integrations of its own, and only escalates.
  */
 
+import { LAST_RESORTS, type LastResort } from '#commands/cluster/troubles.ts';
 import type { Config, Route } from '#commands/config/config.ts';
 import { PAGE_ALERT_NAME } from '#commands/on-call/pages.ts';
 import type { Group } from '../state.ts';
@@ -14,6 +15,8 @@ export const PAGE_ROUTE = 999_999_999;
 export const PAGE_RECEIVER = '(page by hand)';
 /** The receiver that views show for the group of a reassignment. */
 export const REASSIGNED_RECEIVER = '(reassigned)';
+/** The names of the policies of last resort. Views also show such a name as the receiver of the policy's group. */
+export const LAST_RESORT_NAMES = { urgent: '(last resort)', quiet: '(quiet last resort)' } as const;
 /** How often a page that could not go out is tried again, because it was muted or nobody was on call. */
 const PAGE_INTERVAL_MS = 60_000;
 
@@ -59,10 +62,31 @@ export class PageRoutes {
 
   /** Returns the route of a page to `name`, or undefined if that name cannot be paged. */
   to(name: string): RouteNode | undefined {
-    if (!this.names.has(name)) return undefined;
+    if (!this.names.has(name)) {
+      const lastResort = lastResortNamed(name);
+      return lastResort && this.lastResort(lastResort);
+    }
     const node = this.#byName.get(name) ?? {
       ...this.base,
       route: { ...this.base.route, escalation: name },
+    };
+    this.#byName.set(name, node);
+    return node;
+  }
+
+  lastResort(to: LastResort): RouteNode {
+    const name = LAST_RESORT_NAMES[to];
+    const node = this.#byName.get(name) ?? {
+      ...this.base,
+      key: `${this.#root.key}/{last_resort="${to}"}`,
+      route: {
+        ...this.base.route,
+        receiver: name,
+        matchers: [],
+        groupBy: ['alertname'],
+        groupByAll: false,
+        escalation: name,
+      },
     };
     this.#byName.set(name, node);
     return node;
@@ -86,6 +110,11 @@ export class PageRoutes {
     this.#reassignments.set(to, route);
     return { ...this.base, key: `${this.#root.key}/{reassigned="${at}"}`, route };
   }
+}
+
+/** Returns the last resort whose policy has this name, or undefined for any other name. */
+export function lastResortNamed(name: string): LastResort | undefined {
+  return LAST_RESORTS.find((each) => LAST_RESORT_NAMES[each] === name);
 }
 
 /** Returns the fields from which a new group on this route finds its route again. Ordinary groups have none. */

@@ -217,7 +217,7 @@ export function routesOfAlert(routing: Routing, alert: Alert): readonly RouteNod
 
 /** Returns the routes of an alert as if it were not reassigned. */
 export function ownRoutesOf(routing: Routing, alert: Alert): readonly RouteNode[] {
-  const { formerOrigins, isWithCatchAll, labels, origin, others, page } = alert;
+  const { formerOrigins, isWithCatchAll, labels, lastResort, origin, others, page } = alert;
   const ofPage = page === undefined ? undefined : routing.pages.to(page.to);
   if (ofPage !== undefined) return [ofPage];
   let routes = routesOf(routing, labels, origin);
@@ -227,7 +227,8 @@ export function ownRoutesOf(routing: Routing, alert: Alert): readonly RouteNode[
       ...new Set([...routes, ...origins.flatMap((each) => routesOf(routing, labels, each))]),
     ];
   }
-  return isWithCatchAll ? [...routes, ...catchAllsOf(routing, labels, routes)] : routes;
+  if (isWithCatchAll) routes = [...routes, ...catchAllsOf(routing, labels, routes)];
+  return lastResort === undefined ? routes : [...routes, routing.pages.lastResort(lastResort)];
 }
 
 /** Like {@link routesOfAlert}, for an alert that may have no row, such as a pending alert. */
@@ -261,10 +262,10 @@ function ownNodesFor(
 
 /**
  * Returns the definition key of the check, heartbeat or intake that raises an alert. The key is empty for the alert of a
- * Prometheus rule, for the alert that a shard is down, and for the alert about a gap in a schedule.
+ * Prometheus rule, and for each alert about Tocsin itself.
  */
 export function ownerOf({ check, kind }: NonNullable<Alert['origin']>): string {
-  if (kind === 'rule' || kind === 'sender' || kind === 'schedule') return '';
+  if (kind === 'rule' || kind === 'sender' || kind === 'schedule' || kind === 'trouble') return '';
   if (kind === 'intake') return definitionKey('intakes', check);
   return definitionKey(kind === 'heartbeat' ? 'heartbeats' : 'checks', check);
 }

@@ -3,6 +3,7 @@
  * as breaches.
  */
 
+import type { LastResort } from '#commands/cluster/troubles.ts';
 import type { ForgottenBy } from '#commands/input/series.ts';
 import { labelsText, type Labels } from '#commands/labels.ts';
 import { entries, type Table } from '../store/table.ts';
@@ -24,6 +25,8 @@ export interface Alert extends ByClientClock {
   readonly reassigned?: Reassignment;
   /** Present while no catch-all yields the alert, because its team could not be reached: see `on-call/work/catch-alls.ts`. */
   readonly isWithCatchAll?: true;
+  /** Present on an alert about Tocsin itself whose own routes have reached nobody: see `on-call/last-resort.ts`. */
+  readonly lastResort?: LastResort;
   /** Present on a resolved alert that has notes or is reassigned. Both continue if the alert fires again before this time. */
   readonly continuesUntil?: number;
   readonly startsAt: number;
@@ -179,7 +182,14 @@ export interface Origin {
    */
   readonly value: number;
   /** The kind of the source. Absent for a plain check. */
-  readonly kind?: 'expression' | 'heartbeat' | 'rule' | 'sender' | 'schedule' | 'intake';
+  readonly kind?:
+    | 'expression'
+    | 'heartbeat'
+    | 'rule'
+    | 'sender'
+    | 'schedule'
+    | 'intake'
+    | 'trouble';
   /** The severities of the check's levels above this alert's level. Absent if there are none. */
   readonly higher?: readonly string[];
   /**
@@ -193,12 +203,12 @@ export interface Origin {
 
 /**
  * Whether the annotations of an alert from this source are templates. A Prometheus rule has expanded its annotations
- * already, and the text of another tool is never rendered.
+ * already. The text of another tool is never rendered, and neither is the text of a trouble, which may quote such a tool.
  */
 export function hasTemplates<Source extends { readonly kind?: string }>(
   source: Source | null,
 ): source is Source {
-  return source !== null && source.kind !== 'rule' && source.kind !== 'intake';
+  return source !== null && !['rule', 'intake', 'trouble'].includes(source.kind ?? '');
 }
 
 export const NO_SERIES = -1;

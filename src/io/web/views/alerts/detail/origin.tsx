@@ -21,7 +21,7 @@ export type Origin = NonNullable<ExplainedAlert['origin']> | PendingAlert;
 /** Renders the origin as entries of the alert's definition list. */
 export function OriginFacts({ origin }: { readonly origin: Origin }) {
   const { check, evaluation, kind = 'check' } = origin;
-  if (kind === 'sender' || kind === 'schedule') {
+  if (kind === 'sender' || kind === 'schedule' || kind === 'trouble') {
     return <Fact name={kind}>{'state' in origin ? check : origin.text}</Fact>;
   }
   const noun = kind === 'expression' ? 'check' : kind;

@@ -1,0 +1,100 @@
+/** Finds the troubles that the replicated state shows. The leader does so, and `tocsin test` if a test expects a trouble. */
+
+import { CLUSTER, LOST_SOURCE, type ReportTroubles } from '#commands/cluster/troubles.ts';
+import { fingerprint } from '#commands/labels.ts';
+import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
+import { configOf } from '#state/match/routing.ts';
+import type { State } from '#state/state.ts';
+import type { Interruptible } from '#state/store/interruptible.ts';
+import { get } from '#state/store/table.ts';
+import type { NodeStatusAnswer } from '../../api/status.ts';
+import { channelFindings } from './channels.ts';
+import { CheckWatch } from './checks.ts';
+import type { Finding, Scene } from './finding.ts';
+import { onCallFindings } from './on-call.ts';
+import { lastResorts, unreachedAlerts } from './reach.ts';
+import { troubleLabels, TroubleReports } from './reports.ts';
+import {
+  failingMonitors,
+  failingRuleFindings,
+  intakeFindings,
+  lostStreams,
+  lostWatchdogs,
+  silentSenders,
+} from './sources.ts';
+
+/** The leader looks for troubles this often, and so does each member. */
+export const LOOK_EVERY_MS = 15_000;
+
+type Finder = (scene: Scene, checks: CheckWatch) => Interruptible<readonly Finding[]>;
+
+/**
+ * Says which finder reports each field of `attention` in the status. So the build fails if the status gains a field that
+ * would reach nobody. Null marks a field that each member reports by itself.
+ */
+const FINDER_OF_FIELD = {
+  troubles: null,
+  failedReloads: null,
+  unknownIntakeKeys: null,
+  reachingNobody: unreachedAlerts,
+  unstaffedPolicies: unreachedAlerts,
+  failingIntegrations: channelFindings,
+  unreachable: channelFindings,
+  downConnections: channelFindings,
+  expiredAlerts: silentSenders,
+  fullIntakes: intakeFindings,
+  refusingIntakes: intakeFindings,
+  unmatchedChecks: readingFindings,
+  unknownChecks: readingFindings,
+  failingMonitors: readingFindings,
+  failingRules: readingFindings,
+} satisfies Record<keyof NonNullable<NodeStatusAnswer['attention']>, Finder | null>;
+
+const FINDERS: readonly Finder[] = [
+  lostWatchdogs,
+  ...new Set(Object.values(FINDER_OF_FIELD).filter((each) => each !== null)),
+  onCallFindings,
+];
+
+/** A stream or a monitor that fails covers the checks and the rules that lack its data. */
+function* readingFindings(scene: Scene, checks: CheckWatch): Interruptible<readonly Finding[]> {
+  const { config, state } = scene;
+  const [streams, monitors] = [lostStreams(scene), yield* failingMonitors(scene)];
+  const isBlind =
+    streams.some(({ kind }) => kind === LOST_SOURCE) ||
+    config.monitors.some(
+      ({ name, type }) => type === 'graphite' && (get(state.polls, name)?.failures.length ?? 0) > 0,
+    );
+  return [
+    ...streams,
+    ...monitors,
+    ...(yield* failingRuleFindings(scene, monitors)),
+    ...(yield* checks.findings(scene, isBlind)),
+  ];
+}
+
+/** One leader's watch over the cluster. It remembers only how long findings have lasted, so a new leader makes a new watch. */
+export class ClusterWatch {
+  readonly #checks = new CheckWatch();
+  readonly #reports = new TroubleReports(CLUSTER);
+
+  /** Returns the command to append, or null. `more` has the findings that the leader knows from outside the state. */
+  *look(
+    at: StateAtTime<State>,
+    more: readonly Finding[] = [],
+  ): Interruptible<ReportTroubles | null> {
+    const { now, state } = at;
+    const fires = (kind: string, subject: string, isCritical: boolean): boolean =>
+      get(state.troubles, fingerprint(troubleLabels(kind, subject, isCritical))) !== undefined;
+    const scene: Scene = {
+      ...at,
+      config: configOf(state).command.config,
+      isRaised: (kind, subject, onlyCritical = false) =>
+        state.troubles.size > 0 &&
+        (fires(kind, subject, true) || (!onlyCritical && fires(kind, subject, false))),
+    };
+    const findings = [...more];
+    for (const find of FINDERS) findings.push(...(yield* find(scene, this.#checks)));
+    return this.#reports.next(state, now, findings, yield* lastResorts(scene));
+  }
+}

@@ -1,0 +1,117 @@
+/**
+ * Turns the findings of one reporter into `troubles` commands. The state says which alerts fire, so a new process or a new
+ * leader goes on where the last one stopped, and repeats nothing.
+ */
+
+import { oneLine } from '#base/lib/text/message-words.ts';
+import { MINUTE_MS } from '#base/lib/time/durations.ts';
+import {
+  TROUBLE_ALERT_NAME,
+  TROUBLES_MAX,
+  type ReportedTrouble,
+  type ReportTroubles,
+} from '#commands/cluster/troubles.ts';
+import {
+  annotationsFrom,
+  fingerprint,
+  labelsFrom,
+  sameLabels,
+  type Labels,
+} from '#commands/labels.ts';
+import type { State } from '#state/state.ts';
+import { entries, get } from '#state/store/table.ts';
+import type { TroubleRow } from '#state/tables/troubles.ts';
+import type { Finding } from './finding.ts';
+
+/** Whoever repairs a mistake within this time hears nothing of it. */
+const WAIT_MS = 5 * MINUTE_MS;
+/** A reporter that has just started ends no alert for this long, because it may not have met the trouble again yet. */
+const SETTLE_MS = 3 * MINUTE_MS;
+/** A change of the texts alone is reported at most this often. */
+const TEXTS_EVERY_MS = 5 * MINUTE_MS;
+const TEXT_LENGTH_MAX = 1_024;
+
+export function troubleLabels(kind: string, subject = kind, isCritical = false): Labels {
+  const severity = isCritical ? 'critical' : 'warning';
+  const pairs = { alertname: TROUBLE_ALERT_NAME, kind, severity, subject: subject.toWellFormed() };
+  return labelsFrom(Object.entries(pairs));
+}
+
+export function troubleRows({ troubles }: State): readonly (readonly [string, TroubleRow])[] {
+  // oxlint-disable-next-line walks/interruptible -- at most TROUBLES_MAX rows for each member
+  return [...entries(troubles)];
+}
+
+export class TroubleReports {
+  readonly #reporter: string;
+  /** Since when each present finding has lasted, by the fingerprint of its alert. */
+  #since = new Map<string, number>();
+  #startedAt: number | undefined;
+  #reportedAt = -Infinity;
+
+  constructor(reporter: string) {
+    this.#reporter = reporter;
+  }
+
+  /** Returns the command to append at log time `now`, or null if the state agrees with the findings. */
+  next(
+    state: State,
+    now: number,
+    findings: readonly Finding[],
+    lastResorts: ReportTroubles['lastResorts'] = [],
+  ): ReportTroubles | null {
+    const reporter = this.#reporter;
+    const raised = new Map(
+      troubleRows(state).filter(([, row]) => row.reporters.includes(reporter)),
+    );
+    const wanted = this.#dueTroubles(state, now, findings);
+    if (now - (this.#startedAt ??= now) < SETTLE_MS)
+      for (const [key, { reporters: _reporters, ...trouble }] of raised)
+        if (!wanted.has(key)) wanted.set(key, trouble);
+    const listed = [...wanted].slice(0, TROUBLES_MAX);
+    const hasSameAlerts = listed.length === raised.size && listed.every(([key]) => raised.has(key));
+    const hasNewTexts = listed.some(([key, { annotations }]) => {
+      const row = raised.get(key);
+      return row?.reporters[0] === reporter && !sameLabels(row.annotations, annotations);
+    });
+    const areTextsDue = hasNewTexts && now - this.#reportedAt >= TEXTS_EVERY_MS;
+    if (hasSameAlerts && lastResorts.length === 0 && !areTextsDue) return null;
+    this.#reportedAt = now;
+    return { kind: 'troubles', reporter, troubles: listed.map(([, each]) => each), lastResorts };
+  }
+
+  /** Returns the findings that fire or have lasted long enough, the critical findings first. */
+  #dueTroubles(
+    state: State,
+    now: number,
+    findings: readonly Finding[],
+  ): Map<string, ReportedTrouble> {
+    const [since, due] = [new Map<string, number>(), new Map<string, ReportedTrouble>()];
+    const rank = ({ isCritical }: Finding): number => (isCritical === true ? 0 : 1);
+    for (const finding of findings.toSorted((a, b) => rank(a) - rank(b))) {
+      const { isCovered = false, isCritical = false, kind, subject, waitMs = WAIT_MS } = finding;
+      // The warning about a trouble that has become critical goes on, because its end would read as a recovery.
+      for (const severity of new Set([isCritical, false])) {
+        const labels = troubleLabels(kind, subject, severity);
+        const key = fingerprint(labels);
+        if (!isCovered && severity === isCritical) since.set(key, this.#since.get(key) ?? now);
+        const isDue = now - (since.get(key) ?? Infinity) >= waitMs;
+        if ((isDue || get(state.troubles, key) !== undefined) && !due.has(key))
+          due.set(key, reportOf(labels, finding));
+      }
+    }
+    this.#since = since;
+    return due;
+  }
+}
+
+function reportOf(
+  labels: Labels,
+  { consequence, expires, problem, remedy }: Finding,
+): ReportedTrouble {
+  const texts = Object.entries({ summary: problem, description: `${consequence} ${remedy}` });
+  const annotations = annotationsFrom(
+    texts.map(([name, text]) => [name, oneLine(text, TEXT_LENGTH_MAX).toWellFormed()]),
+  );
+  return { labels, annotations, ...(expires === true && { expires }) };
+}
