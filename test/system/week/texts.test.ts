@@ -329,6 +329,19 @@ test('the check of a firing alert is removed: no message calls the alert resolve
   expect(ledger).not.toMatch(/resolved/i);
 });
 
+test('a job was due during an outage of Tocsin: each channel says that it may have succeeded', async () => {
+  const { ledger } = await play(
+    { '02:50': (week) => week.endsOutageSince('02:20'), '03:26': null },
+    JOB,
+  );
+  const messages = ledger.split('\n').filter((line) => line.includes('backup is late'));
+  expect(messages).toHaveLength(4);
+  for (const message of messages)
+    expect(message).toContain(
+      'could not receive pings for 30 minutes, so the job may have succeeded',
+    );
+});
+
 test('a job that has run before is late: the details say when it last ran', async () => {
   const { ledger } = await play(
     { '02:05': (week) => week.posts('/ping/sync', ''), '02:18': null },

@@ -340,6 +340,13 @@ export class Week {
     this.#note(`POST ${path} ${JSON.stringify(body)}`);
   }
 
+  /** Records that no node has listened since `time`, as a node does when it starts again. */
+  endsOutageSince(time: string): void {
+    const lead = { kind: 'lead', node: 'n1', previousAt: timeOf(time) } as const;
+    expect(this.#harness.node.fold([lead]).ok).toBe(true);
+    this.#note(`Tocsin was down since ${time}`);
+  }
+
   /** Does what the leader does after `series_expiry` without a reading. */
   forgetsSeries(): void {
     const { clock, node } = this.#harness;
