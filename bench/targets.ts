@@ -61,7 +61,7 @@ const [client] = await linesOf<Record<string, number>>('release', '--client');
 const rows: object[] = [];
 console.log(`\n${'FIGURE'.padEnd(68)} MEASURED  TARGET`);
 row('the ordinary load: processor time, to the last release', costRatio('cores'), ['≤', 1.2]);
-row('  resident memory, to that release', costRatio('residentMb'), ['≤', 1.2]);
+row('  resident memory, to that release', costRatio('residentMb'), ['≤', 1.12]);
 row('  syncs a second', ours?.syncsPerSecond, ['≤', 15]);
 row('  GB written a day', ours?.gbWrittenPerDay, ['≤', 12]);
 row('  bytes written at the size limit, to below it', limit && limit.atLimit / limit.below, [
@@ -70,12 +70,12 @@ row('  bytes written at the size limit, to below it', limit && limit.atLimit / l
 ]);
 row('a flood: readings a processor second, to that release', flood?.['perCpuSecondRatio'], [
   '≥',
-  0.8,
+  0.85,
 ]);
-row('new alerts a second, to that release', flood?.['freshRatio'], ['≥', 0.8]);
-row('refreshed alerts a second, to that release', flood?.['refreshedRatio'], ['≥', 0.8]);
-row('a storm of groups: processor time, to that release', storm?.['stormRatio'], ['≤', 1.2]);
-row('alert ls: processor time, to that release', client?.['clientRatio'], ['≤', 1.2]);
+row('new alerts a second, to that release', flood?.['freshRatio'], ['≥', 0.81]);
+row('refreshed alerts a second, to that release', flood?.['refreshedRatio'], ['≥', 0.94]);
+row('a storm of groups: processor time, to that release', storm?.['stormRatio'], ['≤', 1.15]);
+row('alert ls: processor time, to that release', client?.['clientRatio'], ['≤', 1.09]);
 for (const { request } of pushes) {
   if (request?.name !== 'tocsin') continue;
   const { alertsPerRequest, connections, phase, ratio } = request;
