@@ -87,6 +87,18 @@ describe('Prometheus', () => {
     `);
   });
 
+  test('stops while another sender has long been refused: a page of its own', async () => {
+    const watch = await Watch.start();
+    const stop = watch.every(MINUTE, () => watch.pushes(WATCHDOG));
+    watch.troubles = [REFUSED];
+    await watch.pass(10 * MINUTE);
+    await watch.asks('POST', '/acks', { filter: '{alertname="TocsinTrouble"}', author: 'ana' });
+    stop();
+    expect(await passes(watch, 12 * MINUTE)).toContainEqual(
+      expect.stringMatching(/^ana page.*Watchdog/),
+    );
+  });
+
   test('cannot deliver while Tocsin is down: that time is no silence', async () => {
     const watch = await withLostPrometheus();
     watch.restart(3 * HOUR);
@@ -152,6 +164,15 @@ describe('Graphite', () => {
     await watch.pass(2 * MINUTE);
     answer('answered 502');
     expect(await passes(watch, 14 * MINUTE)).toEqual([expect.stringMatching(/^ana page.* Down /)]);
+  });
+
+  test('fails, and a wide check matches its series only by chance: a page', async () => {
+    const { answer, watch } = await polled(`checks: [{name: High, series: '*.*', above: 90}]`);
+    await watch.pass(2 * MINUTE);
+    answer('answered 502');
+    expect(await passes(watch, 14 * MINUTE)).toEqual([
+      expect.stringMatching(/^ana page.*monitor graphite/),
+    ]);
   });
 
   test('is closed by hand: it is silent until it has worked again', async () => {

@@ -1,7 +1,9 @@
 /** Names the most urgent alerts of a node, for `tocsin status`. */
 
 import { z } from 'zod';
+import { alertTitle } from '#base/lib/text/alert-title.ts';
 import { intakeProblem, isNamedBySummary } from '#base/lib/text/intake-text.ts';
+import { TROUBLE_ALERT_NAME } from '#commands/cluster/troubles.ts';
 import { labelsFrom } from '#commands/labels.ts';
 import { ALERT_OPERATIONS, alertSchema } from '#service/api/alertmanager.ts';
 import { ask, type NodeFlags } from '../shared/ask-node.ts';
@@ -32,7 +34,9 @@ export async function urgentAlertLines(flags: NodeFlags): Promise<readonly strin
     const list = labelsFrom(Object.entries(labels));
     const name = isNamedBySummary(list)
       ? intakeProblem(list, annotations).headline
-      : labels['alertname'];
+      : labels['alertname'] === TROUBLE_ALERT_NAME
+        ? alertTitle(list, annotations)
+        : labels['alertname'];
     return `${name ?? '(no name)'}${since ? ` (no data since ${since})` : ''}`;
   });
   const shown = [...new Set(names), ...(asked.value.length > ALERTS_MAX ? ['…'] : [])];

@@ -20,6 +20,10 @@ const WAIT_MS = 10 * MINUTE_MS;
 const STEADY_MS = 30 * MINUTE_MS;
 /** A check whose newest reading is younger than this does not lack its value because of silence. */
 const FRESH_MS = 5 * MINUTE_MS;
+/** A count evaluates every instance of every check, so it is repeated only this often. */
+const COUNT_EVERY_MS = 2 * MINUTE_MS;
+
+const KIND = 'blind-check';
 
 interface Past {
   /** The patterns of the check. After an edit of them, its past says nothing. */
@@ -33,9 +37,18 @@ interface Past {
 /** Remembers which checks report steadily. A check on a counter that only reports when something happens raises no trouble. */
 export class CheckWatch {
   #pasts = new Map<string, Past>();
+  #last: { at: number; config: object; isBlind: boolean; findings: readonly Finding[] } | undefined;
 
   /** While `isBlind`, a source of readings fails, and that trouble covers the checks. */
   *findings(scene: Scene, isBlind: boolean): Interruptible<readonly Finding[]> {
+    const [{ config, now }, last] = [scene, this.#last];
+    if (last?.config === config && last.isBlind === isBlind && now - last.at < COUNT_EVERY_MS)
+      return last.findings;
+    this.#last = { at: now, config, isBlind, findings: yield* this.#count(scene, isBlind) };
+    return this.#last.findings;
+  }
+
+  *#count(scene: Scene, isBlind: boolean): Interruptible<readonly Finding[]> {
     const { config, isRaised, now, state } = scene;
     // A shard has only a part of the series, and they move between shards.
     const isShard = config.shard !== undefined;
@@ -75,8 +88,6 @@ export class CheckWatch {
     return { patterns, valuedSince: null, hasMatched: false, isSteady: false };
   }
 }
-
-const KIND = 'blind-check';
 
 type Texts = Pick<Finding, 'consequence' | 'problem' | 'remedy'>;
 

@@ -1,8 +1,9 @@
 /** Finds the troubles that the replicated state shows. The leader does so, and `tocsin test` if a test expects a trouble. */
 
-import { CLUSTER, LOST_SOURCE, type ReportTroubles } from '#commands/cluster/troubles.ts';
+import { CLUSTER, type ReportTroubles } from '#commands/cluster/troubles.ts';
 import { fingerprint } from '#commands/labels.ts';
 import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
+import { monitorKey } from '#fold/sources/troubles/heard-sources.ts';
 import { configOf } from '#state/match/routing.ts';
 import type { State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
@@ -61,9 +62,12 @@ function* readingFindings(scene: Scene, checks: CheckWatch): Interruptible<reado
   const { config, state } = scene;
   const [streams, monitors] = [lostStreams(scene), yield* failingMonitors(scene)];
   const isBlind =
-    streams.some(({ kind }) => kind === LOST_SOURCE) ||
+    streams.length > 0 ||
     config.monitors.some(
-      ({ name, type }) => type === 'graphite' && (get(state.polls, name)?.failures.length ?? 0) > 0,
+      ({ name, type }) =>
+        type === 'graphite' &&
+        (get(state.polls, name)?.failures.length ?? 0) > 0 &&
+        !('isForgotten' in (get(state.heardSources, monitorKey(name)) ?? {})),
     );
   return [
     ...streams,
@@ -84,14 +88,16 @@ export class ClusterWatch {
     more: readonly Finding[] = [],
   ): Interruptible<ReportTroubles | null> {
     const { now, state } = at;
-    const fires = (kind: string, subject: string, isCritical: boolean): boolean =>
-      get(state.troubles, fingerprint(troubleLabels(kind, subject, isCritical))) !== undefined;
     const scene: Scene = {
       ...at,
       config: configOf(state).command.config,
-      isRaised: (kind, subject, onlyCritical = false) =>
+      isRaised: (kind, subject) =>
         state.troubles.size > 0 &&
-        (fires(kind, subject, true) || (!onlyCritical && fires(kind, subject, false))),
+        [true, false].some(
+          (isCritical) =>
+            get(state.troubles, fingerprint(troubleLabels(kind, subject, isCritical))) !==
+            undefined,
+        ),
     };
     const findings = [...more];
     for (const find of FINDERS) findings.push(...(yield* find(scene, this.#checks)));

@@ -25,8 +25,8 @@ export interface Finding extends Pick<
 /** What the leader's finders examine. */
 export interface Scene extends StateAtTime<State> {
   readonly config: Config;
-  /** Whether the alert of a finding fires already. With `onlyCritical`, a warning does not count. */
-  readonly isRaised: (kind: string, subject: string, onlyCritical?: boolean) => boolean;
+  /** Whether the alert of a finding fires already. */
+  readonly isRaised: (kind: string, subject: string) => boolean;
 }
 
 /** Beyond this number of findings of one kind, the others share one alert. */

@@ -5,7 +5,8 @@ import { timeText } from '#base/lib/time/time-text.ts';
 import { LOST_SOURCE } from '#commands/cluster/troubles.ts';
 import type { Monitor } from '#commands/config/config.ts';
 import { CARBON } from '#commands/input/observe.ts';
-import { checksByName, checksWatching } from '#fold/sources/conditions/check-census.ts';
+import { fingerprint } from '#commands/labels.ts';
+import { checksByName, checksWatching, inputsOf } from '#fold/sources/conditions/check-census.ts';
 import {
   HEARD_EVERY_MS,
   isSourceMonitor,
@@ -26,6 +27,7 @@ import { isMereSignal } from '../alerts/intended-drops.ts';
 import { intakesInTrouble } from '../sources/intakes.ts';
 import { monitorStatus } from '../sources/monitors.ts';
 import { withOthers, type Finding, type Scene } from './finding.ts';
+import { troubleLabels } from './reports.ts';
 
 const CLOSE_IT = 'If it is gone for good, close this alert.';
 /** A stream with long intervals is lost only after it has missed this many. */
@@ -69,9 +71,11 @@ export function lostStreams(scene: Scene): readonly Finding[] {
 
 export function* lostWatchdogs(scene: Scene): Interruptible<readonly Finding[]> {
   const found: Finding[] = [];
+  let lastAt = 0;
   for (const [key, row] of entries(scene.state.heardSources)) {
     yield;
     if (row.kind !== 'watchdog' || !row.hasStopped || hasOwnWatcher(scene, row)) continue;
+    lastAt = row.lastAt;
     found.push({
       ...lostSource(scene, key, row.lastAt),
       isCritical: true,
@@ -81,7 +85,7 @@ export function* lostWatchdogs(scene: Scene): Interruptible<readonly Finding[]> 
     });
   }
   // A page that has gone out already explains one stopped watchdog.
-  if (found.length > 1 || !isPrometheusReported(scene)) return found;
+  if (found.length > 1 || !isPrometheusReported(scene, lastAt)) return found;
   return found.map((each) => ({ ...each, isCovered: true }));
 }
 
@@ -96,22 +100,34 @@ function hasOwnWatcher({ config }: Scene, { labels }: HeardWatchdog): boolean {
   );
 }
 
-/** Whether a sender is refused, or a check watches a failing probe of Prometheus, as the guided setup makes one. */
-function isPrometheusReported(scene: Scene): boolean {
-  const { config, isRaised, state } = scene;
+/**
+ * Whether a sender has been refused, or a watched probe of Prometheus has failed, since about the time `lastAt` at which a
+ * watchdog stopped. The guided setup makes such a probe.
+ */
+function isPrometheusReported(scene: Scene, lastAt: number): boolean {
+  const { config, state } = scene;
+  const isSameCause = (since = -Infinity): boolean =>
+    since >= lastAt && since <= lastAt + LOST_AFTER_MS;
+  const refusal = get(state.alerts, fingerprint(troubleLabels('refused-sender', undefined, true)));
   return (
-    isRaised('refused-sender', 'refused-sender', true) ||
+    (refusal?.resolved === false && isSameCause(refusal.startsAt)) ||
     config.monitors.some(
       (monitor) =>
-        (get(state.polls, monitor.name)?.failures.length ?? 0) > 0 &&
+        isSameCause(get(state.polls, monitor.name)?.failures[0]?.since) &&
         textSetting(monitor, 'url').endsWith('/-/ready') &&
         isWatched(scene, monitor, 'up'),
     )
   );
 }
 
-function isWatched({ state }: Scene, { name }: Monitor, series: string): boolean {
-  return checksWatching(state, `${name}.${series}`).length > 0;
+/** Whether a check is about this series of the monitor. A pattern such as `*.*` matches the series only by chance. */
+function isWatched({ state }: Scene, { name, pollFrom }: Monitor, series: string): boolean {
+  const tag = pollFrom === 'all' ? `;member=${get(state.polls, name)?.failures[0]?.part}` : '';
+  return checksWatching(state, `${name}.${series}${tag}`).some(
+    (each) =>
+      !('glob' in each && each.check.condition.kind === 'missing') &&
+      inputsOf(each).some(({ pattern }) => pattern.includes(`.${series}`)),
+  );
 }
 
 export function* failingMonitors(scene: Scene): Interruptible<readonly Finding[]> {
