@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Writable } from 'node:stream';
 import { beforeAll, onTestFinished } from 'vitest';
+import { toLogEntry } from '../../../src/io/daemon/node/consensus/entries.ts';
 import { hex } from '../../../src/io/daemon/node/storage/restore.ts';
 import { brotliCompressor } from '../../../src/io/storage/disk/compressor.ts';
 import { nodeDigest } from '../../../src/io/storage/disk/digest.ts';
@@ -27,7 +28,7 @@ import { Projection } from '../../../src/projections/fold/projection.ts';
 import { INITIAL_STATE } from '../../../src/projections/fold/state/initial.ts';
 import { reducerVersionOf } from '../../../src/projections/fold/state/reducers.ts';
 import type { State } from '../../../src/projections/fold/state/state.ts';
-import { EMPTY_CONFIG } from '../../../src/raft/confchange.ts';
+import { EMPTY_CONFIG, encodeConfState } from '../../../src/raft/confchange.ts';
 
 export async function temporaryFolder(): Promise<string> {
   const folder = await mkdtemp(path.join(tmpdir(), 'tocsin-cli-'));
@@ -59,6 +60,8 @@ interface RecordingSketch {
   readonly batches: readonly Uint8Array[];
   /** Indexes at which a snapshot is taken. */
   readonly snapshotsAt?: readonly number[];
+  /** Indexes at which the log has a change of the membership in place of the batch. */
+  readonly membershipAt?: readonly number[];
   readonly segmentBytesMax?: number;
   readonly clusterId?: string;
   /** Takes the log instead of the directory. */
@@ -83,12 +86,18 @@ export async function record(folder: string, sketch: RecordingSketch): Promise<L
   };
   for (const [i, data] of batches.entries()) {
     const index = i + 1;
-    waiting.push({ term: 1, index, type: 1, data });
+    const isMembership = sketch.membershipAt?.includes(index) === true;
+    const confState = { ...EMPTY_CONFIG, voters: [log.identity.nodeId] };
+    waiting.push(
+      isMembership
+        ? toLogEntry({ term: 1, index, type: 'config', data: encodeConfState(confState) })
+        : { term: 1, index, type: 1, data },
+    );
     // An append never spans segments, so small segments need small appends.
     if (sketch.segmentBytesMax !== undefined) await append();
     if (snapshotsAt.every((each) => each < index)) continue;
     const batch = decodeBatch(data);
-    projection.apply(index, batch);
+    if (!isMembership) projection.apply(index, batch);
     // So the snapshots come from a fold that copies every window.
     const state = projection.keep();
     if (!snapshotsAt.includes(index)) continue;
@@ -102,7 +111,7 @@ export async function record(folder: string, sketch: RecordingSketch): Promise<L
       term: 1,
       at: batch.at,
       chain: hex(chain),
-      config: { index: 0, confState: { ...EMPTY_CONFIG, voters: [log.identity.nodeId] } },
+      config: { index: 0, confState },
     });
   }
   if (waiting.length > 0) await append();

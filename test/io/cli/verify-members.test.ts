@@ -81,6 +81,24 @@ it('finds all members from one URL, and compares logs that begin and end at diff
   expect(stderr).toBe(`up to entry ${last - 2}, n1, n2, n3 have the same log and state\n`);
 });
 
+const LAST = LOG.length;
+const ENDS_WITH_MEMBERSHIP = { membershipAt: [LAST - 1, LAST] };
+
+it.each([
+  ['neither member has a snapshot there', {}],
+  ['one member has a snapshot there', { snapshotsAt: [LAST] }],
+])('compares logs that end with changes of the membership, if %s', async (_, second) => {
+  const { urls } = await cluster(ENDS_WITH_MEMBERSHIP, { ...ENDS_WITH_MEMBERSHIP, ...second });
+  const { code, states } = await verified(...urls);
+  expect([code, states]).toEqual([0, ['good', 'good']]);
+});
+
+it('finds a difference before a change of the membership', async () => {
+  const other = { ...ENDS_WITH_MEMBERSHIP, batches: logWith('b').with(3, logWith('b')[4]) };
+  const { urls } = await cluster(ENDS_WITH_MEMBERSHIP, other);
+  expect((await verified(...urls)).states).toEqual(['differs', 'differs']);
+});
+
 it('names the member whose log differs', async () => {
   const { urls } = await cluster({}, { batches: logWith('b') }, {});
   const { code, states, stderr } = await verified(...urls);

@@ -68,11 +68,19 @@ export async function verifyMembers(
   const applied = found.flatMap(({ appliedIndex }) => appliedIndex || []).sort((a, b) => a - b);
   const indexes = [...new Set(applied.slice(0, -1))];
   let answered = 0;
-  const asked = await barOn(stderr).during(
-    () =>
-      Promise.all(found.map((row) => withHashes(row, indexes, flags).finally(() => answered++))),
-    () => ({ text: `${answered} of ${found.length} members have computed their hashes` }),
-  );
+  const askAll = async (): Promise<readonly Row[]> => {
+    const first = await Promise.all(
+      found.map((row) => withHashes(row, indexes, flags).finally(() => answered++)),
+    );
+    // Asked for a change of the membership, a member answers with the last command before it, unless the member has a
+    // snapshot at that change. So also ask each member for the entries that the others have answered with.
+    const known = first.flatMap(({ hashes }) => hashes.map(({ index }) => index));
+    const earlier = [...new Set(known)].filter((index) => !indexes.includes(index));
+    return Promise.all(first.map((row) => withHashes(row, earlier, flags)));
+  };
+  const asked = await barOn(stderr).during(askAll, () => ({
+    text: `${answered} of ${found.length} members have computed their hashes`,
+  }));
   const rows = asked.map((row) => judged(row, asked));
   const exit = EXITS.find(([state]) => rows.some((row) => row.state === state))?.[1] ?? EXIT.ok;
   const out = new Output(stdout);
@@ -123,18 +131,20 @@ async function findMembers(flags: NodeFlags): Promise<readonly Row[]> {
   return [row, ...asked.map((each) => each.row)];
 }
 
-/** Asks a member for its hashes at each of `indexes` that it has applied. It may no longer have the older entries. */
+/** Adds a member's hashes at each of `indexes` that it has applied. It may no longer have the older entries. */
 async function withHashes(row: Row, indexes: readonly number[], flags: NodeFlags): Promise<Row> {
-  const hashes: Hashes[] = [];
+  if (row.problem !== null) return row;
+  const hashes = [...row.hashes];
+  const isNew = (index: number): boolean => hashes.every((each) => each.index !== index);
   const operation = withTextAnswer(HISTORY_OPERATIONS.output, /json/, outputSchema);
-  for (const index of indexes.filter((each) => each <= (row.appliedIndex ?? 0))) {
+  for (const index of indexes.filter((each) => each <= (row.appliedIndex ?? 0) && isNew(each))) {
     // The command needs no rows of the state, so it selects a table that has only one row.
     const args = ['snapshot', 'show', String(index), '--table=facts', '--output=jsonl'];
     const input = { query: { arg: args, progress: true }, isStreamed: true };
     const answer = await ask(operation, input, { ...flags, url: row.url });
     if (!answer.ok) return { ...row, hashes, state: 'no answer', problem: answer.message };
     const { exit, head, problem } = answer.value;
-    if (head?.index === index) hashes.push(head);
+    if (head && isNew(head.index)) hashes.push(head);
     if (exit === EXIT.corrupt) return { ...row, hashes, state: 'damaged', problem };
     // The member's log does not lead to the member's own next snapshot.
     if (exit === EXIT.refused && head) return { ...row, hashes, state: 'differs', problem };
@@ -146,7 +156,7 @@ async function withHashes(row: Row, indexes: readonly number[], flags: NodeFlags
         problem: `its answer is incomplete. ${problem}`,
       };
   }
-  return { ...row, hashes };
+  return { ...row, hashes: hashes.toSorted((a, b) => a.index - b.index) };
 }
 
 /** Reads the answer of `snapshot show` on a node: its exit code, its first line, and its last message. */
