@@ -9,7 +9,7 @@ import { createReadStream } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { Command } from 'commander';
 import { EXIT, type ExitCode } from '#base/exit.ts';
-import { timeTextIn } from '#base/lib/time/time-text.ts';
+import { spanText, timeTextIn } from '#base/lib/time/time-text.ts';
 import { createRestoredCluster, type RestoredCluster } from '#daemon/app/data/restored-cluster.ts';
 import { restoreJournal } from '#daemon/app/journal/backups.ts';
 import type { StatePage } from '#state/tables/snapshot-pages.ts';
@@ -66,7 +66,7 @@ Examples:
 const CHOICES_MAX = 7;
 
 const AFTER_A_RESTORE = [
-  'Everything that happened after that time is lost. When the node has started:',
+  'Everything that happened after the backup is lost. When the node has started:',
   '  1. Run `tocsin status`. If the configuration file is refused, the configuration of the backup is in force.',
   '  2. Compare `tocsin alert ls` with each tool that sends to an intake. Alerts that were opened after the',
   '     backup are gone: send them again. Alerts that were closed after the backup are open: close them.',
@@ -113,6 +113,7 @@ async function restore(
     const time = timeTextIn(head.at, flags.tz ?? null);
     await output.lines([
       `${directory}: cluster ${clusterId} continues from entry ${index} (${time}) of ${head.clusterId}`,
+      `The backup is ${spanText(Math.max(0, Date.now() - head.at))} old.`,
       ...AFTER_A_RESTORE,
       ...credentialLines(withLocalTimes(restored, flags)),
     ]);

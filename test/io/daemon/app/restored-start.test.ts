@@ -13,7 +13,7 @@ const answering = (answer: object) => ({
 });
 
 /** Starts a restored node whose flags name itself and one other node. `world` can be changed later. */
-function restored(other: object, etcd: (() => Promise<unknown>) | null = null) {
+function restored(other: object, etcd: (() => Promise<unknown>) | null = null, hasWorked = false) {
   const clock = new HandClock(0);
   const [world, stop] = [{ other, outcome: 'undecided' }, new AbortController()];
   const network = {
@@ -21,7 +21,12 @@ function restored(other: object, etcd: (() => Promise<unknown>) | null = null) {
     survey: async (address: string) => (address === 'm:1' ? answering(SELF) : world.other),
   };
   const logger = { warn: () => undefined };
-  const start = { dataDirectory: 'data', join: etcd ? [] : ['m:1', 'other:1'], self: SELF };
+  const start = {
+    dataDirectory: 'data',
+    hasWorked,
+    join: etcd ? [] : ['m:1', 'other:1'],
+    self: SELF,
+  };
   confirmRestore(
     start,
     { clock, logger, network, discovery: etcd && { addresses: etcd } },
@@ -51,6 +56,29 @@ it.each([
   ['an empty node', answering({ hasData: false }), /^founds/],
 ])('decides beside %s', async (_, other, outcome) => {
   expect(await restored(other).after(0)).toMatch(outcome);
+});
+
+it.each([false, true])(
+  'never advises giving up its data for an unrelated cluster (has worked: %s)',
+  async (hasWorked) => {
+    const outcome = await restored(
+      answering({ clusterId: 'other', hasLeader: true }),
+      null,
+      hasWorked,
+    ).after(0);
+    expect(outcome).toMatch(/^exit 2: .*has none of this data. Do not empty data/);
+    expect(outcome).not.toContain('needs no backup');
+    expect(outcome.includes('has been in use since then')).toBe(hasWorked);
+  },
+);
+
+it.each([
+  ['a member of its old cluster', answering({ clusterId: 'c', hasLeader: true })],
+  ['another restored node', answering({ nodeId: 'a' })],
+])('says beside %s that it has the only copy of its work since the restore', async (_, other) => {
+  const outcome = await restored(other, null, true).after(0);
+  expect(outcome).toContain('the only copy of everything since the restore');
+  expect(outcome).not.toMatch(/needs no backup|empty data,/);
 });
 
 it('goes on only once a restored node with a higher id has left', async () => {

@@ -79,7 +79,9 @@ export function createJoiner(
       const { http: httpAddress, peer: peerAddress } = addresses.advertised();
       const undecided = { clusterId: '', hasLeader: false, isRemoved: false };
       discovery?.announce({ nodeId, name, peerAddress, httpAddress }, () => undecided);
-      const start = { dataDirectory: options.dataDirectory, join, self: self() };
+      // `tocsin restore` records no release. The first node that runs on the data does.
+      const hasWorked = storage.file.facts.release !== undefined;
+      const start = { dataDirectory: options.dataDirectory, hasWorked, join, self: self() };
       await confirmRestore(start, { ...system, discovery, network }, signal);
       await storage.file.change({ isRestored: false });
     }

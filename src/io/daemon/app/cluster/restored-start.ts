@@ -15,6 +15,7 @@ import { pause } from '#base/lib/time/within.ts';
 import type { JoinRequest } from '#base/ports/membership.ts';
 import type { PeerListNetwork, SurveyResult } from '#base/ports/peer-list.ts';
 import type { Clock, Logger } from '#base/ports/system.ts';
+import { epochOf } from '#log/epoch.ts';
 import type { EtcdDiscovery } from '../../discovery/etcd-discovery.ts';
 import { StartupError } from '../process/startup-error.ts';
 
@@ -23,6 +24,8 @@ export interface RestoredStart {
   /** The addresses in `--peers` or `--join`. */
   readonly join: readonly string[];
   readonly self: JoinRequest;
+  /** Whether the node has run alone since the restore, so that it may have data that is in no backup. */
+  readonly hasWorked: boolean;
 }
 
 export interface RestoredStartModules {
@@ -103,9 +106,15 @@ async function surveyOthers(
 }
 
 /** Returns why this node must exit because of the node `other`, or null if that node is no reason to exit. */
-function refusalBeside(other: Surveyed, { dataDirectory, self }: RestoredStart): string | null {
-  const start = `${dataDirectory} was restored from a backup, but the node at ${other.address}`;
-  const toJoin = `empty ${dataDirectory}, and start this node again: it then joins as a new member.`;
+function refusalBeside(
+  other: Surveyed,
+  { dataDirectory, hasWorked, self }: RestoredStart,
+): string | null {
+  const since = hasWorked ? ' and has been in use since then' : '';
+  const start = `${dataDirectory} was restored from a backup${since}, but the node at ${other.address}`;
+  const toJoin = hasWorked
+    ? `move ${dataDirectory} aside, because it has the only copy of everything since the restore. Then start this node again: it joins as a new member, without that data.`
+    : `empty ${dataDirectory}, and start this node again: it then joins as a new member.`;
   if (!other.ok) {
     if (other.isRefused !== true) return null;
     return `${start} may have newer data, and refuses to answer: ${other.problem}. Correct that, or stop that node.`;
@@ -117,11 +126,18 @@ function refusalBeside(other: Surveyed, { dataDirectory, self }: RestoredStart):
     if (list === null || self.nodeId < nodeId) return null;
     return `${start} was restored too. Only one node may start on a backup, so ${toJoin}`;
   }
+  const toUseOwn = 'stop all other nodes, empty their data directories, and start this node first.';
+  if (epochOf(clusterId).origin !== epochOf(self.clusterId).origin) {
+    return (
+      `${start} belongs to the unrelated cluster ${clusterId}, which has none of this data. Do not empty ${dataDirectory}. ` +
+      `If that cluster is in use, remove its nodes from this node's flags. If its data is not needed, ${toUseOwn}`
+    );
+  }
   const toKeep = hasLeader
-    ? `That cluster has a leader, and needs no backup. To keep it, ${toJoin}`
+    ? `That cluster has a leader${hasWorked ? '' : ', and needs no backup'}. To keep it, ${toJoin}`
     : 'That node knows no leader, but its data may be newer than the backup. To keep that data, see "The majority is lost" in docs/guides/runbooks.md.';
   return (
     `${start} has data of the cluster ${clusterId}, which the backup would replace. ${toKeep} ` +
-    'To go back to the backup instead, stop all other nodes, empty their data directories, and start this node first.'
+    `To ${hasWorked ? 'keep the data of this node' : 'go back to the backup'} instead, ${toUseOwn}`
   );
 }
