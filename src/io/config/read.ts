@@ -20,7 +20,7 @@ import { readNamedFiles, type NamedFile } from './files/named-files.ts';
 import type { TextPosition } from './files/yaml.ts';
 import { pathText, type Problem } from './problems.ts';
 import { Reader } from './reader.ts';
-import { readRulePatterns, type RulePattern } from './rule-files/rule-files.ts';
+import { readRulePatterns, type EmptyPattern, type RulePattern } from './rule-files/rule-files.ts';
 import type { SchedulePosition } from './schedule-gaps.ts';
 import { isSecret } from './secret-keys.ts';
 import { withSecretsOf, withUrlStandIns, type Environment } from './secrets-of-environment.ts';
@@ -100,6 +100,10 @@ export type ReadConfig =
       readonly keyFiles: readonly KeyFile[];
       readonly prefixFile: NamedFile | null;
       readonly rulePatterns: readonly RulePattern[];
+      /** The items of `rule_files` that match no file. Absent until the rule files have been read. */
+      readonly emptyPatterns?: readonly EmptyPattern[];
+      /** The calls of templates that no file defines. Absent until the template files have been read. */
+      readonly undefinedTemplates?: readonly Problem[];
       readonly schedulePositions: readonly SchedulePosition[];
       /**
        * The settings of receivers that are templates. They are checked again once the template files have been read.

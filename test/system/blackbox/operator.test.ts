@@ -202,7 +202,7 @@ it.each(MISTYPED.slice(0, thorough(Infinity, 2)))(
 );
 
 it('a required flag that is left out is named', async () => {
-  const { code, stderr } = await tocsin('start');
-  expect(stderr).toContain("required option '--config <file>' not specified");
+  const { code, stderr } = await tocsin('alert', 'note', 'x');
+  expect(stderr).toContain("required option '--text <text>' not specified");
   expect(code).toBe(2);
 });

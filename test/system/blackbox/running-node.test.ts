@@ -89,9 +89,7 @@ it('reload says why a file is refused, and check ls shows the checks that are in
   expect(await inProcess('reload')).toEqual({
     code: 1,
     stdout: '',
-    stderr: expect.stringMatching(
-      /refused the reload:\n {2}.*:1:\d+: route.receiver: .*"noboby".*\n.*cannot start again until the file is fixed/,
-    ),
+    stderr: expect.stringMatching(/refused the reload:\n {2}.*:1:\d+: route.receiver: .*"noboby"/),
   });
   expect((await inProcess('check', 'ls')).stdout).toMatch(/HighCpu +file +\d+ +firing/);
 

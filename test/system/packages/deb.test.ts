@@ -63,7 +63,13 @@ it('installs, serves as its unit says, reloads, upgrades, and keeps the data whe
   const node = await startService();
   expect(node.log.join('\n')).toContain('from-default');
   await writeFile(`${root}/etc/tocsin/tocsin.yml`, CONFIG);
-  await output('env', `MAINPID=${node.pid}`, 'sh', '-c', setting('ExecReload'));
+  await output(
+    'env',
+    `MAINPID=${node.pid}`,
+    'sh',
+    '-c',
+    /^ExecReload=(.*kill.*)/m.exec(unit)?.[1] ?? '',
+  );
   await expect.poll(() => node.log.join('\n')).toContain('configuration applied');
   await expectMainJob(node.pid, 'carbon');
   expect(await node.stop('SIGTERM')).toBe(0);

@@ -81,7 +81,7 @@ Examples:
   tocsin check config alertmanager.yml -o json | jq '.problems[].line'`;
 
 /** Checks one file, and returns the exit code. */
-async function checkConfig(
+export async function checkConfig(
   file: string,
   { output, classicNames, configExpandEnv, shardingConfig }: Flags,
   { stdout, stderr }: Terminals,

@@ -5,11 +5,13 @@
  * flag. run-node.ts handles the signals.
  */
 
+import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { Command, InvalidArgumentError, type Option } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import type { ExitCode } from '#base/exit.ts';
 import { LABEL_LENGTH_MAX } from '#base/ports/peer-list.ts';
 import { problemOfPeerPort } from '#daemon/app/cluster/peer-port.ts';
+import { hasNodeData } from '#daemon/app/data/node-file.ts';
 import type { DaemonOptions, HostPort } from '#daemon/app/options.ts';
 import { LOG_LEVELS, type LogLevel } from '#daemon/app/process/system-ports.ts';
 import { classicNamesOption } from '../shared/classic-names.ts';
@@ -28,7 +30,8 @@ import { addCommonFlags, address, type CommonFlags, commonOptions } from './comm
 import { runNode, refuseStart } from './run-node.ts';
 
 interface Flags extends CommonFlags {
-  readonly config: string;
+  readonly config?: string;
+  readonly checkConfig?: boolean;
   readonly shardingConfig?: string;
   readonly dataDir: string;
   readonly backupDir?: string;
@@ -63,7 +66,6 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
   addCommonFlags(command, '127.0.0.1:2003');
   groupFlags(command, FLAG_GROUPS);
   return command.action(async (flags: Flags) => {
-    if (command.getOptionValue('config') === undefined) command.error(NO_CONFIG);
     finish(await start(flags));
   });
 }
@@ -71,7 +73,14 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
 /** Returns the flags that `tocsin start` does not share with `tocsin alertmanager`. */
 function startOptions(): readonly Option[] {
   return [
-    envOption('--config <file>', 'configuration file, in the format of Tocsin or of Alertmanager'),
+    envOption(
+      '--config <file>',
+      'configuration file, in the format of Tocsin or of Alertmanager; without it, the node keeps its stored configuration, and a new node uses the settings of tocsin init',
+    ).argParser(notEmpty),
+    new Option(
+      '--check-config',
+      'validate --config as a node with these flags would read it, and exit without starting',
+    ),
     envOption(
       '--sharding-config <file>',
       "file that makes this cluster a shard or the notifying cluster; only that cluster's part of --config is applied",
@@ -153,7 +162,12 @@ function startOptions(): readonly Option[] {
 /** The headings of the help, with their flags. The flags that every node needs come first, under `Options:`. */
 const FLAG_GROUPS = {
   'Options:': ['config', 'data-dir', 'backup-dir', 'http', 'external-url', 'name', 'log-level'],
-  'Read the configuration:': ['config-auto-reload', 'config-expand-env', 'classic-names'],
+  'Read the configuration:': [
+    'check-config',
+    'config-auto-reload',
+    'config-expand-env',
+    'classic-names',
+  ],
   'Receive readings:': ['carbon', 'pickle', 'late-after'],
   'Send notifications:': ['start-delay', 'send-concurrency', 'shadow'],
   'Limit disk and memory:': ['retention', 'journal-retention', 'memory-limit'],
@@ -187,10 +201,6 @@ const FLAG_GROUPS = {
   "Push Tocsin's own metrics:": ['graphite', 'graphite-prefix'],
 };
 
-const NO_CONFIG = `error: required option '--config <file>' not specified
-  tocsin init    writes a first tocsin.yml; then run: tocsin start --config tocsin.yml
-  tocsin demo    runs a node with an example configuration and prints its notifications`;
-
 const HELP = `
 Every flag can be set by an environment variable, such as TOCSIN_DATA_DIR for --data-dir. An empty
 variable is ignored. Port 0 selects a free port. Once the node listens, it logs its addresses to
@@ -214,14 +224,19 @@ Signals:
   SIGTERM  stops the node gracefully; a second SIGTERM stops it at once
 
 Examples:
+  tocsin start
   tocsin start --config tocsin.yml --data-dir /var/lib/tocsin
   tocsin start --config alertmanager.yml --accounts --http 0.0.0.0:9093 --carbon 0.0.0.0:2003
   tocsin start --config tocsin.yml --data-dir b --name b --peer :9094 --cluster-secret-file secret \\
     --join a.example.com:9094`;
 
 async function start(flags: Flags): Promise<ExitCode> {
-  const conflict = problemOfPeers(flags);
+  const conflict = problemWithoutConfig(flags) ?? problemOfPeers(flags);
   if (conflict !== null) return refuseStart(conflict);
+  if (flags.checkConfig === true && flags.config !== undefined) {
+    const { checkConfig } = await import('../check/check.ts');
+    return checkConfig(flags.config, { ...flags, output: 'text' }, process);
+  }
   const peerTls = peerTlsOf(flags);
   if (typeof peerTls === 'string') return refuseStart(peerTls);
   const { clusterSecretFile = null, peer, peerInsecure } = flags;
@@ -233,6 +248,20 @@ async function start(flags: Flags): Promise<ExitCode> {
 function parseLabel(text: string): string {
   if (text.length <= LABEL_LENGTH_MAX) return text;
   throw new InvalidArgumentError(`it must have at most ${LABEL_LENGTH_MAX} characters.`);
+}
+
+function problemWithoutConfig({
+  checkConfig,
+  config,
+  dataDir,
+  shardingConfig,
+}: Flags): string | null {
+  if (config !== undefined) return null;
+  if (checkConfig === true) return '--check-config needs --config';
+  if (shardingConfig !== undefined) return '--sharding-config needs --config';
+  // A new node that ignored this file would notify nobody. A node with data still has its stored configuration.
+  if (!existsSync('tocsin.yml') || hasNodeData(dataDir)) return null;
+  return 'this directory has a tocsin.yml, but --config is missing: add --config tocsin.yml, or start in another directory to use no file';
 }
 
 function problemOfPeers({ bootstrapExpect, etcd, join, peers }: Flags): string | null {
@@ -268,7 +297,7 @@ function optionsOf(flags: Flags): Omit<DaemonOptions, 'peerTls' | 'programs'> {
   return {
     ...commonOptions(flags),
     flagNames: flags.peers === undefined ? {} : { '--join': '--peers' },
-    configFile: flags.config,
+    configFile: flags.config ?? null,
     shardingFile: flags.shardingConfig,
     dataDirectory: flags.dataDir,
     backupDirectory: flags.backupDir,

@@ -6,7 +6,7 @@
  */
 
 import { readdir, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, normalize } from 'node:path';
 
 /** The maximum number of folders that are searched for each part of a pattern. Further folders are ignored. */
 const FOLDERS_MAX = 1_024;
@@ -37,6 +37,15 @@ export async function matchingPaths(pattern: string, folder: string): Promise<re
   const paths = found.map((path) => path.slice(0, -1)).sort();
   const exist = await Promise.all(paths.map((path) => exists(resolvePath(path, folder))));
   return paths.filter((_, i) => exist[i]);
+}
+
+/** Whether `pattern` would find a file at the normalized `path`. It does not read the disk. Throws {@link BadPattern}. */
+export function matchesPath(pattern: string, path: string): boolean {
+  const [parts, names] = [normalize(pattern).split('/'), path.split('/')];
+  return (
+    parts.length === names.length &&
+    parts.every((part, i) => expressionOf(part)?.test(names[i] ?? '') ?? part === names[i])
+  );
 }
 
 /** Resolves a path that a configuration file names. A relative path starts at `folder`, the folder of that file. */

@@ -103,18 +103,20 @@ export async function readConfigFile(
   const command = found.files.length === 0 ? whole : { ...whole, templates: found.files };
   const unfit = whyUnstorable(command);
   if (unfit !== null) return refused(file, unfit);
+  const undefinedTemplates = checked.warnings.map(located);
   const warnings = [
     ...read.warnings,
     ...keyed.warnings,
     ...found.warnings,
-    ...checked.warnings.map(located),
+    ...undefinedTemplates,
     ...rules.warnings,
     ...(now === undefined ? [] : await warnOfGaps(command.config, read.schedulePositions, now)),
     ...(now === undefined
       ? []
       : await warnOfRotations(command.config, read.schedulePositions, now)),
   ].map(({ inForm: _inForm, ...warning }: Problem) => warning);
-  return { ...read, command, warnings, summary: summaryOf(command.config) };
+  const missing = { emptyPatterns: rules.emptyPatterns, undefinedTemplates };
+  return { ...read, ...missing, command, warnings, summary: summaryOf(command.config) };
 }
 
 async function readWholeOrPart(source: string, options: ConfigFileOptions): Promise<ReadConfig> {

@@ -11,7 +11,6 @@ import type { Config, Monitor } from '#commands/config/config.ts';
 import { RULE_GROUPS_MAX, type RuleGroup } from '#commands/config/rule-groups.ts';
 import { fingerprint } from '#commands/labels.ts';
 import { LIMITS } from '#commands/limits.ts';
-import { lacksRules } from '#fold/sources/prometheus/definitions.ts';
 import { BadPattern, matchingPaths, resolvePath } from '../files/file-glob.ts';
 import type { TextPosition } from '../files/yaml.ts';
 import { pathText, type Problem } from '../problems.ts';
@@ -48,6 +47,11 @@ export function readRulePatterns(reader: Reader): readonly RulePattern[] {
   });
 }
 
+/** An item of `rule_files` that matches no file, with the warning about it. */
+export interface EmptyPattern extends Pick<RulePattern, 'monitor' | 'pattern'> {
+  readonly problem: Problem;
+}
+
 export interface RuleFilesOptions {
   /** The path of the configuration file. */
   readonly file: string;
@@ -69,6 +73,7 @@ interface Source {
 interface Found {
   readonly problems: Problem[];
   readonly warnings: Problem[];
+  readonly emptyPatterns: EmptyPattern[];
 }
 
 /** Reads the rule files, and returns the configuration with the rule groups of its monitors filled in. */
@@ -78,7 +83,7 @@ export async function readRuleFiles(
   { classicNames = false, file }: RuleFilesOptions,
   source: Source,
 ): Promise<Found & { readonly config: Config }> {
-  const found: Found = { problems: [], warnings: [] };
+  const found: Found = { problems: [], warnings: [], emptyPatterns: [] };
   const groupsByPath = new Map<string, readonly WrittenGroup[]>();
   /** The paths of the rule files by monitor name, in the order of the monitor's patterns. */
   const named = new Map<string, Set<string>>();
@@ -88,7 +93,7 @@ export async function readRuleFiles(
     const paths = named.get(monitor) ?? new Set();
     named.set(monitor, paths);
     for (const path of await pathsOf(
-      pattern,
+      { monitor, pattern },
       source.matchingPaths(pattern, dirname(file)),
       at,
       found,
@@ -128,36 +133,22 @@ export async function readRuleFiles(
   return { ...found, config: { ...config, monitors } };
 }
 
-const NO_FILE = 'matches no file';
-
-/**
- * Returns the warnings that suggest that rules have disappeared by mistake, which would resolve their alerts.
- * `warnings` are all warnings of the configuration, as printed lines.
- */
-export function missingRuleWarnings(
-  config: Config,
-  warnings: readonly string[],
-): readonly string[] {
-  return [
-    ...warnings.filter((line) => line.includes('.rule_files') && line.includes(NO_FILE)),
-    ...config.monitors
-      .filter(lacksRules)
-      .map(({ name }) => `the monitor "${name}" has no alerting rule`),
-  ];
-}
-
 async function pathsOf(
-  pattern: string,
+  { monitor, pattern }: Pick<RulePattern, 'monitor' | 'pattern'>,
   matching: Promise<readonly string[]>,
   at: (message: string, hint: string) => Problem,
-  { problems, warnings }: Found,
+  { emptyPatterns, problems, warnings }: Found,
 ): Promise<readonly string[]> {
   try {
     const paths = await matching;
     const hint = 'the path is relative to the directory of the configuration file';
     // As in `promtool check config`, a file that is named without wildcards must exist.
     const findings = /[*?[]/.test(pattern) ? warnings : problems;
-    if (paths.length === 0) findings.push(at(`"${pattern}" ${NO_FILE}`, hint));
+    if (paths.length === 0) {
+      const problem = at(`"${pattern}" matches no file`, hint);
+      findings.push(problem);
+      emptyPatterns.push({ monitor, pattern, problem });
+    }
     return paths.map((path) => normalize(path));
   } catch (error) {
     if (!(error instanceof BadPattern)) throw error;
@@ -204,6 +195,12 @@ export function withRuleGroupsOf(config: Config, recorded: Pick<Config, 'monitor
   return { ...config, monitors };
 }
 
+/** Returns the items of a monitor's `rule_files`. */
+export function rulePatternsOf({ settings, type }: Monitor): readonly string[] {
+  if (type !== 'prometheus') return [];
+  return (JSON.parse(settings) as { rule_files?: readonly string[] }).rule_files ?? [];
+}
+
 /**
  * Returns the paths of the rule files that the monitors' patterns match now. `file` is the path of the configuration
  * file.
@@ -212,11 +209,7 @@ export async function ruleFilePaths(
   { monitors }: Config,
   file: string,
 ): Promise<readonly string[]> {
-  const patterns = monitors
-    .filter(({ type }) => type === 'prometheus')
-    .flatMap(
-      ({ settings }) => (JSON.parse(settings) as { rule_files: readonly string[] }).rule_files,
-    );
+  const patterns = monitors.flatMap(rulePatternsOf);
   const folder = dirname(file);
   const paths = await Promise.all(patterns.map((pattern) => matchingPaths(pattern, folder)));
   return paths

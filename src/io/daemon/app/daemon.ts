@@ -28,11 +28,12 @@ import { openDiscovery } from './cluster/discovery.ts';
 import type { SecretFile } from './cluster/secret-file.ts';
 import { checkShadow } from './cluster/shadow.ts';
 import { filesStamp, fileStamp, startAutoReload } from './config/auto-reload.ts';
-import { ConfigFile } from './config/config-file.ts';
+import type { ConfigFile } from './config/config-file.ts';
 import { ConfigThread } from './config/config-thread.ts';
 import { startDefinitions } from './config/follow-global.ts';
 import { warnOfLocalLinks } from './config/local-links.ts';
 import { warnOfMemberLinks } from './config/member-links.ts';
+import { logSetupAddress, openConfigFile } from './config/open-config.ts';
 import { reloadFiles } from './config/reload-files.ts';
 import { SignalReloads } from './config/signal-reloads.ts';
 import { WebAccess } from './config/web-access.ts';
@@ -161,9 +162,14 @@ class Daemon {
       logger: this.#logger,
       ...untilEnd,
     });
-    const stamp = await fileStamp(this.#options.configFile);
-    // Read the configuration first, so that a mistake in it stops the start before any data is touched.
-    const config = await this.#openConfigFile();
+    const { configFile } = this.#options;
+    const stamp = configFile === null ? '' : await fileStamp(configFile);
+    const config = await openConfigFile(this.#options, {
+      clock: realClock,
+      logger: this.#logger,
+      metrics: this.#instruments.metrics,
+      thread: this.#configThread,
+    });
     const othersStamp = await filesStamp(await config.otherFiles());
     const { accounts, webConfig } = this.#options;
     if (webConfig !== null) {
@@ -250,11 +256,11 @@ class Daemon {
       if (clusterId === null) return ended;
       await this.#untilListening(await startNode(clusterId), storage, ended);
     } else if (joiner.isAlone) {
-      const clusterId = await this.#joinOrCreateCluster(storage, joiner);
+      const clusterId = await this.#joinOrCreateCluster(storage, joiner, config);
       await this.#untilListening(await startNode(clusterId), storage, ended);
     } else {
       // Finding the cluster may take minutes. Meanwhile the node listens and reports that it is not ready.
-      this.#joinOrCreateCluster(storage, joiner)
+      this.#joinOrCreateCluster(storage, joiner, config)
         .then((clusterId) => {
           // If the daemon was stopped meanwhile, open nothing more, because nothing would close it.
           this.#ending.signal.throwIfAborted();
@@ -264,6 +270,7 @@ class Daemon {
           if (!this.#ending.signal.aborted) this.#fail(error);
         });
     }
+    if (configFile === null) logSetupAddress(reach.externalUrl, this.#logger);
     this.#logger.info('listening', { ...this.#addresses.bound, version: VERSION });
     return ended;
   }
@@ -325,21 +332,6 @@ class Daemon {
     else orderMerge(storage, verdict, modules).then(this.#restart, this.#fail);
   }
 
-  #openConfigFile(): Promise<ConfigFile> {
-    const { classicNames, configFile: file, expandsEnv, externalUrl, shardingFile } = this.#options;
-    // Copy the environment, because it is sent to another thread.
-    const environment = expandsEnv ? { ...process.env } : null;
-    return ConfigFile.open(
-      { file, shardingFile, externalUrl, classicNames, environment },
-      {
-        clock: realClock,
-        logger: this.#logger,
-        metrics: this.#instruments.metrics,
-        thread: this.#configThread,
-      },
-    );
-  }
-
   async #openStorage(): Promise<Storage> {
     const { dataDirectory, healing } = this.#options;
     const modules = { ...SYSTEM_PORTS, logger: this.#logger, packing: packingOf(this.#options) };
@@ -366,8 +358,13 @@ class Daemon {
    * Waits until a node without data has found its cluster, and stores whether this node creates it. Returns the
    * cluster's id.
    */
-  async #joinOrCreateCluster(storage: Storage, joiner: ClusterJoiner): Promise<string> {
+  async #joinOrCreateCluster(
+    storage: Storage,
+    joiner: ClusterJoiner,
+    config: ConfigFile,
+  ): Promise<string> {
     const { clusterId, founds } = await joiner.find(this.#ending.signal);
+    if (founds) config.requireValid();
     checkShadow(clusterId, this.#options);
     await storage.file.change({ founds, takesOver: founds && this.#options.importsAlertmanager });
     this.#logger.info(founds ? 'new cluster' : 'joined the cluster', { clusterId });
@@ -479,20 +476,23 @@ class Daemon {
 
   #autoReload(node: NodeHandle, config: ConfigFile, stamp: string): void {
     const { configFile: file, name } = this.#options;
+    if (file === null) return;
     const stop = startAutoReload({
       file,
       otherFiles: () => config.otherFiles(),
       stamp,
       clock: realClock,
       isReady: () => node.ready(),
-      isApplied: () => config.commandFor(node.view().state, null) === null,
+      isApplied: () =>
+        config.config !== undefined && config.commandFor(node.view().state, null) === null,
       reload: () => config.reload(node, actorOf('node', name)),
     });
     this.#cleanups.add('automatic reload', stop);
   }
 
   #reload(node: NodeHandle, config: ConfigFile, actor: Actor): Promise<Reloaded> {
-    const file = { path: this.#options.configFile, reload: () => config.reload(node, actor) };
-    return reloadFiles(file, this.#web ?? null);
+    const path = this.#options.configFile;
+    if (path === null) return this.#web?.reload() ?? config.reload(node, actor);
+    return reloadFiles({ path, reload: () => config.reload(node, actor) }, this.#web);
   }
 }

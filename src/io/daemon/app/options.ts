@@ -21,7 +21,8 @@ export type Remedy = 'check-log' | 'rebuild-snapshots' | 'rejoin';
 export interface DaemonOptions {
   /** The flag names to use in error messages. Empty if the node was started with `tocsin start`. */
   readonly flagNames: FlagNames;
-  readonly configFile: string;
+  /** Null without `--config`. */
+  readonly configFile: string | null;
   /**
    * The file that says which part of the configuration this cluster applies. If absent, the whole configuration
    * applies.

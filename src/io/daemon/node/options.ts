@@ -21,8 +21,11 @@ import type { HousekeepingOptions } from './storage/housekeeping.ts';
 
 /** The configuration file of this process. */
 export interface NodeConfiguration {
-  /** Returns the hex hash of the file's configuration, as a cluster in `state` would apply it. */
-  readonly hash: (state: State) => string;
+  /**
+   * Returns the hex hash of the file's configuration, as a cluster in `state` would apply it. Returns null if the node
+   * has no valid file, and keeps the stored configuration.
+   */
+  readonly hash: (state: State) => string | null;
   /**
    * Returns the command that applies the file, or null if there is nothing to apply. `announced` is the hash that the
    * log holds for this node's file. `isUpgraded` is true if another release of the program has computed that hash.
@@ -39,7 +42,7 @@ export interface NodeConfiguration {
   readonly refusalOf?: (command: ApplyConfig, state: State) => Interruptible<string | null>;
   /** Called when the file's command is refused. The applied configuration stays in force. */
   readonly onRefused?: (message: string) => void;
-  /** Called repeatedly while the log holds the hash of the file. The log never holds the hash of a refused file. */
+  /** Called repeatedly while the log holds the hash of the file, or there is no hash. The log never holds the hash of a refused file. */
   readonly onAnnounced?: (state: State) => void;
 }
 

@@ -92,10 +92,7 @@ test('a pattern of rule files that matches nothing is applied, and the answer an
 monitors: [{name: p, prometheus: {url: 'http://127.0.0.1:1', rule_files: ['rules/*.yaml']}}]`);
   expect(reloaded).toEqual({
     ok: true,
-    warnings: [
-      expect.stringContaining('"rules/*.yaml" matches no file'),
-      'the monitor "p" has no alerting rule',
-    ],
+    warnings: [expect.stringContaining('"rules/*.yaml" matches no file')],
   });
   expect(
     after?.command.config.monitors.map((each) => monitorStatus(state, each, null).problem),

@@ -16,8 +16,10 @@ const onLinux = it.skipIf(process.platform !== 'linux');
 const configWith = (receiver: string): string =>
   `route: {receiver: ${receiver}}\nreceivers: [{name: ${receiver}}]\n`;
 
+/** Returns the last value of a setting. */
 async function setting(unit: string, name: string): Promise<string | undefined> {
-  return new RegExp(`^${name}=(.*)`, 'm').exec(await readFile(path.join(ROOT, unit), 'utf8'))?.[1];
+  const text = await readFile(path.join(ROOT, unit), 'utf8');
+  return [...text.matchAll(new RegExp(`^${name}=(.*)`, 'gm'))].at(-1)?.[1];
 }
 
 function run(folder: string, args: readonly string[]): ChildProcess {

@@ -4,6 +4,8 @@
  * The node announces the content that it last applied to the cluster. Each refusal is logged, and shown in the metrics
  * and the status. If the file read at startup needs a newer reducer version than the cluster has, it is held back and
  * applied once the cluster switches to that version.
+ *
+ * If the file is invalid at startup, the node keeps the stored configuration, as after a refused reload.
  */
 
 import { detailOf } from '#base/lib/text/form-messages.ts';
@@ -14,7 +16,8 @@ import { GLOBAL_DEFAULTS, type GlobalSettings } from '#base/schema/global.ts';
 import type { Actor } from '#commands/actor.ts';
 import type { ApplyConfig, Config, MetricPrefix } from '#commands/config/config.ts';
 import { jsonOf } from '#config/files/json.ts';
-import { missingRuleWarnings, ruleFilePaths } from '#config/rule-files/rule-files.ts';
+import { problemText } from '#config/problems.ts';
+import { ruleFilePaths } from '#config/rule-files/rule-files.ts';
 import { isOtherServerWarning } from '#config/warnings/other-servers.ts';
 import { REPLACED_NAMED_MAX } from '#fold/admin/definitions/claims.ts';
 import { storedIn } from '#fold/alerting/on-call/schedules/overrides.ts';
@@ -34,6 +37,7 @@ import type { FailedReload, Reloaded } from '../../http/modules.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import type { NodeConfiguration } from '../../node/options.ts';
 import { StartupError } from '../process/startup-error.ts';
+import { BUILT_IN, storedFileOf } from './built-in.ts';
 import { fromParts } from './config-parts.ts';
 import type { ConfigThread } from './config-thread.ts';
 import {
@@ -46,6 +50,7 @@ import {
   type ReadDetails,
 } from './configuration.ts';
 import { refusalOfGlobal, refusalOfMasks } from './file-refusals.ts';
+import { refusalOfLostRules, refusalOfLostTemplates } from './lost-files.ts';
 import { movedTopicWarnings } from './moved-topics.ts';
 import { otherServerWarningsOfApi } from './other-servers.ts';
 import { strandedOverrideWarnings } from './stranded-overrides.ts';
@@ -75,8 +80,8 @@ const OUTDATED =
 const HELD_BACK =
   'this node runs with the configuration of the cluster, and applies its file when the upgrade is finalized';
 
-const BLOCKS_START =
-  'the running configuration stays, but this node cannot start again until the file is fixed';
+const NO_FILE =
+  'this node was started without --config, so it has no file to reload (hint: restart it with --config FILE)';
 
 /** How many outcomes of `config` entries are kept for reloads that still wait for their result. */
 const OUTCOMES_KEPT = 16;
@@ -90,8 +95,8 @@ interface Outcome {
 export class ConfigFile implements NodeConfiguration {
   readonly #options: ConfigurationOptions;
   readonly #modules: ConfigFileModules;
-  /** The content of the file as read at startup, or as last applied by a reload. */
-  #command: ApplyConfig;
+  /** The content of the file as read at startup, or as last applied by a reload. Null until the file is valid. */
+  #command: ApplyConfig | null = null;
   /** True until the file read at startup is accepted, or is replaced by a reload. */
   #isStartOpen = true;
   #failedReload: FailedReload | null = null;
@@ -105,41 +110,48 @@ export class ConfigFile implements NodeConfiguration {
   /** The parsed `global` sections of recent configuration texts, newest first. */
   #globals: readonly (readonly [source: string, global: Promise<GlobalSettings>])[] = [];
 
-  private constructor(
-    command: ApplyConfig,
-    options: ConfigurationOptions,
-    modules: ConfigFileModules,
-  ) {
-    this.#command = command;
+  private constructor(options: ConfigurationOptions, modules: ConfigFileModules) {
     this.#options = options;
     this.#modules = modules;
   }
 
-  /** Reads the file at startup. Rejects with a StartupError if it is invalid. */
+  /** Reads the file at startup. At a first start, rejects with a StartupError if the file is invalid. */
   static async open(
     options: ConfigurationOptions,
     modules: ConfigFileModules,
+    { isFirstStart = true } = {},
   ): Promise<ConfigFile> {
-    const config = await readConfiguration(options);
-    if (!config.ok) throw new StartupError(config.message);
-    for (const warning of config.warnings) modules.logger.warn('configuration', { warning });
+    const file = new ConfigFile(options, modules);
+    const config = await readConfiguration(options).catch(unreadable);
+    if (!config.ok) {
+      if (isFirstStart) throw new StartupError(config.message);
+      file.#isStartOpen = false;
+      file.#refuse(config.message);
+      return file;
+    }
+    file.#warn(config.warnings);
     // Report no failure while the node waits for a leader. Report no time of success either, because the cluster may
     // still refuse the file.
     modules.metrics.configReloaded(true, null);
     // Encode the configuration now, while nothing else needs the event loop.
     const encoded = keepEncoded(encodeConfig(config.command.config));
-    const file = new ConfigFile({ ...config.command, config: encoded }, options, modules);
+    file.#command = { ...config.command, config: encoded };
     file.#keep(file.#command, config.details);
     return file;
   }
 
-  /** The content of the file as read at startup, or as last applied by a reload. */
-  get config(): Config {
-    return this.#command.config;
+  /** The content of the file as read at startup, or as last applied by a reload. Undefined until the file is valid. */
+  get config(): Config | undefined {
+    return this.#command?.config;
+  }
+
+  /** Throws a StartupError if the file is invalid. Call it before creating a cluster, which has nothing stored to keep. */
+  requireValid(): void {
+    if (this.#command === null) throw new StartupError(this.#failedReload?.problems ?? '');
   }
 
   get metricPrefix(): MetricPrefix | undefined {
-    return this.#command.config.hostedGraphite?.prefix;
+    return this.config?.hostedGraphite?.prefix;
   }
 
   /** The latest failed reload, or null if a later reload has succeeded. */
@@ -153,7 +165,7 @@ export class ConfigFile implements NodeConfiguration {
    */
   async otherFiles(): Promise<readonly string[]> {
     const { file, shardingFile } = this.#options;
-    const ruleFiles = await ruleFilePaths(this.#command.config, file);
+    const ruleFiles = this.config === undefined ? [] : await ruleFilePaths(this.config, file);
     return shardingFile === undefined ? ruleFiles : [shardingFile, ...ruleFiles];
   }
 
@@ -178,11 +190,15 @@ export class ConfigFile implements NodeConfiguration {
   *#refusalOf(command: ApplyConfig, state: State): Interruptible<string | null> {
     const details = this.#details.get(command.config);
     if (details === undefined) return null;
-    const isOwnApplied = state.config?.command.source === this.#command.source;
-    const before = isOwnApplied ? this.#details.get(this.#command.config) : undefined;
-    const masks = refusalOfMasks(details, state);
-    if (masks !== null || (before && jsonOf(before.global) === jsonOf(details.global)))
-      return masks;
+    const own = this.#command;
+    const isOwnApplied = own !== null && state.config?.command.source === own.source;
+    const before = isOwnApplied ? this.#details.get(own.config) : undefined;
+    const refusal =
+      refusalOfMasks(details, state) ??
+      refusalOfLostTemplates(command, details, state) ??
+      (yield* refusalOfLostRules(command, details, state));
+    if (refusal !== null || (before && jsonOf(before.global) === jsonOf(details.global)))
+      return refusal;
     return yield* refusalOfGlobal(command, details, state, this.#options.classicNames);
   }
 
@@ -197,13 +213,20 @@ export class ConfigFile implements NodeConfiguration {
     this.#globals = [[source, global], ...others.slice(0, 1)];
   }
 
-  hash(state: State): string {
-    return configHash(this.#command, state);
+  /** Returns what this node offers to the cluster, or null if it keeps the stored configuration. */
+  #offered(state: State): ApplyConfig | null {
+    return this.#options.file === BUILT_IN && storedFileOf(state) !== null ? null : this.#command;
+  }
+
+  hash(state: State): string | null {
+    const command = this.#offered(state);
+    return command === null ? null : configHash(command, state);
   }
 
   commandFor(state: State, announced: string | null, isUpgraded = false): ApplyConfig | null {
-    if (!isDue(this.#command, state)) return null;
-    return isUpgraded && isOutdated(this.#command, state, announced) ? null : this.#command;
+    const command = this.#offered(state);
+    if (command === null || !isDue(command, state)) return null;
+    return isUpgraded && isOutdated(command, state, announced) ? null : command;
   }
 
   /**
@@ -221,14 +244,25 @@ export class ConfigFile implements NodeConfiguration {
 
   onAnnounced(state: State): void {
     if (!this.#isStartOpen) return;
-    const tooNew = versionRefusal(this.#command, state);
+    const command = this.#offered(state);
+    if (command === null) return this.#keepStored(state);
+    const tooNew = versionRefusal(command, state);
     if (tooNew === null) {
       // The node has joined the cluster with another file, or it has missed a reload on another member.
-      if (state.config?.command.source !== this.#command.source) this.#warn([OUTDATED]);
+      if (state.config?.command.source !== command.source) this.#warn([OUTDATED]);
       this.#accept();
     } else if (this.#failedReload === null) {
       this.#refuse(`${tooNew}\n${HELD_BACK}`);
     }
+  }
+
+  /** Completes the start of a node that has no `--config`, in a cluster whose configuration came from a file. */
+  #keepStored(state: State): void {
+    this.#accept();
+    this.#warn([
+      `this node was started without --config, and keeps the stored configuration of ${storedFileOf(state)} ` +
+        '(hint: start with --config to apply a change of that file or of --external-url)',
+    ]);
   }
 
   /**
@@ -331,16 +365,13 @@ export class ConfigFile implements NodeConfiguration {
     actor: Actor,
   ): Promise<Reloaded> {
     const { logger } = this.#modules;
-    const config = await this.#read().catch(({ message }: Error): ReadConfiguration => ({
-      ok: false,
-      message,
-    }));
-    this.#isStartOpen = false;
-    if (!config.ok) {
-      const refusal = this.#refuse(`${config.message}\n${BLOCKS_START}`);
-      logger.warn('configuration', { warning: BLOCKS_START });
-      return refusal;
+    if (this.#options.file === BUILT_IN) {
+      this.#warn([NO_FILE]);
+      return { ok: false, message: NO_FILE };
     }
+    const config = await this.#read().catch(unreadable);
+    this.#isStartOpen = false;
+    if (!config.ok) return this.#refuse(config.message);
     // Catch up with the leader first. The state determines which settings the cluster can apply and whether the new
     // groups fit, and a stale state could be wrong about both.
     if (!node.ready()) this.#waiting ??= this.#waitFor(node);
@@ -353,7 +384,7 @@ export class ConfigFile implements NodeConfiguration {
     if (tooNew !== null) {
       // If the file read at startup is held back, it is still applied when the reducer version switches. That clears
       // this failure.
-      this.#isStartOpen = versionRefusal(this.#command, state) !== null;
+      this.#isStartOpen = this.#command !== null && versionRefusal(this.#command, state) !== null;
       return this.#refuse(tooNew);
     }
     this.#keep(config.command, config.details);
@@ -369,12 +400,11 @@ export class ConfigFile implements NodeConfiguration {
     this.#command = config.command;
     this.#warn(config.warnings);
     logger.info('configuration applied', { file: this.#options.file });
-    const missing = missingRuleWarnings(config.command.config, config.warnings);
     const ofApi = otherServerWarningsOfApi(node.view().state, config.details.global);
     const warnings = [
       ...((await outcome?.onCallWarnings) ?? []),
       ...(reloaded.warnings ?? []),
-      ...missing,
+      ...config.details.emptyPatterns.map(({ problem }) => problemText(problem)),
       ...config.warnings.filter(isOtherServerWarning),
       ...(await runInTurns(this.#modules.clock, ofApi)),
     ];
@@ -416,4 +446,8 @@ export class ConfigFile implements NodeConfiguration {
     logger.error(`configuration ${what}`, { problems: message });
     return { ok: false, message };
   }
+}
+
+function unreadable({ message }: Error): ReadConfiguration {
+  return { ok: false, message };
 }

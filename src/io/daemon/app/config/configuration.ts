@@ -8,15 +8,18 @@ import { createHash } from 'node:crypto';
 import type { GlobalSettings } from '#base/schema/global.ts';
 import type { ApplyConfig } from '#commands/config/config.ts';
 import type { MaskedSecret } from '#config/definitions/masks.ts';
-import { readConfigFile } from '#config/files/file.ts';
-import { problemText } from '#config/problems.ts';
+import { DISK, readConfigFile } from '#config/files/file.ts';
+import { problemText, type Problem } from '#config/problems.ts';
+import type { EmptyPattern } from '#config/rule-files/rule-files.ts';
 import type { Environment } from '#config/secrets-of-environment.ts';
 import { encodeBatch } from '#log/codec.ts';
 import { fileCommandOf } from '#state/config/lists.ts';
 import type { State } from '#state/state.ts';
+import { BUILT_IN, BUILT_IN_FILES } from './built-in.ts';
 import { versionRefusal } from './versioned-settings.ts';
 
 export interface ConfigurationOptions {
+  /** The path of the file, or {@link BUILT_IN}. */
   readonly file: string;
   readonly shardingFile?: string | undefined;
   readonly externalUrl: string | null;
@@ -24,10 +27,12 @@ export interface ConfigurationOptions {
   readonly environment: Environment;
 }
 
-/** The parts of a file that are needed to validate API definitions, but are not included in the `config` command. */
+/** What is needed to validate a file against the cluster's state, but is not included in the `config` command. */
 export interface ReadDetails {
   readonly global: GlobalSettings;
   readonly masked: readonly MaskedSecret[];
+  readonly emptyPatterns: readonly EmptyPattern[];
+  readonly undefinedTemplates: readonly Problem[];
 }
 
 export type ReadConfiguration<Content = ApplyConfig> =
@@ -40,12 +45,18 @@ export type ReadConfiguration<Content = ApplyConfig> =
   | { readonly ok: false; readonly message: string };
 
 export async function readConfiguration(options: ConfigurationOptions): Promise<ReadConfiguration> {
-  const read = await readConfigFile({ ...options, needsKeys: true, now: Date.now() });
+  const files = options.file === BUILT_IN ? BUILT_IN_FILES : DISK;
+  const read = await readConfigFile(
+    { ...options, needsKeys: true, now: Date.now() },
+    '--config',
+    files,
+  );
   if (!read.ok) return { ok: false, message: read.problems.map(problemText).join('\n') };
+  const { emptyPatterns = [], global, masked, undefinedTemplates = [] } = read;
   return {
     ok: true,
     command: { kind: 'config', ...read.command },
-    details: { global: read.global, masked: read.masked },
+    details: { emptyPatterns, global, masked, undefinedTemplates },
     warnings: read.warnings.map(problemText),
   };
 }

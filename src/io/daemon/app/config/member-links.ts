@@ -27,7 +27,7 @@ export function warnOfMemberLinks(
     DaemonOptions,
     'etcd' | 'externalUrl' | 'join' | 'listsOnlySelf' | 'shadow' | 'standalone'
   >,
-  file: Config,
+  file: Config | undefined,
   { clock, logger, node, signal }: Modules,
 ): void {
   if (options.externalUrl !== null || options.shadow) return;
@@ -36,7 +36,8 @@ export function warnOfMemberLinks(
   let cancel = (): void => undefined;
   const check = (): void => {
     const { config, members } = node.view().state;
-    const hasLinks = directoryOf(config?.command.config ?? file).hasEscalationsOrFallbacks;
+    const known = config?.command.config ?? file;
+    const hasLinks = known !== undefined && directoryOf(known).hasEscalationsOrFallbacks;
     if (hasLinks && (namesCluster || members.size > 1)) {
       logger.warn(
         'links to acknowledge alerts lead to one member, because --external-url is not set',

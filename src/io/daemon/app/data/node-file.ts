@@ -9,6 +9,7 @@
  * would treat new requests as already applied.
  */
 
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
@@ -61,6 +62,11 @@ export type NodeFacts = Omit<z.infer<typeof schema>, 'format'>;
 /** Whether the node has created its cluster, and knows no other member. A restored node may still be refused. */
 export function isOnlyMember({ clusterId, founds, isRestored, others }: NodeFacts): boolean {
   return clusterId !== null && founds && others.length === 0 && isRestored !== true;
+}
+
+/** Whether a node has run in the data directory, or `tocsin restore` has filled it. */
+export function hasNodeData(directory: string): boolean {
+  return [FILE, 'log'].some((name) => existsSync(path.join(directory, name)));
 }
 
 export interface NodeFilePaths {

@@ -96,6 +96,7 @@ export class Announcement {
     const state = this.#modules.state();
     const row = get(state.members, this.#modules.nodeId);
     const hash = this.#options.configuration.hash(state);
+    if (hash === null) return true;
     // The record is committed together with the file even if the fold ignores the file, so also rule out a refusal.
     return row?.configHash === hash && hash !== this.#refusedHash;
   }
@@ -150,7 +151,12 @@ export class Announcement {
       http,
       version,
       reducersMax: this.#modules.build.reducersMax,
-      configHash: configuration.hash(state),
+      // Without a valid file, keep the recorded hash. Otherwise the unchanged file would later count as edited, and
+      // could undo a reload on another member.
+      configHash:
+        configuration.hash(state) ??
+        get(state.members, this.#modules.nodeId)?.configHash ??
+        NO_FILE,
       ...(announcesAccounts && { hasAccounts: true }),
     };
   }

@@ -1,0 +1,30 @@
+/** Reads the configuration that the daemon's options name, and guides the user of a node without a file. */
+
+import type { Logger } from '#base/ports/system.ts';
+import { hasNodeData } from '../data/node-file.ts';
+import type { DaemonOptions } from '../options.ts';
+import { BUILT_IN } from './built-in.ts';
+import { ConfigFile, type ConfigFileModules } from './config-file.ts';
+
+/**
+ * Reads the configuration at startup. A first start has no stored configuration to keep, so there an invalid file causes
+ * a StartupError, before any data is written.
+ */
+export function openConfigFile(
+  options: DaemonOptions,
+  modules: ConfigFileModules,
+): Promise<ConfigFile> {
+  const { classicNames, configFile, dataDirectory, externalUrl, shardingFile } = options;
+  // Copy the environment, because it is sent to another thread.
+  const environment = options.expandsEnv ? { ...process.env } : null;
+  return ConfigFile.open(
+    { file: configFile ?? BUILT_IN, shardingFile, externalUrl, classicNames, environment },
+    modules,
+    { isFirstStart: !hasNodeData(dataDirectory) },
+  );
+}
+
+export function logSetupAddress(externalUrl: string, logger: Logger): void {
+  const url = `${externalUrl.replace(/\/$/, '')}/#/setup`;
+  logger.info('to get paged, open the guided setup', { url });
+}
