@@ -32,8 +32,8 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: tocsin
         {{- /*
-        A rollout lets `helm upgrade --wait` fail on an invalid file. On an emptyDir it could cost the state.
-        Shards only reload, because the rollout of the notifying cluster validates the whole file.
+        A rollout lets `helm upgrade --wait` wait until the pods have read the new file. On an emptyDir it could cost
+        the state. Shards only reload.
         */}}
         {{- if and .Values.persistence.enabled (not $hasOwnConfig) (not .Shard.name) }}
         checksum/config: {{ include "tocsin.configChecksum" . | quote }}

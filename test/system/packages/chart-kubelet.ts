@@ -49,8 +49,10 @@ interface Container {
 }
 
 interface Pod {
+  readonly status: { readonly phase: string };
   readonly metadata: { readonly name: string; readonly uid: string };
   readonly spec: {
+    readonly restartPolicy: string;
     readonly hostname: string;
     readonly subdomain: string;
     readonly containers: readonly [Container];
@@ -138,15 +140,45 @@ export class Kubelet {
           await this.#probe(running);
         } else running.isStopping ??= process.kill(pid, 'SIGTERM');
       }
-      for (const pod of items) if (!this.#running.has(pod.metadata.name)) await this.#run(pod);
+      for (const pod of items) {
+        if (pod.spec.restartPolicy === 'Never') await this.#runHook(pod);
+        else if (!this.#running.has(pod.metadata.name)) await this.#run(pod);
+      }
       await sleep(200);
     }
   }
 
   async #run(pod: Pod): Promise<void> {
     const { name } = pod.metadata;
-    const [{ args, command, env, volumeMounts }] = pod.spec.containers;
     const ip = `${this.#network}.${++this.#starts}`;
+    const hosts = [...this.#running.values(), { pod, ip }].map(
+      (each) => `${each.ip} ${each.pod.spec.hostname}.${each.pod.spec.subdomain}`.padEnd(99) + '\n',
+    );
+    // In place and never shorter, because the running pods have this file mounted.
+    await writeFile(path.join(this.#folder, 'hosts'), hosts.join('').padEnd(1_000), {
+      flag: this.#starts === 1 ? 'w' : 'r+',
+    });
+    const child = await this.#spawn(pod, ip);
+    const started = listening(child, name).catch((error: Error) => void (this.#failure = error));
+    const info = JSON.parse(await text(child.stdio[3] as Readable)) as { 'child-pid': number };
+    const running: Running = { pod, ip, child, pid: info['child-pid'] };
+    this.#running.set(name, running);
+    void started.then((daemon) => Object.assign(running, { daemon }));
+  }
+
+  /** Runs the pod of a Helm hook to its end, and reports the result. */
+  async #runHook(pod: Pod): Promise<void> {
+    if (pod.status.phase !== 'Pending') return;
+    const child = await this.#spawn(pod, `${this.#network}.254`);
+    child.stderr?.resume();
+    const [code] = (await once(child, 'exit')) as [number | null];
+    const status = { phase: code === 0 ? 'Succeeded' : 'Failed' };
+    await this.#call('PATCH', `pods/${pod.metadata.name}/status`, { status });
+  }
+
+  async #spawn(pod: Pod, ip: string): Promise<ChildProcess> {
+    const { name } = pod.metadata;
+    const [{ args, command, env, volumeMounts }] = pod.spec.containers;
     const fields: Record<string, string> = { 'metadata.name': name, 'status.podIP': ip };
     const variables = Object.fromEntries(
       env.map((each) => [
@@ -157,13 +189,6 @@ export class Kubelet {
     const words = [...command, ...args].map((word) =>
       word.replaceAll(/\$\((\w+)\)/g, (all, key: string) => variables[key] ?? all),
     );
-    const hosts = [...this.#running.values(), { pod, ip }].map(
-      (each) => `${each.ip} ${each.pod.spec.hostname}.${each.pod.spec.subdomain}`.padEnd(99) + '\n',
-    );
-    // In place and never shorter, because the running pods have this file mounted.
-    await writeFile(path.join(this.#folder, 'hosts'), hosts.join('').padEnd(1_000), {
-      flag: this.#starts === 1 ? 'w' : 'r+',
-    });
     await this.#writeVolumes(pod);
     const mounts = volumeMounts.flatMap((mount) => [
       mount.readOnly === true ? '--ro-bind' : '--bind',
@@ -183,15 +208,10 @@ export class Kubelet {
     const call = words.flatMap((word, index) =>
       index === 0 && word === 'tocsin' ? PROGRAM : word,
     );
-    const child = spawn(BWRAP, [...sandbox, ...call], {
+    return spawn(BWRAP, [...sandbox, ...call], {
       env: variables,
       stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
     });
-    const started = listening(child, name).catch((error: Error) => void (this.#failure = error));
-    const info = JSON.parse(await text(child.stdio[3] as Readable)) as { 'child-pid': number };
-    const running: Running = { pod, ip, child, pid: info['child-pid'] };
-    this.#running.set(name, running);
-    void started.then((daemon) => Object.assign(running, { daemon }));
   }
 
   #folderOf({ metadata, spec }: Pod, name: string): string {

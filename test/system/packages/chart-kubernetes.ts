@@ -23,6 +23,8 @@ const ROOT = path.resolve(import.meta.dirname, '../../..');
 export const CHART_VERSION = '1.2.3';
 
 export interface HelmOptions {
+  /** Whether a kubelet runs the pods of the namespace. Otherwise an upgrade skips the hooks, which would never end. */
+  readonly hasKubelet?: boolean;
   readonly isHelm3?: boolean;
   /** A commit whose chart is used instead of the present one. */
   readonly release?: string;
@@ -76,7 +78,10 @@ export class Kubernetes {
 
   /** Installs or upgrades the release, and returns its notes. */
   async install(namespace: string, values: object, options: HelmOptions = {}): Promise<string> {
-    return succeeded(await this.helmWith(options, namespace, values, 'upgrade', '--install'));
+    const hooks = options.hasKubelet === true ? [] : ['--no-hooks'];
+    return succeeded(
+      await this.helmWith(options, namespace, values, 'upgrade', '--install', ...hooks),
+    );
   }
 
   /** Refuses unknown fields, and whatever causes a warning, as a pod template that is not "restricted" does. */

@@ -107,7 +107,13 @@ describe('chart: the carbon port', () => {
     const status = { loadBalancer: { ingress: [{ ip: '127.0.0.1' }] } };
     await kubernetes.call('PATCH', `${route}/status`, { status });
     const values = { service, carbon: { port: 2013 } };
-    const { stderr } = await kubernetes.helmWith(HELM_3, namespace, values, 'upgrade');
+    const { stderr } = await kubernetes.helmWith(
+      HELM_3,
+      namespace,
+      values,
+      'upgrade',
+      '--no-hooks',
+    );
     const [, patch = ''] = /kubectl .* --type=merge -p '(.*)'/.exec(stderr) ?? [];
     await kubernetes.call('PATCH', route, JSON.parse(patch) as object);
     expect(await deploy(values, HELM_3)).toMatchObject({ uid, ports: carbon(2013) });

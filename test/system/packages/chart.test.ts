@@ -120,6 +120,19 @@ describe('chart: manifests', () => {
   });
 
   it.each([
+    ['every option', { ...EVERYTHING, serviceAccount: { create: false }, priorityClassName: '' }],
+    ['shards', { shards: 2, serviceAccount: { create: false } }],
+  ])('have one valid pod that checks the file of an upgrade, with %s', async (_, values) => {
+    await kubernetes.apply(
+      'dry',
+      '{"apiVersion": "v1", "kind": "ServiceAccount", "metadata": {"name": "default"}}',
+    );
+    const text = succeeded(await kubernetes.helm('dry', values, 'template', '--is-upgrade'));
+    const applied = succeeded(await kubernetes.apply('dry', text, '--dry-run=server'));
+    expect(applied.match(/^pod\/\S+-check created/gm)).toHaveLength(1);
+  });
+
+  it.each([
     [{ securityContext: { readOnly: true } }, 'unknown field'],
     [{ securityContext: { allowPrivilegeEscalation: true } }, 'violate PodSecurity "restricted'],
   ])('do not pass with %j', async (values, problem) => {
@@ -235,6 +248,19 @@ describe('chart: pods', { timeout: ROLLOUTS_MS }, () => {
     expect((await kubernetes.call<Resource>('GET', route)).data).toEqual(data);
   });
 
+  it('stay as they are if an upgrade brings an invalid file, and that upgrade fails', async () => {
+    const { deploy, kubelet, namespace, receiver } = await release('invalid');
+    const values = { ...ON_LOOPBACK, replicaCount: 1 };
+    const pods = await deploy({ ...values, config: configFor(receiver, 'first') });
+    const failed = await kubernetes.helm(namespace, { ...values, config: 'rout: {}' }, 'upgrade');
+    expect(failed).toMatchObject({ code: 1, stderr: expect.stringContaining('pre-upgrade') });
+    expect(await notified(pods, receiver)).toBe('first');
+    expect(kubelet.starts).toBe(1);
+
+    const upgraded = await deploy({ ...values, config: configFor(receiver, 'second') });
+    expect(await notified(upgraded, receiver)).toBe('second');
+  });
+
   it('keep their state on emptyDir while a rollout brings new arguments', async () => {
     const { deploy, kubelet, receiver } = await release('empty-dir');
     const values = (name: string): object => ({
@@ -318,9 +344,9 @@ async function release(name: string) {
   const namespace = await kubernetes.namespace(name);
   const kubelet = await Kubelet.start(kubernetes, namespace);
   const deploy = async (values: object): Promise<readonly Daemon[]> => {
-    expect(await kubernetes.install(namespace, { ...ON_LOOPBACK, ...values })).toContain(
-      `.${NAME}-headless.${namespace}.svc:9093`,
-    );
+    expect(
+      await kubernetes.install(namespace, { ...ON_LOOPBACK, ...values }, { hasKubelet: true }),
+    ).toContain(`.${NAME}-headless.${namespace}.svc:9093`);
     return kubelet.rolledOut(NAME);
   };
   return { deploy, kubelet, namespace, receiver: await Receiver.listen() };
