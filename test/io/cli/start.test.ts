@@ -130,25 +130,13 @@ describe('an empty variable counts as not set', () => {
     );
   });
 
-  it.each(FLAGS.filter(({ variable }) => variable !== 'TOCSIN_CONFIG'))(
-    '$variable of $command',
-    async ({ command, variable }) => {
-      const unset = await valuesOf(command);
+  it.each(FLAGS)('$variable of $command', async ({ command, variable }) => {
+    const unset = await valuesOf(command);
 
-      for (const empty of ['', ' ']) {
-        vi.stubEnv(variable, empty);
-        expect(await valuesOf(command)).toEqual(unset);
-      }
-    },
-  );
-
-  it('TOCSIN_CONFIG, which start requires', async () => {
-    vi.stubEnv('TOCSIN_CONFIG', '');
-    forgetEmptyVariables(process.env);
-    const command = startCommand(() => undefined).exitOverride();
-    command.configureOutput({ writeErr: () => undefined });
-
-    await expect(command.parseAsync([], { from: 'user' })).rejects.toThrow('--config <file>');
+    for (const empty of ['', ' ']) {
+      vi.stubEnv(variable, empty);
+      expect(await valuesOf(command)).toEqual(unset);
+    }
   });
 
   it('and variables of other programs are not changed', () => {

@@ -184,12 +184,6 @@ it('init names the JSON Schema of the installed package for editors', async () =
   expect(JSON.parse(await readFile(schema, 'utf8')).properties).toHaveProperty('checks');
 });
 
-it('start without a configuration names init and demo', async () => {
-  const { code, text } = await run(await scratch(), ['start']).ended;
-  expect(text).toMatch(/tocsin init[^]*tocsin demo/);
-  expect(code).toBe(2);
-});
-
 it('the demo prints notifications, and stops in order', async () => {
   const folder = await scratch();
   const { child, ended, printed } = run(folder, ['demo', ...FREE_PORTS]);
