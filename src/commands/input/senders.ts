@@ -27,11 +27,12 @@ import {
  * - `below`: the severity of a higher level of the alert's check.
  * - `series` and `value`: what another shard needs to continue the alert after a hand-over.
  * - `wait`: the milliseconds that another shard needs to raise the alert again.
+ * - `ended`: how a resolved alert has ended, if it has not recovered.
  * - `sender`: the name of the cluster that forwarded the alert last.
  */
-type Mark = 'via' | 'below' | 'series' | 'value' | 'wait' | 'sender';
+type Mark = 'via' | 'below' | 'series' | 'value' | 'wait' | 'ended' | 'sender';
 
-const MARKS = /[#?&]tocsin-(via|below|series|value|wait|sender)=([^#?&]*)/g;
+const MARKS = /[#?&]tocsin-(via|below|series|value|wait|ended|sender)=([^#?&]*)/g;
 /** The `sender` mark always comes last in the URL. */
 const SENDER = /[#?&]tocsin-sender=[^#?&]*$/;
 

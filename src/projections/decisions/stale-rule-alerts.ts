@@ -1,6 +1,7 @@
 /**
  * Detects stale alerts. An alert of a Prometheus rule is *stale* once the rule has had no result for four intervals.
- * The alert keeps firing because nothing shows a recovery, but nothing confirms it either.
+ * The alert keeps firing because nothing shows a recovery, but nothing confirms it either. An unreported alert, which only
+ * its unanswered page keeps firing, is stale too.
  */
 
 import { ruleIndexOf } from '#fold/sources/prometheus/definitions.ts';
@@ -24,9 +25,10 @@ export function isRuleStale(state: State, ruleId: string, now: number): boolean 
   );
 }
 
-/** Whether an alert is fired only by Prometheus rules, and all of these rules are stale. */
+/** Whether an alert is unreported, or is fired only by Prometheus rules that are all stale. */
 export function isAlertStale(state: State, fingerprint: string, now: number): boolean {
   const alert = get(state.alerts, fingerprint);
+  if (alert?.unreportedSince !== undefined) return true;
   if (alert?.origin?.kind !== 'rule' || alert.resolved || alert.others !== undefined) return false;
   const ofRules = get(state.labelSets, fingerprint)?.alerts ?? [];
   return ofRules.every(({ phase, rule }) => phase !== 'firing' || isRuleStale(state, rule, now));

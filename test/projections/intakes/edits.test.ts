@@ -48,7 +48,8 @@ describe.each(['file', 'API'] as const)('an edit by the %s', (owner) => {
   it('applies a shorter and a longer close_after to open alerts', () => {
     const lasting = (span: string): string =>
       edited(ZABBIX, ['routes', `close_after: ${span}, routes`]);
-    expect(opened(owner).intakes(lasting('2m')).at('2:01').firing()).toEqual([]);
+    const answered = opened(owner).sends('acknowledge', 'disk', { user: 'ana' });
+    expect(answered.intakes(lasting('2m')).at('2:01').firing()).toEqual([]);
     const site = opened(owner).intakes(lasting('2m')).intakes(lasting('1h'));
     expect(site.at('59:00').firing()).toHaveLength(1);
   });

@@ -197,7 +197,8 @@ describe.each(['file', 'API'] as const)('an intake of the %s', (owner) => {
     expect(
       [...entries(site.state.intakeAlerts)].map(([, row]) => site.clock(row.triggeredAt)),
     ).toEqual(['0:00']);
-    expect(site.at('41:00').firing()).toEqual([]);
+    expect(site.firing()[0]?.unreportedSince).toBeUndefined();
+    expect(site.sends('acknowledge', 'disk', { user: 'ben' }).at('41:00').firing()).toEqual([]);
   });
 
   it('lets the tree decide without routes, where an acknowledgement holds no other problem', () => {

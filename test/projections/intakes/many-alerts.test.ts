@@ -153,6 +153,9 @@ it('shortens close_after, and lets all alerts expire, in steps', () => {
   const fold = opened.fork();
   fold.fold('the reload', reload(edited(ZABBIX, ['routes', 'close_after: 1h, routes'])));
   fold.at += HOUR_MS;
+  fold.fold('the wait for an answer', { kind: 'clock' });
+  expect(fold.state.intakeAlerts.size).toBe(ALERTS);
+  fold.at += 24 * HOUR_MS;
   fold.fold('the expiry', { kind: 'clock' });
   expect([fold.state.intakeAlerts.size, fold.stalls()]).toEqual([0, []]);
 });

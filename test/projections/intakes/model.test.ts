@@ -9,7 +9,8 @@ import { fingerprint, labelsFrom, labelValue } from '../../../src/commands/label
 import { entries, get } from '../../../src/projections/fold/state/store/table.ts';
 import { fold, pageBytes } from '../../support/scenario-fold.ts';
 import { thorough } from '../../support/thorough.ts';
-import { KEY, Tools } from './tools.ts';
+import { edited } from '../reload/site.ts';
+import { BASE, KEY, Tools } from './tools.ts';
 
 /** The two items belong to one list, and have equal labels. The last id has the separators of keys and timers. */
 const IDS = ['disk', 'item-1', 'item-2', 'a/b:c'];
@@ -203,7 +204,9 @@ it.each([
   ['at max_alerts', 'file', true],
 ] as const)('an intake %s has the open alerts of a naive model', (_, owner, isCrowded) => {
   const property = fc.property(definitions, steps, (definition, all) => {
-    const [site, model] = [new (isCrowded ? CrowdedTools : Tools)(owner, []), new Model()];
+    // An urgent policy would keep an unanswered alert beyond close_after, which the model does not know.
+    const quiet = edited(BASE, ['name: ops,', 'name: ops, urgency: low,']);
+    const [site, model] = [new (isCrowded ? CrowdedTools : Tools)(owner, [], quiet), new Model()];
     // The acknowledgement of a deferred alert is not stored.
     const withAcks = !isCrowded;
     for (const step of [{ definition }, ...all, { waitMs: 6 * MINUTE_MS }]) {

@@ -302,6 +302,10 @@ export function checkAlerts({ alerts, groups }: State): void {
   for (const [key, alert] of entries(alerts)) {
     hold(4, key === fingerprint(alert.labels), `alert ${key} has other labels`);
     hold(4, !alert.resolved || alert.wakeAt > 0, `resolved alert ${key} is never forgotten`);
+    if (alert.unreportedSince !== undefined || alert.isRecovering === true) {
+      const hasTimer = alert.origin !== null || alert.wakeAt > 0;
+      hold(4, !alert.resolved && hasTimer, `alert ${key} waits for an end that never comes`);
+    }
     const inGroups = holders.get(key) ?? NO_GROUPS;
     const isSame =
       inGroups.size === alert.groups.length && alert.groups.every((each) => inGroups.has(each));

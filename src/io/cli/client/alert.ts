@@ -148,7 +148,7 @@ function columnsOf(
   const stateOf = ({ fingerprint, labels, status }: AlertAnswer): string => {
     const { acknowledgedBy = null, unstaffed = null } = details.get(fingerprint) ?? {};
     const marks = {
-      stale: isStale(labels),
+      stale: isStale(labels) || details.get(fingerprint)?.isStale === true,
       acked: acknowledgedBy !== null,
       unstaffed: unstaffed !== null,
     };

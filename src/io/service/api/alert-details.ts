@@ -41,7 +41,7 @@ export const alertDetailsSchema = z.lazy(() =>
       'Present if the alert has resolved and fired again at least twice since it was acknowledged.',
     ),
     isStale: trueOrAbsent.describe(
-      'Present if the Prometheus rule of the alert has had no result for four intervals.',
+      'Present if the Prometheus rule of the alert has had no result for four intervals, or if only its unanswered page keeps the alert from expiring.',
     ),
     job: z
       .string()

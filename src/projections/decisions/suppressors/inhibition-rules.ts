@@ -6,6 +6,7 @@ import { labelValue, type Labels } from '#commands/labels.ts';
 import type { Matcher } from '#commands/matchers.ts';
 import { hasRule } from '#state/fold-rules.ts';
 import { IndexPart, MatcherIndex } from '#state/match/matcher-index.ts';
+import type { Alert } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 
 /**
@@ -137,4 +138,9 @@ export function sourceKey({ position, rule }: NumberedRule | SourceKind, labels:
     key += ` ${value.length} ${value}`;
   }
   return key;
+}
+
+/** Whether an alert fires, and its source still reports it. An alert that only its unanswered page keeps firing mutes nothing. */
+export function canInhibit(alert: Alert | null | undefined): alert is Alert {
+  return alert?.resolved === false && alert.unreportedSince === undefined;
 }

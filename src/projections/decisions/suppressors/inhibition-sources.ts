@@ -16,6 +16,7 @@ import { changedDirectories, changesIn, type RowChange } from '#state/store/tabl
 import { changedTableInterruptibly, emptyTable, get, type Table } from '#state/store/table.ts';
 import {
   canBeEqual,
+  canInhibit,
   sourceKey,
   type InhibitionRules,
   type NumberedRule,
@@ -116,8 +117,8 @@ function noteChange(
   rules: InhibitionRules,
   { key: fingerprint, before, after }: RowChange<Alert>,
 ): void {
-  const was = before?.resolved === false ? before.labels : null;
-  const is = after?.resolved === false ? after.labels : null;
+  const was = canInhibit(before) ? before.labels : null;
+  const is = canInhibit(after) ? after.labels : null;
   // Comparing by identity is enough, because a push that only renews an alert keeps its labels object.
   if (was === is) return;
   if (was !== null) noteEdits(edits, rules, was, fingerprint, false);

@@ -8,6 +8,7 @@ import { marksOf } from '#commands/input/senders.ts';
 import { fingerprint, labelPairs, labelsFrom, type Labels } from '#commands/labels.ts';
 import type { AlertingState } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
+import { canInhibit } from './inhibition-rules.ts';
 
 /** Returns the fingerprints of the firing alerts that are higher levels of the same instance as the alert `key`. */
 export function higherLevels(
@@ -24,5 +25,5 @@ export function higherLevels(
   return higher
     .slice(0, LEVELS_MAX)
     .map((severity) => fingerprint(labelsFrom([...others, ['severity', severity]])))
-    .filter((each) => each !== key && get(alerts, each)?.resolved === false);
+    .filter((each) => each !== key && canInhibit(get(alerts, each)));
 }

@@ -22,6 +22,8 @@ export const NEW_RULES = {
 
   /** An unanswered alert does not expire before the last step of its urgent policy has paged. */
   unansweredOutlastsExpiry: { since: 14 },
+  /** A forwarded alert that has ended without a recovery on its own cluster ends in the same way here. */
+  forwardedEndings: { since: 14 },
 
   /** A series is not forgotten while its `missing` alert fires and nobody has acknowledged that alert. */
   missingOutlastsExpiry: { since: 14 },

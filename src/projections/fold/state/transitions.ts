@@ -292,7 +292,7 @@ interface AlertResolved {
   readonly fingerprint: string;
   readonly labels: Labels;
   readonly cause: ResolvedCause;
-  /** The client that pushed the resolution, or the name of its intake; null unless the cause is `pushed`. */
+  /** The client that pushed the resolution, or the name of its intake; null unless the cause is `pushed` and the client is known. */
   readonly pushedBy: string | null;
   /** The fingerprints of the alert's successors. Present only if the cause is `replaced`. */
   readonly replacedBy?: readonly string[];

@@ -15,7 +15,7 @@ import {
   type Intake,
   type IntakeRequest,
 } from '../../../../src/commands/input/intakes.ts';
-import { labelsText, labelValue } from '../../../../src/commands/labels.ts';
+import { fingerprint, labelsText, labelValue } from '../../../../src/commands/labels.ts';
 import type { AppliedEntry } from '../../../../src/io/base/ports/node.ts';
 import { wasDefined } from '../../../../src/projections/fold/admin/definitions/define.ts';
 import { expiryOf } from '../../../../src/projections/fold/sources/intakes/open-alerts.ts';
@@ -152,6 +152,7 @@ export class IntakeLedger {
       const row = get(state.intakeAlerts, key);
       if (row !== undefined) {
         if (expiryOf(state.facts, intake, row) >= batch.at) continue;
+        if (get(state.alerts, fingerprint(row.labels))?.unreportedSince !== undefined) continue;
         throw new LawBroken('an alert expires after close_after', `${key} at entry ${index}`);
       }
       if (batch.at < triggeredAt + intake.closeAfterMs) {

@@ -17,7 +17,7 @@ import {
 } from '#commands/input/alerts.ts';
 import { fingerprint, sameLabels } from '#commands/labels.ts';
 import { isDone } from '#fold/admin/cluster/requests.ts';
-import { isNearEnd } from '#fold/alerting/alerts/pushed-ends.ts';
+import { isNearEnd, movesEndBack } from '#fold/alerting/alerts/pushed-ends.ts';
 import { isRefreshOf } from '#fold/alerting/alerts/refreshes.ts';
 import type { Alert, State } from '#state/state.ts';
 import { isSameList } from '#state/store/collections.ts';
@@ -52,7 +52,7 @@ function hasEnd(state: State, row: Alert, endsAt: number, { at, offsetMs }: Push
   if (endsAt === 0 || row.endsByTimeout || row.origin !== null) return false;
   const now = at + offsetMs;
   if (row.resolved) return endsAt <= now && endsAt === row.endsAt;
-  return !isNearEnd(state, endsAt, now) && endsAt <= row.endsAt;
+  return !isNearEnd(state, endsAt, now) && endsAt <= row.endsAt && !movesEndBack(row, endsAt, now);
 }
 
 /**

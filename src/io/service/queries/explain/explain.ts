@@ -62,8 +62,11 @@ import { retainedHistory } from './retained-history.ts';
 /** The most alerts in one explanation. If more are selected, the answer has `truncated: true`. */
 const EXPLAINED_ALERTS_MAX = 100;
 
-const STALE_TEXT =
-  'Its rule has had no result for four intervals, so nothing confirms that the problem goes on.';
+function staleText({ alerts }: State, fingerprint: string): string {
+  return get(alerts, fingerprint)?.unreportedSince === undefined
+    ? 'Its rule has had no result for four intervals, so nothing confirms that the problem goes on.'
+    : 'Its source no longer reports it. It expires once somebody acknowledges it, or its policy has had one round.';
+}
 
 export type Explanation = Omit<ExplanationAnswer, 'index' | 'term' | 'now'>;
 
@@ -103,7 +106,7 @@ export function* explain(
       ...(held === undefined ? {} : { held }),
       ...(alert.page !== undefined &&
         !alert.resolved && { page: { to: alert.page.to, author: alert.page.author } }),
-      ...(isAlertStale(state, fingerprint, now) ? { stale: STALE_TEXT } : {}),
+      ...(isAlertStale(state, fingerprint, now) ? { stale: staleText(state, fingerprint) } : {}),
     });
   }
   const waiting: PendingAlert[] = [];

@@ -41,8 +41,16 @@ import { removeNotes } from '../on-call/work/notes.ts';
 import { countCheckAlert } from './deferrals.ts';
 import { holdAlert, isHeld } from './forward-holds.ts';
 import { joinGroups, joinForResolution } from './groups.ts';
-import { isNearEnd, isPushedEnd } from './pushed-ends.ts';
+import {
+  FORWARDED_CAUSES,
+  forwardedEnding,
+  isNearEnd,
+  isPushedEnd,
+  movesEndBack,
+  NEAR_END_MS,
+} from './pushed-ends.ts';
 import { pushOf, acceptsRefresh } from './refreshes.ts';
+import { keepUnanswered, urgentGroupsOf, withoutExpiryMarks } from './unreported.ts';
 
 /** How long a resolved alert is kept after no group needs it any more. */
 export const RESOLVED_KEEP_MS = 15 * 60_000;
@@ -92,9 +100,13 @@ function pushAlert(
   // Ignore a pushed resolution if another source fires the alert or an edit has replaced it. A client may resolve only
   // what it pushed itself, and Prometheus keeps repeating a resolution for some minutes.
   if (own.resolved && (isShared || before?.replacedBy !== undefined)) return;
+  const unrecovered = own.resolved ? forwardedEnding(tx, own.generatorUrl) : undefined;
+  if (unrecovered === 'expired' && keepPushed(tx, key)) return;
   if (before === undefined) tx.added.alerts++;
   else if (isRaised) countCheckAlert(tx, -1);
   let after = mergePush(tx, before, own);
+  if (isEarlyRecovery(tx, before, own))
+    after = { ...after, endsAt: own.endsAt, isRecovering: true };
   if (isShared && !before.resolved) after = withPushInFront(tx, key, before, after);
   const begins = !after.resolved && (before === undefined || before.resolved);
   if (begins) {
@@ -103,15 +115,40 @@ function pushAlert(
     if (before?.replacedBy !== undefined) after = { ...after, continuedIn: before.replacedBy };
     beginFiring(tx, key, after, { check: null, value: null, pushedBy });
   } else if (after.resolved && before !== undefined && !before.resolved) {
-    if (!passToNextSource(tx, key, after)) resolveAlert(tx, key, after, 'pushed', pushedBy);
+    if (passToNextSource(tx, key, after)) return;
+    if (unrecovered === undefined) resolveAlert(tx, key, after, 'pushed', pushedBy);
+    else resolveAlert(tx, key, { ...after, unrecovered }, FORWARDED_CAUSES[unrecovered]);
   } else {
-    const row = withWakeUp(tx, key, after);
+    const row = withWakeUp(tx, key, unrecovered === undefined ? after : { ...after, unrecovered });
     tx.put(
       'alerts',
       key,
       before === undefined ? { ...row, groups: joinForResolution(tx, key, row) } : row,
     );
   }
+}
+
+/**
+ * Whether a push that leaves the alert firing is a recovery from a clock that is ahead. The alert then ends at the pushed
+ * `endsAt`, unless a further push renews it. Only an urgent policy needs to know, because it would outlast that end.
+ */
+function isEarlyRecovery(tx: Transaction, before: Alert | undefined, pushed: Alert): boolean {
+  if (before?.resolved !== false || before.origin !== null) return false;
+  if (pushed.resolved || pushed.endsByTimeout) return false;
+  if (before.isRecovering === true && pushed.endsAt <= before.endsAt) return true;
+  const isMovedBack = movesEndBack(before, pushed.endsAt, clientTimeOf(tx.at, pushed));
+  return isMovedBack && urgentGroupsOf(tx, before).length > 0;
+}
+
+/** Keeps a pushed alert that would expire now, if its page is unanswered. Returns whether the alert is kept. */
+function keepPushed(tx: Transaction, key: string): boolean {
+  const wakeAt = keepUnanswered(tx, key);
+  const alert = tx.get('alerts', key);
+  if (wakeAt === 0 || alert === undefined) return false;
+  if (alert.wakeAt !== 0) tx.clearTimer('foldTimers', alertTimer(key), alert.wakeAt);
+  tx.setTimer('foldTimers', alertTimer(key), wakeAt);
+  tx.put('alerts', key, { ...alert, endsAt: 0, wakeAt });
+  return true;
 }
 
 /**
@@ -282,7 +319,8 @@ export function resolveAlert(
   cause: ResolvedCause,
   pushedBy: string | null = null,
 ): void {
-  const alert = withWorkSuspended(tx, key, withDip(tx, key, withContinuation(tx, key, ended)));
+  const continued = withContinuation(tx, key, withoutExpiryMarks(ended));
+  const alert = withWorkSuspended(tx, key, withDip(tx, key, continued));
   const { closedBy, forgottenBy, labels, replacedBy } = alert;
   tx.note({
     kind: 'resolved',
@@ -330,30 +368,22 @@ export function alertDue(tx: Transaction, key: string): void {
   const stored = tx.get('alerts', key);
   if (stored === undefined) return;
   const alert = withSettledSuccessors(tx, key, { ...stored, wakeAt: 0 });
-  const expiresAt = isHeld(alert) ? tx.at : expiryOf(tx, alert);
+  const isKept = alert.origin === null && alert.unreportedSince !== undefined;
+  const expiresAt = isKept || isHeld(alert) ? tx.at : expiryOf(tx, alert);
   const hasExpired = !alert.resolved && expiresAt !== 0 && expiresAt <= tx.at;
-  const heldUntil = hasExpired ? holdAlert(tx, key, alert) : 0;
+  const heldUntil = hasExpired && !isKept && !alert.isRecovering ? holdAlert(tx, key, alert) : 0;
   if (heldUntil !== 0) {
     tx.setTimer('foldTimers', alertTimer(key), heldUntil);
     tx.put('alerts', key, { ...alert, endsAt: 0, wakeAt: heldUntil });
   } else if (hasExpired) {
-    if (passToNextSource(tx, key, alert)) return;
-    const endsAt = clientTimeOf(expiresAt, alert);
-    const cause = alert.page === undefined ? 'expired' : 'page expired';
-    const ended = { ...alert, endsAt, resolved: true, updatedAt: tx.at };
-    // A resolution also ends here if the clock of its sender is slightly ahead.
-    const isUnreported =
-      cause === 'expired' &&
-      hasRule(tx, 'expiryMarks') &&
-      !isNearEnd(tx, expiresAt, alert.updatedAt);
-    const isUnansweredTest = alert.page?.isTest === true && tx.get('acks', key) === undefined;
-    const isMarked = isUnreported || isUnansweredTest;
-    resolveAlert(tx, key, isMarked ? { ...ended, unrecovered: 'expired' } : ended, cause);
+    if (!passToNextSource(tx, key, alert)) expire(tx, key, alert, expiresAt);
   } else if (!alert.resolved && expiresAt > logTimeOf(alert.endsAt, alert)) {
     // Gaps in which no node listened have extended the alert. Store the later `endsAt`, and reset `updatedAt` so that
     // the same gaps are not added twice.
     const updatedAt = hasRule(tx, 'gaps') ? tx.at : alert.updatedAt;
-    const endsAt = clientTimeOf(expiresAt, alert);
+    // An end that follows `updatedAt` closely would pass for a recovery.
+    const earliest = urgentGroupsOf(tx, alert).length > 0 ? tx.at + NEAR_END_MS + 1 : 0;
+    const endsAt = clientTimeOf(Math.max(expiresAt, earliest), alert);
     tx.put('alerts', key, withWakeUp(tx, key, { ...alert, endsAt, updatedAt }));
   } else if (
     isOver(alert) &&
@@ -366,6 +396,22 @@ export function alertDue(tx: Transaction, key: string): void {
   } else {
     tx.put('alerts', key, withWakeUp(tx, key, alert));
   }
+}
+
+/** Ends a pushed alert or a page by hand whose time has run out, unless an unanswered page keeps the alert firing. */
+function expire(tx: Transaction, key: string, alert: Alert, expiresAt: number): void {
+  const endsAt = clientTimeOf(expiresAt, alert);
+  const ended = { ...alert, endsAt, resolved: true, updatedAt: tx.at };
+  if (alert.isRecovering === true) return resolveAlert(tx, key, ended, 'pushed');
+  const cause = alert.page === undefined ? 'expired' : 'page expired';
+  // A resolution also ends here if the clock of its sender is slightly ahead.
+  const isSilence =
+    alert.unreportedSince !== undefined || !isNearEnd(tx, expiresAt, alert.updatedAt);
+  const isUnreported = cause === 'expired' && hasRule(tx, 'expiryMarks') && isSilence;
+  if (isUnreported && keepPushed(tx, key)) return;
+  const isUnansweredTest = alert.page?.isTest === true && tx.get('acks', key) === undefined;
+  const isMarked = isUnreported || isUnansweredTest;
+  resolveAlert(tx, key, isMarked ? { ...ended, unrecovered: 'expired' } : ended, cause);
 }
 
 /**

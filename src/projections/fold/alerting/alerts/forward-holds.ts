@@ -19,11 +19,11 @@ import { isMoving } from './shard-moves.ts';
 const RECHECK_MS_MIN = 5_000;
 
 /**
- * Whether a pushed alert is being kept from expiring. A held alert has `endsAt` 0 until it is pushed again; every other
- * pushed alert has an `endsAt`.
+ * Whether a pushed alert is being kept from expiring because its shard is silent. A held alert has `endsAt` 0 until it is
+ * pushed again. So has an unreported alert; every other pushed alert has an `endsAt`.
  */
-export function isHeld({ endsAt, origin, resolved }: Alert): boolean {
-  return origin === null && !resolved && endsAt === 0;
+export function isHeld({ endsAt, origin, resolved, unreportedSince }: Alert): boolean {
+  return origin === null && !resolved && endsAt === 0 && unreportedSince === undefined;
 }
 
 /** Whether a forwarding shard's periodic announcement is overdue at `now`, which is a listening time. */

@@ -12,6 +12,7 @@ import type { Transaction } from '#state/transaction.ts';
 import type { AlertLimit, ResolvedCause } from '#state/transitions.ts';
 import { beginFiring, resolveAlert, reuseIfEqual, withLinks } from '../alerts/alerts.ts';
 import { chargeLargeAlert, countCheckAlert, limitReachedIn } from '../alerts/deferrals.ts';
+import { withoutExpiryMarks } from '../alerts/unreported.ts';
 import {
   isFrom,
   leaveAlert,
@@ -77,8 +78,10 @@ function update(tx: Transaction, key: string, before: Alert, raised: RaisedAlert
     origin.kind === 'rule' &&
     before.origin.value === origin.value &&
     before.generatorUrl === generatorUrl &&
-    before.annotations === annotations;
-  if (!isSame) tx.put('alerts', key, { ...before, annotations, generatorUrl, origin });
+    before.annotations === annotations &&
+    before.unreportedSince === undefined;
+  if (!isSame)
+    tx.put('alerts', key, { ...withoutExpiryMarks(before), annotations, generatorUrl, origin });
 }
 
 function begin(

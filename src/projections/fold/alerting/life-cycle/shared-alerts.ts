@@ -13,6 +13,7 @@ import { logTimeOf } from '#state/time/client-time.ts';
 import type { Transaction } from '#state/transaction.ts';
 import { countCheckAlert } from '../alerts/deferrals.ts';
 import { joinGroups } from '../alerts/groups.ts';
+import { withoutExpiryMarks } from '../alerts/unreported.ts';
 
 /** The fields that distinguish the sources of one alert. */
 export type SourceId = Pick<Origin, 'checkId' | 'kind'>;
@@ -62,7 +63,11 @@ export function withPushInFront(tx: Transaction, key: string, before: Alert, pus
  * the caller must then resolve the alert.
  */
 export function passToNextSource(tx: Transaction, key: string, alert: Alert): boolean {
-  const { offsetMs: _offsetMs, others: [next, ...others] = [], ...rest } = alert;
+  const {
+    offsetMs: _offsetMs,
+    others: [next, ...others] = [],
+    ...rest
+  } = withoutExpiryMarks(alert);
   if (next === undefined) return false;
   if (alert.origin === null) countCheckAlert(tx, 1);
   const startsAt = logTimeOf(alert.startsAt, alert);

@@ -161,8 +161,8 @@ function* markInhibitors(tx: Transaction, { inhibited }: MutedAlerts): Interrupt
     yield;
     const alert = tx.get('alerts', key);
     if (alert === undefined) continue;
-    // The inhibiting alert may have resolved since the leader made the decision.
-    if (isOver(alert)) tx.hasEndedInhibition = true;
+    // The inhibiting alert may have resolved or fallen silent since the leader made the decision.
+    if (isOver(alert) || alert.unreportedSince !== undefined) tx.hasEndedInhibition = true;
     else if (!alert.resolved)
       tx.update('alerts', key, (row) => void (row.hasPausedEscalation = true));
   }

@@ -14,6 +14,7 @@ import type { IntakeRow, OpenAlert } from '#state/tables/intakes.ts';
 import { endOfWait, gapsSince } from '#state/time/gaps.ts';
 import type { Transaction } from '#state/transaction.ts';
 import { tickNow } from '../../alerting/alerts/groups.ts';
+import { keepUnanswered } from '../../alerting/alerts/unreported.ts';
 import {
   DEFERRED_RETRY_MS,
   endAlert,
@@ -106,16 +107,27 @@ export function openAlertDue(tx: Transaction, key: string, timerAt: number): voi
   const intake = stored && intakesOf(tx).get(stored.intake);
   if (intake === undefined || stored?.wakeAt !== timerAt) return;
   const row = { ...stored, wakeAt: 0 };
-  if (expiryOf(tx.facts, intake, row) <= tx.at) closeAlert(tx, row, { cause: 'expired' });
-  else store(tx, intake, row.isDeferred ? fire(tx, row) : row);
+  if (expiryOf(tx.facts, intake, row) > tx.at)
+    return void store(tx, intake, row.isDeferred ? fire(tx, row) : row);
+  const keptUntil = row.isDeferred ? 0 : keepUnanswered(tx, fingerprint(row.labels));
+  if (keptUntil === 0) closeAlert(tx, row, { cause: 'expired' });
+  else store(tx, intake, row, keptUntil);
 }
 
-/** Stores a row, with a timer no later than its next deadline. An earlier timer stays, so a repeat moves no timer. */
-export function store(tx: Transaction, intake: Intake, row: OpenAlert): OpenAlert {
+/**
+ * Stores a row, with a timer no later than its next deadline. An earlier timer stays, so a repeat moves no timer. A deadline
+ * before `notBefore` counts as that time.
+ */
+export function store(
+  tx: Transaction,
+  intake: Intake,
+  row: OpenAlert,
+  notBefore = tx.at,
+): OpenAlert {
   // All deferred alerts are tried again at the same instants. Otherwise each retry would need a log entry of its own.
   const nextRetryAt = (Math.floor(tx.at / DEFERRED_RETRY_MS) + 1) * DEFERRED_RETRY_MS;
   const retryAt = row.isDeferred ? nextRetryAt : Infinity;
-  const dueAt = Math.max(tx.at, Math.min(retryAt, expiryOf(tx.facts, intake, row)));
+  const dueAt = Math.max(notBefore, Math.min(retryAt, expiryOf(tx.facts, intake, row)));
   const stored = row.wakeAt !== 0 && row.wakeAt <= dueAt ? row : { ...row, wakeAt: dueAt };
   if (stored !== row) {
     if (row.wakeAt !== 0) tx.clearTimer('foldTimers', intakeTimer(row), row.wakeAt);

@@ -123,8 +123,11 @@ export function* ruleDue(tx: Transaction, id: string): Interruptible<void> {
   const [configured, stored] = [ruleIndexOf(tx).rules.get(id), tx.get('alertingRules', id)];
   if (configured === undefined || stored === undefined) return;
   const row = { ...stored, wakeAt: 0 };
-  const hasExpired = expiresAt(tx, configured, row) <= tx.at;
-  store(tx, configured, hasExpired ? yield* withoutSets(tx, configured, row, 'expired') : row);
+  if (expiresAt(tx, configured, row) > tx.at) return store(tx, configured, row);
+  const alerts = new RuleLabelSets(tx, configured, row);
+  let againAt = Infinity;
+  yield* forEach(tx, itemsOf(row.sets), (key) => (againAt = Math.min(againAt, alerts.expire(key))));
+  store(tx, configured, alerts.row, againAt);
 }
 
 /**
@@ -198,11 +201,11 @@ function expiresAt(tx: Transaction, { group }: ConfiguredRule, { resultAt }: Rul
 
 /**
  * Stores a rule's row and its timer. A timer that is too early is left in place, so that a normal evaluation moves no
- * timer. For speed, each evaluation writes rows directly.
+ * timer. The timer is not set before `notBefore`. For speed, each evaluation writes rows directly.
  */
-function store(tx: Transaction, configured: ConfiguredRule, row: RuleRow): void {
+function store(tx: Transaction, configured: ConfiguredRule, row: RuleRow, notBefore = tx.at): void {
   const { id } = configured.rule;
-  const dueAt = Math.max(tx.at, expiresAt(tx, configured, row));
+  const dueAt = Math.max(notBefore, expiresAt(tx, configured, row));
   const wakeAt = row.sets.length === 0 ? 0 : Math.min(dueAt, row.wakeAt || Infinity);
   if (wakeAt !== row.wakeAt) {
     if (row.wakeAt !== 0) tx.clearTimer('foldTimers', ruleTimer(id), row.wakeAt);

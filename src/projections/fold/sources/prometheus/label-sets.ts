@@ -12,6 +12,7 @@ import { withItem, withoutItem } from '#state/store/sorted-list.ts';
 import type { LabelSet, RuleAlert, RuleRow } from '#state/tables/prometheus.ts';
 import type { Transaction } from '#state/transaction.ts';
 import type { EndCause } from '#state/transitions.ts';
+import { keepUnanswered } from '../../alerting/alerts/unreported.ts';
 import {
   endAlert,
   fireAlert,
@@ -110,14 +111,26 @@ export class RuleLabelSets {
   evaluate(key: string): void {
     const alert = this.#own(key);
     if (alert === undefined) return;
-    // If only replicas that are now failing had the label set, nothing shows a recovery, so the cause is `expired`.
+    // If only replicas that are now failing had the label set, nothing shows a recovery, so the label set expires.
     if (this.hasEnded(alert))
-      return this.end(key, isConfirmed(this.row, alert) ? 'recovered' : 'expired');
+      return isConfirmed(this.row, alert) ? this.end(key, 'recovered') : void this.expire(key);
     if (alert.phase === 'pending' && this.row.clock - alert.since < this.#configured.rule.forMs)
       return;
     if (alert.phase !== 'firing' && !isConfirmed(this.row, alert)) return;
     const phase = this.#fire(key, alert);
     if (phase !== alert.phase) this.#replace(key, { ...alert, phase });
+  }
+
+  /**
+   * Ends a label set that nothing confirms any more, unless an unanswered page keeps its alert firing. Returns when to try
+   * again, or Infinity if the label set has ended.
+   */
+  expire(key: string): number {
+    const firing = this.#set(key).alerts.filter(({ phase }) => phase === 'firing');
+    const isOnlySource = firing.length === 1 && firing[0] === this.#own(key);
+    const keptUntil = isOnlySource ? keepUnanswered(this.#tx, key) : 0;
+    if (keptUntil === 0) this.end(key, 'expired');
+    return keptUntil || Infinity;
   }
 
   /** Whether a label set has left the result, and `keep_firing_for` no longer keeps it firing. */

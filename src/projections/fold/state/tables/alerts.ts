@@ -39,6 +39,13 @@ export interface Alert extends ByClientClock {
   readonly endsByTimeout: boolean;
   readonly resolved: boolean;
   /**
+   * Present on a firing alert whose source has fallen silent: the log time at which it would have expired. It fires on only
+   * because nobody has answered its page: see `alerts/unreported.ts`.
+   */
+  readonly unreportedSince?: number;
+  /** Present on a firing pushed alert whose `endsAt` is a recovery by a clock that is ahead: see `alerts/pushed-ends.ts`. */
+  readonly isRecovering?: true;
+  /**
    * Present on an alert that is resolved without a recovery. It has `expired` if its pushes, its readings or the results
    * of its rule stopped, or if it is a test page that nobody acknowledged. It was `edited` if a change of the
    * configuration ended it. It was `forgotten` if a person forgot its series, and `closed` if a person closed the alert
