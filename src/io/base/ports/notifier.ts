@@ -4,7 +4,7 @@ import type { Config, TemplateFile } from '#commands/config/config.ts';
 import type { Labels } from '#commands/labels.ts';
 import type { Receipt } from '#commands/notifications/delivery.ts';
 import type { Obstacle } from '#commands/notifications/obstacles.ts';
-import type { Notification, NotifiedAlert, State } from '#state/state.ts';
+import type { Alert, Notification, NotifiedAlert, State } from '#state/state.ts';
 import type { HandOver } from '#views/shard-hand-over.ts';
 import type { Interaction, Interactive } from './answers.ts';
 import type { Cancellation } from './cancellation.ts';
@@ -140,6 +140,8 @@ export interface ForwardedAlert extends NotifiedAlert {
   /** The severities of the higher levels of the alert's check. */
   readonly higher?: readonly string[] | undefined;
   readonly handOver?: HandOver | undefined;
+  /** How a resolved alert has ended, if it has not recovered. */
+  readonly unrecovered?: Alert['unrecovered'] | undefined;
 }
 
 /** Alerts to forward to another Tocsin or Alertmanager. */

@@ -50,6 +50,7 @@ function onCallOf(data: Fields): OnCallData {
     person: text('person'),
     ackURL: text('ackURL'),
     acknowledged: data.optional('acknowledged', (key) => data.texts(key)),
+    ended: data.optional('ended', (key) => data.texts(key)),
     fallbackFor: text('fallbackFor'),
     digest: data.optional('digest', (key) => {
       const digest = data.object(key);

@@ -15,8 +15,10 @@ export const IS_NOTICE = `(or .Tocsin.Shift.Kind ${IS_ACK} ${IS_ACKNOWLEDGED_DIG
  * an answer, but a digest and a fallback also say what they are when their alerts have resolved.
  */
 export const NEEDS_WHY = `and (not (or .Tocsin.HeldUntil ${IS_NOTICE})) (or .Alerts.Firing .Tocsin.FallbackFor .Tocsin.Digest.Groups)`;
-/** Blue for a notice, red for a page, and green for a resolution. */
-const BANNER_COLOR = `{{ if ${IS_NOTICE} }}#2F6FD0{{ else if .Alerts.Firing }}#E6522C{{ else }}#68B90F{{ end }}`;
+/** The condition that no alert of a message fires any more, but some have ended without a recovery. */
+export const IS_UNRECOVERED = '(and .Tocsin.Ended (ne .Status "firing"))';
+/** Red for a page, green for a recovery, and blue for a notice or any other end. */
+const BANNER_COLOR = `{{ if or ${IS_NOTICE} ${IS_UNRECOVERED} }}#2F6FD0{{ else if .Alerts.Firing }}#E6522C{{ else }}#68B90F{{ end }}`;
 
 const PARAGRAPH =
   '<p class="text" style="margin: 0 0 16px; font-size: 14px; line-height: 21px; color: #1d2125; word-break: break-word;">';
@@ -152,7 +154,7 @@ ${HEADING}[{{ len .Alerts.Firing }}] {{ if ${IS_ACK} }}Acknowledged{{ else }}Fir
 {{- if .Alerts.Firing }}
 <hr class="rule" style="margin: 24px 0 0; border: 0; border-top: 1px solid #dcdfe3;">
 {{- end }}
-${HEADING}[{{ len .Alerts.Resolved }}] Resolved</h2>
+${HEADING}[{{ len .Alerts.Resolved }}] {{ if .Tocsin.Ended }}Ended{{ else }}Resolved{{ end }}</h2>
 {{- template "__email_alerts" .Alerts.Resolved }}
 {{- end }}`,
   }) + ALERTS;

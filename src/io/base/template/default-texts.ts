@@ -12,7 +12,13 @@
  */
 
 import { PAGE_ALERT_NAME } from '#commands/on-call/pages.ts';
-import { DEFAULT_EMAIL, IS_ACK, IS_ACKNOWLEDGED_DIGEST, IS_NOTICE } from './default-email.ts';
+import {
+  DEFAULT_EMAIL,
+  IS_ACK,
+  IS_ACKNOWLEDGED_DIGEST,
+  IS_NOTICE,
+  IS_UNRECOVERED,
+} from './default-email.ts';
 import type { Source } from './parse/ast.ts';
 
 /** The condition that a message is about a page by hand. Its annotations are its summary and its author. */
@@ -28,7 +34,7 @@ const PARTS = String.raw`
 
 {{- define "__values" }}{{ range $i, $pair := . }}{{ if $i }} {{ end }}{{ $pair.Value }}{{ end }}{{ end }}
 
-{{- define "__subject" }}{{ if eq .Tocsin.Shift.Kind "changed" }}[SHIFT] Changes for {{ .Tocsin.Person }}{{ else if .Tocsin.Shift.Kind }}[SHIFT] {{ with .Tocsin.Person }}{{ . }} in {{ end }}{{ .Tocsin.Schedule }}{{ else }}[{{ if ${IS_ACK} }}ACKNOWLEDGED{{ else if .Tocsin.ReassignedTo }}REASSIGNED{{ else }}{{ toUpper .Status }}{{ end }}
+{{- define "__subject" }}{{ if eq .Tocsin.Shift.Kind "changed" }}[SHIFT] Changes for {{ .Tocsin.Person }}{{ else if .Tocsin.Shift.Kind }}[SHIFT] {{ with .Tocsin.Person }}{{ . }} in {{ end }}{{ .Tocsin.Schedule }}{{ else }}[{{ if ${IS_ACK} }}ACKNOWLEDGED{{ else if .Tocsin.ReassignedTo }}REASSIGNED{{ else if ${IS_UNRECOVERED} }}ENDED{{ else }}{{ toUpper .Status }}{{ end }}
   {{- if eq .Status "firing" }}:{{ len .Alerts.Firing }}{{ end }}] {{ template "__values" .GroupLabels.SortedPairs }} {{ if gt (len .CommonLabels) (len .GroupLabels) -}}
     ({{ template "__values" (.CommonLabels.Remove .GroupLabels.Names).SortedPairs }})
   {{- end }}{{ end }}
@@ -68,7 +74,7 @@ Source: {{ .GeneratorURL }}
 {{- define "__alerts" }}{{ template "__annotations" . }}
 {{ if .Alerts.Firing }}{{ template "__firing_heading" . }}
 {{ template "__text_alert_list" .Alerts.Firing }}{{ end }}
-{{ if .Alerts.Resolved }}Alerts Resolved:
+{{ if .Alerts.Resolved }}Alerts {{ if .Tocsin.Ended }}Ended{{ else }}Resolved{{ end }}:
 {{ template "__text_alert_list" .Alerts.Resolved }}{{ end }}{{ end }}
 
 {{- define "__alerts_spaced" }}
@@ -77,7 +83,7 @@ Source: {{ .GeneratorURL }}
 {{ template "__text_alert_list" .Alerts.Firing }}
 {{ end }}
 {{ if .Alerts.Resolved }}
-Alerts Resolved:
+Alerts {{ if .Tocsin.Ended }}Ended{{ else }}Resolved{{ end }}:
 {{ template "__text_alert_list" .Alerts.Resolved }}
 {{ end }}
 {{ end }}
@@ -88,7 +94,7 @@ Alerts Resolved:
 {{ template "__text_alert_list_markdown" .Alerts.Firing }}
 {{ end }}
 {{ if .Alerts.Resolved }}
-# Alerts Resolved:
+# Alerts {{ if .Tocsin.Ended }}Ended{{ else }}Resolved{{ end }}:
 {{ template "__text_alert_list_markdown" .Alerts.Resolved }}
 {{ end }}
 {{ end }}
@@ -202,7 +208,7 @@ const ON_CALL = String.raw`
   {{- if not ${IS_ACK} }}{{ template "__on_call" . }}{{ end }}
 {{- end }}
 {{- define "ntfy.default.priority" }}{{ if ${IS_NOTICE} }}2{{ else if and .Tocsin.Person (or (ne .Status "firing") (eq .NotificationReason "some alerts resolved")) }}2{{ else if ne .Status "firing" }}3{{ else if or .Tocsin.Step (eq .NotificationReason "bundle") }}5{{ else }}4{{ end }}{{ end }}
-{{- define "ntfy.default.tags" }}{{ if .Tocsin.Shift.Kind }}calendar{{ else if or .Tocsin.HeldUntil .Tocsin.ReassignedTo ${IS_ACK} ${IS_ACKNOWLEDGED_DIGEST} }}eyes{{ else if and .Tocsin.Urgency (eq .Status "firing") }}warning{{ else if eq .Status "firing" }}rotating_light{{ else }}white_check_mark{{ end }}{{ end }}
+{{- define "ntfy.default.tags" }}{{ if .Tocsin.Shift.Kind }}calendar{{ else if or .Tocsin.HeldUntil .Tocsin.ReassignedTo ${IS_ACK} ${IS_ACKNOWLEDGED_DIGEST} }}eyes{{ else if and .Tocsin.Urgency (eq .Status "firing") }}warning{{ else if eq .Status "firing" }}rotating_light{{ else if .Tocsin.Ended }}grey_question{{ else }}white_check_mark{{ end }}{{ end }}
 {{- define "ntfy.default.click" }}{{ with .Tocsin.AckURL }}{{ . }}{{ else }}{{ template "__alertmanagerURL" . }}{{ end }}{{ end }}
 `;
 
@@ -244,7 +250,7 @@ const TEXTS = String.raw`
   {{ template "mattermost.default.title" . }} | {{ template "mattermost.default.titlelink" . }}
 {{- end }}
 
-{{- define "__color" }}{{ if ${IS_NOTICE} }}#2F6FD0{{ else if eq .Status "firing" }}danger{{ else }}good{{ end }}{{ end }}
+{{- define "__color" }}{{ if or ${IS_NOTICE} ${IS_UNRECOVERED} }}#2F6FD0{{ else if eq .Status "firing" }}danger{{ else }}good{{ end }}{{ end }}
 
 {{- define "pagerduty.default.instances" }}{{ template "__text_alert_list" . }}{{ end }}
 

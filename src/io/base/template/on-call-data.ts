@@ -29,6 +29,8 @@ export interface OnCallData {
   readonly reassignedTo?: string | undefined;
   /** The newest note on the firing alerts of the message. */
   readonly note?: { readonly text: string; readonly author: string } | undefined;
+  /** How each alert that has ended without a recovery has ended, by the alert's fingerprint. */
+  readonly ended?: Readonly<Record<string, string>> | undefined;
 }
 
 /** What a shift notice says. The times are in RFC 3339, and `endsAt` is null if the shift has no end in sight. */
@@ -61,6 +63,7 @@ const JSON_NAMES = {
   ReassignedBy: 'reassignedBy',
   ReassignedTo: 'reassignedTo',
   Note: 'note',
+  Ended: 'ended',
 } as const satisfies Record<string, keyof OnCallData>;
 
 type Field = keyof typeof JSON_NAMES;
@@ -108,6 +111,7 @@ export function onCallValue(data: OnCallData, shown: ShownAlerts = {}): GoStruct
     Person: data.person ?? '',
     AckURL: data.ackURL ?? '',
     Acknowledged: new GoMap(STRING_MAP, data.acknowledged ?? {}),
+    Ended: new GoMap(STRING_MAP, data.ended ?? {}),
     FallbackFor: data.fallbackFor ?? '',
     Digest: new GoStruct(DIGEST, {
       Groups: BigInt(data.digest?.groups ?? 0),

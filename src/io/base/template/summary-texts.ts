@@ -116,7 +116,7 @@ const textsOf = (isRedefined: IsRedefined): Readonly<Record<string, string>> => 
   'telegram.default.message sns.default.message wechat.default.message':
     TAG + body(PLAIN, isRedefined),
   __email_text: TAG + bodyWith(PLAIN, ALERT_LIST, isRedefined),
-  // The tools that keep incidents get a summary only for the alerts of intakes.
+  // The tools that keep incidents get a summary only for the alerts of intakes, and for an end without a recovery.
   'pagerduty.default.description opsgenie.default.message victorops.default.entity_display_name jira.default.summary': `${KIND}{{ .Summary.Subject }}`,
   'opsgenie.default.description victorops.default.state_message': bodyWith(
     PLAIN,

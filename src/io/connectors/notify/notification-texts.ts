@@ -69,7 +69,7 @@ export interface NotificationTexts {
   readonly isUrgent: boolean;
   readonly isSilent: boolean;
   readonly keepsPriority: boolean;
-  /** What the colour of the message shows. A notice looks neither like a page nor like a resolution. */
+  /** What the colour of the message shows. A notice, or an end without a recovery, looks neither like a page nor like a recovery. */
   readonly look: 'firing' | 'resolved' | 'notice';
   /** The errors of the templates that have failed so far. */
   readonly faults: readonly string[];
@@ -97,7 +97,9 @@ type Described = Pick<
 > & {
   /** Present if the default texts are made of a summary. */
   readonly summary?: Summary;
-  readonly remarks?: Pick<OnCallData, 'note' | 'reassignedBy' | 'reassignedTo'> | undefined;
+  readonly remarks?:
+    | Pick<OnCallData, 'ended' | 'note' | 'reassignedBy' | 'reassignedTo'>
+    | undefined;
 };
 
 /**
@@ -225,6 +227,10 @@ export function notificationTexts(
     const text = `${title} (${cutText(message, SUMMARY_PART_MAX)})${link}`;
     return type === 'html' ? escapeHtml(text) : text;
   };
+  const isNeutral =
+    isNotice(notification.reason) ||
+    isAcknowledgedDigest(notification) ||
+    (data.Status === 'resolved' && Tocsin?.ended !== undefined);
   return {
     data,
     alerts: notification.alerts,
@@ -241,8 +247,7 @@ export function notificationTexts(
     isUrgent: isUrgent(notification),
     isSilent: isSilent(notification),
     keepsPriority: keepsPriority(notification),
-    look:
-      isNotice(notification.reason) || isAcknowledgedDigest(notification) ? 'notice' : data.Status,
+    look: isNeutral ? 'notice' : data.Status,
   };
 }
 

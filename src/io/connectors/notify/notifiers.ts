@@ -23,6 +23,7 @@ import { TemplateError } from '#base/template/errors.ts';
 import type { Config } from '#commands/config/config.ts';
 import { BUNDLE } from '#commands/notifications/decisions.ts';
 import { BodyMemory, PREVIEW_RESERVATION } from './body-memory.ts';
+import { endedAlertsOf } from './ended-alerts.ts';
 import { isOfHostedGraphite, withCurrentText, withUsersNames } from './hosted-graphite.ts';
 import type { Integration, IntegrationContext, IntegrationSchema } from './integration.ts';
 import { preparedTexts, type NotificationTexts } from './notification-texts.ts';
@@ -235,8 +236,15 @@ async function textsOf(
     );
     return preparedTexts({ ...delivery, notification }, context);
   }
-  const remarks = remarksOf(delivery);
-  if (!usesSummary(type, delivery.notification, delivery.state?.(), delivery.test))
+  const hasResolved = delivery.notification.resolved.length > 0;
+  const ended = hasResolved ? await runInSlices(endedAlertsOf(delivery)) : undefined;
+  const remarks = ended ? { ...remarksOf(delivery), ended } : remarksOf(delivery);
+  // Alertmanager's texts would call an alert resolved although it has not recovered.
+  const mustTellEnding = ended !== undefined && type !== 'webhook';
+  if (
+    !mustTellEnding &&
+    !usesSummary(type, delivery.notification, delivery.state?.(), delivery.test)
+  )
     return preparedTexts(remarks ? { ...delivery, remarks } : delivery, context);
   const notification = await runInSlices(withDigestAuthors(delivery));
   const summary = await runInSlices(summaryOf({ ...delivery, notification }));

@@ -94,6 +94,7 @@ function withMarks(link: string, alert: ForwardedAlert, { clusterId, sender }: O
   if (series !== null) url = withMark(url, 'series', series);
   if (value !== null) url = withMark(url, 'value', String(value));
   if (alert.waitMs !== undefined) url = withMark(url, 'wait', String(alert.waitMs));
+  if (alert.unrecovered !== undefined) url = withMark(url, 'ended', alert.unrecovered);
   return withSender(url, sender);
 }
 

@@ -10,6 +10,7 @@ import type { Cancellation } from '#base/ports/cancellation.ts';
 import type { Delivery, DeliveryResult, Forwarding } from '#base/ports/notifier.ts';
 import { senderName } from '#commands/input/senders.ts';
 import { LEASE_MS_MAX } from '#fold/alerting/notifications/forwards.ts';
+import { get } from '#state/store/table.ts';
 import { canConnect } from '../http-integration.ts';
 import type { Integration, IntegrationContext } from '../integration.ts';
 import { alertsInWords, renderedMessage } from '../readable-message.ts';
@@ -74,9 +75,15 @@ async function push(
 
 function forwardingOf(delivery: Delivery): Forwarding {
   const { confirm, externalUrl, idempotencyKey, notification } = delivery;
+  const state = delivery.state?.();
   const [clusterId = ''] = idempotencyKey.split('/');
   return {
-    alerts: notification.alerts.map((alert) => ({ ...alert, livesMs: LEASE_MS_MAX })),
+    alerts: notification.alerts.map((alert) => ({
+      ...alert,
+      livesMs: LEASE_MS_MAX,
+      unrecovered:
+        state && alert.resolved ? get(state.alerts, alert.fingerprint)?.unrecovered : undefined,
+    })),
     sender: delivery.sender ?? senderName({}, clusterId),
     clusterId,
     externalUrl,

@@ -71,7 +71,9 @@ export const opsgenie = httpIntegration({
     const alias = incidentKey(delivery.notification);
     const byAlias = (what: string): string => `/${alias}/${what}?identifierType=alias`;
     if (data.Status === 'resolved') {
-      return request('POST', byAlias('close'), { source: sourceOf(settings, texts) });
+      // A request to close has no message, so its note says that the alerts have not recovered.
+      const note = data.Tocsin?.ended && texts.text('{{ .Summary.Subject }}');
+      return request('POST', byAlias('close'), { source: sourceOf(settings, texts), note });
     }
     const alert = alertBody(delivery, settings, texts);
     if (!settings.update_alerts) return request('POST', '', alert);

@@ -55,6 +55,8 @@ export interface Story {
   /** The firing alerts whose series have stopped reporting, and the time since which none of them has had a reading. */
   readonly noData: Listing;
   readonly noDataSince: number;
+  /** The firing alerts whose source has fallen silent. They fire only because nobody has answered. */
+  readonly unreported: Listing;
   /** Who asked for the escalation step that sends the message. Empty if nobody did. */
   readonly requester: string;
   /** Who has reassigned the alerts to the policy that sends the message. Empty if nobody has. */
@@ -136,6 +138,7 @@ export function* storyOf(delivery: Summarized): Interruptible<Story> {
     firing,
     noData,
     noDataSince: stopped.reduce((latest, { noDataSince = 0 }) => Math.max(latest, noDataSince), 0),
+    unreported: yield* unreportedOf(delivery, firing),
     requester: requesterOf(delivery),
     reassigner: reassignerOf(delivery),
     catchAllReason: catchAllReasonOf(delivery),
@@ -143,6 +146,19 @@ export function* storyOf(delivery: Summarized): Interruptible<Story> {
     note: yield* noteLinesOf(delivery, firing, phrases),
     expiredAcks: yield* expiredAcksOf(delivery, firing, leading.count || fallen.length, authors),
   };
+}
+
+function* unreportedOf(
+  { notification, state }: Summarized,
+  firing: readonly NotifiedAlert[],
+): Interruptible<Listing> {
+  const alerts: NotifiedAlert[] = [];
+  for (const alert of firing) {
+    yield;
+    const since = state && get(state().alerts, alert.fingerprint)?.unreportedSince;
+    if (since !== undefined && since <= notification.decidedAt) alerts.push(alert);
+  }
+  return yield* listingOf(alerts);
 }
 
 function riseText({ notification, state }: Summarized, alert: NotifiedAlert | undefined): string {
@@ -386,6 +402,12 @@ function noDataLines(story: Story, max: number): readonly string[] {
   return [`No data${source} since ${timeText(noDataSince, notification.decidedAt, phrases.zone)}.`];
 }
 
+function unreportedLines({ firing, phrases, unreported }: Story, max: number): readonly string[] {
+  if (unreported.count === 0) return [];
+  const which = unreported.count === firing.length ? 'this' : phrases.places(unreported, max);
+  return [`The sender no longer reports ${which}, but has reported no recovery.`];
+}
+
 /** Returns the sentences that follow the headline and its owners. Each names at most `max` alerts. */
 export function otherLines(story: Story, max: number): readonly string[] {
   const { acknowledged, downgraded, heldUntil, open, phrases, resolved, topic } = story;
@@ -415,6 +437,7 @@ export function otherLines(story: Story, max: number): readonly string[] {
       ? expiredAckLines(story, max)
       : []),
     ...noDataLines(story, max),
+    ...unreportedLines(story, max),
     ...about(topic === 'firing' ? 'Also firing:' : 'Still open:', open),
     ...(hasDowngrade ? [`${downgradeLine(story, { alerts: max, characters: 0 })}.`] : []),
     ...acknowledged.flatMap(([authors, alerts]) => about(ownerWords(authors), alerts)),

@@ -7,6 +7,7 @@
 
 import { counted } from '#base/lib/text/counted.ts';
 import { alertTexts } from '#base/template/alert-texts.ts';
+import type { OnCallData } from '#base/template/on-call-data.ts';
 import { labelPairs, labelValue } from '#commands/labels.ts';
 import type { NotifiedAlert } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
@@ -27,16 +28,24 @@ interface ChannelBody {
   readonly status: 'alerting' | 'recovered';
   readonly backoff_minutes: number | false;
   readonly info: string | null;
+  /** Present if the alert has ended without a recovery. The format has no status for that. */
+  readonly tocsin?: Pick<OnCallData, 'ended'>;
 }
 
 /** A body, with a key that distinguishes it from the other bodies of the notification. */
 type Keyed = readonly [key: string, body: ChannelBody];
 
-export function* channelBodies(alerts: readonly NotifiedAlert[]): Interruptible<readonly Keyed[]> {
+export function* channelBodies(
+  alerts: readonly NotifiedAlert[],
+  ended: OnCallData['ended'] = {},
+): Interruptible<readonly Keyed[]> {
   const ordered = yield* byPriority(alerts);
   const all: Keyed[] = [];
   for (const alert of ordered.slice(0, REQUESTS_MAX)) {
-    all.push([alert.fingerprint, bodyOf(alert)]);
+    const { fingerprint } = alert;
+    const ending = ended[fingerprint];
+    const cause = ending === undefined ? {} : { tocsin: { ended: { [fingerprint]: ending } } };
+    all.push([fingerprint, { ...bodyOf(alert), ...cause }]);
     yield;
   }
   if (ordered.length > REQUESTS_MAX) all.push(['more', bodyOfRest(ordered.slice(REQUESTS_MAX))]);

@@ -59,17 +59,19 @@ export function* webhookPayload(
 }
 
 /**
- * Returns the `tocsin` object of the body. If the body has only `some` alerts, it lists only their acknowledgements, so
- * that dropping alerts always makes it smaller.
+ * Returns the `tocsin` object of the body. If the body has only `some` alerts, it lists only their acknowledgements and
+ * endings, so that dropping alerts always makes it smaller.
  */
 function onCallBody(data: OnCallData, some: readonly NotifiedAlert[] | null): OnCallData {
-  const { acknowledged } = data;
-  if (some === null || acknowledged === undefined) return data;
-  const kept = some.flatMap(({ fingerprint }) => {
-    const author = acknowledged[fingerprint];
-    return author === undefined ? [] : [[fingerprint, author] as const];
-  });
-  return { ...data, acknowledged: kept.length === 0 ? undefined : Object.fromEntries(kept) };
+  if (some === null) return data;
+  const only = (all: OnCallData['ended'] = {}): OnCallData['ended'] => {
+    const kept = some.flatMap(({ fingerprint }) => {
+      const value = all[fingerprint];
+      return value === undefined ? [] : [[fingerprint, value] as const];
+    });
+    return kept.length === 0 ? undefined : Object.fromEntries(kept);
+  };
+  return { ...data, acknowledged: only(data.acknowledged), ended: only(data.ended) };
 }
 
 function* alertBodies(alerts: readonly NotifiedAlert[], externalUrl: string): Generator<object> {

@@ -59,7 +59,7 @@ const overHttp = httpIntegration({
       ...(notification.uncertain ? { 'tocsin-possible-duplicate': '1' } : {}),
     };
     if (payload === WEBHOOK_PAYLOAD) {
-      const bodies = await runInSlices(channelBodies(notification.alerts));
+      const bodies = await runInSlices(channelBodies(notification.alerts, data.Tocsin?.ended));
       // Each alert's request gets its own key. Otherwise a receiver that deduplicates by the key would keep only the
       // first.
       const isOnly = notification.alerts.length === 1;

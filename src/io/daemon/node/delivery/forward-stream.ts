@@ -227,6 +227,7 @@ export class ForwardStream {
         waitMs,
         higher: alert.origin?.higher,
         handOver: handOverOf(state, alert),
+        unrecovered: isOver(alert) ? alert.unrecovered : undefined,
       };
     });
   }
