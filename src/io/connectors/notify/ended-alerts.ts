@@ -3,9 +3,8 @@
 import { endingOf } from '#base/lib/text/endings.ts';
 import type { Delivery } from '#base/ports/notifier.ts';
 import type { OnCallData } from '#base/template/on-call-data.ts';
-import type { Config } from '#commands/config/config.ts';
 import { senderOf } from '#commands/input/senders.ts';
-import { directoryOf } from '#fold/alerting/on-call/directory.ts';
+import { hasOwnKeys } from '#state/config/trouble-alerts.ts';
 import type { Alert } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { get } from '#state/store/table.ts';
@@ -20,9 +19,8 @@ export function* endedAlertsOf({
   state: stateNow,
 }: Pick<Delivery, 'notification' | 'state'>): Interruptible<OnCallData['ended']> {
   const state = stateNow?.();
-  const config = state?.config?.command.config;
-  if (state === undefined || config === undefined) return undefined;
-  const includesPushed = usesTocsinKeys(config);
+  if (state === undefined || state.config === null) return undefined;
+  const includesPushed = hasOwnKeys(state.config.command);
   let ended: Record<string, string> | undefined;
   for (const { fingerprint, resolved } of notification.alerts) {
     const row = resolved ? get(state.alerts, fingerprint) : undefined;
@@ -37,17 +35,4 @@ export function* endedAlertsOf({
 /** Whether a client such as Prometheus has pushed the alert, as opposed to a Tocsin that forwards it. */
 function isFromClient({ generatorUrl, origin }: Alert): boolean {
   return origin === null && senderOf(generatorUrl) === null;
-}
-
-function usesTocsinKeys(config: Config): boolean {
-  const { checks, expressionChecks = [], heartbeats = [], intakes = [], monitors } = config;
-  const lists = [
-    checks,
-    expressionChecks,
-    heartbeats,
-    intakes,
-    monitors,
-    config.subscriptions ?? [],
-  ];
-  return directoryOf(config).isInUse || lists.some(({ length }) => length > 0);
 }

@@ -27,7 +27,8 @@ export function raisesTroubles(state: Pick<State, 'config' | 'reducers'>): boole
   return result;
 }
 
-function hasOwnKeys({ config, limits }: AppliedConfig['command']): boolean {
+/** Whether a configuration uses a key that Alertmanager does not have. */
+export function hasOwnKeys({ config, limits }: AppliedConfig['command']): boolean {
   const isEmpty = (value: unknown): boolean =>
     value === undefined || (Array.isArray(value) && value.length === 0);
   return (
