@@ -1,5 +1,6 @@
 /** Random histories of the company, with every kind of command. */
 
+import { CLUSTER, LAST_RESORTS, LOST_SOURCE } from '../../../../src/commands/cluster/troubles.ts';
 import type { CommandKind } from '../../../../src/commands/command.ts';
 import { integrationKey } from '../../../../src/commands/config/config.ts';
 import { INTAKE_ACTIONS } from '../../../../src/commands/input/intakes.ts';
@@ -20,6 +21,7 @@ import { parseMatchers } from '../../../../src/io/config/matcher-text.ts';
 import { planRename } from '../../../../src/io/daemon/http/tocsin/renaming.ts';
 import { planSuccession } from '../../../../src/io/service/actions/people/succession.ts';
 import { labelHash } from '../../../../src/projections/fold/alerting/notifications/label-hash.ts';
+import { hasRule } from '../../../../src/projections/fold/state/fold-rules.ts';
 import { configOf } from '../../../../src/projections/fold/state/match/routing.ts';
 import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
 import { runToCompletion } from '../../../../src/projections/fold/state/store/interruptible.ts';
@@ -29,6 +31,7 @@ import { account, invite, revoke, setRole, token } from '../../../support/accoun
 import { evaluationOf } from '../../../support/rule-groups.ts';
 import { matchers } from '../../../support/scenario-config.ts';
 import type { Answer, Scenario } from '../../../support/scenario.ts';
+import { report, trouble } from '../../../support/trouble-commands.ts';
 import { ACTOR, Company, DEFINED_KINDS, HOSTS, TEXT } from './company.ts';
 
 type Action = (company: Company) => unknown;
@@ -147,6 +150,28 @@ function intakeEvent(company: Company): void {
     { events: [], refusal: TEXT },
   );
   company.append({ kind: 'intake', intake, format: 'opsgenie', ...content });
+}
+
+/** Reports some troubles, and gives one of their alerts a last resort. A person may then close the trouble of a lost source. */
+function reportTroubles(company: Company): void {
+  if (!hasRule(company.scenario.state, 'troubleAlerts')) return;
+  const lost = trouble(LOST_SOURCE, `monitor ${company.name('monitors')}`, true);
+  const troubles = [lost, trouble('blind-check', company.name('checks'))]
+    .slice(company.one(0, 0, 1, 2))
+    .map((each) => ({
+      ...each,
+      annotations: ['summary', company.one(TEXT, 'other privat words')],
+    }));
+  const lastResorts = troubles.slice(0, 1).map(({ labels }) => ({
+    fingerprint: fingerprint(labels),
+    to: company.one(...LAST_RESORTS),
+  }));
+  company.append(report(company.one(NODE, CLUSTER), troubles, { lastResorts }));
+  wait(company);
+  if (company.one(true, false, false)) {
+    const key = fingerprint(lost.labels);
+    company.append({ kind: 'closePage', fingerprint: key, closedBy: company.name('people') });
+  }
 }
 
 function save(company: Company): void {
@@ -434,6 +459,7 @@ const ACTIONS: Readonly<Record<CommandKind, readonly Action[]>> = {
   ],
   // With too little room, names determine which alerts are deferred. The manual lists that limit.
   room: [(c) => c.append({ kind: 'room', rows: 100_000 })],
+  troubles: [reportTroubles, reportTroubles, reportTroubles],
   pollers: [(c) => c.append({ kind: 'pollers', voters: [NODE], learners: [] })],
   polls: [
     (c) => {

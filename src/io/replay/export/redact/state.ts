@@ -17,6 +17,7 @@ import { fileConfigOf } from '#state/config/lists.ts';
 import { INITIAL_STATE } from '#state/initial.ts';
 import { checkKey } from '#state/match/checks.ts';
 import { formerGroupKey } from '#state/match/group-identity.ts';
+import { lastResortNamed } from '#state/match/page-routes.ts';
 import { groupOf, routeAt, routingOf, type GroupIdentity } from '#state/match/routing.ts';
 import { groupOfTimer, offTickTimer } from '#state/off-ticks.ts';
 import type { Alert, AuditEvent, Group, Notification, KeptState, State } from '#state/state.ts';
@@ -391,8 +392,9 @@ export function groupNames(
     const node =
       config === null || row === undefined ? undefined : routeAt(routingOf(config), row.route);
     if (row !== undefined && node !== undefined) {
-      // The key of a reassignment's route has only a time.
-      const key = row.isReassignment ? row.text.slice(0, row.text.indexOf(':')) : node.key;
+      // The key of a reassignment's route has only a time, and the key of a last resort has only fixed words.
+      const keepsKey = row.isReassignment ?? lastResortNamed(row.receiver) !== undefined;
+      const key = keepsKey ? row.text.slice(0, row.text.indexOf(':')) : node.key;
       // A group can outlast an edit of `group_by`, so it keeps all the labels that it has.
       const route = { ...node.route, groupByAll: true };
       return groupOf({ ...node, key, route }, names.labels(row.labels));
