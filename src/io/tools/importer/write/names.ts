@@ -15,7 +15,7 @@ import { subjectOf, type Note, type Subject, type SubjectKind } from '../notes.t
 const NAME_LENGTH_MAX = 40;
 
 /** The receivers of the file that `tocsin init` writes. People and schedules cannot have the name of a receiver. */
-export const STARTER_RECEIVERS: readonly string[] = ['default'];
+export const STARTER_RECEIVERS: readonly string[] = ['nobody', 'default'];
 
 /** The Latin letters that Unicode does not split into a basic letter and an accent. */
 const SPELLINGS: ReadonlyMap<string, string> = new Map(
