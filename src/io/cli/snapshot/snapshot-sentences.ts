@@ -40,9 +40,9 @@ const BOOKKEEPING: ReadonlySet<string> = new Set([
   ...(['generations', 'values', 'deferred', 'seen', 'readTimes', 'undecided'] as const),
   ...(['newestPoints', 'checkEdits', 'ruleGroups', 'withheld', 'followed', 'messages'] as const),
   ...(['answers', 'digests', 'allowances', 'requests', 'foldTimers', 'flushTimers'] as const),
-  ...(['scheduleTimers', 'reviewTimers', 'attemptTimers'] as const),
+  ...(['scheduleTimers', 'reviewTimers', 'attemptTimers', 'heardSources'] as const),
   // The phases of their alerts are described.
-  ...(['breaches', 'tracks', 'instances', 'labelSets', 'intakeAlerts'] as const),
+  ...(['breaches', 'tracks', 'instances', 'labelSets', 'intakeAlerts', 'troubles'] as const),
 ] satisfies readonly TableName[]);
 
 /** For some tables, matches the fields that change in the ordinary course of things. */
