@@ -386,11 +386,12 @@ class IncidentNotes {
 
   /**
    * Returns whether the test must push this alert as an input. That holds for a pushed alert. It also holds for the
-   * alert of a Prometheus rule, because the log lacks the samples from which a test could derive it.
+   * alert of a Prometheus rule and for a trouble, because the log lacks the data from which a test could derive them.
    */
   #isInput(origin: Alert['origin'] | undefined): boolean {
-    if (origin?.kind !== 'rule') return origin === null;
-    this.#remarks.add('the alerts of Prometheus rules are given as they fired');
+    if (origin?.kind !== 'rule' && origin?.kind !== 'trouble') return origin === null;
+    const alerts = origin.kind === 'rule' ? 'alerts of Prometheus rules' : 'troubles of Tocsin';
+    this.#remarks.add(`the ${alerts} are given as they fired`);
     return true;
   }
 

@@ -2,7 +2,7 @@
 
 import type { Command } from '#commands/command.ts';
 import type { PushAlerts } from '#commands/input/alerts.ts';
-import { POINT_TIME_MAX, timesField, type Observe } from '#commands/input/observe.ts';
+import { CARBON, POINT_TIME_MAX, timesField, type Observe } from '#commands/input/observe.ts';
 import { LIMITS } from '#commands/limits.ts';
 import { OVERRIDE_KEEP_MS, overridePeopleFields } from '#commands/on-call/overrides.ts';
 import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
@@ -119,7 +119,7 @@ function pointInputs({ points, startAt }: PipelineTest): readonly Input[] {
     const idOf = new Map(names.map((name, position) => [name, -1 - position]));
     const command: Observe = {
       kind: 'observe',
-      source: 'test',
+      source: CARBON,
       names,
       ids: Int32Array.from(batch, ({ series }) => idOf.get(series) as number),
       values: Float64Array.from(batch, ({ value }) => value),
@@ -245,7 +245,7 @@ function readingsOf(
     if (ids.length === 0) return;
     const columns = { ids: Int32Array.from(ids), values: Float64Array.from(values) };
     const times = new Float64Array(ids.length).fill(clampPointTime(startAt + step * intervalMs));
-    commands.push({ kind: 'observe', source: 'test', names, ...columns, ...timesField(times) });
+    commands.push({ kind: 'observe', source: CARBON, names, ...columns, ...timesField(times) });
     [names, ids, values] = [[], [], []];
   };
   for (const { name, samples } of series) {

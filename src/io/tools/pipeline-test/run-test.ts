@@ -27,6 +27,7 @@ import type { Notification, NotifiedAlert, State } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
 import type { Transition } from '#state/transitions.ts';
 import type { StateView } from '#views/sources/source.ts';
+import { ExpectedTroubles } from './expected-troubles.ts';
 import { ExpiringSeries } from './expiring-series.ts';
 import { ackCommands, inputsOf } from './inputs.ts';
 import type { PipelineTest } from './pipeline-test.ts';
@@ -115,15 +116,22 @@ export function runTest(
   leader.start(startAt);
   const evaluations = new RuleEvaluations(test, config.config);
   const expiring = new ExpiringSeries(seriesExpiryMs(log.state));
+  const troubles = new ExpectedTroubles(test);
   /**
-   * Advances virtual time. On the way it evaluates Prometheus rules, and forgets expired series. What is due at exactly
-   * `untilMs` waits until after the inputs of that time.
+   * Advances virtual time. On the way it evaluates Prometheus rules, forgets expired series, and looks for troubles. What
+   * is due at exactly `untilMs` waits until after the inputs of that time.
    */
   const advanceTo = (untilMs: number): void => {
-    const nextAt = (): number => Math.min(startAt + evaluations.nextMs, expiring.nextAt);
+    const nextAt = (): number =>
+      Math.min(startAt + evaluations.nextMs, expiring.nextAt, troubles.nextAt);
     for (let at = nextAt(); at < startAt + untilMs; at = nextAt()) {
       leader.advanceTo(at);
-      log.append(at, at === expiring.nextAt ? [expiring.take(log)] : evaluations.take(log.state));
+      if (at === expiring.nextAt) log.append(at, [expiring.take(log)]);
+      else if (at === startAt + evaluations.nextMs) log.append(at, evaluations.take(log.state));
+      else {
+        const report = troubles.take({ state: log.state, now: at, localTimeIn });
+        if (report !== null) log.append(at, [report]);
+      }
     }
     leader.advanceTo(startAt + untilMs);
   };

@@ -10,6 +10,7 @@ import { exportCommand } from '../../../../src/io/cli/history/export.ts';
 import { readConfigFile } from '../../../../src/io/config/files/file.ts';
 import { Scenario } from '../../../support/scenario.ts';
 import { thorough } from '../../../support/thorough.ts';
+import { report, trouble } from '../../../support/trouble-commands.ts';
 import { Captured, record, temporaryFolder } from '../../cli/recording.ts';
 import { ask, configOf, scenarioWith, recorded as stored } from '../../replay/incident.ts';
 
@@ -125,6 +126,18 @@ receivers: [{name: ${receiver}, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}
       'pings are left out if the configuration of the test lacks their heartbeat',
     );
     expect(talk).toContain('outages and delays are left out');
+    expect(code).toBe(0);
+  });
+
+  test('writes a trouble as a pushed alert, and expects its notification', async () => {
+    const scenario = new Scenario({ config: null }).append(config).at('6:00');
+    scenario.append(report('n1', [trouble('backup-failed')])).at('21:00');
+    const file = path.join(await temporaryFolder(), 'trouble.yml');
+
+    const { code, talk } = await run('--record', await stored(scenario, []), ...RANGE, file);
+
+    expect(talk).toContain('the troubles of Tocsin are given as they fired');
+    expect(await readFile(file, 'utf8')).toMatch(/expect:[^]*TocsinTrouble/);
     expect(code).toBe(0);
   });
 
