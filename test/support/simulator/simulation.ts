@@ -47,6 +47,7 @@ import { Jobs, JOBS_SETTLE_MS } from './jobs.ts';
 import { AlertLaws } from './life-cycle/alert-laws.ts';
 import { IntakeSenders } from './life-cycle/intake-senders.ts';
 import { Relabellers } from './life-cycle/relabellers.ts';
+import { TroubledMembers, TROUBLES_SETTLE_MS } from './life-cycle/troubled-members.ts';
 import { Listening } from './listening.ts';
 import { PollerLaw } from './pollers.ts';
 import { Pushers } from './pushers.ts';
@@ -79,6 +80,8 @@ export interface SimulationOptions {
   readonly hasSenders?: boolean;
   /** Whether punctual senders feed the checks of `steady-windows.ts`, which then compares the members with a copying fold. */
   readonly hasSteadySeries?: boolean;
+  /** Whether the members have troubles of their own, and report them. */
+  readonly hasTroubles?: boolean;
   /** If set, only the actions at these indexes of the schedule are applied. */
   readonly only?: ReadonlySet<number>;
   /** The build that creates the cluster. By default, the seed chooses it. */
@@ -150,6 +153,7 @@ class Simulation implements Witness {
   readonly #relabellers: Relabellers;
   readonly #intakes: IntakeSenders;
   readonly #steady: SteadyWindowLaws | null;
+  readonly #troubles: TroubledMembers | null;
   /** The newest entry that any node has folded. */
   #foldedIndex = 0;
   #committedIndex = 0;
@@ -192,6 +196,9 @@ class Simulation implements Witness {
     this.#pollers = new PollerLaw(this.#cluster, world.count);
     this.#senders = new Senders(config, seed, world);
     this.#steady = options.hasSteadySeries === true ? new SteadyWindowLaws(seed, world) : null;
+    this.#troubles = options.hasTroubles
+      ? new TroubledMembers(seed, options.faultyMs, world)
+      : null;
     const drawn = scheduleOf({
       seed,
       lengthMs: options.faultyMs,
@@ -328,9 +335,17 @@ class Simulation implements Witness {
     if (!isSettled()) await this.#pass(JOBS_SETTLE_MS, isSettled);
     const unsettled = this.#jobs.unsettled(true) ?? others();
     if (unsettled !== null) throw unsettled;
+    await this.#expectTroubles();
     await this.#expectLogTime();
     this.#escalations.expectOnTime(this.#cluster.living()[0]?.process?.node.view().state);
     await this.#compareStates();
+  }
+
+  async #expectTroubles(): Promise<void> {
+    const unsettled = (): LawBroken | null => this.#troubles?.unsettled() ?? null;
+    if (unsettled() !== null) await this.#pass(TROUBLES_SETTLE_MS, () => unsettled() === null);
+    const broken = unsettled();
+    if (broken !== null) throw broken;
   }
 
   /** Checks log time. A leader that was elected while clocks differed needs some time to believe the right clock. */
@@ -366,6 +381,7 @@ class Simulation implements Witness {
   started(host: Host): void {
     this.#note(`${host.name} started (${host.nodeId}, start ${host.starts})`);
     this.#checker.started(host);
+    this.#troubles?.started(host);
     if (new Set(this.#cluster.living().map(({ build }) => build)).size > 1) {
       this.#coverage.count('members of two builds');
     }
@@ -419,6 +435,7 @@ class Simulation implements Witness {
       const actors = [this.#senders, this.#rules, this.#editors, this.#pushers, this.#intakes];
       for (const each of [...actors, this.#escalations, this.#alerts])
         each.applied(entry, host.process?.node.view().state);
+      this.#troubles?.applied(entry, host.process?.node.view().state);
       expectTimely(host, batch, this.#coverage.count);
     }
     this.#watchFold(host);
