@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { ACTOR_KINDS } from '../../src/commands/actor.ts';
 import { ADMIN_ACTIONS } from '../../src/commands/cluster/admin.ts';
 import { ROLES, STORED_SCOPES } from '../../src/commands/cluster/roles.ts';
+import { LAST_RESORTS } from '../../src/commands/cluster/troubles.ts';
 import type { Batch, Command, CommandKind } from '../../src/commands/command.ts';
 import type { Check, Config, Route } from '../../src/commands/config/config.ts';
 import { DEFINITION_KINDS, type WrittenRoute } from '../../src/commands/config/definitions.ts';
@@ -148,8 +149,16 @@ const plainConfig: fc.Arbitrary<Config> = fc.record({
 });
 
 const config: fc.Arbitrary<Config> = fc
-  .tuple(plainConfig, list(policy))
-  .map(([plain, escalations]) => ({ ...plain, ...(escalations.length > 0 && { escalations }) }));
+  .tuple(
+    plainConfig,
+    list(policy),
+    fc.record({ troubleAlerts: fc.boolean() }, { requiredKeys: [] }),
+  )
+  .map(([plain, escalations, troubles]) => ({
+    ...plain,
+    ...(escalations.length > 0 && { escalations }),
+    ...troubles,
+  }));
 
 function writtenRoutes(depth: number): fc.Arbitrary<WrittenRoute> {
   return fc.record(
@@ -595,6 +604,20 @@ const FIELDS: {
     node: text,
     results: list(fc.record({ monitor: text, part: text, problem: fc.option(text) })),
   }),
+  troubles: fc.record(
+    {
+      reporter: text,
+      troubles: list(
+        fc.record(
+          { labels, annotations, expires: fc.constant(true) },
+          { requiredKeys: ['labels', 'annotations'] },
+        ),
+      ),
+      lastResorts: list(fc.record({ fingerprint, to: fc.constantFrom(...LAST_RESORTS) })),
+      endCause: fc.constantFrom('expired', 'check changed'),
+    },
+    { requiredKeys: ['reporter', 'troubles', 'lastResorts'] },
+  ),
   room: fc.record({ rows: fc.maxSafeNat() }),
   lost: fc.record({
     node: text,

@@ -40,6 +40,7 @@ import { define, ownRoute, put, remove } from '../support/scenario-definitions.t
 import { pageBytes } from '../support/scenario-fold.ts';
 import { calendarLink, override, PEOPLE, rotation, triedCode } from '../support/schedules.ts';
 import { thorough } from '../support/thorough.ts';
+import { report, trouble } from '../support/trouble-commands.ts';
 
 const HOUR = span('1h');
 const START = Date.parse('2026-01-01T00:00:00Z');
@@ -262,6 +263,13 @@ function intakeEvents(hour: number): readonly Command[] {
   return [trigger(name, closed), trigger(name, forgotten), closing(name, closed)];
 }
 
+/** A trouble that the next report replaces, and a watchdog whose sender stops and returns with other labels. */
+function troubles(hour: number, at: number): readonly Command[] {
+  const [name = ''] = podsOf(hour - (hour % 12), 1);
+  if (hour % 12 === 0) return [report('node-1', [trouble('blind-check', name)])];
+  return hour % 12 < 3 ? [alerts('Watchdog', [name], at, 1.5 * HOUR)] : [];
+}
+
 /** Pods live for two hours. */
 function eachHour(cluster: Cluster, hour: number): readonly Command[] {
   const at = cluster.now;
@@ -287,6 +295,7 @@ function eachHour(cluster: Cluster, hour: number): readonly Command[] {
     ...(hour % 6 === 0 ? [...answers(hour, at), signIn(hour, at)] : []),
     ...silences(hour, at),
     ...senders(hour),
+    ...troubles(hour, at),
     ...(hour % 6 === 5 ? intakeEvents(hour) : []),
     ack({ alertname: 'Crashing', pod: podsOf(hour, 2)[1] ?? '' }),
     // A `missing` alert keeps the series of its pod until somebody acknowledges it.

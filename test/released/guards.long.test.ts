@@ -47,6 +47,7 @@ const UNNOTICEABLE: Readonly<Record<string, string>> = {
     'it only saves a search for reassigned alerts, and no node appends `reassign` before this rule',
   'reassignments in reviewReassignments':
     'it only saves a search for reassigned alerts, and no node appends `reassign` before this rule',
+  'troubleAlerts in reportTroubles': 'no node appends `troubles` before this rule',
   ...Object.fromEntries(
     [
       'oneRound in holdsWithCatchAll',

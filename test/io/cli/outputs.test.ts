@@ -26,6 +26,7 @@ import {
 import { define, put } from '../../support/scenario-definitions.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { calendarLink, triedCode } from '../../support/schedules.ts';
+import { report, trouble } from '../../support/trouble-commands.ts';
 import { Captured, record, temporaryFolder } from './recording.ts';
 import { slowClock } from './slow-clock.ts';
 
@@ -179,6 +180,7 @@ test('every kind of event has its schema', async () => {
     node: 'n2',
     results: [{ monitor: 'db', part: '', problem: 'no' }],
   });
+  scenario.append(report('n2', [trouble('backup-failed')])).append(report('n2', []));
   scenario.config({ ...model, monitors: ruleMonitors('1m', {}) });
   scenario.append(...evaluationOf(scenario.state, scenario.now, 'no answer'));
   const escalations = [{ name: 'ops', steps: [{ notify: ['team'], waitMs: null }] }];

@@ -14,12 +14,14 @@ import { rulesText } from '../../../src/io/service/queries/sources/rules.ts';
 import { overridesOf } from '../../../src/projections/fold/alerting/on-call/schedules/overrides.ts';
 import { checksNamed } from '../../../src/projections/fold/sources/conditions/check-census.ts';
 import { ruleIndexOf } from '../../../src/projections/fold/sources/prometheus/definitions.ts';
+import { NEW_RULES } from '../../../src/projections/fold/state/fold-rules.ts';
 import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
 import { evaluationCommands } from '../../../src/projections/views/prometheus/changes.ts';
 import type { SourceKind } from '../../../src/projections/views/sources/source.ts';
 import { span } from '../../support/scenario-config.ts';
 import type { Scenario } from '../../support/scenario.ts';
 import { override } from '../../support/schedules.ts';
+import { report, trouble } from '../../support/trouble-commands.ts';
 
 export const HOSTS = ['alpha', 'beta'] as const;
 export type Host = (typeof HOSTS)[number];
@@ -57,6 +59,8 @@ export interface Driver {
   readonly ownForms: number;
   /** How long a host may be silent before that is a breach; 0 if silence is no breach. */
   readonly silenceMs: number;
+  /** The first reducer version that has this source, if the source ignores its commands under earlier versions. */
+  readonly since?: number;
   write(definition: Definition): Written;
   /** Sends the data of one moment, at which the hosts in `broken` have the problem. */
   send(scenario: Scenario, broken: readonly Host[], definition: Definition): void;
@@ -295,6 +299,19 @@ const INTAKE: Driver = {
   shownOk: null,
 };
 
+/** Two members report the trouble of each broken host. A member repeats its list, which a real member does only after a change. */
+const TROUBLE: Driver = {
+  ownForms: 1,
+  silenceMs: 0,
+  since: NEW_RULES.troubleAlerts.since,
+  write: () => ({}),
+  send(scenario, broken) {
+    const troubles = broken.map((host) => trouble('failing-monitor', host));
+    scenario.append(report('n1', troubles), report('n2', troubles));
+  },
+  shownOk: null,
+};
+
 export const PUSHED_NAME = 'Pushed';
 
 /** Pushes an alert that is valid for longer than any history, or its end. */
@@ -338,6 +355,7 @@ export const SOURCE_DRIVERS: Readonly<Record<SourceKind, Driver>> = {
   sender: SENDER,
   schedule: SCHEDULE,
   intake: INTAKE,
+  trouble: TROUBLE,
 };
 
 /** Checks of silence are of two kinds, and the fold does not raise pushed alerts. */

@@ -44,7 +44,7 @@ export class World {
   regroupings = 0;
 
   constructor(driver: Driver, setup: Setup, reducers = REDUCERS_MAX) {
-    this.scenario = new Scenario({ config: null, reducers });
+    this.scenario = new Scenario({ config: null, reducers: Math.max(reducers, driver.since ?? 1) });
     this.driver = driver;
     this.setup = setup;
     this.reload();

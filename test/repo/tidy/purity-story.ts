@@ -234,6 +234,14 @@ const STORY: readonly Batch[] = [
         isAnswered: true,
         results: [],
       },
+      {
+        kind: 'troubles',
+        reporter: 'a',
+        troubles: [
+          { labels: ['alertname', 'TocsinTrouble', 'subject', 'Zürich'], annotations: [] },
+        ],
+        lastResorts: [],
+      },
       { kind: 'linkKey', key: 'k' },
       { kind: 'pollers', voters: ['a'], learners: [] },
       { kind: 'polls', node: 'a', results: [{ monitor: 'db', part: '', problem: null }] },

@@ -1,6 +1,6 @@
 /**
  * Checks the numbered invariants that every state must satisfy after every entry. Each function states one invariant,
- * and throws if it is violated. Invariants 15 and 18 to 20 are stated in the other files of this folder.
+ * and throws if it is violated. Invariants 15 and 18 to 23 are stated in the other files of this folder.
  *
  * Tests check the invariants after each entry, and the simulator at the end of a run.
  */
@@ -38,6 +38,7 @@ import { ruleTimer } from '../../../src/projections/fold/sources/prometheus/eval
 import { senderTimer } from '../../../src/projections/fold/sources/senders/senders.ts';
 import { hasRule } from '../../../src/projections/fold/state/fold-rules.ts';
 import { FIRST_DEFINED_ROUTE } from '../../../src/projections/fold/state/match/own-routes.ts';
+import { lastResortNamed } from '../../../src/projections/fold/state/match/page-routes.ts';
 import { routeOfGroup } from '../../../src/projections/fold/state/match/routing.ts';
 import { offTickAt, offTickTimer } from '../../../src/projections/fold/state/off-ticks.ts';
 import type { Group, Notification, State } from '../../../src/projections/fold/state/state.ts';
@@ -53,11 +54,12 @@ import { faultsOfDefinitions } from './definitions.ts';
 import { isHeldByGroups } from './holds.ts';
 import { faultsOfIntakes } from './intakes.ts';
 import { faultsOfSources, faultsOfSuccessors } from './sources.ts';
+import { faultsOfTroubles } from './troubles.ts';
 
 /** Throws if a state violates an invariant. The result must depend on the state alone. */
 export type Invariant = (state: State) => void;
 
-/** Invariants 1 to 19, 21 and 22. */
+/** Invariants 1 to 19, and 21 to 23. */
 export const INVARIANTS: readonly Invariant[] = [
   ...invariantsOfTables(),
   checkSeriesIds,
@@ -82,6 +84,7 @@ export const INVARIANTS: readonly Invariant[] = [
   withoutFaults(19, faultsOfSuccessors),
   withoutFaults(21, faultsOfIntakes),
   withoutFaults(22, faultsOfAccounts),
+  withoutFaults(23, faultsOfTroubles),
 ];
 
 /** Checks all of `INVARIANTS`. It reads every row of the state. */
@@ -556,7 +559,11 @@ function checkEscalations(state: State): void {
   }
   for (const [key, { alerts, isReassignment, pageTo }] of entries(state.groups)) {
     if (isReassignment) continue;
-    const isOwn = alerts.every((each) => get(state.alerts, each)?.page?.to === pageTo);
+    const isLastResort = lastResortNamed(pageTo ?? '') !== undefined;
+    const isOwn = alerts.every((each) => {
+      const { lastResort, page } = get(state.alerts, each) ?? {};
+      return isLastResort ? lastResort !== undefined : page?.to === pageTo;
+    });
     hold(17, pageTo === undefined || isOwn, `${key} pages ${pageTo} for another alert`);
   }
   for (const [key, ack] of entries(state.acks)) {
