@@ -122,10 +122,6 @@ receivers:
           authorization:
             credentials_file: /etc/tocsin/pager-token
 
-# Notifies this receiver when every attempt to notify some channel has failed for five minutes.
-# Choose a receiver that is unlikely to fail together with the others.
-# delivery_failures: {receiver: ops-pager, after: 5m}
-
 # Mutes the warning about a series while the critical alert about the same series fires.
 inhibit_rules:
   - source_matchers: [severity = "critical"]

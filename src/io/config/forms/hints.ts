@@ -237,7 +237,7 @@ export const HINTS: Readonly<Record<FormKind, Hint>> = {
       },
       gaps: {
         title: 'Alert about gaps',
-        help: 'An alert fires if nobody will be on call at some time soon.',
+        help: 'Tocsin already warns a week before the end of a rotation leaves a gap. Set this to be warned of every gap, also of planned gaps.',
         isFolded: true,
         keys: { warn_before: { title: 'Warn this long before a gap', placeholder: 'e.g. 7d' } },
       },
