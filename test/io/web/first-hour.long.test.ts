@@ -74,10 +74,10 @@ it.skipIf(CHROMIUM === '' || !hasTool('ntfy') || !hasTool('prometheus'))(
   interval: 1s
   rules:
   - {alert: ShopDown, expr: vector(1), labels: {severity: critical}, annotations: {summary: No checkout}}
-  - {alert: DiskFilling, expr: vector(1), labels: {severity: warning}}
-  - {alert: Watchdog, expr: vector(1), labels: {severity: none}}`,
+  - {alert: DiskFilling, expr: vector(1), labels: {severity: warning}}`,
     );
-    const config = `rule_files: ['${folder}/rules.yml']\n${await pasted('alerting:')}`;
+    await writeFile(`${folder}/watchdog.yml`, await pasted('alert: Watchdog'));
+    const config = `rule_files: ['${folder}/rules.yml', '${folder}/watchdog.yml']\n${await pasted('alerting:')}`;
     // Prometheus drops the alerts that fire before it has found its Alertmanagers, so it must soon send them again.
     await startPrometheus(`127.0.0.1:${await freePort()}`, config, '15s');
     await textOf(step).toMatch(/The alert \w+ has arrived/);

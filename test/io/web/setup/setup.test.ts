@@ -141,7 +141,7 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
     // The manual shows what the setup has made.
     const manual = await readFile(path.join(ROOT, 'docs/guides/first-hour.md'), 'utf8');
     const recipe = (
-      /## Watch Prometheus itself.*?```yaml(.*?)```/s.exec(manual)?.[1] ?? ''
+      /## Watch Prometheus itself.*?```yaml\n(monitors:.*?)```/s.exec(manual)?.[1] ?? ''
     ).replace('http://prometheus:9090', dead.url);
     const { checks, monitors } = parse(recipe);
     const [[monitor], [check]] = [monitors, checks];

@@ -17,6 +17,13 @@ import { LocalCommand } from '../restart.tsx';
 
 const NAMES_TRIED_MAX = 50;
 
+const WATCHDOG_RULE = `groups:
+  - name: watchdog
+    rules:
+      - alert: Watchdog
+        expr: vector(1)
+        labels: {severity: none}`;
+
 /** Makes a token under the first name that is free, also in the file. An earlier token stays for its own Prometheus. */
 function makeToken(n = 1): Promise<CreatedToken> {
   const body = { name: n === 1 ? 'prometheus' : `prometheus-${n}`, scopes: ['push'] as const };
@@ -39,9 +46,15 @@ export function PrometheusLines({ progress, url }: PrometheusLinesProps) {
   const lines = (token: string | null) => (
     <>
       <p>
-        Merge this into <code>prometheus.yml</code>, and reload Prometheus.
+        Merge this into <code>prometheus.yml</code>.
       </p>
       <Command name="the lines for Prometheus" text={prometheusLines(url, token)} />
+      <p>
+        Save this rule in a file that <code>rule_files</code> lists, unless you have a{' '}
+        <code>Watchdog</code> rule already. Then reload Prometheus. The alert always fires, and
+        pages nobody. If it stops arriving for ten minutes, Tocsin pages you.
+      </p>
+      <Command name="the Watchdog rule" text={WATCHDOG_RULE} />
     </>
   );
   if (access.value === null) return null;
@@ -97,7 +110,7 @@ export function PrometheusLines({ progress, url }: PrometheusLinesProps) {
       <>
         {lines(made.token)}
         <p>
-          These lines have the new token <bdi>{made.name}</bdi>.{' '}
+          The lines for <code>prometheus.yml</code> have the new token <bdi>{made.name}</bdi>.{' '}
           <strong>Copy them now: the token is not shown again.</strong>
         </p>
       </>
