@@ -9,7 +9,7 @@
 import { isAlias, isMap, isPair, isScalar, isSeq, visit, type Scalar } from 'yaml';
 import { composeYaml, DEPTH_MAX } from './compose.ts';
 import { scalarText } from './files/yaml.ts';
-import { isSecret } from './secret-keys.ts';
+import { isSecret, keysOfItem } from './secret-keys.ts';
 import { SecretMasker } from './secret-masker.ts';
 
 export const SECRET = '<secret>';
@@ -67,8 +67,11 @@ class SecretFinder {
     if (isScalar(node) && hasUrlSecret(scalarText(node))) this.#urls.add(node);
     if (isSeq(node)) for (const item of node.items) this.walk(item, keys);
     if (!isMap(node)) return;
+    const written = node.get('name', true);
+    const name = isAlias(written) ? this.#anchors.get(written.source) : written;
+    const ownKeys = keysOfItem(keys, isScalar(name) && scalarText(name));
     for (const { key, value } of node.items) {
-      const path = [...keys, isScalar(key) ? scalarText(key) : ''];
+      const path = [...ownKeys, isScalar(key) ? scalarText(key) : ''];
       if (isScalar(value) && isPlainTopic(path, scalarText(value))) this.#words.add(value);
       if (isSecret(path)) this.#mark(value, new Set());
       else this.walk(value, path);

@@ -5,6 +5,7 @@
  * chosen, such as the name of a header, is classified by how its name looks.
  */
 
+import { DEAD_MANS_SWITCH } from '#base/lib/text/dead-mans-switch.ts';
 import { SECRET_NAME } from '#base/lib/text/secret-names.ts';
 import { jsonSchemaOf, type JsonSchema } from '#base/schema/json-schema.ts';
 import { formsBelow } from './definitions/tree.ts';
@@ -29,14 +30,26 @@ interface SchemaNode {
 /** The tree takes up to 2 MB, which a small container needs for alerts. So it is built anew after a garbage collection. */
 let cached: WeakRef<SchemaNode> | undefined;
 
+/** Stands for the section `monitors` in the paths of the dead man's switch, which has one secret more than other monitors. */
+const SWITCH_SECTION = `monitors/${DEAD_MANS_SWITCH}`;
+
+/** Returns the keys with which the paths inside a map begin. `keys` lead to the map, and `name` is its key `name`. */
+export function keysOfItem(keys: readonly string[], name: unknown): readonly string[] {
+  const isSwitch =
+    name === DEAD_MANS_SWITCH && keys.filter((key) => key !== '<<').join() === 'monitors';
+  return isSwitch ? [SWITCH_SECTION] : keys;
+}
+
 /**
  * Returns whether the value at a path is a secret. The path has only keys, without list indexes, and begins with a
- * section.
+ * section, or with the result of {@link keysOfItem}.
  */
 export function isSecret(path: readonly string[]): boolean {
+  const keys = path.filter((key) => key !== '<<');
+  if (keys[0] === SWITCH_SECTION)
+    return keys.slice(1).join() === 'http,url' || isSecret(keys.with(0, 'monitors'));
   let top = cached?.deref();
   if (top === undefined) cached = new WeakRef((top = rootNode()));
-  const keys = path.filter((key) => key !== '<<');
   let [node, lastNamed]: [SchemaNode, SchemaNode] = [top, top];
   let isNamed = false;
   for (const key of keys) {

@@ -1,6 +1,7 @@
 /** Knows which fields of a parsed configuration can hold secrets. The journal and the snapshot tools mask these fields. */
 
 import type { ListWithSecrets } from '#commands/config/kinds.ts';
+import { keysOfItem } from '#config/secret-keys.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import type { Defined, MergedConfig } from '#state/tables/config.ts';
 
@@ -32,7 +33,7 @@ export function* maskedConfig(
       })),
     })),
     monitors: yield* maskedList(monitors, cache, (each) => ({
-      settings: settings(each, ['monitors', each.type]),
+      settings: settings(each, [...keysOfItem(['monitors'], each.name), each.type]),
       ...(each.ruleGroups && {
         ruleGroups: each.ruleGroups.map((group) =>
           group.params === undefined ? group : { ...group, params: secret(group.params) },

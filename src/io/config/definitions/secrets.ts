@@ -71,7 +71,9 @@ export function withStoredSecrets(
     return kept ?? value;
   };
   const value = fill(given, whole, []);
-  const shown = hiddenValue(kind, value);
+  // The client may leave out the name, but the name decides whether the URL of a monitor is a secret.
+  const name = at(whole.value, 'name');
+  const shown = hiddenValue(kind, isObject(value) ? { ...value, name } : value);
   for (const [path, text] of filled) {
     const after = path.reduce(at, shown);
     if (after !== text && after !== SECRET) refuse(path, 'the stored secret would be shown here');

@@ -22,7 +22,7 @@ import { DEFINITION_KINDS, KINDS, type DefinitionKind } from '#commands/config/d
 import { labelsFrom, labelsText } from '#commands/labels.ts';
 import { parseYaml } from '../files/yaml.ts';
 import { SECRET, withoutUrlSecrets } from '../redact.ts';
-import { isSecret } from '../secret-keys.ts';
+import { isSecret, keysOfItem } from '../secret-keys.ts';
 import { SecretMasker } from '../secret-masker.ts';
 import { taggedMaskIn, withoutTags, withTags } from './tags.ts';
 import { formsBelow, formsOf, treeOf, typedValue } from './tree.ts';
@@ -38,7 +38,8 @@ export function writtenDefinitions(source: string): WrittenDefinitions {
     const forms = formsOf(section);
     return items.filter(isFields).map((item) => {
       const name = scalarText(item['name']);
-      const shown = shownValue(item, { keys: [section], forms, hidden, isHidden: false }) as object;
+      const keys = keysOfItem([section], name);
+      const shown = shownValue(item, { keys, forms, hidden, isHidden: false }) as object;
       const json = JSON.stringify({ ...shown, name });
       return { name, json, plainKey: section === 'checks' ? plainKeyOf(item) : null };
     });
@@ -96,7 +97,7 @@ export function hiddenValue(kind: DefinitionKind, json: unknown): unknown {
     if (typeof value !== 'string') return value;
     return hidden.replace(withoutUrlSecrets(value, SECRET), SECRET);
   };
-  return shown(json, [kind], false);
+  return shown(json, keysOfItem([kind], isObject(json) && json['name']), false);
 }
 
 /**
@@ -116,8 +117,9 @@ function secretsIn(value: Value, keys: readonly string[], isHidden: boolean): re
   if (value === null) return [];
   if (value instanceof Scalar) return isHidden ? [value.text] : [];
   if (!isFields(value)) return value.flatMap((item) => secretsIn(item, keys, isHidden));
+  const ownKeys = keysOfItem(keys, scalarText(value['name']));
   return Object.entries(value).flatMap(([key, each]) =>
-    secretsIn(each, [...keys, key], isHidden || isSecret([...keys, key])),
+    secretsIn(each, [...ownKeys, key], isHidden || isSecret([...ownKeys, key])),
   );
 }
 

@@ -18,12 +18,18 @@ interface RowForm<Row> {
   stored?(row: Row): Row;
   /** Whether a change is too small to be recorded. */
   isRepetition?(before: Row, after: Row): boolean;
+  /** Whether two recordings of a row agree, although they are not equal. The default is `isRepetition`. */
+  agree?(one: Row, other: Row): boolean;
 }
 
 type RowOf<Name extends KeyedTable> = State[Name] extends Table<infer Row> ? Row : never;
 
 const FORMS: { readonly [Name in KeyedTable]?: RowForm<RowOf<Name>> } = {
-  definitions: { stored: maskedDefinition },
+  definitions: {
+    stored: maskedDefinition,
+    // The journal of an earlier release shows the URL of the dead man's switch, which is masked now.
+    agree: (one, other) => isSameData(maskedDefinition(one), maskedDefinition(other)),
+  },
   alerts: {
     // Each push moves the end of a firing alert. A stored end would soon make the alert look expired.
     stored: (alert) => ({ ...alert, wakeAt: 0, ...(!alert.resolved && { endsAt: 0 }) }),
@@ -81,7 +87,8 @@ export function differingRow(name: KeyedTable, one: Versions, other: Versions): 
     for (const position of changedDirectories(...versions)) {
       for (const { key } of changesIn(...versions, position)) {
         const [a, b] = [get(one[1], key), get(other[1], key)];
-        if (!isSameData(a, b) && !(a && b && form.isRepetition?.(a, b))) return key;
+        if (!isSameData(a, b) && !(a && b && (form.agree?.(a, b) ?? form.isRepetition?.(a, b))))
+          return key;
       }
     }
   }

@@ -5,6 +5,7 @@
  * reference. With separate requests, a running escalation would take the new name for somebody else, and page again.
  */
 
+import { DEAD_MANS_SWITCH } from '#base/lib/text/dead-mans-switch.ts';
 import { worded } from '#base/lib/text/form-messages.ts';
 import type { Declined, WantedChange } from '#base/ports/definitions.ts';
 import type { Warning } from '#base/ports/forms.ts';
@@ -64,6 +65,10 @@ export function* planRename(
   if (kind === 'people' && to.length > LIMITS.actorName && get(state.accounts, from) !== undefined)
     return {
       declined: `a person with an account needs a name of at most ${LIMITS.actorName} characters`,
+    };
+  if (kind === 'monitors' && from === DEAD_MANS_SWITCH)
+    return {
+      declined: `only the name ${from} makes a monitor the dead man's switch, and keeps its URL secret: keep the name, or delete the monitor`,
     };
   const findings = new Findings();
   if (kind === 'heartbeats' && heartbeatsOf(state).get(from)?.keyHash === '')

@@ -1,10 +1,11 @@
 /**
- * The two watches at the end of the setup. If Tocsin or Prometheus stops, no alert says so, and the outage pages nobody.
- * So Tocsin pings an outside service, which notices when the pings stop, and Tocsin probes Prometheus.
+ * The two watches at the end of the setup. A stopped Tocsin cannot report its own outage, so it pings an outside service,
+ * which notices when the pings stop. Tocsin also probes Prometheus, which finds an outage sooner than the rule `Watchdog`.
  */
 
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
+import { DEAD_MANS_SWITCH } from '#base/lib/text/dead-mans-switch.ts';
 import type { DefinitionItem } from '#service/api/definitions.ts';
 import { Button } from '../../components/button.tsx';
 import { TextField } from '../../components/fields.tsx';
@@ -19,9 +20,6 @@ import { unusedName } from './names.ts';
 import { formLink } from './parts.tsx';
 
 const READY_PATH = '/-/ready';
-
-/** The name of the monitor that pings the outside service. Only the leader polls, so a cluster without a leader stops pinging. */
-const SWITCH_NAME = 'dead-mans-switch';
 
 type Monitor = DefinitionItem<'monitors'>;
 
@@ -58,7 +56,7 @@ export function Watches() {
   usePolling(monitors.refresh);
   if (monitors.value === null || checks.value === null)
     return <Problem message={monitors.problem ?? checks.problem} />;
-  const pinging = monitors.value.find(({ name }) => name === SWITCH_NAME);
+  const pinging = monitors.value.find(({ name }) => name === DEAD_MANS_SWITCH);
   const probing = monitors.value.find((each) => httpOf(each).url?.endsWith(READY_PATH));
   const probeName = probing?.name ?? unusedName('prometheus', monitors.value);
   const series = `${probeName}.up`;
@@ -66,7 +64,7 @@ export function Watches() {
   const checkName = unusedName('PrometheusDown', checks.value);
   const watchTocsin = async (typed: string): Promise<void> => {
     const url = checkedUrl(typed, 'https://hc-ping.com/KEY').href;
-    await saveMonitor(SWITCH_NAME, { url, interval: '1m' }, pinging).finally(monitors.refresh);
+    await saveMonitor(DEAD_MANS_SWITCH, { url, interval: '1m' }, pinging).finally(monitors.refresh);
   };
   const watchPrometheus = async (typed: string): Promise<void> => {
     const url = readyUrlOf(typed);
@@ -79,7 +77,7 @@ export function Watches() {
   return (
     <section class="flow source">
       <h3>Get told if monitoring stops</h3>
-      <p>A stopped Tocsin or Prometheus cannot page you about its own outage.</p>
+      <p>A stopped Tocsin cannot page you, so let an outside service watch it.</p>
       <Watch
         subject="Tocsin"
         label="Ping URL of an outside service, such as Healthchecks.io"
@@ -89,14 +87,16 @@ export function Watches() {
         Set the outside service to expect a ping every{' '}
         {lengthText(httpOf(pinging).interval ?? '15s')}, and to tell you when the pings stop.
       </Watch>
-      <p class="soft small">Everybody who can read definitions sees the ping URL.</p>
+      <p class="soft small">
+        The pings also stop while a critical trouble of Tocsin reaches nobody.
+      </p>
       <Watch
         subject="Prometheus"
         label="Address of Prometheus, if you use it"
         monitor={isChecked ? probing : undefined}
         onSave={watchPrometheus}
       >
-        An alert fires if Prometheus stops.
+        An alert fires two minutes after Prometheus stops.
       </Watch>
     </section>
   );
