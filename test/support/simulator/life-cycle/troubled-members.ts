@@ -86,7 +86,10 @@ export class TroubledMembers {
     });
     const error: Logger['error'] = (message, fields) =>
       guard(() => {
-        throw new LawBroken('a member can look for troubles', `${message}: ${fields?.['error']}`);
+        throw new LawBroken(
+          'a member can look for troubles',
+          `${message}: ${JSON.stringify(fields)}`,
+        );
       });
     // The end of the process kills its clock, and so stops the looks.
     alerts.start(
