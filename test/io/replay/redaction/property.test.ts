@@ -33,7 +33,7 @@ async function checkRandomExport(scenario: Scenario, seed: number): Promise<void
 
 /**
  * Returns the log up to the first edit that splits or merges a group that owes a notification, or that merges tied
- * escalations. The order of names determines which group keeps that notification, and which pause continues. The manual
+ * escalations. The order of names determines which group keeps that notification, and which escalation continues. The manual
  * lists these limits.
  */
 function beforeRegrouping(log: Scenario['log']): Scenario['log'] {
@@ -43,7 +43,7 @@ function beforeRegrouping(log: Scenario['log']): Scenario['log'] {
     const { after, transitions = [] } =
       fold.entry({ term: 1, index: i + 1, type: COMMANDS, data }) ?? {};
     if (!before || !after || before.config === after.config) return false;
-    if (mergesTiedPauses(transitions)) return true;
+    if (mergesTiedEscalations(transitions)) return true;
     const created = [...entries(after.groups)].filter(([key]) => !get(before.groups, key));
     return [...entries(before.groups)].some(([key, { alerts, owed }]) => {
       if (Object.keys(owed).length === 0 || get(after.groups, key)?.alerts.length) return false;
@@ -74,14 +74,15 @@ function beforeBundlesWithoutHold(log: Scenario['log'], from: number): Scenario[
   return log.slice(0, end);
 }
 
-/** Whether two escalations move into one group, are equally far along, and were paused at different times. */
-function mergesTiedPauses(transitions: readonly Transition[]): boolean {
-  const paused = transitions.flatMap((each) => {
+/** Whether two escalations move into one group, are equally far along, and differ in their recorded start or pause. */
+function mergesTiedEscalations(transitions: readonly Transition[]): boolean {
+  const moved = transitions.flatMap((each) => {
     if (each.kind !== 'escalationMoved') return [];
-    const { nextAt, pause, round, step } = each.escalation;
-    return pause ? [{ place: `${each.group} ${round} ${step} ${nextAt}`, since: pause.since }] : [];
+    const { nextAt, pause, round, startedAt, step } = each.escalation;
+    const place = `${each.group} ${round} ${step} ${nextAt} ${pause !== undefined}`;
+    return { place, times: `${startedAt} ${pause?.since}` };
   });
-  return paused.some((a) => paused.some((b) => a.place === b.place && a.since !== b.since));
+  return moved.some((a) => moved.some((b) => a.place === b.place && a.times !== b.times));
 }
 
 const SEEDS = Array.from({ length: thorough(50, 2) }, (_, i) => SEED + i);
