@@ -36,13 +36,15 @@ export function forCompression(modules: LogModules, pause?: () => Promise<void>)
 }
 
 /** Writes the compressed file beside the plain file. Returns its size. */
-export function writePacked(
+export async function writePacked(
   { header }: SegmentRef,
   image: Uint8Array,
   modules: LogModules,
 ): Promise<number> {
   const isRight = (written: Uint8Array): Promise<boolean> => unpacksTo(written, image, modules);
-  return writeChecked(nameOf(header, true), pack(image, modules), isRight, modules);
+  const size = await writeChecked(nameOf(header, true), pack(image, modules), isRight, modules);
+  await modules.disk.syncDirectory();
+  return size;
 }
 
 /** Computes the form by series of a compressed segment, and writes nothing. */
@@ -70,10 +72,15 @@ export async function writeRepacked(
 ): Promise<SegmentRef> {
   const isRight = (written: Uint8Array): boolean => isSameBytes(written, bytes);
   await writeChecked(nameOf(segment.header, true), [bytes], isRight, modules);
+  // If the rename is not durable, a crash brings back the old file, which is whole too.
+  await modules.disk.syncDirectory().catch(() => undefined);
   return { ...segment, bytes: bytes.length, isBySeries: true };
 }
 
-/** Writes a file under a temporary name, syncs it, reads it back, and only then gives it its name. Returns its size. */
+/**
+ * Writes a file under a temporary name, syncs it, reads it back, and only then gives it its name. Returns its size. After
+ * a failure it removes the temporary file, which could otherwise keep the disk full.
+ */
 async function writeChecked(
   name: string,
   parts: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
@@ -92,8 +99,10 @@ async function writeChecked(
       throw new Error(`${name} did not read back as it was written`);
     }
     await disk.rename(name + UNFINISHED, name);
-    await disk.syncDirectory();
     return size;
+  } catch (error) {
+    await disk.remove(name + UNFINISHED).catch(() => undefined);
+    throw error;
   } finally {
     await file.close();
   }

@@ -33,7 +33,7 @@ export interface Log {
   /** The 32-byte chain hash over all entries. It is equal on all nodes at the same index. */
   readonly lastChain: Uint8Array;
   readonly hardState: HardState;
-  /** Set permanently by the first disk error. */
+  /** Set permanently by the first disk error of an append. */
   readonly failure: LogFailed | undefined;
   /**
    * Whether the log may lack acknowledged entries, because it was salvaged or rolled back. The node must not vote or
@@ -71,7 +71,7 @@ export interface Log {
   prune(beforeIndex: number): Promise<number>;
   /**
    * Compresses the closed segments one after another. It is meant to run in the background, and awaits `pause` between
-   * its slices of work.
+   * its slices of work. If it rejects, the log stays usable, and a later call tries again.
    */
   compressClosed(pause?: () => Promise<void>): Promise<CompressionReport>;
   /**

@@ -1,8 +1,9 @@
 /**
  * Implements the log with one queue of appends, one active segment, and background maintenance.
  *
- * Appends that arrive during a sync share the next sync. After the first disk error the contents of the disk are
- * unknown, so every later append is refused with the same LogFailed.
+ * Appends that arrive during a sync share the next sync. After a failed append the contents of the disk are unknown, so
+ * every later append is refused with the same LogFailed. If compressing, packing or deleting a closed segment fails,
+ * only that call rejects, because the segment is still whole.
  */
 
 import { ActiveSegment } from './active-segment.ts';
@@ -210,7 +211,7 @@ export class SegmentedLog implements Log {
       // Skip segments that a snapshot has replaced meanwhile. They are retired in a later turn.
       const listed = dropped.filter((segment) => this.#segments.includes(segment));
       this.#segments = this.#segments.filter((segment) => !listed.includes(segment));
-      await this.#guard(() => removeSegments(listed, this.#modules));
+      await removeSegments(listed, this.#modules);
       return listed.length;
     });
   }
@@ -237,7 +238,7 @@ export class SegmentedLog implements Log {
     return this.#takeTurn(async () => {
       // The segment may have been dropped meanwhile. Writing its file then would bring it back.
       if (this.#isClosed || !this.#segments.includes(segment)) return { outcome: 'postponed' };
-      const written = await this.#guard(() => writeRepacked(segment, result.bytes, this.#modules));
+      const written = await writeRepacked(segment, result.bytes, this.#modules);
       this.#segments = this.#segments.map((each) => (each === segment ? written : each));
       return result;
     });
@@ -478,15 +479,14 @@ export class SegmentedLog implements Log {
     const position = this.#segments.indexOf(segment);
     if (position === -1) return undefined;
     const { image } = await this.#loadFromDisk(position, modules);
-    return this.#guard(async () => {
-      const bytes = await writePacked(segment, image, modules);
-      const packed: SegmentRef = { ...segment, packed: true, bytes };
-      const isKept = this.#segments.includes(segment);
-      this.#segments = this.#segments.map((each) => (each === segment ? packed : each));
-      // If a snapshot replaced the segment meanwhile, remove the new file. The plain file is retired in a later turn.
-      await removeSegments([isKept ? segment : packed], modules);
-      return isKept ? bytes : undefined;
-    });
+    if (this.#failure !== undefined) throw this.#failure;
+    const bytes = await writePacked(segment, image, modules);
+    const packed: SegmentRef = { ...segment, packed: true, bytes };
+    const isKept = this.#segments.includes(segment);
+    this.#segments = this.#segments.map((each) => (each === segment ? packed : each));
+    // If a snapshot replaced the segment meanwhile, remove the new file. The plain file is retired in a later turn.
+    await removeSegments([isKept ? segment : packed], modules);
+    return isKept ? bytes : undefined;
   }
 
   async #takeTurn<T>(work: () => Promise<T>): Promise<T> {

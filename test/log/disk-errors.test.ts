@@ -67,6 +67,33 @@ describe('a call to the disk fails', () => {
   });
 });
 
+test('a compression that fails at any operation leaves no unfinished file, and the log goes on', async () => {
+  for (let at = 1; ; at++) {
+    let operationsLeft = Infinity;
+    const disk = createSimulatedDisk({
+      fault: ({ name }) =>
+        name !== 'durable.mark' && --operationsLeft === 0
+          ? { kind: 'error', code: 'ENOSPC', bytesWritten: 7 }
+          : undefined,
+    });
+    const log = await open(disk);
+    for (const each of entries(1, 12)) await log.append({ entries: [each] });
+
+    operationsLeft = at;
+    await log.compressClosed().catch(() => undefined);
+    if (operationsLeft > 0) return expect(at).toBeGreaterThan(10);
+
+    const unfinished = (await disk.list()).filter((name) => name.endsWith('.tmp'));
+    expect({ at, unfinished, failure: log.failure }).toEqual({ at, unfinished: [] });
+    for (const each of entries(13, 24)) await log.append({ entries: [each] });
+    await log.compressClosed();
+    expect(log.segments().filter(({ closed, compressed }) => closed && !compressed)).toEqual([]);
+    await log.prune(20);
+    const restarted = await open(disk.afterPowerCut({ kind: 'everything' }));
+    expect((await contentOf(restarted)).map(show)).toEqual(entries(log.firstIndex, 24).map(show));
+  }
+});
+
 /** A disk whose calls of one kind fail once the test says so. */
 class Breaker implements SimulatedDiskOptions {
   failing: DiskOperation['kind'] | undefined;

@@ -130,7 +130,7 @@ describe.for(STEPS)('at the step %s (%i)', ([kind, step]) => {
   });
 
   it.for(['ENOSPC', 'EIO'] as const)(
-    'the error %s loses nothing, and is not passed over',
+    'the error %s loses nothing, leaves no unfinished file, and does not end the log',
     async (code) => {
       const { disk, log } = await failingAt(step, { kind: 'error', code, bytesWritten: 300 });
 
@@ -141,10 +141,15 @@ describe.for(STEPS)('at the step %s (%i)', ([kind, step]) => {
 
       const isWriting = step >= (STEPS.find(([each]) => each === 'create')?.[1] ?? 0);
       const ofReading = kind === 'read' && code === 'EIO' ? 'damaged' : 'failed';
-      expect(outcome).toBe(isWriting ? 'rejected' : ofReading);
-      expect(log.failure !== undefined).toBe(isWriting);
+      const ofWriting = kind === 'syncDirectory' ? 'repacked' : 'rejected';
+      expect(outcome).toBe(isWriting ? ofWriting : ofReading);
+      expect(log.failure).toBeUndefined();
+      expect((await disk.list()).filter((name) => name.endsWith('.tmp'))).toEqual([]);
       await expectWholeLog(disk.afterKill());
       await expectWholeLog(disk.afterPowerCut({ kind: 'everything' }));
+      await log.repack(2);
+      expect(log.segments()[1]?.isBySeries).toBe(true);
+      expect((await contentOf(log)).map(show)).toEqual(WRITTEN.map(show));
     },
   );
 });

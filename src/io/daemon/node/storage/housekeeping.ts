@@ -3,9 +3,10 @@
  * retention of the history that replay reads.
  *
  * The log is compacted only below a durable snapshot, and only beyond the retention limits. Each kind of task runs at
- * most once at a time, and no task delays an append.
+ * most once at a time, and no task delays an append. A task that only saves space never ends the node.
  */
 
+import { LogLimiter } from '#base/lib/log-limiter.ts';
 import type { NodeObserver, KeptView, View } from '#base/ports/node.ts';
 import type { SnapshotStore } from '#base/ports/snapshots.ts';
 import type { Clock, Logger } from '#base/ports/system.ts';
@@ -119,6 +120,7 @@ export class Housekeeping {
   readonly #retention: Retention;
   readonly #pace: BackgroundPace;
   readonly #repacking: Repacking;
+  readonly #warnings: LogLimiter;
   #isFarBehind: boolean;
   #snapshotIndex: number;
   /** The log time of the latest entry. */
@@ -151,6 +153,7 @@ export class Housekeeping {
     this.#at = at;
     this.#learnedAtMs = modules.clock.monotonicMs();
     this.#pace = new BackgroundPace(modules.clock);
+    this.#warnings = new LogLimiter(modules);
     this.#repacking = new Repacking({
       ...modules,
       // Until a leader has raised the reducer version, an old release must be able to open this log and to copy its segments.
@@ -328,7 +331,12 @@ export class Housekeeping {
     this.#bytesSinceRetention = 0;
     this.#enforcing = this.#retention
       .enforce()
-      .catch((error: unknown) => this.#modules.onFailure(error as Error))
+      .catch((error: Error) =>
+        // An error without a code is a bug, and no fault of the disk.
+        'code' in error
+          ? this.#tryLater('old history not deleted', error)
+          : this.#modules.onFailure(error),
+      )
       .finally(() => {
         this.#enforcing = null;
       });
@@ -403,14 +411,22 @@ export class Housekeeping {
   #compress(): void {
     if (this.#compressing !== null || this.#stopped) return;
     this.#compressing = this.#compressClosed()
-      .catch((error: unknown) => this.#modules.onFailure(error as Error))
+      .catch((error: Error) => this.#tryLater('segment not compressed', error))
       .finally(() => {
         this.#compressing = null;
         // Shutdown does not wait for this round. Closing the storage ends it.
         this.#repacking
           .runRound()
-          .catch((error: unknown) => this.#modules.onFailure(error as Error));
+          .catch((error: Error) => this.#tryLater('segment not packed by series', error));
       });
+  }
+
+  /** Handles the error of a task that only saves space. The node can go on for as long as its log takes appends. */
+  #tryLater(message: string, error: Error): void {
+    const { log, onFailure } = this.#modules;
+    if (log.failure !== undefined) return onFailure(error);
+    const hint = 'no data is lost, and the node tries again in a minute; check the disk';
+    this.#warnings.warn(message, { problem: error.message, hint });
   }
 
   /**

@@ -66,6 +66,30 @@ describe('a disk that fails', () => {
     expect(await world.propose({ kind: 'clock' })).toMatchObject({ ok: false, code: 'failed' });
   });
 
+  test.each([
+    { warning: 'segment not compressed', kind: 'write', file: /\.logz\.tmp$/ },
+    { warning: 'old history not deleted', kind: 'remove', file: /\.logz?$/ },
+  ])('only warns "$warning" if the work only saves space', async ({ file, kind, warning }) => {
+    const world = await new World({
+      segmentBytesMax: 1_000,
+      snapshotEntries: 5,
+      retentionMs: 120_000,
+    }).start();
+    world.trouble({
+      fault: (operation) =>
+        operation.kind === kind && file.test(operation.name)
+          ? { kind: 'error', code: 'ENOSPC' }
+          : undefined,
+    });
+    for (let minute = 0; minute < 6; minute++) {
+      for (let i = 0; i < 5; i++)
+        expect(await world.push({ alertname: `A${minute}${i}` })).toMatchObject({ ok: true });
+      await world.wait('1m');
+    }
+    expect(world.process.failures).toEqual([]);
+    expect(world.warnings.join()).toContain(warning);
+  });
+
   test('answers all waiting proposals, however many there are', async () => {
     const world = await new World({ config: WATCHED }).start();
     world.trouble({ takesMs: () => 100 });
