@@ -1,23 +1,17 @@
 /** A disk that is really full: a small file system of its own, which only root can mount. */
 
-import { mkdir, rm } from 'node:fs/promises';
-import path from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { randomBytes } from 'node:crypto';
+import { rm } from 'node:fs/promises';
+import { expect, it } from 'vitest';
 import { thorough } from '../../support/thorough.ts';
 import { command, configFile, refused, scratch, start, type Daemon } from './program.ts';
-
-const canMount = await mayMount();
+import { canMount, mountDisk } from './small-disk.ts';
 
 it.runIf(canMount)(
   'the disk fills up: the node exits with 6, and all that it acknowledged is there',
   async () => {
     const folder = await scratch();
-    const disk = path.join(folder, 'disk');
-    await mkdir(disk);
-    await command('mount', '-t', 'tmpfs', '-o', 'size=2m', 'tmpfs', disk);
-    onTestFinished(async () => {
-      await command('umount', '-l', disk);
-    });
+    const disk = await mountDisk(folder, 2 * 1024 * 1024);
     const config = await configFile(folder, 'route: {receiver: x}\nreceivers: [{name: x}]\n');
     const before = await start({ config, dataDir: `${disk}/data` });
     // At `exit` the last lines of the log may still be in the pipe.
@@ -38,12 +32,7 @@ it.runIf(canMount)(
 
 it.runIf(canMount)('a start on a full disk ends with 6 and says which disk', async () => {
   const folder = await scratch();
-  const disk = path.join(folder, 'disk');
-  await mkdir(disk);
-  await command('mount', '-t', 'tmpfs', '-o', 'size=256k', 'tmpfs', disk);
-  onTestFinished(async () => {
-    await command('umount', '-l', disk);
-  });
+  const disk = await mountDisk(folder, 256 * 1024);
   const config = await configFile(folder, 'route: {receiver: x}\nreceivers: [{name: x}]\n');
   for (const left of thorough([0, 4, 8, 12], [0, 12])) {
     await rm(`${disk}/data`, { recursive: true, force: true });
@@ -60,21 +49,11 @@ async function pushUntilRefused(daemon: Daemon): Promise<readonly string[]> {
   const answered: string[] = [];
   for (let i = 0; ; i++) {
     const alertname = `A${i}`;
-    const annotations = { text: `${i} ${'x'.repeat(8_000)}` };
+    const annotations = { text: randomBytes(4_000).toString('hex') };
     const answer = await daemon
       .post('/api/v2/alerts', [{ labels: { alertname }, annotations }])
       .catch(() => null);
     if (answer?.status !== 200) return answered;
     answered.push(alertname);
   }
-}
-
-async function mayMount(): Promise<boolean> {
-  const probe = path.join('/tmp', `tocsin-mount-${process.pid}`);
-  await mkdir(probe, { recursive: true });
-  const mounted =
-    (await command('mount', '-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', probe)).code === 0;
-  if (mounted) await command('umount', '-l', probe);
-  await command('rmdir', probe);
-  return mounted;
 }

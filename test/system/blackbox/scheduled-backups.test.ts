@@ -13,7 +13,6 @@ import { command, isReady, listening, PROGRAM, start, together, until } from './
 
 /** Root may write anywhere, so root runs the program as `nobody`. Any other user runs it as that user. */
 const NOBODY = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : null;
-const SMALL_RETENTION = ['--retention', '14d,200MB'];
 
 /** Creates a machine with the layout of the Debian package: the node's user may write to two directories only. */
 async function debianMachine(root: string) {
@@ -57,7 +56,10 @@ test(
     await chmod(site.folder, 0o755);
     await chmod(site.config, 0o644);
     const execStart = await lineOf('packaging/debian/tocsin.service', /^ExecStart=(.*)/m);
-    const backupDir = await lineOf('docs/guides/storage.md', /`TOCSIN_BACKUP_DIR=(.*?)`/);
+    const backupDir = await lineOf(
+      'packaging/debian/tocsin.service',
+      /^Environment=TOCSIN_BACKUP_DIR=(.*)/m,
+    );
     expect(await lineOf('packaging/debian/tocsin.service', /^ReadWritePaths=-(.*)/m)).toBe(
       backupDir,
     );
@@ -66,9 +68,9 @@ test(
     const machines = await Promise.all(peers.map((_, i) => debianMachine(site.dataDir(`m${i}`))));
     const startService = (i: number, hasBackups: boolean) => {
       const { root, run } = machines[i];
-      const args = `--name m${i} --http 127.0.0.1:0 --carbon 127.0.0.1:0 --peer ${peers[i]} --peers ${peers.join()} ${SMALL_RETENTION.join(' ')}`;
+      const args = `--name m${i} --http 127.0.0.1:0 --carbon 127.0.0.1:0 --peer ${peers[i]} --peers ${peers.join()}`;
       const line = execStart.replace('/etc/tocsin/tocsin.yml', site.config).replace('$ARGS', args);
-      return listening(run(line, hasBackups ? { TOCSIN_BACKUP_DIR: root + backupDir } : {}), root);
+      return listening(run(line, { TOCSIN_BACKUP_DIR: hasBackups ? root + backupDir : '' }), root);
     };
     const before = await Promise.all([0, 1, 2].map((i) => startService(i, false)));
     await together(before);
@@ -160,7 +162,7 @@ test(
     };
     require('node:module').syncBuiltinESMExports();`,
     );
-    const options = site.options('n1', '--backup-dir', backups, ...SMALL_RETENTION);
+    const options = site.options('n1', '--backup-dir', backups);
     const env = { NODE_OPTIONS: `--require ${site.folder}/hang.cjs`, UV_THREADPOOL_SIZE: '1' };
     const node = await start({ ...options, env });
     await until(() => existsSync(hangs));

@@ -38,6 +38,10 @@ export interface OlderLogLimits {
   readonly grace: Grace | null;
   /** The node's own snapshots, oldest first. */
   readonly snapshots: readonly KeptSnapshot[];
+  /** Whether the disk has been below its reserve lately. No copy is fetched then. */
+  readonly isDiskShort: boolean;
+  /** Set if the copies must give `bytes` to the reserve of the disk. The history from the log time `keptFromAt` on stays. */
+  readonly toFree?: { readonly bytes: number; readonly keptFromAt: number };
 }
 
 export interface OlderLogKeeper {

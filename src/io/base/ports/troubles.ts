@@ -11,6 +11,7 @@ export const TROUBLE_KINDS = [
   'input-refused',
   'secret-file',
   'backup-failed',
+  'disk-space',
   'accounts-flag-missing',
 ] as const;
 

@@ -155,20 +155,20 @@ interface BackupModules extends Pick<HttpModules, 'backup'> {
 
 /** Starts the scheduled backups. They have the same source as the backups that `tocsin backup` requests. */
 function startBackups(
-  { backupDirectory, dataDirectory, programs, retentionBytes }: DaemonOptions,
-  { cleanups, journal, logger, metrics, node }: HttpPortModules,
+  { backupDirectory, dataDirectory, programs }: DaemonOptions,
+  { cleanups, disk, journal, logger, metrics, node }: HttpPortModules,
 ): BackupModules {
   const backup: HttpModules['backup'] = (view, clusterId) =>
     backupFor(view, clusterId, { dataDirectory, flush: (waitMs) => journal.flush(waitMs) });
   if (backupDirectory === undefined) return { backup, backups: null };
   const process = new BackupProcess(programs.backup, realClock);
-  const isAwaitingJournal = (): boolean => journal.isAwaited();
   const backups = new ScheduledBackups(
-    { directory: path.resolve(backupDirectory), dataDirectory, retentionBytes },
-    { node, backup, process, isAwaitingJournal, clock: realClock, logger },
+    { directory: path.resolve(backupDirectory), dataDirectory },
+    { node, backup, process, journal, clock: realClock, logger },
   );
   cleanups.add('scheduled backups', () => backups.stop());
   metrics.watchBackups(backups);
+  disk.backups = backups;
   return { backup, backups };
 }
 

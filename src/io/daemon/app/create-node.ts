@@ -64,8 +64,10 @@ export async function createNode(
   } = modules;
   const { descriptors, heap, metrics } = instruments;
   const memory = memoryShares(options.memoryLimitBytes);
+  const diskBytes = (await modules.disk.space())?.totalBytes ?? Infinity;
+  const historyBytes = Math.min(options.retentionBytes, diskBytes / 2);
   // Limit segments by memory too, because a whole segment is read at startup and for a lagging follower.
-  const segmentBytesMax = Math.min(segmentBytesMaxFor(options.retentionBytes), memory.queueBytes);
+  const segmentBytesMax = Math.min(segmentBytesMaxFor(historyBytes), memory.queueBytes);
   const opened = await storage.openData(clusterId, segmentBytesMax);
   if (!opened.ok) throw storageError(opened);
   const { log, snapshot, start } = opened.data;
@@ -95,6 +97,7 @@ export async function createNode(
       sendConcurrency,
       sendsMax: Math.min(connectionShares(options).sends, memory.sends),
       queueBytesMax: memory.queueBytes,
+      diskBytes,
       retentionMs,
       retentionBytes: retentionBytes - journalBytesOf(retentionBytes),
       tickMs: TICK_MS,
@@ -123,6 +126,7 @@ export async function createNode(
         { clock: realClock, journal: modules.journal, logger, peers: () => node.journalPeers() },
       ),
       olderLog: modules.olderLog,
+      dataDisk: modules.disk,
       vitals: {
         syncMs: () => storage.syncTimes.recentMs(),
         descriptorsFree: () => descriptors.free(),

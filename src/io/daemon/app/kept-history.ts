@@ -1,6 +1,7 @@
-/** Creates the two parts that keep a node's history beside its own log: the journal, and the copies of the older log. */
+/** Creates the parts that keep a node's history beside its own log: the journal, the copies of the older log, and their disk. */
 
 import type { ConfigThread } from './config/config-thread.ts';
+import { NodeDisk } from './data/node-disk.ts';
 import { FORMER_PATH, SEGMENT_PATH } from './history/protocol.ts';
 import { diskSpaceOf } from './journal/limits.ts';
 import { NodeJournal, type NodeJournalModules } from './journal/node-journal.ts';
@@ -11,6 +12,7 @@ import type { DaemonOptions } from './options.ts';
 export interface KeptHistory {
   readonly journal: NodeJournal;
   readonly olderLog: OlderLog;
+  readonly disk: NodeDisk;
 }
 
 export function keepHistory(
@@ -29,5 +31,6 @@ export function keepHistory(
       return stored as StoredSegment | null;
     },
   });
-  return { journal, olderLog };
+  const historyBytes = (): number => journal.status().bytes + olderLog.bytes();
+  return { journal, olderLog, disk: new NodeDisk(options.dataDirectory, historyBytes) };
 }

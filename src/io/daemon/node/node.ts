@@ -204,7 +204,8 @@ export class Node implements NodeHandle, PeerReceiver {
 
   troubles(): readonly Trouble[] {
     const trouble = this.#parts.isolation.trouble();
-    return trouble === null ? [] : [trouble];
+    const ofDisk = this.#parts.housekeeping.reserve.troubles(this.#options.name);
+    return trouble === null ? ofDisk : [trouble, ...ofDisk];
   }
 
   isServing(): boolean {

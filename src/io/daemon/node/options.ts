@@ -1,5 +1,6 @@
 /** Declares the settings of a node and the ports that it uses. */
 
+import type { DataDisk } from '#base/ports/data-disk.ts';
 import type { ServeJournal } from '#base/ports/journal-copies.ts';
 import type { NodeObserver } from '#base/ports/node.ts';
 import type { Notifier } from '#base/ports/notifier.ts';
@@ -77,6 +78,8 @@ export interface NodeOptions extends HousekeepingOptions, SilentMembersOptions, 
   readonly sendsMax?: number;
   /** Lowers the limit of each queue of inputs or entries to this many bytes. */
   readonly queueBytesMax?: number;
+  /** The size of the disk at the start. A small disk gets a shorter queue, because all queued input will be written. */
+  readonly diskBytes?: number;
   readonly configuration: NodeConfiguration;
 }
 
@@ -97,6 +100,8 @@ export interface NodeModules {
   readonly serveJournal?: ServeJournal;
   /** Absent if the node keeps no copies of the older log, as in the simulator. */
   readonly olderLog?: OlderLogKeeper;
+  /** Absent if the disk has no size, as in the simulator. */
+  readonly dataDisk?: DataDisk;
   /** Whether `/-/ready` should wait, because this new member still copies the journal. */
   readonly isAwaitingJournal?: () => boolean;
   /** Whether the settings of an integration name a file that this node cannot use, such as an empty token file. */

@@ -25,6 +25,7 @@ const KINDS: Readonly<Record<string, readonly [sentence: string | null, section:
     'A secret is unusable, so pages or polls may fail.',
     'the-file-of-a-secret-is-unusable',
   ],
+  'disk-space': ['This member lacks disk space.', 'a-member-lacks-disk-space'],
   'backup-failed': ['The daily backup has failed.', 'a-backup-has-failed'],
   'accounts-flag-missing': [
     'This member takes alerts from anybody.',

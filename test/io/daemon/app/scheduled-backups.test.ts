@@ -1,6 +1,6 @@
 /** The daily backups of `--backup-dir`, with real files and a clock that the test moves. */
 
-import { mkdir, readdir, readFile, rm, stat, statfs, truncate, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers/promises';
@@ -14,14 +14,18 @@ import { backupOf } from '../../../../src/io/storage/disk/backup-format.ts';
 import { INITIAL_STATE } from '../../../../src/projections/fold/state/initial.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
 import { scratch, until } from '../../../system/blackbox/program.ts';
+import { canMount, mountDisk } from '../../../system/blackbox/small-disk.ts';
 
 const MONDAY = Date.parse('2027-01-04T03:00:00Z');
 const VIEW = { state: INITIAL_STATE, index: 7, term: 1, at: MONDAY };
 const YEAR_MS = 365 * DAY_MS;
 
-async function machine() {
+async function machine(backupDisk?: string) {
   const folder = await scratch();
-  const [directory, dataDirectory] = [path.join(folder, 'backups'), path.join(folder, 'data')];
+  const [directory, dataDirectory] = [
+    path.join(backupDisk ?? folder, 'backups'),
+    path.join(folder, 'data'),
+  ];
   await mkdir(path.join(dataDirectory, 'log'), { recursive: true });
   const numbers = async () =>
     (await readdir(directory).catch(() => []))
@@ -29,19 +33,20 @@ async function machine() {
       .sort((a, b) => a - b);
 
   /** Starts a node at the wall clock time `now`. The code of the backup process runs in this process. */
-  async function start(now: number, { isReady = true, retentionBytes = 1e6 } = {}) {
+  async function start(now: number, { isReady = true } = {}) {
     const clock = new HandClock(now);
-    const node = { isReady, isAwaitingJournal: false, isDamaging: false, leapMs: 0 };
+    const node = { isReady, isDamaging: false, leapMs: 0 };
+    const journal = { isRepairPending: false, holes: [], reach: null };
     let running: Promise<unknown> | null = null;
     const backups = new ScheduledBackups(
-      { directory, dataDirectory, retentionBytes },
+      { directory, dataDirectory },
       {
         node: {
           ready: () => node.isReady,
           keptView: () => VIEW,
           status: () => ({ clusterId: 'cluster', nodeId: 'node', name: 'n1' }),
         },
-        isAwaitingJournal: () => node.isAwaitingJournal,
+        journal: { status: () => journal },
         async *backup(view, clusterId) {
           const bytes = await buffer(backupOf(view, clusterId, []));
           yield bytes.subarray(0, node.isDamaging ? -20 : undefined);
@@ -74,7 +79,7 @@ async function machine() {
       }
     };
     await pass(1_000);
-    return { backups, node, pass };
+    return { backups, journal, node, pass };
   }
   return { dataDirectory, directory, numbers, start };
 }
@@ -100,17 +105,42 @@ describe('the schedule', () => {
     expect(await numbers()).toEqual([1, 2]);
   });
 
-  it('waits until a new member has copied the journal, so that the backup has the history', async () => {
+  it('waits while the journal is repaired, so that the backup has the history', async () => {
     const { numbers, start } = await machine();
-    const { node, pass } = await start(MONDAY, { isReady: false });
+    const { journal, node, pass } = await start(MONDAY, { isReady: false });
 
-    Object.assign(node, { isReady: true, isAwaitingJournal: true });
+    node.isReady = journal.isRepairPending = true;
     await pass(MINUTE_MS);
     expect(await numbers()).toEqual([]);
 
-    node.isAwaitingJournal = false;
+    journal.isRepairPending = false;
     await pass(1_000);
+    await pass(2 * HOUR_MS);
     expect(await numbers()).toEqual([1]);
+  });
+
+  it('goes ahead if the repair is slow, and writes another backup after the repair', async () => {
+    const { numbers, start } = await machine();
+    const { journal, node, pass } = await start(MONDAY, { isReady: false });
+    node.isReady = journal.isRepairPending = true;
+    for (const ms of [1_000, 5 * MINUTE_MS, HOUR_MS]) await pass(ms);
+    expect(await numbers()).toEqual([1]);
+
+    journal.isRepairPending = false;
+    for (let i = 0; i < 3; i++) await pass(5 * MINUTE_MS);
+    expect(await numbers()).toEqual([1, 2]);
+  });
+
+  it('adds no backup for a hole that nobody can fill, until it is filled', async () => {
+    const { numbers, start } = await machine();
+    const { journal, node, pass } = await start(MONDAY, { isReady: false });
+    [node.isReady, journal.holes] = [true, [{ from: 3, to: 5 }]];
+    for (const ms of [1_000, 2 * HOUR_MS]) await pass(ms);
+    expect(await numbers()).toEqual([1]);
+
+    journal.holes = [];
+    await pass(5 * MINUTE_MS);
+    expect(await numbers()).toEqual([1, 2]);
   });
 
   it('neither skips a backup nor adds one after a restart', async () => {
@@ -207,21 +237,69 @@ describe('the files', () => {
     expect(await numbers()).toEqual([2, 3, 4, 5, 6, 7, 8]);
   });
 
-  it('take no space that the data needs to grow to the size in --retention', async () => {
-    const { dataDirectory, numbers, start } = await machine();
-    const { blocks, bsize } = await statfs(dataDirectory);
-    const retentionBytes = blocks * bsize;
+  it('give way to the reserve of the disk, oldest first, except for the newest', async () => {
+    const { directory, numbers, start } = await machine();
+    const { backups, pass } = await start(MONDAY);
+    for (let day = 0; day < 3; day++) await pass(DAY_MS);
+    await writeFile(`${directory}/tocsin-2020-01-01T00-00-00Z-cluster-other-1.backup`, 'x');
 
-    const { backups, pass } = await start(MONDAY, { retentionBytes });
-    expect(await numbers()).toEqual([]);
-    expect(backups.troubles()[0]?.problem).toMatch(/MB free for the size in --retention/);
+    await backups.deleteOlder(1);
+    expect(await numbers()).toEqual([0, 2, 3, 4]);
+    await backups.deleteOlder(Infinity);
+    expect(await numbers()).toEqual([0, 4]);
+  });
 
-    // A log that has reached its size needs no more space. The file is sparse.
-    const segment = path.join(dataDirectory, 'log', 'segment');
-    await writeFile(segment, '');
-    await truncate(segment, retentionBytes);
-    await pass(MINUTE_MS);
-    expect(await numbers()).toEqual([1]);
+  it.runIf(canMount)('stay if they are on another file system than the data', async () => {
+    const { numbers, start } = await machine(await mountDisk(await scratch(), 1e6));
+    const { backups, pass } = await start(MONDAY);
+    await pass(DAY_MS);
+
+    await backups.deleteOlder(Infinity);
+    expect([await numbers(), await backups.bytesOnDataDisk()]).toEqual([[1, 2], 0]);
+  });
+});
+
+describe('a directory that is gone', () => {
+  it('is a trouble, and no fresh backup, until a new directory has had a backup for a day', async () => {
+    const { directory, numbers, start } = await machine();
+    const { backups, pass } = await start(MONDAY);
+
+    await rm(directory, { recursive: true });
+    await pass(5 * MINUTE_MS);
+    expect(backups.lastSuccess()).toBeNull();
+    expect(backups.troubles()[0]?.problem).toContain('was deleted or unmounted');
+
+    await pass(HOUR_MS);
+    await pass(HOUR_MS);
+    expect([await numbers(), backups.troubles().length]).toEqual([[1], 1]);
+    await pass(DAY_MS);
+    expect([await numbers(), backups.troubles()]).toEqual([[1, 2], []]);
+  });
+
+  it('is noticed after a reboot that leaves an empty mount point, until the mount is back', async () => {
+    const { directory, start } = await machine();
+    await start(MONDAY);
+    await rename(directory, `${directory}.unmounted`);
+    await mkdir(directory);
+
+    const { backups, pass } = await start(MONDAY + HOUR_MS);
+    expect(backups.troubles()).toHaveLength(1);
+
+    await rm(directory, { recursive: true });
+    await rename(`${directory}.unmounted`, directory);
+    await pass(5 * MINUTE_MS);
+    expect([backups.troubles(), backups.lastSuccess()?.at]).toEqual([[], MONDAY + 1_000]);
+  });
+
+  it('is not suspected if a job only moves the backups away', async () => {
+    const { directory, numbers, start } = await machine();
+    const { backups, pass } = await start(MONDAY);
+
+    for (const name of await readdir(directory)) await rm(path.join(directory, name));
+    await pass(5 * MINUTE_MS);
+    expect([await numbers(), backups.troubles()]).toEqual([[], []]);
+    await pass(HOUR_MS);
+    expect([await numbers(), backups.troubles()]).toEqual([[1], []]);
   });
 });
 

@@ -6,20 +6,20 @@
  */
 
 import { createReadStream } from 'node:fs';
-import { mkdir, open, readdir, rename, rm, stat, statfs } from 'node:fs/promises';
+import { mkdir, open, readdir, readFile, rename, rm, stat, statfs } from 'node:fs/promises';
 import path from 'node:path';
-import { syncDirectory } from '#base/lib/durable-files.ts';
+import { replaceFile, syncDirectory } from '#base/lib/durable-files.ts';
 import { unlessMissing } from '#base/lib/missing-files.ts';
 import { readBackup } from '#storage/disk/backup-format.ts';
 import { diskSpaceOf } from '../journal/limits.ts';
-import type { BackupOwner, BackupReport, WriteOrder } from './protocol.ts';
+import type { BackupOwner, BackupReport, StoredBackup, WriteOrder } from './protocol.ts';
 
 /** How many backups of one node are kept. */
 const BACKUPS_KEPT = 7;
 /** How much is written between two syncs and checks of the free space. Each such step counts as progress. */
 const STEP_BYTES = 4 * 2 ** 20;
-/** The folders of the data directory that count towards the size in `--retention`. */
-const RETAINED_FOLDERS = ['log', 'snapshots', 'journal', 'older-log', 'readings'];
+/** The file in the data directory that says which directory has got the latest backup. */
+const PLACE_FILE = 'backup-dir.txt';
 const NAME =
   /^tocsin-(\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ)-(.+)-(\d{1,15})\.backup(\.unfinished-\d+)?$/;
 
@@ -31,7 +31,10 @@ interface OwnFile {
 }
 
 export async function newestBackup(owner: BackupOwner): Promise<BackupReport> {
-  return { newest: (await filesOf(owner)).find(({ isFinished }) => isFinished) };
+  const files = (await filesOf(owner)).filter(({ isFinished }) => isFinished);
+  if (files.length === 0) return { isDirectoryLost: await isDirectoryLost(owner) };
+  await notePlace(owner);
+  return { newest: files[0], onDataDisk: await onDataDisk(owner, files) };
 }
 
 /**
@@ -69,10 +72,49 @@ export async function storeBackup(
   try {
     await syncDirectory(directory);
     for (const old of earlier.slice(BACKUPS_KEPT - 1)) await rm(old.file, { force: true });
-    return written;
+    return { ...(await newestBackup(order)), ...written };
   } catch (error) {
     return { ...written, problem: (error as Error).message };
   }
+}
+
+/**
+ * Returns the owner's ids, the path of its directory, and the inode of that directory. The inode changes if a mount is lost.
+ * It stays if somebody only moves the backups away.
+ */
+async function placeOf(owner: BackupOwner): Promise<readonly [name: string, inode: string]> {
+  const found = await stat(owner.directory, { bigint: true }).catch(unlessMissing);
+  return [`${idsOf(owner)} ${encodeURI(owner.directory)}`, String(found?.ino)];
+}
+
+function notedPlace({ dataDirectory }: BackupOwner): Promise<string> {
+  return readFile(path.join(dataDirectory, PLACE_FILE), 'utf8').catch(() => '');
+}
+
+/** Notes the directory in the data directory, because a mount is most often lost at a reboot. */
+async function notePlace(owner: BackupOwner): Promise<void> {
+  const place = (await placeOf(owner)).join('\n');
+  if (place === (await notedPlace(owner))) return;
+  // The backups are good even if the disk of the data directory is full.
+  await replaceFile(path.join(owner.dataDirectory, PLACE_FILE), place).catch(() => undefined);
+}
+
+async function isDirectoryLost(owner: BackupOwner): Promise<boolean> {
+  const [notedName, notedInode] = (await notedPlace(owner)).split('\n');
+  const [name, inode] = await placeOf(owner);
+  return name === notedName && inode !== notedInode;
+}
+
+/** Returns `files` with their sizes, or nothing if they are not on the file system of the data directory. */
+async function onDataDisk(
+  { dataDirectory, directory }: BackupOwner,
+  files: readonly OwnFile[],
+): Promise<readonly StoredBackup[]> {
+  // Retention may delete these files, so the guess of `isOneDisk` is not enough.
+  if ((await stat(directory)).dev !== (await stat(dataDirectory)).dev) return [];
+  const sizeOf = async (file: string): Promise<number> =>
+    (await stat(file).catch(unlessMissing))?.size ?? 0;
+  return Promise.all(files.map(async ({ file }) => ({ file, bytes: await sizeOf(file) })));
 }
 
 function idsOf({ clusterId, nodeId }: BackupOwner): string {
@@ -98,11 +140,10 @@ async function write(
   bytes: AsyncIterable<Uint8Array>,
   onProgress: () => void,
 ): Promise<void> {
-  const retainedBytes = await retainedBytesIn(order.dataDirectory);
   const handle = await open(file, 'wx', 0o600);
   try {
     for await (const step of inSteps(bytes, onProgress)) {
-      await requireSpace(order, step.length, Math.max(0, order.retentionBytes - retainedBytes));
+      await requireSpace(order, step.length);
       await handle.writeFile(step);
       await handle.sync();
     }
@@ -130,15 +171,13 @@ async function* inSteps(
   onProgress();
 }
 
-/** Rejects if `bytes` more in the backup directory would leave the data directory less than `growthBytes` to grow. */
-async function requireSpace(order: WriteOrder, bytes: number, growthBytes: number): Promise<void> {
+/** Rejects if `bytes` more in the backup directory would take the space that the log needs to go on. */
+async function requireSpace(order: WriteOrder, bytes: number): Promise<void> {
   if (!(await isOneDisk(order.directory, order.dataDirectory))) return;
   const { freeBytes, reserveBytes } = await diskSpaceOf(order.dataDirectory);
-  const neededBytes = growthBytes + reserveBytes;
-  if (freeBytes - bytes >= neededBytes) return;
+  if (freeBytes - bytes >= reserveBytes) return;
   throw new Error(
-    `the directory is on the disk of the data directory, which has ${Math.floor(freeBytes / 1e6)} MB free, and must keep ` +
-      `${Math.ceil(neededBytes / 1e6)} MB free for the size in --retention; lower that size, or use another disk`,
+    `the directory is on the disk of the data directory, and the backup would leave less than ${Math.ceil(reserveBytes / 1e6)} MB free there`,
   );
 }
 
@@ -150,16 +189,4 @@ async function isOneDisk(one: string, other: string): Promise<boolean> {
   if ((await stat(one)).dev === (await stat(other)).dev) return true;
   const [a, b] = await Promise.all([statfs(one), statfs(other)]);
   return a.type === b.type && a.bavail === b.bavail;
-}
-
-/** Returns how much of the size in `--retention` is in use. A file that the node deletes meanwhile counts as 0. */
-async function retainedBytesIn(dataDirectory: string): Promise<number> {
-  let bytes = 0;
-  for (const folder of RETAINED_FOLDERS.map((name) => path.join(dataDirectory, name))) {
-    for (const name of await readdir(folder, { recursive: true }).catch(() => [])) {
-      if (name.includes('damaged-')) continue;
-      bytes += (await stat(path.join(folder, name)).catch(() => null))?.size ?? 0;
-    }
-  }
-  return bytes;
 }

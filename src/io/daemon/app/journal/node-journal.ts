@@ -72,7 +72,7 @@ export class NodeJournal {
    * the files that end before the hole's `fromAt`, which have expired. Calls never overlap.
    */
   fetchFromMembers: (hole: Stretch) => Promise<boolean> = () => Promise.resolve(false);
-  /** Whether the node's readiness and its first backup still wait for a copy of the journal from the other members. */
+  /** Whether the node's readiness still waits for a copy of the journal from the other members. */
   isAwaited: () => boolean = () => false;
   readonly #options: Options;
   readonly #modules: NodeJournalModules;

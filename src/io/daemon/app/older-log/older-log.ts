@@ -47,11 +47,8 @@ const COPY_PART = 1 / 32;
  * during the previous rest. So a quiet node copies at nearly full speed, and a saturated node a ninth of the time.
  */
 const REST = { factor: 8, minMs: 10, maxMs: 10_000 } as const;
-/**
- * The free space that the copies leave on the disk, in multiples of the space that the journal leaves. Copies are deleted
- * below the first figure, and fetched only above the second, so that no copy is fetched and deleted in turn.
- */
-const RESERVES = { toKeep: 2, toFetch: 4 } as const;
+/** A copy is fetched only if it leaves this much of the disk free, in multiples of the space that the journal leaves. */
+const RESERVES_TO_FETCH = 4;
 
 const SILENT_MEMBER = 'a member that may have it is down, or does not answer';
 
@@ -133,6 +130,10 @@ export class OlderLog implements OlderLogKeeper {
     await this.#deleteExcess(limits).catch((error: Error) => this.#warn(error));
   }
 
+  bytes(): number {
+    return bytesOf(this.#pieces());
+  }
+
   /** Reads no file. `ownFromAt` is the log time of the first entry of the node's own log, or 0 if it is unknown. */
   reach(ownFromAt: number): OlderLogReach {
     const log = this.#node?.own.log;
@@ -142,7 +143,7 @@ export class OlderLog implements OlderLogKeeper {
     const problem = (hasFormer ? this.#formerFailure?.problem : null) ?? failure?.problem;
     return {
       ...(log && this.#limits && { logRanges: this.#ranges(log, ownFromAt) }),
-      olderLogBytes: bytesOf(this.#pieces()),
+      olderLogBytes: this.bytes(),
       isCopyingLog: hasFormer || (hasOthers && this.#gap() !== null && failure === null),
       ...(this.#graceLeftMs !== null && { keptAfterLeapMs: this.#graceLeftMs }),
       ...(problem && { logCopyProblem: problem }),
@@ -202,21 +203,23 @@ export class OlderLog implements OlderLogKeeper {
     return Math.max(base?.index ?? 0, beforeGap?.lastIndex ?? 0);
   }
 
-  async #deleteExcess({ expiredAt, grace }: OlderLogLimits): Promise<void> {
+  async #deleteExcess({ expiredAt, grace, toFree }: OlderLogLimits): Promise<void> {
     await this.#former?.refresh();
     const [expiredUpTo, pieces] = [this.#expiredUpTo(expiredAt), this.#pieces()];
     if (grace === null) this.#unwantedUpTo = Math.max(this.#unwantedUpTo, expiredUpTo);
     const hasExpired = pieces.some(({ lastIndex }) => lastIndex <= expiredUpTo);
     this.#reportGrace(grace !== null && (grace.savesOwnData || hasExpired) ? grace.leftMs : null);
     if (pieces.length === 0) return;
-    let spareBytes = await this.#spareBytes(RESERVES.toKeep);
+    const mayGoUpTo = toFree === undefined ? 0 : this.#expiredUpTo(toFree.keptFromAt);
+    let lackingBytes = toFree?.bytes ?? 0;
     let bytes = bytesOf(pieces);
     for (const piece of pieces) {
       if (bytes > this.#bytesMax())
         this.#unwantedUpTo = Math.max(this.#unwantedUpTo, piece.lastIndex);
-      if (piece.lastIndex > this.#unwantedUpTo && spareBytes >= 0) return;
+      const givesWay = lackingBytes > 0 && piece.lastIndex <= mayGoUpTo;
+      if (piece.lastIndex > this.#unwantedUpTo && !givesWay) return;
       await ('folder' in piece ? this.#copies.remove(piece) : this.#former?.remove(piece));
-      [bytes, spareBytes] = [bytes - piece.bytes, spareBytes + piece.bytes];
+      [bytes, lackingBytes] = [bytes - piece.bytes, lackingBytes - piece.bytes];
       const { firstIndex, lastIndex } = piece;
       this.#modules.logger.debug('copy of the older log deleted', { firstIndex, lastIndex });
     }
@@ -372,14 +375,9 @@ export class OlderLog implements OlderLogKeeper {
     this.#failure = { to: gap.to, waitMs, dueAtMs: clock.monotonicMs() + waitMs, problem, lacking };
   }
 
-  /** Returns the free bytes of the disk beyond a multiple of the journal's reserve. The result may be negative. */
-  async #spareBytes(reserves: number): Promise<number> {
-    const { freeBytes, reserveBytes } = await this.#modules.diskSpace();
-    return freeBytes - reserves * reserveBytes;
-  }
-
   async #checkDisk(bytes: number): Promise<void> {
-    if ((await this.#spareBytes(RESERVES.toFetch)) < bytes)
+    const { freeBytes, reserveBytes } = await this.#modules.diskSpace();
+    if (freeBytes - bytes < RESERVES_TO_FETCH * reserveBytes || this.#limits?.isDiskShort === true)
       throw new Error('the disk is nearly full: enlarge it, or lower the size in --retention');
   }
 

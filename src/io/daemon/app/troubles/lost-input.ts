@@ -13,7 +13,7 @@ import { expressionChecksOf } from '#fold/sources/conditions/compiled-checks.ts'
 import { checksOf, checksOfSeries } from '#state/match/checks.ts';
 import { owns, shardOf } from '#state/match/ownership.ts';
 import type { State } from '#state/state.ts';
-import { OVER_RETENTION } from '../../node/admission/admission.ts';
+import { DISK_FULL, OVER_RETENTION } from '../../node/admission/admission.ts';
 
 /** A loss is forgotten this long after it last happened. */
 const QUIET_MS = 10 * MINUTE_MS;
@@ -131,7 +131,8 @@ export class LostInput {
     if (reason === 'queue-full') {
       // A full disk and a missing leader have troubles of their own.
       const hasLeader = this.#node.troubles().every(({ kind }) => kind !== 'no-leader');
-      if (hasLeader && text() !== OVER_RETENTION.message) this.#note(this.#drops, words, true);
+      const lacksRoom = [DISK_FULL.message, OVER_RETENTION.message].includes(text());
+      if (hasLeader && !lacksRoom) this.#note(this.#drops, words, true);
       return;
     }
     const series = normalSeriesName(/\S+/.exec(text())?.[0].replace(/:$/, '') ?? '');

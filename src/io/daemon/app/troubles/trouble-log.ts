@@ -28,6 +28,7 @@ const LINES: Readonly<Record<TroubleKind, Lines>> = {
   'input-refused': { level: 'error', lasts: 'a limit refuses input' },
   'secret-file': { level: 'error', lasts: 'the file of a secret is unusable' },
   'backup-failed': { level: 'warn', lasts: 'backup failed' },
+  'disk-space': { level: 'warn', lasts: 'this node lacks disk space' },
   'accounts-flag-missing': { level: 'warn', lasts: 'this node lacks --accounts' },
 };
 

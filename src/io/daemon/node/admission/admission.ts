@@ -25,6 +25,10 @@ import { createTableLimits, type TableLimit } from './table-limits.ts';
 export interface AdmissionModules {
   /** Whether the history exceeds its size limit and old parts are being deleted. */
   readonly isPruning: () => boolean;
+  /** Whether the rest of the disk must be left for alerts and notifications. */
+  readonly isDiskFull?: () => boolean;
+  /** Called when readings are refused for one of these two reasons. */
+  readonly onNoRoom?: () => void;
   /** Proposes admitted commands. */
   readonly append: (commands: readonly Command[]) => Promise<Proposed>;
   /** Queues admitted readings. */
@@ -40,6 +44,12 @@ export const OVER_RETENTION: Refusal = {
   code: 'busy',
   message:
     'retention limit exceeded; readings are rejected until old segments are deleted (--retention)',
+};
+
+export const DISK_FULL: Refusal = {
+  ok: false,
+  code: 'busy',
+  message: "this node's disk is nearly full; readings are rejected until it has free space again",
 };
 
 /**
@@ -99,9 +109,9 @@ export class Admission {
    * `lost`.
    */
   admitReadings(readings: Observe, lost: OnReadingsLost): boolean {
-    const { isPruning, offer } = this.#modules;
+    const { offer } = this.#modules;
     const count = readings.ids.length;
-    const shed = isPruning() ? OVER_RETENTION : this.shed(count);
+    const shed = this.#refusalForRoom() ?? this.shed(count);
     if (shed !== null) {
       reportLeftOut({ ...shed, leftOut: count }, lost);
       return false;
@@ -126,13 +136,20 @@ export class Admission {
     return refuse(this.#context, 'memory', count, message);
   }
 
+  /** Returns the refusal of readings for which the disk or the size in `--retention` has no room, or else null. */
+  #refusalForRoom(): Refusal | null {
+    const { isDiskFull, isPruning, onNoRoom } = this.#modules;
+    const refusal = isDiskFull?.() === true ? DISK_FULL : isPruning() ? OVER_RETENTION : null;
+    if (refusal !== null) onNoRoom?.();
+    return refusal;
+  }
+
   #reserve(command: Command): Admitted {
     const limit = this.#limits[command.kind] as TableLimit<Command> | undefined;
     if (limit === undefined) return { command, refusal: null };
     const refusal =
-      command.kind === 'observe' && this.#modules.isPruning()
-        ? OVER_RETENTION
-        : this.shed(limit.inputs?.(command) ?? 1);
+      (command.kind === 'observe' ? this.#refusalForRoom() : null) ??
+      this.shed(limit.inputs?.(command) ?? 1);
     return refusal === null ? limit.reserve(command, this.#context) : { command: null, refusal };
   }
 

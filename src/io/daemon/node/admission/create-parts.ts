@@ -66,6 +66,8 @@ export function createAdmission(
   });
   const admission = new Admission(shared, {
     isPruning: () => parts().housekeeping.isPruning(),
+    isDiskFull: () => parts().housekeeping.reserve.isFull(),
+    onNoRoom: () => parts().housekeeping.reserve.readingsRejected(),
     append: (commands) => {
       if (commands.length === 1 && commands[0]?.kind === 'alerts') return pushes.push(commands[0]);
       const readable = readableCommands(machine.state, commands);

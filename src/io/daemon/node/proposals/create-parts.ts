@@ -11,9 +11,9 @@ export function createProposals(
   const { build, lifecycle, modules, options, parts, step } = context;
   const { cluster, floor, logTime, machine, peers, raft } = earlier;
   const { clock, log } = modules;
-  const { queueBytesMax = Infinity } = options;
+  const { diskBytes = Infinity, queueBytesMax = Infinity, retentionBytes } = options;
   const queue = new ProposalQueue(
-    Math.min(waitingBytesMaxFor(options.retentionBytes), queueBytesMax),
+    Math.min(waitingBytesMaxFor(Math.min(retentionBytes, diskBytes / 4)), queueBytesMax),
   );
   const proposer = new Proposer(
     { nodeId: log.identity.nodeId, incarnation: options.incarnation },

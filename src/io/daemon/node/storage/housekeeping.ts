@@ -7,6 +7,7 @@
  */
 
 import { LogLimiter } from '#base/lib/log-limiter.ts';
+import type { DataDisk } from '#base/ports/data-disk.ts';
 import type { NodeObserver, KeptView, View } from '#base/ports/node.ts';
 import type { SnapshotStore } from '#base/ports/snapshots.ts';
 import type { Clock, Logger } from '#base/ports/system.ts';
@@ -20,6 +21,7 @@ import type { State } from '#state/state.ts';
 import { pagesIn } from '#state/store/paged-table.ts';
 import { recentLeap } from '#state/time/leaps.ts';
 import { BackgroundPace, type Pauses } from './background-pace.ts';
+import { DiskReserve } from './disk-reserve.ts';
 import { Repacking } from './repacking.ts';
 import { hex } from './restore.ts';
 import { Retention, type RetentionModules, type RetentionOptions } from './retention.ts';
@@ -38,6 +40,7 @@ export interface HousekeepingModules extends Pick<RetentionModules, 'olderLog'> 
   readonly logger: Logger;
   readonly log: Log;
   readonly snapshots: SnapshotStore;
+  readonly dataDisk?: DataDisk;
   readonly observer: NodeObserver;
   readonly view: () => View;
   readonly keptView: () => KeptView;
@@ -115,6 +118,7 @@ const SNAPSHOT_PAUSES: Pauses = { pauseMs: 45, forMs: 4_000 };
 const COMPRESSION_PAUSES: Pauses = { pauseMs: 10, forMs: ROUND_MS };
 
 export class Housekeeping {
+  readonly reserve: DiskReserve;
   readonly #options: HousekeepingOptions;
   readonly #modules: HousekeepingModules;
   readonly #retention: Retention;
@@ -154,22 +158,33 @@ export class Housekeeping {
     this.#learnedAtMs = modules.clock.monotonicMs();
     this.#pace = new BackgroundPace(modules.clock);
     this.#warnings = new LogLimiter(modules);
+    this.reserve = new DiskReserve({
+      ...modules,
+      logBytes: () => modules.log.bytes,
+      compactionBytes: () => this.#retention.compactionBytes(),
+      onLack: () => this.#enforceRetention(),
+    });
     this.#repacking = new Repacking({
       ...modules,
       // Until a leader has raised the reducer version, an old release must be able to open this log and to copy its segments.
-      isAllowed: () => !this.#stopped && hasRule(modules.view().state, 'segmentsBySeries'),
+      isAllowed: (bytes) =>
+        !this.#stopped &&
+        hasRule(modules.view().state, 'segmentsBySeries') &&
+        this.reserve.hasRoomFor(bytes),
     });
     this.#isFarBehind = modules.log.lastIndex - snapshotIndex > FOLDED_MAX;
     this.#retention = new Retention(options, {
       ...modules,
       clock: { now: () => this.#confirmedNow() },
       state: () => modules.view().state,
+      reserve: this.reserve,
       newest: () => this.#snapshotIndex,
       takeSnapshot: () => this.#takeNow(),
     });
   }
 
   start(): void {
+    this.reserve.start();
     this.#nextRound(FIRST_ROUND_MS);
   }
 
@@ -275,6 +290,7 @@ export class Housekeeping {
     this.#stopped = true;
     this.#due = null;
     this.#cancelRound();
+    this.reserve.stop();
   }
 
   /** Waits for running tasks and takes a last snapshot, so that the next start has nothing to fold. */
@@ -355,7 +371,8 @@ export class Housekeeping {
 
   async #snapshot({ state, index, term, at, config, readings }: Point): Promise<void> {
     const { log, logger, observer, onSnapshot, snapshots } = this.#modules;
-    if (index <= this.#snapshotIndex) return;
+    // The log has all that a snapshot would hold, so on a full disk the snapshot can wait.
+    if (index <= this.#snapshotIndex || !this.reserve.hasRoomFor(0)) return;
     const chain = await log.chainAt(index);
     // The log has just restarted after a snapshot from the leader, which is about to be installed.
     if (chain === undefined && index < log.firstIndex) return;
@@ -434,6 +451,9 @@ export class Housekeeping {
    * only a replay would read that segment again.
    */
   async #compressClosed(): Promise<void> {
+    const plain = this.#modules.log.segments().filter((each) => each.closed && !each.compressed);
+    const largestBytes = plain.reduce((most, { bytes }) => Math.max(most, bytes), 0);
+    if (!this.reserve.hasRoomFor(largestBytes)) return;
     try {
       await this.#modules.log.compressClosed(
         this.#pace.begin(COMPRESSION_PAUSES, () => this.#isAwaited()),

@@ -20,8 +20,8 @@ const HINT = 'no data is lost; the segment stays larger, and is slower to query'
 export interface RepackingModules {
   readonly log: Pick<Log, 'repack' | 'segments'>;
   readonly logger: Logger;
-  /** Whether segments may be packed by series now. It is asked before each segment. */
-  readonly isAllowed: () => boolean;
+  /** Whether a segment of this size may be packed by series now. */
+  readonly isAllowed: (bytes: number) => boolean;
 }
 
 export class Repacking {
@@ -54,7 +54,7 @@ export class Repacking {
     this.#kept = new Set(waiting.map((it) => it.sequence).filter((it) => this.#kept.has(it)));
     let spentBytes = 0;
     for (const { bytes, file, sequence } of waiting.toReversed()) {
-      if (spentBytes >= ROUND_BYTES_MAX || !isAllowed()) return;
+      if (spentBytes >= ROUND_BYTES_MAX || !isAllowed(bytes)) return;
       if (this.#kept.has(sequence)) continue;
       spentBytes += Math.max(bytes, FILE_BYTES_MIN);
       const result = await log.repack(sequence);

@@ -10,8 +10,12 @@
  * - The cost of freeing space does not grow with the size of the snapshot store.
  * - Copies of the older log get only the space that is left. They go first, and never cause input to be refused.
  * - Input is refused while it arrives faster than old history can be dropped.
+ * - To restore the reserve of the disk, older backups go first, then the copies, and then the node's own log. If other
+ *   programs fill most of the disk, the last three days of the log stay.
  */
 
+import { DAY_MS } from '#base/lib/time/durations.ts';
+import type { DataDisk, DiskSpace } from '#base/ports/data-disk.ts';
 import type { OlderLogKeeper, OlderLogLimits } from '#base/ports/older-log.ts';
 import type { KeptSnapshot, SnapshotStore } from '#base/ports/snapshots.ts';
 import type { Clock, Logger } from '#base/ports/system.ts';
@@ -23,6 +27,7 @@ import { runToCompletion } from '#state/store/interruptible.ts';
 import { GRACE_MS, recentLeap } from '#state/time/leaps.ts';
 import { WAITING_PART } from '../proposals/proposals.ts';
 import { expiredAtOf } from './age-limit.ts';
+import type { DiskReserve } from './disk-reserve.ts';
 import { droppedFrom } from './thinning.ts';
 
 export interface RetentionOptions {
@@ -43,6 +48,9 @@ export interface RetentionModules {
   readonly log: Log;
   readonly snapshots: SnapshotStore;
   readonly olderLog?: Pick<OlderLogKeeper, 'retain'>;
+  /** Without these two modules, only the limits of `--retention` apply. */
+  readonly dataDisk?: Omit<DataDisk, 'space'>;
+  readonly reserve?: Pick<DiskReserve, 'hasRoomFor' | 'isShort' | 'restore'>;
   /** Returns the index of the newest snapshot that the Raft core knows of. */
   readonly newest: () => number;
   /** Takes a snapshot now. Returns false if nothing was applied since the last snapshot. */
@@ -82,6 +90,8 @@ const IN_FLIGHT_BYTES_MAX = 16 * 1024 * 1024;
 const STEPS_MAX = 500;
 /** The log before the oldest snapshot is dropped all at once if it spans at most this many snapshot intervals. */
 const SHORT_STRETCH = 5;
+/** This much log stays if other programs fill most of the disk. They would probably take its space too. */
+const KEPT_FROM_OTHERS_MS = 3 * DAY_MS;
 
 /**
  * The size of a segment as a fraction of the retention size. The log is dropped in whole segments, so a small limit
@@ -123,7 +133,16 @@ export class Retention {
   }
 
   async enforce(): Promise<void> {
-    await this.#enforceBytes(await this.#enforceAge());
+    const ageLimit = await this.#enforceAge();
+    await this.#enforceBytes(ageLimit);
+    await this.#modules.reserve?.restore((lackingBytes, space) =>
+      this.#freeDisk(lackingBytes, space, ageLimit),
+    );
+  }
+
+  /** Returns the free space that a compaction of the snapshot store may need. */
+  compactionBytes(): number {
+    return Math.min(REWRITTEN_BYTES_MAX, this.#snapshotBytes);
   }
 
   /**
@@ -154,11 +173,7 @@ export class Retention {
   async #enforceBytes(ageLimit: AgeLimit): Promise<void> {
     for (let step = 0; step < STEPS_MAX; step++) {
       const excess = (await this.#bytes()) + this.#reserved() - this.#bytesMax;
-      await this.#modules.olderLog?.retain({
-        ...ageLimit,
-        bytesMax: this.#bytesMax - this.#snapshotBytes - this.#reserved(),
-        snapshots: await this.#usable(),
-      });
+      await this.#retainCopies(ageLimit);
       if (excess <= 0) {
         this.#isOver = false;
         this.#hasWarned = false;
@@ -174,16 +189,57 @@ export class Retention {
     }
   }
 
-  /** Frees some disk space. Returns false if nothing more may be dropped. */
-  async #freeSpace(excess: number): Promise<boolean> {
+  /**
+   * Frees `lackingBytes` of the disk. It counts the sizes of the node's own files, and does not measure the disk again. So
+   * it deletes no more than that, even if the file system reports the freed space late.
+   */
+  async #freeDisk(lackingBytes: number, space: DiskSpace, ageLimit: AgeLimit): Promise<void> {
+    const { dataDisk } = this.#modules;
+    const ownBytes = async (): Promise<number> =>
+      (await this.#bytes()) + ((await dataDisk?.otherOwnBytes()) ?? 0);
+    const neededBytes = async (): Promise<number> => (await ownBytes()) + this.compactionBytes();
+    const othersBytes = space.totalBytes - space.freeBytes - (await ownBytes());
+    const keptFromAt = othersBytes > space.totalBytes / 2 ? this.#keptFromOthersAt() : Infinity;
+    const bytesMax = (await neededBytes()) - lackingBytes;
+    await dataDisk?.deleteOlderBackups(lackingBytes);
+    await this.#retainCopies(ageLimit, { bytes: (await neededBytes()) - bytesMax, keptFromAt });
+    for (let step = 0; step < STEPS_MAX; step++) {
+      const excess = (await neededBytes()) - bytesMax;
+      if (excess <= 0 || !(await this.#freeSpace(excess, keptFromAt))) return;
+    }
+  }
+
+  /** Returns the log time from which the log stays if other programs fill the disk. A leap makes no log look older. */
+  #keptFromOthersAt(): number {
+    const [now, state] = [this.#modules.clock.now(), this.#modules.state?.() ?? INITIAL_STATE];
+    const leap = recentLeap(state.facts, now);
+    return leap === null
+      ? expiredAtOf(state, now, KEPT_FROM_OTHERS_MS)
+      : now - leap.ms - KEPT_FROM_OTHERS_MS;
+  }
+
+  async #retainCopies(ageLimit: AgeLimit, toFree?: OlderLogLimits['toFree']): Promise<void> {
+    await this.#modules.olderLog?.retain({
+      ...ageLimit,
+      bytesMax: this.#bytesMax - this.#snapshotBytes - this.#reserved(),
+      snapshots: await this.#usable(),
+      isDiskShort: this.#modules.reserve?.isShort() ?? false,
+      ...(toFree && { toFree }),
+    });
+  }
+
+  /** Frees some disk space, but keeps the history from the log time `keptFromAt` on. Returns false if nothing more may go. */
+  async #freeSpace(excess: number, keptFromAt = Infinity): Promise<boolean> {
     if (this.#isWorthCompacting(excess) && (await this.#compact())) return true;
-    if (await this.#dropOldest(excess)) return true;
-    if (this.#canCutMore() && (await this.#modules.takeSnapshot())) return true;
+    if (await this.#dropOldest(excess, keptFromAt)) return true;
+    const canCutMore = keptFromAt === Infinity && this.#canCutMore();
+    if (canCutMore && (await this.#modules.takeSnapshot())) return true;
     return this.#compact();
   }
 
-  /** Frees the space of deleted snapshots. Returns false if there are none. */
+  /** Frees the space of deleted snapshots. Returns false if there are none, or if the disk has no room for that work. */
   async #compact(): Promise<boolean> {
+    if (this.#modules.reserve?.hasRoomFor(0) === false) return false;
     const hasFreed = await this.#modules.snapshots.reclaim();
     if (hasFreed) this.#snapshotsPeak = 0;
     return hasFreed;
@@ -214,7 +270,7 @@ export class Retention {
   /** Returns the space reserved for writes that do not check the limit. */
   #reserved(): number {
     const inFlight = Math.min(IN_FLIGHT_BYTES_MAX, this.#options.retentionBytes * WAITING_PART);
-    return inFlight + Math.min(REWRITTEN_BYTES_MAX, this.#snapshotBytes);
+    return inFlight + this.compactionBytes();
   }
 
   async #bytes(): Promise<number> {
@@ -223,9 +279,9 @@ export class Retention {
   }
 
   /** Drops the oldest part of the history. Returns false if nothing may be dropped. */
-  async #dropOldest(excess: number): Promise<boolean> {
+  async #dropOldest(excess: number, keptFromAt: number): Promise<boolean> {
     const usable = await this.#usable();
-    const [oldest, ...others] = usable;
+    const [oldest, ...others] = usable.filter(({ at }) => at <= keptFromAt);
     if (oldest === undefined) return false;
     if (await this.#cutStretch(oldest)) return true;
     // The log gives only its share of `excess`, because the snapshots and their reserve shrink with the log.

@@ -169,9 +169,14 @@ describe('retention', () => {
 
   it('deletes copies when the disk is nearly full', async () => {
     const member = await newcomer(await founder(100));
-    // The free space is fixed here, so a check of retention in the background would delete one more copy.
+    // The lack is fixed here, so a check of retention in the background would delete one more copy.
     await member.olderLog.close();
-    member.freeBytes = 2e6 - 1;
+    // Other programs fill the disk, and the copies are younger than three days.
+    Object.assign(member, { lackingBytes: 1, diskBytes: 1e12 });
+    await member.retention.enforce();
+    expect(await member.copies()).toEqual(['1-28', '29-100']);
+
+    member.diskBytes = 0;
     await member.retention.enforce();
     expect(await member.copies()).toEqual(['29-100']);
   });

@@ -54,6 +54,9 @@ export class Member {
   /** May change each answer on its way to this member. */
   onWire = (bytes: Uint8Array, _what: string): Uint8Array => bytes;
   freeBytes = Infinity;
+  /** What the reserve of the disk lacks. Other programs have the rest of `diskBytes`. */
+  lackingBytes = 0;
+  diskBytes = 0;
   /** Runs before each segment of the former log is stored. */
   beforeFormer: () => unknown = () => undefined;
   /** The state that retention sees. */
@@ -97,6 +100,18 @@ export class Member {
         log,
         snapshots,
         olderLog: { retain: (limits) => this.olderLog.retain(limits) },
+        dataDisk: {
+          otherOwnBytes: async () => this.olderLog.bytes(),
+          deleteOlderBackups: async () => undefined,
+        },
+        reserve: {
+          hasRoomFor: () => true,
+          isShort: () => this.lackingBytes > 0,
+          restore: async (free) => {
+            if (this.lackingBytes === 0) return;
+            await free(this.lackingBytes, { freeBytes: 0, totalBytes: this.diskBytes });
+          },
+        },
         state: () => this.state,
         newest: () => log.lastIndex,
         takeSnapshot: () => Promise.resolve(false),
