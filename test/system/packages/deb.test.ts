@@ -52,13 +52,16 @@ it('installs, serves as its unit says, reloads, upgrades, and keeps the data whe
   const [user, state] = [setting('User'), `/var/lib/${setting('StateDirectory')}`];
   await asRoot(`install -d -m ${setting('StateDirectoryMode')} -o ${user} -g ${user} ${state}`);
   await asRoot(`sed -i 's/^ARGS=""/ARGS="--name from-default"/' /etc/default/tocsin`);
+  const backups = setting('ReadWritePaths');
+  const variables = [...unit.matchAll(/^Environment=(.*)/gm)].map(([, line]) => line).join(' ');
+  const writable = [state, backups].flatMap((folder) => ['--bind', root + folder, folder]);
   const startService = () =>
     startIn(
-      ['--ro-bind', root, '/', '--bind', root + state, state, '--cap-add', 'ALL'],
+      ['--ro-bind', root, '/', ...writable, '--cap-add', 'ALL'],
       ...`setpriv --reuid=${user} --regid=${user} --clear-groups --bounding-set=-all sh -aec`.split(
         ' ',
       ),
-      `. ${setting('EnvironmentFile')}; cd ${setting('WorkingDirectory')}; exec ${setting('ExecStart')}`,
+      `${variables}; . ${setting('EnvironmentFile')}; cd ${setting('WorkingDirectory')}; exec ${setting('ExecStart')}`,
     );
   const node = await startService();
   expect(node.log.join('\n')).toContain('from-default');
@@ -72,6 +75,7 @@ it('installs, serves as its unit says, reloads, upgrades, and keeps the data whe
   );
   await expect.poll(() => node.log.join('\n')).toContain('configuration applied');
   await expectMainJob(node.pid, 'carbon');
+  await expect.poll(() => node.log.join('\n')).toContain(`"file":"${backups}/tocsin-`);
   expect(await node.stop('SIGTERM')).toBe(0);
 
   await asRoot(`sed -i 's/^#TOCSIN_ACCOUNTS/TOCSIN_ACCOUNTS/' /etc/default/tocsin`);
