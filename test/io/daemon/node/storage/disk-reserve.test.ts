@@ -51,7 +51,11 @@ async function nodeOn(totalBytes: number, freeBytes: number) {
   const retention = new Retention(
     { snapshotEntries: 1, retentionBytes: 20e9, retentionMs: 14 * DAY_MS },
     {
-      ...{ clock, dataDisk, log, reserve, snapshots },
+      clock,
+      dataDisk,
+      log,
+      reserve,
+      snapshots,
       logger: { debug: ignore, info: ignore, warn: ignore, error: ignore },
       state: () => world.state,
       newest: () => 10,
