@@ -11,6 +11,7 @@ import { offsetAt } from '#base/lib/time/zone.ts';
 import type { Route } from '#commands/config/config.ts';
 import { fingerprint, labelValue, type Labels } from '#commands/labels.ts';
 import { isNotice } from '#commands/notifications/decisions.ts';
+import { STILL_SENDING } from '#fold/alerting/alerts/missed-ticks.ts';
 import { receiverOf } from '#service/queries/wording/names.ts';
 import { routesOfLabels, routingOf } from '#state/match/routing.ts';
 import type { AlertingState } from '#state/state.ts';
@@ -198,7 +199,8 @@ export class Noise {
         if (event.integration !== '') this.#onOutcome(event, reader);
         return;
       case 'withhold':
-        this.#failing.delete(destinationKey(event));
+        // A tick that waits for the failing message does not end that message.
+        if (event.reason !== STILL_SENDING) this.#failing.delete(destinationKey(event));
         return;
       case 'replaced':
         if (event.replacedBy === null) this.#failing.delete(destinationKey(event));
