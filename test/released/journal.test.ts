@@ -1,105 +1,33 @@
-/** On the logs of every release, each tool gives the same answer from the journal as from a replay. */
+/**
+ * On the logs of every release, each tool gives the same answer from the journal as from a replay. The long form takes
+ * half of the files here, and the other half in `journal.long.test.ts`.
+ */
 
 import path from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
-import { afterAll, beforeAll, expect, it } from 'vitest';
-import { verifyJournal } from '../../src/io/replay/verify/journal.ts';
-import { decodeBatch } from '../../src/log/codec.ts';
-import { freezeStates } from '../../src/projections/fold/state/transaction.ts';
+import { it } from 'vitest';
 import { temporaryFolder } from '../io/cli/recording.ts';
-import * as tools from '../io/replay/journal/journals.ts';
 import { sampled, thorough } from '../support/thorough.ts';
+import { compare, halfOfFiles, testJournalsOf } from './journal-comparison.ts';
 import { LOGS, pinnedFiles, readLogs } from './pinned-logs.ts';
 
 /** The short form leaves out the logs of single guards, and the runs of the simulator, which take long. */
-const CANDIDATES = pinnedFiles().filter((file) => thorough(true, !/\/(without|sim)-/.test(file)));
+const CANDIDATES = pinnedFiles().filter((file) => !/\/(without|sim)-/.test(file));
 
 /** The area of a file is the first word of its name, such as `heartbeats`. */
 const areaOf = (file: string) => path.basename(file).split('-')[0];
 
 /** The short form takes the first file of each area, and every eighth file after it. */
-const FILES = [...new Set(CANDIDATES.map(areaOf))].flatMap((area) =>
+const SAMPLE = [...new Set(CANDIDATES.map(areaOf))].flatMap((area) =>
   sampled(
     CANDIDATES.filter((file) => areaOf(file) === area),
     8,
   ),
 );
 
-/**
- * The journal has the configuration after each entry. So it lists no reload that the fold has refused, and of two reloads
- * in one entry it lists the last. `applied` has the indexes of the entries that have applied a file.
- */
-function appliedAmong<Revision extends { index: number; number: number }>(
-  revisions: readonly Revision[],
-  applied: readonly unknown[],
-) {
-  let dropped = 0;
-  return revisions.flatMap((each, i) => {
-    const isReload = each.number !== revisions[i - 1]?.number;
-    const next = revisions[i + 1];
-    const isReplaced = next?.index === each.index && next.number !== each.number;
-    if (!isReload || (applied.includes(each.index) && !isReplaced))
-      return [{ ...each, number: each.number - dropped }];
-    dropped++;
-    return [];
-  });
-}
+testJournalsOf(thorough(halfOfFiles(0), SAMPLE));
 
-/**
- * In this log, an imported alert is resolved by its first push, and so never fires. The journal has a story of the
- * resolution, which a replay lacks.
- */
-const MORE_IN_JOURNAL = /also when the resolved alert is the first push$/;
-
-/**
- * In this log, a note is written on alerts that have just resolved, and the shorter range ends before the note. The
- * journal has the note. A replay finds only late notes beyond its range, because it does not fold that far.
- */
-const NOTE_BEYOND_RANGE = /^says which alerts got the note, firing alerts first/;
-
-/** In this log, one entry has several changes by one person. The journal lists them together, and a replay one by one. */
-const CHANGES_IN_ONE_ENTRY = /^an account ends even if one entry makes it/;
-
-function joinedByEntry(revisions: readonly { index: number; by: string; changes: unknown[] }[]) {
-  const joined: (typeof revisions)[number][] = [];
-  for (const each of revisions) {
-    const last = joined.at(-1);
-    const isSame = isDeepStrictEqual({ ...last, changes: [] }, { ...each, changes: [] });
-    if (isSame) last!.changes.push(...each.changes);
-    else joined.push({ ...each, changes: [...each.changes] });
-  }
-  return joined;
-}
-
-beforeAll(() => freezeStates(thorough(true, false)));
-afterAll(() => freezeStates(true));
-
-it.each(FILES)('the journal of %s answers as a replay does', async (file) => {
-  const folder = await temporaryFolder();
-  for (const [i, { entries, title }] of sampled(readLogs(path.join(LOGS, file)), 40).entries()) {
-    const directory = path.join(folder, String(i));
-    // Each restart begins another file. A file in the middle of a range is read in another way than its first and last.
-    const ends = [0, 1, 2, 3].map((third) => Math.floor((third * entries.length) / 3));
-    for (const [n, to] of ends.slice(1).entries())
-      await tools.writeJournal(directory, entries, { from: ends[n]! + 1, to });
-    const [replayed, recorded] = [[], [directory]].map((each) => tools.recordingOf(entries, each));
-    const timeAt = (share: number) =>
-      ({ kind: 'time', at: decodeBatch(entries[Math.floor(share * entries.length)]!).at }) as const;
-    const shorter = { from: timeAt(0.4), to: timeAt(0.8) };
-    const ranges = NOTE_BEYOND_RANGE.test(title) ? [tools.ALL] : [tools.ALL, shorter];
-    for (const range of MORE_IN_JOURNAL.test(title) ? [] : ranges)
-      expect
-        .soft(await tools.answersOf(recorded!, range), title)
-        .toEqual(await tools.answersOf(replayed!, range));
-    const [ofJournal, ofLog] = await Promise.all([recorded!, replayed!].map(tools.revisionsIn));
-    const reloads = (await tools.timelineIn(replayed!)).filter(({ what }) => what === 'config');
-    const applied = reloads.map(({ index }) => index);
-    const expected = appliedAmong(ofLog!, applied);
-    expect
-      .soft(ofJournal, title)
-      .toEqual(CHANGES_IN_ONE_ENTRY.test(title) ? joinedByEntry(expected) : expected);
-    expect
-      .soft(await verifyJournal(recorded!, true), title)
-      .toMatchObject({ comparedEntries: entries.length, differences: [] });
-  }
+it('a message counts as failed once if a tick waits for it between two failed attempts', async () => {
+  const logs = readLogs(path.join(LOGS, '5502540/notifications-delivery.msgpack.br'));
+  const log = logs.find(({ title }) => title.includes('if only the start arrived'));
+  await compare(log!, await temporaryFolder());
 });
