@@ -3,7 +3,7 @@
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { defineConfig, type Plugin } from 'vitest/config';
-import { OPTIMIZE_LATER, OPTIMIZE_LATER_ENV } from './test/support/node-flags.ts';
+import { OPTIMIZE_LATER, QUICK_START_ENV } from './test/support/node-flags.ts';
 import { CostlyFirst } from './test/support/sequencer.ts';
 import { thorough } from './test/support/thorough.ts';
 import { WORKERS } from './test/support/workers.ts';
@@ -108,7 +108,7 @@ export default defineConfig({
       ...OPTIMIZE_LATER,
     ],
     // The long run and the tests of packages start each program without flags of Node.js, as users do.
-    env: testsPackages ? {} : thorough({}, OPTIMIZE_LATER_ENV),
+    env: testsPackages ? {} : thorough({}, QUICK_START_ENV),
     // Generous: no test measures time, so a timeout only ever means that something hangs.
     // In the long run, one property can compute for minutes.
     testTimeout: thorough(900_000, 120_000),

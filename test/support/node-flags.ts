@@ -11,9 +11,16 @@ const hasBudgetFlag = process.version.startsWith('v20.');
  */
 export const OPTIMIZE_LATER = hasBudgetFlag ? ['--interrupt-budget=1500000'] : [];
 
-const PRELOAD = JSON.stringify(path.join(import.meta.dirname, 'optimize-later.cjs'));
+const preload = (name: string) =>
+  `--require ${JSON.stringify(path.join(import.meta.dirname, name))}`;
 
-/** In this environment, each process of Node.js sets the same flag, however it is started. */
-export const OPTIMIZE_LATER_ENV = hasBudgetFlag
-  ? { NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --require ${PRELOAD}`.trim() }
+const QUICK_START = [
+  '--experimental-vm-modules',
+  preload('code-cache.cjs'),
+  preload('optimize-later.cjs'),
+];
+
+/** In this environment, each process of Node.js sets the same flag, however it is started, and reuses compiled code. */
+export const QUICK_START_ENV = hasBudgetFlag
+  ? { NODE_OPTIONS: [process.env['NODE_OPTIONS'] ?? '', ...QUICK_START].join(' ').trim() }
   : {};
