@@ -56,7 +56,7 @@ it('a calendar link works until it is revoked, and its token is in no file or lo
   const data = `${folder}/n${all.indexOf(next) + 1}`;
   await output('export', data, '--redact', '--out', `${folder}/export`);
   const redacted = await output('replay', `${folder}/export`, '--no-color');
-  expect(redacted).toMatch(/calendar link .*revoked/);
+  expect(await output('replay', `${folder}/export`, '-o', 'jsonl')).toContain('"what":"revoke"');
   expect(
     redacted + (await output('snapshot', 'show', `${folder}/export`, 'now', '-o', 'wide')),
   ).not.toMatch(/ana-lopes|her-phone|primary/);

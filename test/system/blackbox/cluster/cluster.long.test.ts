@@ -138,7 +138,7 @@ describe('nodes that may not join', () => {
       const again = await site.start('n3', '--join', n1.addresses.peer);
       await together([n1, n2, again]);
       const ghost = await site.start('copy', '--name', 'n3', '--join', n1.addresses.peer);
-      await until(() => ghost.log.some((line) => line.includes('was removed from')));
+      await ghost.logged('"trouble":"removed"');
       await until(async () => !(await isReady(ghost)));
       await push([n2], 'Fine');
     },

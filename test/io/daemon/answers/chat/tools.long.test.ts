@@ -68,9 +68,12 @@ checks: [{name: Load, series: load, above: 5}]`,
   const edit = await telegram.until(() => telegram.callsOf('editMessageText')[0]);
   expect(JSON.stringify(edit)).toMatch(/Value 9\b.*threshold 5\b.*Acknowledged.*zoe/);
 
-  await until(async () => (await ask('status')).stdout.includes('cannot arrive'));
-  expect(await ask('check', 'receiver', 'team')).toMatchObject({
-    code: 1,
-    stdout: expect.stringContaining('answers cannot arrive'),
-  });
+  await expect
+    .poll(() => node.get('/tocsin/v1/status'))
+    .toMatchObject({ attention: { downConnections: [{ integration: 'team/telegram[0]' }] } });
+  const { code, stdout } = await ask('check', 'receiver', 'team', '-o', 'json');
+  expect(code).toBe(1);
+  expect(JSON.parse(stdout).deliveries).toContainEqual(
+    expect.objectContaining({ wayBack: expect.objectContaining({ problem: expect.any(String) }) }),
+  );
 });
