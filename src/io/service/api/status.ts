@@ -165,6 +165,7 @@ const troubleSchema = z.object({
   problem: z.string().describe('What is wrong, and where.'),
   consequence: z.string().describe('What does not work as a result.'),
   remedy: z.string().describe('What the operator should do.'),
+  isCritical: z.boolean().optional().describe('Whether the trouble wakes somebody if it lasts.'),
   addresses: stringList
     .optional()
     .describe('For `refused-sender`: the addresses that `problem` names.'),
