@@ -207,7 +207,7 @@ test('Ben comes on call, and hears of the alert that Ana has acknowledged', asyn
   `);
 });
 
-test('Twilio refuses the token: the push message pages, and Ana is told of the failing channels', async () => {
+test('Twilio refuses the token: the push message pages, and `delivery_failures` tells Ana of the failing channels', async () => {
   const { ledger } = await play(
     {
       '02:55': (week) => week.twilioAnswers(401, { code: 20003, message: 'Authenticate' }),
@@ -215,7 +215,7 @@ test('Twilio refuses the token: the push message pages, and Ana is told of the f
       '03:02': (week) => week.usesLink('ana'),
       '03:20': null,
     },
-    GUIDED,
+    { ...GUIDED, sections: 'delivery_failures: {severity: warning}' },
   );
   expect(ledger).toMatch(/03:00:05 ana ntfy 5 .*DiskFull/);
   expect(ledger).toMatch(
