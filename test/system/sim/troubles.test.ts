@@ -7,7 +7,7 @@ import { thorough } from '../../support/thorough.ts';
 import { runCluster } from './runs.ts';
 import { seedsFrom, testSeeds } from './seeds.ts';
 
-const SEEDS = thorough(seedsFrom(1, 30), [3]);
+const SEEDS = thorough(seedsFrom(1, 30), [3, 10]);
 const CONDITIONS = [
   'new leader during a trouble',
   'one alert for a cause on three members',
