@@ -23,8 +23,8 @@ export const LIFE_CYCLE_MUTANTS: readonly Mutant[] = [
   mutant(
     'the end of a push ends an alert that a check fires too',
     'fold/alerting/alerts/alerts',
-    'if (!passToNextSource(tx, key, after)) resolveAlert(',
-    'resolveAlert(',
+    'if (passToNextSource(tx, key, after)) return;',
+    '',
   ),
   mutant(
     'a check is ok before its first reading after an edit',
