@@ -85,6 +85,8 @@ export interface ApiHarness {
   readonly logLines: readonly string[];
   /** Each `METHOD /path` that the server has, as its router writes it. */
   readonly routes: () => readonly string[];
+  /** The troubles of the node, and of the senders that the server has refused. */
+  readonly troubles: HttpModules['troubles'];
   readonly request: (path: string, init?: RequestInit) => Promise<ApiResponse>;
   readonly get: (path: string) => Promise<ApiResponse>;
   readonly post: (path: string, body: unknown) => Promise<ApiResponse>;
@@ -186,6 +188,7 @@ export async function openHarness(
     logged,
     logLines,
     routes: () => routeList(all, modules),
+    troubles: modules.troubles,
     request,
     get: (path) => request(path),
     post: (path, body) => request(path, { method: 'POST', body: bodyOf(body) }),
