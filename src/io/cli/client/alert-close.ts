@@ -28,7 +28,7 @@ interface CloseFlags extends NodeFlags {
 export function closeCommand(io: CommandIo): Command {
   return new Command('close')
     .description(
-      'close the alerts of intakes and the pages by hand that match, and print their fingerprints',
+      'close the matching alerts of intakes, pages by hand and troubles of lost sources, and print their fingerprints',
     )
     .argument(
       '<matchers...>',

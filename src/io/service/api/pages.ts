@@ -149,7 +149,7 @@ export const PAGE_OPERATIONS = {
     path: '/alerts/close',
     scope: 'silence',
     summary:
-      'Closes firing alerts of intakes, and pages by hand. If only other alerts are selected, the status is 409.',
+      'Closes firing alerts of intakes, pages by hand, and troubles of lost sources. If only other alerts are selected, the status is 409.',
     body: json(closeRequestSchema),
     answer: json(closeAnswerSchema),
   },
