@@ -18,6 +18,7 @@ import {
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { SetMember } from '../../../../src/commands/cluster/membership.ts';
+import { CLUSTER, LOST_SOURCE } from '../../../../src/commands/cluster/troubles.ts';
 import type { Config } from '../../../../src/commands/config/config.ts';
 import { fingerprint, labelsFrom } from '../../../../src/commands/labels.ts';
 import { ABSENCES } from '../../../../src/commands/on-call/overrides.ts';
@@ -41,7 +42,7 @@ import {
   onCall,
   take,
 } from '../../../projections/on-call/scenario.ts';
-import { critical, Site } from '../../../projections/reload/site.ts';
+import { critical, FILE, Site } from '../../../projections/reload/site.ts';
 import { RELEASES } from '../../../released/from-git.ts';
 import {
   account,
@@ -71,6 +72,7 @@ import {
 import { define, ownRoute, put, remove } from '../../../support/scenario-definitions.ts';
 import { Scenario } from '../../../support/scenario.ts';
 import { override, PEOPLE, rotation } from '../../../support/schedules.ts';
+import { report, trouble } from '../../../support/trouble-commands.ts';
 import { Captured } from '../../cli/recording.ts';
 import { crashImage, metaOf, openStore, removeTemporaryFolders, temporaryFolder } from './store.ts';
 
@@ -102,6 +104,7 @@ const CURRENT = (
     { suffix: '-fold-12-accounts', reducers: 12, story: changedCredentials },
     { suffix: '-fold-13', reducers: 13, story: startWithFastClock },
     { suffix: '-fold-13-accounts', reducers: 13, story: demotedAdmin },
+    { suffix: '-fold-14', reducers: 14, story: lostSources },
   ] satisfies Golden[]
 ).map((each) => ({ ...each, golden: path.join(GOLDENS, `v${SNAPSHOT_FORMAT}${each.suffix}`) }));
 
@@ -168,6 +171,26 @@ describe('the golden store v1', () => {
     await store.close();
     const confState = { ...EMPTY_CONFIG, voters: ['node-1'] };
     expect(manifest).toMatchObject({ format: 1, config: { index: 0, confState } });
+  });
+});
+
+describe('the golden store v2-fold-14', () => {
+  it('has troubles, a last resort, each kind of heard source, marked alerts, and heartbeats that an outage has covered', async () => {
+    const store = await openStore(crashImage(path.join(GOLDENS, 'v2-fold-14', 'store')));
+    const { state } = await store.load();
+    await store.close();
+    const rows = (table) => [...entries(table)].map(([, row]) => row);
+    expect(rows(state.troubles).map(({ reporters }) => reporters)).toContainEqual(['n1', 'n2']);
+    expect(rows(state.alerts).flatMap(({ lastResort }) => lastResort ?? [])).toEqual(['urgent']);
+    expect(Object.fromEntries(entries(state.heardSources))).toMatchObject({
+      carbon: { kind: 'stream' },
+      'monitor graphite': { kind: 'monitor', isForgotten: true },
+      Watchdog: { kind: 'watchdog', hasStopped: true },
+    });
+    expect(rows(state.alerts).some(({ unreportedSince }) => unreportedSince)).toBe(true);
+    expect(rows(state.alerts).some(({ isRecovering }) => isRecovering)).toBe(true);
+    expect(get(state.heartbeats, 'hourly')?.awaitedRun).toBeDefined();
+    expect(get(state.heartbeats, 'daily')?.down?.outageMs).toBeDefined();
   });
 });
 
@@ -663,4 +686,43 @@ function startWithFastClock(reducers: number, onHalf: (scenario: Scenario) => vo
   const scenario = new Scenario({ reducers, config: config(ON_CALL) });
   onHalf(scenario.append(override('o1', 'cy', scenario.now, scenario.now + span('7d'))));
   return scenario.dies().wait('365d').leads('node-1');
+}
+
+/**
+ * What version 14 keeps: sources that have worked, troubles with a last resort, pings that were due during an outage, an
+ * unanswered alert whose sender is silent, and a recovery from a clock that is ahead.
+ */
+function lostSources(reducers: number, onHalf: (scenario: Scenario) => void): Scenario {
+  const site = new Site(
+    `${FILE}
+trouble_alerts: true
+checks: [{name: HighCpu, series: 'servers.*.cpu', above: 90}]
+monitors: [{name: graphite, graphite: {url: 'http://127.0.0.1:9', targets: ['servers.*.cpu']}}]
+heartbeats:
+  - {name: hourly, cron: '20 * * * *', grace: 1m}
+  - {name: daily, cron: '20 0 * * *', grace: 1m}`,
+    reducers,
+  );
+  const poll = { names: ['graphite.up'], ids: Int32Array.of(-1), values: Float64Array.of(1) };
+  site
+    .append({ kind: 'observe', source: 'graphite', ...poll })
+    .ping('hourly')
+    .ping('daily');
+  for (const clock of ['1:00', '3:00'])
+    site.at(clock).reading('servers.a.cpu', 1).push({ alertname: 'Watchdog' }, { until: '6:00' });
+  onHalf(site);
+  site.at('18:00').dies().at('25:00').leads('node-2').at('40:00');
+  const watchdog = trouble(LOST_SOURCE, 'Watchdog', true);
+  const monitor = trouble(LOST_SOURCE, 'monitor graphite', true);
+  const lastResorts = [{ fingerprint: fingerprint(watchdog.labels), to: 'urgent' } as const];
+  const ofMembers = [{ ...trouble('input-refused'), expires: true } as const];
+  return site
+    .append(report(CLUSTER, [watchdog, monitor], { lastResorts }))
+    .append(report('n1', ofMembers), report('n2', ofMembers))
+    .at('42:00')
+    .append({ kind: 'closePage', fingerprint: fingerprint(monitor.labels), closedBy: 'ana' })
+    .push(critical('Silent'), { until: '43:00' })
+    .push(critical('Healed'), { until: '50:00' })
+    .at('44:00')
+    .push(critical('Healed'), { from: '42:00', until: '44:20' });
 }
