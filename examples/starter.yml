@@ -1,6 +1,6 @@
 # Tocsin's configuration: an Alertmanager file, plus checks. It works as it is.
 # To page your team without an edit of this file, start Tocsin and open http://127.0.0.1:9093/#/setup.
-# After an edit, run `tocsin check config tocsin.yml`. Then reload: send the node SIGHUP.
+# After an edit, run `tocsin reload`. If the file has a mistake, the running configuration stays.
 # A restart applies the file too, but only a reload sends refused pages again after you replace a token file.
 
 # Enter each provider once. A person then needs only a phone number, a topic or a user key.

@@ -2,29 +2,11 @@
 
 import { describe, expect, test } from 'vitest';
 import { PEOPLE } from '../week/team.ts';
-import { DAY, HOUR, lines, MINUTE, Watch } from './watch.ts';
+import { passes, REFUSED, WATCHDOG, withLostPrometheus } from './cases.ts';
+import { DAY, HOUR, MINUTE, Watch } from './watch.ts';
 
 const CPU = `checks: [{name: HighCpu, series: 'servers.*.cpu', above: 90, severity: critical}]`;
 const GRAPHITE = `monitors: [{name: graphite, graphite: {url: 'http://graphite.invalid', targets: ['servers.*.cpu']}}]`;
-const WATCHDOG = { alertname: 'Watchdog', severity: 'none' };
-const REFUSED = {
-  kind: 'refused-sender',
-  since: 0,
-  isCritical: true,
-  problem: 'n1 refuses alerts from Prometheus at 10.0.0.7, which sends no credentials.',
-  consequence: 'Nobody is notified of what a refused sender reports.',
-  remedy: 'Give it a token.',
-} as const;
-
-const passes = async (watch: Watch, ms: number) => lines(await watch.pass(ms));
-
-async function withLostPrometheus(sections = ''): Promise<Watch> {
-  const watch = await Watch.start(sections);
-  const stop = watch.every(MINUTE, () => watch.pushes(WATCHDOG));
-  expect(await passes(watch, 5 * MINUTE)).toEqual([]);
-  stop();
-  return watch;
-}
 
 describe('Prometheus', () => {
   test('stops: the person on call is paged, and then her backup', async () => {
@@ -80,7 +62,7 @@ describe('Prometheus', () => {
   test('is refused: one page, although its Watchdog stops too', async () => {
     const watch = await withLostPrometheus();
     watch.troubles = [REFUSED];
-    expect(await passes(watch, 19 * MINUTE)).toMatchInlineSnapshot(`
+    expect(await passes(watch, 14 * MINUTE)).toMatchInlineSnapshot(`
       [
         "ana page: [FIRING:1] TocsinTrouble on refused-sender (critical) | n1 refuses alerts from Prometheus at 10.0.0.7, which sends no credentials. | Nobody is notified of what a refused sender reports. Give it a token. | Labels: kind=refused-sender | Escalation on-call, step 1.",
       ]
@@ -380,38 +362,4 @@ describe('a trouble that reaches nobody', () => {
       ]
     `);
   });
-});
-
-describe('a new process', () => {
-  test('neither repeats nor ends a trouble that goes on', async () => {
-    const watch = await withLostPrometheus();
-    watch.troubles = [{ ...REFUSED, kind: 'backup-failed', isCritical: false }];
-    expect(await passes(watch, 12 * MINUTE)).toHaveLength(2);
-    const known = watch.troubles;
-    watch.troubles = [];
-    watch.restart(MINUTE);
-    expect(await passes(watch, 2 * MINUTE)).toEqual([]);
-    watch.troubles = known;
-    expect(await passes(watch, 8 * MINUTE)).toEqual([]);
-    expect(watch.harness.node.view().state.troubles.size).toBe(2);
-  });
-
-  test('still knows of a source that stopped before the restart', async () => {
-    const watch = await withLostPrometheus();
-    await watch.pass(6 * MINUTE);
-    watch.restart(MINUTE);
-    expect(await passes(watch, 6 * MINUTE)).toEqual([expect.stringMatching(/^ana page.*Watchdog/)]);
-  });
-});
-
-test.each([
-  ["only Alertmanager's keys", '', 0],
-  ['a key of Tocsin', 'ack_timeout: 1h', 1],
-  ['trouble_alerts: false', 'ack_timeout: 1h\ntrouble_alerts: false', 0],
-])('a file with %s', async (_, sections, count) => {
-  const watch = await Watch.withoutSetup();
-  watch.loadFile(`route: {receiver: team}\nreceivers: [{name: team}]\n${sections}`);
-  watch.troubles = [REFUSED];
-  await watch.pass(10 * MINUTE);
-  expect(watch.harness.node.view().state.alerts.size).toBe(count);
 });

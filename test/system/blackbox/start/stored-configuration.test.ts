@@ -172,7 +172,7 @@ it('without --config, a new node names the guided setup, and later takes a new -
 
   node = await startWithoutFile(folder, '--external-url=http://127.0.0.1:1/new');
   await until(async () => (await run(node, 'config', 'log')).stdout.includes('other external URL'));
-  expect(await receiversOf(node)).toEqual(['default', 'own']);
+  expect(await receiversOf(node)).toEqual(['nobody', 'default', 'own']);
 }, 60_000);
 
 it('without --config, a node keeps the configuration that an earlier file has stored', async () => {

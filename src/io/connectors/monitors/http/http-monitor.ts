@@ -10,6 +10,7 @@
 
 import { concatMap, defer, EMPTY, type Observable } from 'rxjs';
 import type { ServerCertificates } from '#base/http-client/connection.ts';
+import { DEAD_MANS_SWITCH } from '#base/lib/text/dead-mans-switch.ts';
 import type { Monitor } from '#commands/config/config.ts';
 import { certDaysReadings } from '../cert-days.ts';
 import { sendPoll, type PollResponse } from '../http-poll.ts';
@@ -58,7 +59,7 @@ function run(monitor: Monitor, context: MonitorContext): Observable<PollResult> 
     return { readings, problem };
   };
   const onFailure = failureWith(readingsOf(monitor.name, 0, null));
-  const hasUnheardTrouble = monitor.name === 'dead-mans-switch' && context.hasUnheardTrouble;
+  const hasUnheardTrouble = monitor.name === DEAD_MANS_SWITCH && context.hasUnheardTrouble;
   const attempt = (): Observable<PollResult> =>
     hasUnheardTrouble
       ? defer(hasUnheardTrouble).pipe(concatMap((isHeld) => (isHeld ? EMPTY : abortable(request))))

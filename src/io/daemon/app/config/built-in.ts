@@ -16,9 +16,12 @@ route:
   group_wait: 5s
   group_interval: 1m
   repeat_interval: 4h
+  routes:
+    - {matchers: [alertname="Watchdog"], receiver: nobody}
 receivers:
+  - name: nobody
   - name: default
-delivery_failures: {severity: warning}
+trouble_alerts: true
 `;
 
 export const BUILT_IN_FILES: ConfigFiles = {

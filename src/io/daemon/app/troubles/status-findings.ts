@@ -71,11 +71,10 @@ export function memberFindings({
       remedy: 'After a downtime that long, do nothing. If the clock is wrong, correct it now.',
     },
   ];
-  // The disk's trouble must reach a person before retention deletes anything.
-  const own = troubles().map((each) => ({
-    ...each,
-    ...(each.kind.startsWith('disk') && { waitMs: 0 }),
-  }));
+  // A member calls a trouble critical only once it has lasted. The disk's trouble must be told before retention deletes anything.
+  const own = troubles().map((each) =>
+    each.isCritical === true || each.kind === 'disk-space' ? { ...each, waitMs: 0 } : each,
+  );
   return [...own, ...findings.filter((each) => each !== false)];
 }
 

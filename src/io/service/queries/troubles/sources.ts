@@ -108,9 +108,11 @@ function isPrometheusReported(scene: Scene, lastAt: number): boolean {
   const { config, state } = scene;
   const isSameCause = (since = -Infinity): boolean =>
     since >= lastAt && since <= lastAt + LOST_AFTER_MS;
-  const refusal = get(state.alerts, fingerprint(troubleLabels('refused-sender', undefined, true)));
+  const refusals = ['refused-sender', 'input-refused'].map((kind) =>
+    get(state.alerts, fingerprint(troubleLabels(kind, kind, true))),
+  );
   return (
-    (refusal?.resolved === false && isSameCause(refusal.startsAt)) ||
+    refusals.some((each) => each?.resolved === false && isSameCause(each.startsAt)) ||
     config.monitors.some(
       (monitor) =>
         isSameCause(get(state.polls, monitor.name)?.failures[0]?.since) &&
