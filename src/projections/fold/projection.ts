@@ -90,8 +90,9 @@ import { seriesIdsOf } from './sources/series/series-ids.ts';
 import { observe } from './sources/series/series.ts';
 import { acceptHandOver } from './sources/shards/accept-hand-over.ts';
 import { SteadyWindows } from './sources/steps/steady.ts';
-import { noteReadings, reviewHeardSources } from './sources/troubles/heard-sources.ts';
+import { dropRemovedSources, noteReadings } from './sources/troubles/heard-sources.ts';
 import { reportTroubles } from './sources/troubles/troubles.ts';
+import { followWatchdogs } from './sources/troubles/watchdogs.ts';
 
 /** The result of folding one entry. */
 export interface Applied {
@@ -216,7 +217,8 @@ export class Projection {
     const commands = yield* reduceFrom(leads ? 1 : 0, tx, batch.commands, this.#build);
     if (tx.tracksToEvaluate.size > 0) yield* evaluateMarkedTracks(tx);
     if (tx.instancesToEvaluate.size > 0) yield* evaluateMarkedInstances(tx);
-    yield* reviewHeardSources(tx);
+    if (tx.config !== tx.base.config) yield* dropRemovedSources(tx);
+    if (tx.transitions.length > 0) yield* followWatchdogs(tx);
     yield* reviewGroups(tx);
     let state = yield* tx.finish();
     let { transitions } = tx;

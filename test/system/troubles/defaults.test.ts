@@ -45,6 +45,45 @@ describe('Prometheus', () => {
     ]);
   });
 
+  test('is rolled to new labels while Tocsin restarts: nobody hears of it', async () => {
+    const watch = await Watch.start();
+    const stop = watch.every(MINUTE, () => watch.pushes({ ...WATCHDOG, pod: 'old' }));
+    await watch.pass(10 * MINUTE);
+    watch.every(MINUTE, () => watch.pushes({ ...WATCHDOG, pod: 'new' }));
+    await watch.pass(2 * MINUTE);
+    stop();
+    await watch.pass(2 * MINUTE);
+    watch.restart(3 * MINUTE);
+    expect(await passes(watch, 30 * MINUTE)).toEqual([]);
+  });
+
+  test('is lost: only its own return ends the trouble, and not another new sender', async () => {
+    const watch = await Watch.start();
+    const sends = (cluster: string, pod: string) =>
+      watch.every(MINUTE, () => watch.pushes({ ...WATCHDOG, cluster, pod }));
+    const [stopEu, stopUs] = [sends('eu', 'a'), sends('us', 'b')];
+    await watch.pass(3 * MINUTE);
+    stopEu();
+    expect(await passes(watch, 12 * MINUTE)).toHaveLength(1);
+    sends('asia', 'c');
+    stopUs();
+    sends('us', 'd');
+    expect(await passes(watch, 12 * MINUTE)).toEqual([]);
+    sends('eu', 'e');
+    expect(await passes(watch, 2 * MINUTE)).toEqual([
+      expect.stringMatching(/^ana quiet: \[RESOLVED.*"eu"/),
+    ]);
+  });
+
+  test('returns with new labels for a single push, and dies again: a page', async () => {
+    const watch = await withLostPrometheus();
+    await watch.pass(5 * MINUTE);
+    await watch.pushes({ ...WATCHDOG, pod: 'new' });
+    expect(await passes(watch, 12 * MINUTE)).toEqual([
+      expect.stringMatching(/^ana page.*Watchdog/),
+    ]);
+  });
+
   test('is gone for good: closing the trouble forgets it', async () => {
     const watch = await withLostPrometheus();
     await watch.pass(12 * MINUTE);

@@ -1,5 +1,5 @@
 /**
- * `tocsin alert close` closes the alerts of intakes, and pages by hand. It prints the fingerprints of the closed alerts
+ * `tocsin alert close` closes the alerts of intakes, pages by hand, and the troubles of lost sources. It prints the fingerprints of the closed alerts
  * to stdout, one per line.
  *
  * Exit code 0 means that the change is committed.
