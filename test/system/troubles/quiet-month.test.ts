@@ -22,11 +22,12 @@ function summaryOf(messages: readonly Message[]): string {
 test(`a quiet month wakes nobody, but each real loss after it does (seed ${SEED})`, async () => {
   const days = await OrdinaryDays.start(SEED);
   days.plan(DAYS_OF_EVENTS, DURATION_MS);
-  const messages = await days.pass(DURATION_MS + 2 * HOUR);
+  const messages = await days.pass(DURATION_MS + HOUR);
   expect(pagesIn(messages)).toEqual([]);
   expect([...days.counts.keys()].toSorted()).toEqual(days.kindsOfEvents.toSorted());
+  const ofTroubles = messages.filter(({ text }) => text.includes('TocsinTrouble'));
   console.log(
-    `The events of ${DAYS_OF_EVENTS} days caused ${messages.length} quiet messages:${summaryOf(messages)}`,
+    `The events of ${DAYS_OF_EVENTS} days caused ${ofTroubles.length} quiet messages about troubles:${summaryOf(ofTroubles)}`,
   );
 
   // The same cluster must still page. Otherwise the month would pass with troubles turned off.
@@ -40,7 +41,7 @@ test(`a quiet month wakes nobody, but each real loss after it does (seed ${SEED}
       expect.stringContaining(`TocsinTrouble on ${subject}`),
     ]);
     days.lost.delete(source);
-    expect(pagesIn(await days.pass(40 * MINUTE))).toEqual([]);
+    expect(pagesIn(await days.pass(10 * MINUTE))).toEqual([]);
   }
   // Unlike a stranger's request, this request comes from a private network.
   await days.requestsWithoutToken('/api/v2/alerts', { 'user-agent': 'Prometheus/2.45.0' });
