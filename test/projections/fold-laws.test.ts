@@ -174,6 +174,8 @@ describe.each(LAW_VERSIONS)('by reducer version %i, readings', (reducers) => {
       }),
     });
     scenario.readings({ 'servers.a.cpu': 95, 'servers.b.cpu': 50, other: 1 }).at('0:40');
+    // Every half minute, any reading records that the carbon stream still flows.
+    scenario.reading('other', 1);
     const before = scenario.state;
     // The state of today keeps the newest reading of a series in breach.
     const breach = hasRule(reducers, 'newestValues') ? 95 : 85;
@@ -186,12 +188,13 @@ describe.each(LAW_VERSIONS)('by reducer version %i, readings', (reducers) => {
       config: config({ checks: [check({ series: '*' })] }),
       reducers,
     });
-    const before = scenario.state;
+    // The first reading records that the carbon stream has begun.
+    const before = scenario.reading('not.watched', 1).state;
     scenario.append({
       kind: 'observe',
       source: 'carbon',
       names: [],
-      ids: Int32Array.of(0, 7, 2_147_483_647),
+      ids: Int32Array.of(1, 7, 2_147_483_647),
       values: Float64Array.of(99, 99, 99),
     });
     expect(scenario.state).toBe(before);
