@@ -127,7 +127,7 @@ describe('read times', () => {
     const { state } = history.running;
     history.at += MINUTE_MS;
     history.fold(history.readings(SERIES));
-    expect(history.running.state).toBe(state);
+    expect(history.running.state.readTimes).toBe(state.readTimes);
     history.at += 5 * MINUTE_MS;
     history.fold(history.readings(SERIES.toReversed()));
     const rows = Array.from(rowsOf(history.running.state.readTimes), ([, row]) => row.length);

@@ -111,7 +111,8 @@ describe('a reading', () => {
     const scenario = scenarioOf([HIGH])
       .readings({ [CPU]: 93, 'servers.b.cpu': 1 })
       .at('2:00');
-    const before = scenario.state;
+    // Every half minute, any reading records that the carbon stream still flows.
+    const before = scenario.reading('servers.b.cpu', 1).state;
     expect(scenario.readings({ [CPU]: 93, 'servers.b.cpu': 2 }).state).toBe(before);
     const after = scenario.reading(CPU, 94).state;
     const names = Object.keys(before) as (keyof typeof before)[];
