@@ -108,10 +108,10 @@ escalations:
 ${sections}`;
   }
 
-  /** From now on, ntfy answers each message to this person with 502. */
-  breaksPhoneOf(person: string): void {
+  /** From now on, ntfy answers each message to this person with this HTTP status. */
+  breaksPhoneOf(person: string, status = 502): void {
     this.#ntfy.intercept = ({ body }) =>
-      body['topic'] === person ? { status: 502, body: {} } : undefined;
+      body['topic'] === person ? { status, body: {} } : undefined;
   }
 
   get ntfyOrigin(): string {

@@ -6,6 +6,7 @@
  * the next alert waits for `group_wait` and is sent as a first notification.
  */
 
+import { lastResortNamed } from '#state/match/page-routes.ts';
 import type { Group } from '#state/state.ts';
 import { isEmpty } from '#state/store/paged-table.ts';
 import type { Transaction } from '#state/transaction.ts';
@@ -23,7 +24,7 @@ export function isEmptied({ alerts, departed }: Group): boolean {
  * be removed.
  */
 export function emptiedRowOf(tx: Transaction, group: Group): Group | null {
-  const { createdAt, escalation, labels, receiver, route, text } = group;
+  const { createdAt, escalation, labels, pageTo = '', receiver, route, text } = group;
   const pausedDeadlines = withAllDeadlinesPaused(tx, group).pausedDeadlines ?? {};
   const pause = tx.at < (escalation?.pause?.until ?? 0) ? escalation?.pause : undefined;
   const nextFlush = Object.values(pausedDeadlines).reduce(
@@ -47,7 +48,9 @@ export function emptiedRowOf(tx: Transaction, group: Group): Group | null {
     owed: {},
     leaving: [],
     last: null,
-    ...(group.isReassignment && { isReassignment: true, pageTo: group.pageTo ?? '' }),
+    // An alert can return to the group of a reassignment or of a last resort. Only `pageTo` names the policy of such a group.
+    ...(group.isReassignment && { isReassignment: true, pageTo }),
+    ...(lastResortNamed(pageTo) && { pageTo }),
     ...(escalation?.pause && {
       escalation: { ...escalation, pause: { ...escalation.pause, hasTicked: true } },
     }),

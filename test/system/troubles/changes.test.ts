@@ -1,0 +1,73 @@
+/** Troubles whose circumstances change: they return, get worse, or meet an edit. */
+
+import { describe, expect, test } from 'vitest';
+import { passes, REFUSED } from './cases.ts';
+import { MINUTE, Watch } from './watch.ts';
+
+describe('a trouble with a last resort', () => {
+  async function withoutSubscriptions(): Promise<Watch> {
+    const watch = await Watch.start();
+    const all = (await watch.asks('GET', '/definitions/subscriptions')) as { name: string }[];
+    for (const { name } of all) await watch.asks('DELETE', `/definitions/subscriptions/${name}`);
+    return watch;
+  }
+
+  test.each([false, true])('pages again if it ends and returns (reload: %s)', async (reloads) => {
+    const watch = await withoutSubscriptions();
+    watch.troubles = [REFUSED];
+    expect(await passes(watch, 5 * MINUTE)).toEqual([expect.stringMatching(/^ana page/)]);
+    watch.troubles = [];
+    expect(await passes(watch, 5 * MINUTE)).toEqual([expect.stringMatching(/RESOLVED/)]);
+    if (reloads) await watch.load('inhibit_rules: [{source_matchers: [a=b], equal: [c]}]');
+    watch.troubles = [REFUSED];
+    expect(await passes(watch, 16 * MINUTE)).toEqual([
+      expect.stringMatching(/^ana page/),
+      expect.stringMatching(/^ben page/),
+    ]);
+  });
+
+  test.each([true, false])(
+    "goes to the backup at once if Ana's channel rejects it (critical: %s)",
+    async (isCritical) => {
+      const watch = await withoutSubscriptions();
+      watch.team.breaksPhoneOf('ana', 403);
+      watch.troubles = [{ ...REFUSED, kind: 'disk-space', isCritical }];
+      expect(await passes(watch, 3 * MINUTE)).toContainEqual(
+        expect.stringMatching(/^ben .*disk-space/),
+      );
+    },
+  );
+
+  test('outlasts a file without any policy, and follows a renamed policy', async () => {
+    const watch = await Watch.withoutSetup();
+    const file = (policy?: string): string => `
+route: {receiver: nobody}
+receivers: [{name: nobody}]
+people: [{name: ana, ntfy_configs: [{api_url: '${watch.team.ntfyOrigin}', topic: ana}]}]
+${policy === undefined ? '' : `escalations: [{name: ${policy}, steps: [{notify: [ana], wait: 5m}]}]`}`;
+    watch.troubles = [REFUSED];
+    for (const policy of ['one', 'two', undefined, 'three']) {
+      watch.loadFile(file(policy));
+      const messages = await watch.pass(7 * MINUTE);
+      expect(messages.some(({ isLoud }) => isLoud)).toBe(policy !== undefined);
+    }
+  });
+});
+
+describe('a monitor', () => {
+  const monitors = (name: string): string =>
+    `monitors: [{name: ${name}, graphite: {url: 'http://graphite.invalid', targets: [a.b, c.d]}}]`;
+
+  test('that is renamed while it is lost is reported again under its new name', async () => {
+    const watch = await Watch.start(monitors('graphite'));
+    watch.polls('graphite', { 'a.b': 1 });
+    let name = 'graphite';
+    watch.every(MINUTE, () => watch.polls(name, 'answered 502'));
+    expect(await passes(watch, 13 * MINUTE)).toEqual([expect.stringMatching(/^ana page/)]);
+    name = 'metrics';
+    await watch.load(monitors(name));
+    expect(await passes(watch, 15 * MINUTE)).toContainEqual(
+      expect.stringMatching(/FIRING.*The monitor metrics fails/),
+    );
+  });
+});
