@@ -70,4 +70,17 @@ describe('a monitor', () => {
       expect.stringMatching(/FIRING.*The monitor metrics fails/),
     );
   });
+
+  test('that fails in part, and then wholly, is not reported as resolved', async () => {
+    const watch = await Watch.start(monitors('graphite'));
+    const stop = watch.every(MINUTE, () => {
+      watch.reads({ 'a.b': 1, 'graphite.up': 0 }, 'graphite');
+      const results = [{ monitor: 'graphite', part: '', problem: 'c.d: answered 400' }];
+      watch.fold({ kind: 'polls', node: 'n1', results });
+    });
+    expect(await passes(watch, 20 * MINUTE)).toEqual([expect.stringMatching(/^ana quiet/)]);
+    stop();
+    watch.every(MINUTE, () => watch.polls('graphite', 'answered 502'));
+    expect(await passes(watch, 14 * MINUTE)).toEqual([expect.stringMatching(/^ana page/)]);
+  });
 });

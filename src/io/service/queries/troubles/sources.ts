@@ -162,10 +162,11 @@ export function* failingMonitors(scene: Scene): Interruptible<readonly Finding[]
         consequence,
         remedy: `${remedy} ${CLOSE_IT}`,
       });
-    } else {
-      const finding = { kind: 'failing-monitor', subject: name, problem, consequence, remedy };
-      failing.push({ ...finding, isCovered: isEarly, ...(failingSince !== null && { waitMs: 0 }) });
     }
+    // A monitor that has failed in part keeps its warning when it is lost, because the end would read as a recovery.
+    const finding = { kind: 'failing-monitor', subject: name, problem, consequence, remedy };
+    const isCovered = isEarly || isSilent;
+    failing.push({ ...finding, isCovered, ...(failingSince !== null && { waitMs: 0 }) });
   }
   return [...lost, ...withOthers(scene, failing, 'monitors')];
 }
