@@ -1,7 +1,7 @@
 /** Finds the troubles that the replicated state shows. The leader does so, and `tocsin test` if a test expects a trouble. */
 
 import { CLUSTER, type ReportTroubles } from '#commands/cluster/troubles.ts';
-import { fingerprint } from '#commands/labels.ts';
+import { labelValue } from '#commands/labels.ts';
 import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
 import { monitorKey } from '#fold/sources/troubles/heard-sources.ts';
 import { configOf } from '#state/match/routing.ts';
@@ -14,7 +14,7 @@ import { CheckWatch } from './checks.ts';
 import type { Finding, Scene } from './finding.ts';
 import { onCallFindings } from './on-call.ts';
 import { lastResorts, unreachedAlerts } from './reach.ts';
-import { troubleLabels, TroubleReports } from './reports.ts';
+import { TroubleReports, troubleRows } from './reports.ts';
 import {
   failingMonitors,
   failingRuleFindings,
@@ -88,16 +88,15 @@ export class ClusterWatch {
     more: readonly Finding[] = [],
   ): Interruptible<ReportTroubles | null> {
     const { now, state } = at;
+    const raised = new Set(
+      troubleRows(state).map(
+        ([, { labels }]) => `${labelValue(labels, 'kind')} ${labelValue(labels, 'subject')}`,
+      ),
+    );
     const scene: Scene = {
       ...at,
       config: configOf(state).command.config,
-      isRaised: (kind, subject) =>
-        state.troubles.size > 0 &&
-        [true, false].some(
-          (isCritical) =>
-            get(state.troubles, fingerprint(troubleLabels(kind, subject, isCritical))) !==
-            undefined,
-        ),
+      isRaised: (kind, subject) => raised.has(`${kind} ${subject}`),
     };
     const findings = [...more];
     for (const find of FINDERS) findings.push(...(yield* find(scene, this.#checks)));

@@ -35,7 +35,7 @@ export const OTHERS = '(others)';
 
 /** Returns at most {@link SUBJECTS_MAX} of the findings, and one finding for the rest. All must have the same kind. */
 export function withOthers(
-  { isRaised }: Scene,
+  { isRaised }: Pick<Scene, 'isRaised'>,
   findings: readonly Finding[],
   nouns: string,
 ): readonly Finding[] {
@@ -43,7 +43,8 @@ export function withOthers(
   // Alerts that fire keep their places. Otherwise a new finding would end the alert of a problem that remains.
   const rank = ({ isCovered, isCritical, kind, subject = '' }: Finding): number =>
     isRaised(kind, subject) ? 0 : isCovered === true ? 3 : isCritical === true ? 1 : 2;
-  const ranked = findings.toSorted((a, b) => rank(a) - rank(b));
+  const ranks = findings.map(rank);
+  const ranked = [0, 1, 2, 3].flatMap((each) => findings.filter((_, i) => ranks[i] === each));
   const [first, ...more] = ranked.slice(SUBJECTS_MAX);
   if (first === undefined) return findings;
   const subjects = [first, ...more.slice(0, SUBJECTS_MAX - 1)].map(({ subject = '' }) => subject);
