@@ -57,7 +57,7 @@ function isTrouble(labels: Labels): boolean {
 
 /** Returns the names of the labels that make up the places of these alerts, which all have the same name. */
 export function placeLabels(namesakes: readonly Labels[]): readonly string[] {
-  if (isTrouble(namesakes[0] ?? [])) return ['subject'];
+  if (isTrouble(namesakes[0] ?? [])) return ['subject', 'shard'];
   const alerts = namesakes.map(withoutIntakeLabels);
   const present = new Set(
     alerts.flatMap((labels) => [...labelPairs(labels)].map(([name]) => name)),
@@ -116,7 +116,8 @@ export function placeText(labels: Labels, names: readonly string[]): string {
       if (value === '') return [];
       // The place of a failing channel is that channel, and not the series that counts its failures.
       if (name === 'series') return integrationOfSeries(value) ?? value;
-      return SELF_EVIDENT.has(name) || isTrouble(labels) ? value : `${oneLine(name)}=${value}`;
+      const isSubject = name === 'subject' && isTrouble(labels);
+      return SELF_EVIDENT.has(name) || isSubject ? value : `${oneLine(name)}=${value}`;
     })
     .join(' ');
 }

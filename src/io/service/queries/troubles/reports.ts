@@ -11,6 +11,7 @@ import {
   type ReportedTrouble,
   type ReportTroubles,
 } from '#commands/cluster/troubles.ts';
+import type { Config } from '#commands/config/config.ts';
 import {
   annotationsFrom,
   fingerprint,
@@ -31,10 +32,16 @@ const SETTLE_MS = 3 * MINUTE_MS;
 const TEXTS_EVERY_MS = 5 * MINUTE_MS;
 const TEXT_LENGTH_MAX = 1_024;
 
-export function troubleLabels(kind: string, subject = kind, isCritical = false): Labels {
+/** A shard adds its name. Otherwise the troubles of all shards would be one alert on the notifying cluster. */
+export function troubleLabels(
+  kind: string,
+  subject = kind,
+  isCritical = false,
+  shard?: Config['shard'],
+): Labels {
   const severity = isCritical ? 'critical' : 'warning';
   const pairs = { alertname: TROUBLE_ALERT_NAME, kind, severity, subject: subject.toWellFormed() };
-  return labelsFrom(Object.entries(pairs));
+  return labelsFrom(Object.entries({ ...pairs, ...(shard && { shard: shard.name }) }));
 }
 
 export function troubleRows({ troubles }: State): readonly (readonly [string, TroubleRow])[] {
@@ -92,7 +99,7 @@ export class TroubleReports {
       const { isCovered = false, isCritical = false, kind, subject, waitMs = WAIT_MS } = finding;
       // The warning about a trouble that has become critical goes on, because its end would read as a recovery.
       for (const severity of new Set([isCritical, false])) {
-        const labels = troubleLabels(kind, subject, severity);
+        const labels = troubleLabels(kind, subject, severity, state.config?.command.config.shard);
         const key = fingerprint(labels);
         if (!isCovered && severity === isCritical) since.set(key, this.#since.get(key) ?? now);
         const isDue = now - (since.get(key) ?? Infinity) >= waitMs;

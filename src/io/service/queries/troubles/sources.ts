@@ -109,7 +109,7 @@ function isPrometheusReported(scene: Scene, lastAt: number): boolean {
   const isSameCause = (since = -Infinity): boolean =>
     since >= lastAt && since <= lastAt + LOST_AFTER_MS;
   const refusals = ['refused-sender', 'input-refused'].map((kind) =>
-    get(state.alerts, fingerprint(troubleLabels(kind, kind, true))),
+    get(state.alerts, fingerprint(troubleLabels(kind, kind, true, config.shard))),
   );
   return (
     refusals.some((each) => each?.resolved === false && isSameCause(each.startsAt)) ||
