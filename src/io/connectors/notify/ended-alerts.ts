@@ -23,11 +23,11 @@ export function* endedAlertsOf({
   const includesPushed = hasOwnKeys(state.config.command);
   let ended: Record<string, string> | undefined;
   for (const { fingerprint, resolved } of notification.alerts) {
+    yield;
     const row = resolved ? get(state.alerts, fingerprint) : undefined;
     if (row === undefined || (isFromClient(row) && !includesPushed)) continue;
     const ending = endingOf(row);
     if (ending !== 'resolved') (ended ??= {})[fingerprint] = ending;
-    yield;
   }
   return ended;
 }

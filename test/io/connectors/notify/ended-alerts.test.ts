@@ -2,6 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
+import type { Delivery } from '../../../../src/io/base/ports/notifier.ts';
+import { endedAlertsOf } from '../../../../src/io/connectors/notify/ended-alerts.ts';
 import { createNotifiers } from '../../../../src/io/connectors/notify/notifiers.ts';
 import { INTEGRATIONS } from '../../../../src/io/connectors/notify/registry.ts';
 import { integrationAt } from '../../../../src/io/daemon/node/delivery/integrations.ts';
@@ -179,4 +181,11 @@ escalations: [{name: ops, steps: [{notify: [ana], wait: 10m}, {notify: [ana], wa
   expect(await pageBy('11:00')).toContain(
     'The sender no longer reports this, but has reported no recovery.',
   );
+});
+
+it('the search for endings can pause at each alert, also at an alert that it leaves out', () => {
+  const { state } = new Scenario({ config: modelOf(fileOf('slack', '')), integrationTypes: TYPES });
+  const alerts = ['a', 'b', 'c'].map((fingerprint) => ({ fingerprint, resolved: true }));
+  const notification = { alerts } as unknown as Delivery['notification'];
+  expect([...endedAlertsOf({ notification, state: () => state })]).toHaveLength(alerts.length);
 });
