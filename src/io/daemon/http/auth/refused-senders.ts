@@ -23,8 +23,8 @@ const NAMED_MAX = 3;
  * only after this time, and not at all if the password has followed.
  */
 const CHALLENGE_MS = 5_000;
-/** A sender whose requests are partly accepted counts as broken only if its refusals go on for this long. */
-const MIXED_GRACE_MS = 4 * MINUTE_MS;
+/** The trouble becomes critical this long after a sender's first refusal, so that there is time to rotate a credential. */
+const GRACE_MS = 4 * MINUTE_MS;
 
 const LOST = 'Nobody is notified of what a refused sender reports.';
 const PUSH_TOKEN =
@@ -206,7 +206,9 @@ export class RefusedSenders {
   #isCritical({ firstMs, lastMs, owner, sender, state }: Refusals): boolean {
     // A heartbeat whose pings are refused fires by itself, and a refused change of a definition loses no alert.
     if (owner === undefined || INPUTS[sender.input].consequence !== LOST) return false;
-    return state !== 'mixed' || lastMs - firstMs >= MIXED_GRACE_MS;
+    // If requests are accepted in between, only further refusals show that the sender is still broken.
+    const untilMs = state === 'mixed' ? lastMs : this.#clock.monotonicMs();
+    return untilMs - firstMs >= GRACE_MS;
   }
 
   #openChallenge(refusals: Refusals | undefined): Challenge | undefined {

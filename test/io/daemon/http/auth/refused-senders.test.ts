@@ -328,15 +328,17 @@ test('the replaced key of an intake is critical, until its sender has the new ke
   expect(await criticalAfter(harness, 0)).toBeUndefined();
 });
 
-test('a short refusal is critical only until its repair, also while strangers keep the trouble going', async () => {
+test('a short refusal wakes nobody, also while strangers keep the trouble going', async () => {
   const harness = await securedHarness();
   const stranger = { ...PROMETHEUS, 'x-forwarded-for': '203.0.113.7' };
+  const seen = new Set<boolean | undefined>();
   for (let minute = 0; minute < 20; minute++) {
     const isRotating = minute >= 8 && minute < 11;
     await send(harness, PUSH, { ...PROMETHEUS, ...bearer(isRotating ? 'old' : 'push') });
     await send(harness, PUSH, stranger);
-    expect(await criticalAfter(harness, 1)).toBe(isRotating);
+    seen.add(await criticalAfter(harness, 1));
   }
+  expect([...seen]).toEqual([false]);
 });
 
 const prometheusAt = (address: string) =>
