@@ -32,8 +32,10 @@ const NOTICE_MS = 10 * MINUTE_MS;
 const MEASURE_EVERY_MS = 1_000;
 /** The pause after a deletion that shows no gain. ZFS and Btrfs report freed space some seconds late. */
 const SETTLE_MS = 10_000;
-/** The trouble stays critical for this long after a rejected reading, so that a series of rejections is one trouble. */
+/** Rejected readings that are less than this far apart are one series of rejections. */
 const REJECTION_MS = MINUTE_MS;
+/** A start with a lower size in `--retention` rejects readings for less than this time, and must wake nobody. */
+const LASTING_MS = MINUTE_MS;
 
 export interface DiskReserveModules {
   readonly clock: Pick<Clock, 'after' | 'monotonicMs' | 'now'>;
@@ -57,13 +59,21 @@ interface Shortage {
   freedUpToBytes: number;
 }
 
+/** A series of rejected readings. */
+interface Rejection {
+  readonly since: number;
+  /** The monotonic times of the first and of the latest rejection. */
+  readonly firstMs: number;
+  readonly lastMs: number;
+  readonly isCritical: boolean;
+}
+
 export class DiskReserve {
   readonly #modules: DiskReserveModules;
   /** The latest measurement, with the size of the log at that moment. */
   #measured: (DiskSpace & { readonly logBytes: number }) | null = null;
   #shortage: Shortage | null = null;
-  /** When the present series of rejected readings began, and the monotonic time of its latest rejection. */
-  #rejection: { readonly since: number; readonly lastMs: number } | null = null;
+  #rejection: Rejection | null = null;
   #pausedUntilMs = -Infinity;
   #isDeleting = false;
   #cancelTimer: () => void = () => undefined;
@@ -128,16 +138,20 @@ export class DiskReserve {
   /** Notes that readings were rejected, because of the disk or because of the size in `--retention`. */
   readingsRejected(): void {
     const { clock } = this.#modules;
-    this.#rejection = { since: this.#rejectsSince() ?? clock.now(), lastMs: clock.monotonicMs() };
+    const [earlier, lastMs] = [this.#recentRejection(), clock.monotonicMs()];
+    const { firstMs, since } = earlier ?? { firstMs: lastMs, since: clock.now() };
+    const isCritical =
+      earlier?.isCritical === true || this.isFull() || lastMs - firstMs >= LASTING_MS;
+    this.#rejection = { since, firstMs, lastMs, isCritical };
   }
 
   /** `name` is the name of the node. */
   troubles(name: string): readonly Trouble[] {
-    const rejectsSince = this.#rejectsSince();
+    const rejection = this.#recentRejection();
+    const isCritical = rejection?.isCritical === true;
     if (this.#shortage !== null) {
       const { deletesFromMs, since } = this.#shortage;
       const reserveBytes = this.#bytesOf(RESERVE) + this.#modules.compactionBytes();
-      const isCritical = rejectsSince !== null;
       const deletion = deletesFromMs === -Infinity ? DELETES_NOW : DELETES_SOON;
       return [
         {
@@ -152,15 +166,15 @@ export class DiskReserve {
         },
       ];
     }
-    if (rejectsSince === null) return [];
+    if (rejection === null) return [];
     return [
       {
         kind: 'disk-space',
-        since: rejectsSince,
+        since: rejection.since,
         problem: `The history of ${name} has reached the size in --retention, and readings arrive faster than the node can delete old history.`,
         consequence: REJECTS,
         remedy: 'Raise the size in --retention, or send fewer readings.',
-        isCritical: true,
+        isCritical,
       },
     ];
   }
@@ -179,7 +193,7 @@ export class DiskReserve {
     this.#measured = space && { ...space, logBytes: logBytesBefore };
     const nowMs = clock.monotonicMs();
     // A sender may pause for minutes. The rejection lasts for as long as its next reading would be rejected too.
-    if (wasFull && this.#rejectsSince() !== null) this.readingsRejected();
+    if (wasFull && this.#recentRejection() !== null) this.readingsRejected();
     if (this.#lackingTo(RESERVE) > 0) {
       const begun = { since: clock.now(), deletesFromMs: nowMs + NOTICE_MS, freedUpToBytes: 0 };
       this.#shortage ??= { ...begun, lastSeenMs: nowMs };
@@ -200,9 +214,9 @@ export class DiskReserve {
     return isUrgent || nowMs >= (this.#shortage?.deletesFromMs ?? Infinity);
   }
 
-  #rejectsSince(): number | null {
+  #recentRejection(): Rejection | null {
     const agoMs = this.#modules.clock.monotonicMs() - (this.#rejection?.lastMs ?? -Infinity);
-    return agoMs < REJECTION_MS ? (this.#rejection?.since ?? null) : null;
+    return agoMs < REJECTION_MS ? this.#rejection : null;
   }
 
   /** Returns the free space at this moment. A flood of readings can fill a small disk between two measurements. */

@@ -170,8 +170,16 @@ describe('on a disk that other programs fill,', () => {
   });
 });
 
-test('readings that the size in --retention rejects are a critical trouble for a minute', async () => {
+test('the size in --retention wakes somebody only after it has rejected readings for a minute', async () => {
   const node = await nodeOn(500e9, 400e9);
+  // A start with a lower size rejects readings for a moment, while the node deletes old history.
+  node.reserve.readingsRejected();
+  expect(node.trouble()).toMatchObject({ isCritical: false });
+  await node.pass(MINUTE_MS / 2);
+  expect(node.trouble()).toMatchObject({ isCritical: false });
+
+  node.reserve.readingsRejected();
+  await node.pass(MINUTE_MS / 2);
   node.reserve.readingsRejected();
   expect(node.trouble()).toMatchObject({
     isCritical: true,
