@@ -112,7 +112,10 @@ export function runTest(
     { kind: 'lead', node: NODE, previousAt: 0 },
     { kind: 'reducers', version: REDUCERS_MAX },
   ]);
-  log.append(startAt, [test.hasBundles ? config : withoutBundles(config)]);
+  // A test has no shards. A shard would refuse the readings of the series that other shards own.
+  const { shard: _shard, ...whole } = config.config;
+  const applied = { ...config, config: whole };
+  log.append(startAt, [test.hasBundles ? applied : withoutBundles(applied)]);
   leader.start(startAt);
   const evaluations = new RuleEvaluations(test, config.config);
   const expiring = new ExpiringSeries(seriesExpiryMs(log.state));

@@ -1,4 +1,4 @@
-/** `series_expiry` in `tocsin test`. */
+/** Which series `tocsin test` keeps, and for how long. */
 
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
@@ -81,3 +81,9 @@ test.each(['above: 90', 'above: {critical: 90}'])(
     expect(await episodes(check, "backup.size: '95 95 10'", weekly)).toEqual(['0 to 20160']);
   },
 );
+
+test("a test with a shard's file evaluates the series of all shards", async () => {
+  const settings = { limits: 'shard: {name: a, of: [a, b]}', times: 'interval: 1m, end: 5m' };
+  const series = ['a', 'b', 'c', 'd', 'e', 'f'].map((host) => `${host}.disk: '95'`).join();
+  expect(await episodes("series: '*.disk', above: 90", series, settings)).toHaveLength(6);
+});
