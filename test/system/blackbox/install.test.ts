@@ -167,7 +167,7 @@ it('init writes a file that is valid as it is, and never replaces one', async ()
   await run(folder, ['init']).ended;
   expect(await run(folder, ['check', 'config', 'tocsin.yml']).ended).toEqual({
     code: 0,
-    text: 'tocsin.yml is good: 1 receiver, 1 route, 1 check\n',
+    text: 'tocsin.yml is good: 2 receivers, 2 routes\n',
   });
   await writeFile(path.join(folder, 'tocsin.yml'), 'mine');
   const again = await run(folder, ['init']).ended;

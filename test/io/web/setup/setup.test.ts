@@ -123,8 +123,9 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
     await page.getByRole('link', { name: 'Finish' }).waitFor();
     await visit(page, page.url().replace(/#.*/, '#/alerts'));
     const endsAt = new Date(Date.now() + 3_000).toISOString();
+    // An unanswered critical alert would go on firing for a round of its policy.
     await api('api/v2/alerts', 'POST', [
-      { labels: { alertname: 'Disk', severity: 'critical' }, endsAt },
+      { labels: { alertname: 'Disk', severity: 'warning' }, endsAt },
     ]);
     await page.getByText('1 alert is no longer reported by its sender').waitFor();
     await page.getByText('No alert to show').waitFor();
