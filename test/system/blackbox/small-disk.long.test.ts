@@ -89,8 +89,7 @@ test.runIf(canMount)(
     await writeFile(`${disk}/filler`, Buffer.alloc((await freeBytes()) - 600_000));
     const before = await segments();
     const node = await startNode();
-    await until(async () => (await troubleOf(node)) !== undefined);
-    expect((await troubleOf(node)).isCritical).not.toBe(true);
+    await until(async () => (await troubleOf(node))?.isCritical === true);
     expect(await sendReadings(node, 10)).toBe(503);
     expect((await troubleOf(node)).consequence).toContain('rejects readings');
     await node.logged('lacks disk space');

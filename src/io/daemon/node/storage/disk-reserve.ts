@@ -180,20 +180,21 @@ export class DiskReserve {
   }
 
   async #watch(): Promise<void> {
+    const wasFull = this.isFull();
     await this.#measure();
     if (this.#isStopped) return;
+    // A node that is about to stop must wake somebody, even if no reading arrives that it could reject.
+    if (wasFull && this.isFull()) this.readingsRejected();
     if (this.#isDeletionDue()) this.#modules.onLack();
     this.#cancelTimer = this.#modules.clock.after(MEASURE_EVERY_MS, () => void this.#watch());
   }
 
   async #measure(): Promise<void> {
     const { clock, dataDisk, logBytes } = this.#modules;
-    const [wasFull, logBytesBefore] = [this.isFull(), logBytes()];
+    const logBytesBefore = logBytes();
     const space = (await dataDisk?.space()) ?? null;
     this.#measured = space && { ...space, logBytes: logBytesBefore };
     const nowMs = clock.monotonicMs();
-    // A sender may pause for minutes. The rejection lasts for as long as its next reading would be rejected too.
-    if (wasFull && this.#recentRejection() !== null) this.readingsRejected();
     if (this.#lackingTo(RESERVE) > 0) {
       const begun = { since: clock.now(), deletesFromMs: nowMs + NOTICE_MS, freedUpToBytes: 0 };
       this.#shortage ??= { ...begun, lastSeenMs: nowMs };
@@ -242,4 +243,4 @@ const DELETES_SOON = `Alerting goes on. Within ${NOTICE_MS / MINUTE_MS} minutes,
 const DELETES_NOW = `Alerting goes on. To make room, the node deletes ${DELETED}, so replays reach back less far. ${KEPT}`;
 const REJECTS =
   'The node rejects readings, so checks miss problems. It still takes pushed alerts, and sends notifications.';
-const STOPS = 'If the disk fills up completely, the node stops.';
+const STOPS = 'If the disk stays full, the node stops.';

@@ -155,11 +155,12 @@ describe('on a disk that other programs fill,', () => {
     expect(node.days()).toBe(3);
   });
 
-  test('the trouble is critical only from a rejected reading until there is room', async () => {
+  test('the trouble is critical while the disk stays full, even without any reading', async () => {
     const node = await nodeOn(500e9, 1e6);
     expect([node.reserve.isFull(), node.trouble().isCritical]).toEqual([true, false]);
 
-    node.reserve.readingsRejected();
+    await node.pass(1_000);
+    expect(node.trouble().isCritical).toBe(true);
     for (let i = 0; i < 10; i++) await node.pass(MINUTE_MS / 2);
     expect(node.trouble().isCritical).toBe(true);
 
