@@ -1,10 +1,12 @@
 /** A disk that is really full: a small file system of its own, which only root can mount. */
 
 import { randomBytes } from 'node:crypto';
+import { statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { thorough } from '../../support/thorough.ts';
-import { command, configFile, refused, scratch, start, type Daemon } from './program.ts';
+import { notificationsFor, push, Site, statusOf } from './cluster/site.ts';
+import { command, configFile, refused, scratch, start, until, type Daemon } from './program.ts';
 import { canMount, mountDisk } from './small-disk.ts';
 
 it.runIf(canMount)(
@@ -30,7 +32,32 @@ it.runIf(canMount)(
   },
 );
 
-it.runIf(canMount)('a start on a full disk ends with 6 and says which disk', async () => {
+it.runIf(canMount)(
+  'a program takes every free byte: the node pages, also after a restart',
+  async () => {
+    const site = await Site.open();
+    const disk = await mountDisk(site.folder, 100e6);
+    const startNode = () => start({ ...site.options('n1'), dataDir: `${disk}/data` });
+    const fill = () => command('sh', '-c', `cat /dev/zero >> ${disk}/filler`);
+    const expectPages = async (node: Daemon, round: string) => {
+      for (let i = 0; i < 5; i++) {
+        await fill();
+        await push([node], `${round}${i}`);
+        await until(() => notificationsFor(site.receiver, `${round}${i}`).length > 0);
+      }
+    };
+    const first = await startNode();
+    await until(() => statSync(`${disk}/data/ballast`, { throwIfNoEntry: false })?.size > 999_000);
+
+    await expectPages(first, 'Before');
+    await until(async () => (await statusOf(first)).troubles?.some(({ isCritical }) => isCritical));
+    await first.kill('SIGKILL');
+    await fill();
+    await expectPages(await startNode(), 'After');
+  },
+);
+
+it.runIf(canMount)('a first start on a full disk ends with 6 and says which disk', async () => {
   const folder = await scratch();
   const disk = await mountDisk(folder, 256 * 1024);
   const config = await configFile(folder, 'route: {receiver: x}\nreceivers: [{name: x}]\n');

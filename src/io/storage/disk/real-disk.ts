@@ -11,16 +11,21 @@ import { mkdir, open, readdir, rename, rm, type FileHandle } from 'node:fs/promi
 import path from 'node:path';
 import { syncDirectory } from '#base/lib/durable-files.ts';
 import type { Disk, DiskFile, ReadableDisk, ReadableFile } from '#log/disk.ts';
+import type { Ballast } from './ballast.ts';
 
-/** Opens a directory as a disk, and creates it durably if it is missing. */
-export async function createRealDisk(options: { readonly directory: string }): Promise<Disk> {
+/** Opens a directory as a disk, and creates it durably if it is missing. If the disk is full, `ballast` makes room. */
+export async function createRealDisk(options: {
+  readonly directory: string;
+  readonly ballast?: Ballast;
+}): Promise<Disk> {
   const directory = path.resolve(options.directory);
+  const { ballast } = options;
   await makeDirectory(directory);
   const at = (name: string): string => path.join(directory, name);
   return {
     ...createReadOnlyDisk({ directory }),
-    open: async (name) => new RealFile(await open(at(name), constants.O_RDWR)),
-    create: async (name) => new RealFile(await open(at(name), 'wx+', FILE_MODE)),
+    open: async (name) => new RealFile(await open(at(name), constants.O_RDWR), ballast),
+    create: async (name) => new RealFile(await open(at(name), 'wx+', FILE_MODE), ballast),
     rename: (from, to) => rename(at(from), at(to)),
     remove: (name) => rm(at(name)),
     syncDirectory: () => syncDirectory(directory),
@@ -52,9 +57,11 @@ const FILE_MODE = 0o600;
 
 class RealFile implements DiskFile {
   readonly #handle: FileHandle;
+  readonly #ballast: Ballast | undefined;
 
-  constructor(handle: FileHandle) {
+  constructor(handle: FileHandle, ballast?: Ballast) {
     this.#handle = handle;
+    this.#ballast = ballast;
   }
 
   async size(): Promise<number> {
@@ -82,8 +89,12 @@ class RealFile implements DiskFile {
     // Loop, because a full disk may accept part of the bytes and report the error only on the next write.
     while (written < bytes.length) {
       const rest = bytes.length - written;
-      const { bytesWritten } = await this.#handle.write(bytes, written, rest, offset + written);
-      written += bytesWritten;
+      try {
+        written += (await this.#handle.write(bytes, written, rest, offset + written)).bytesWritten;
+      } catch (error) {
+        const isFull = (error as NodeJS.ErrnoException).code === 'ENOSPC';
+        if (!isFull || (await this.#ballast?.release(rest)) !== true) throw error;
+      }
     }
   }
 

@@ -14,11 +14,12 @@ import { EXIT, type ExitCode } from '#base/exit.ts';
 import { UNFINISHED_MARKER } from '#base/lib/durable-files.ts';
 import type { SnapshotStore } from '#base/ports/snapshots.ts';
 import type { Clock, Logger, Random } from '#base/ports/system.ts';
-import type { LogModules } from '#log/disk.ts';
+import type { Disk, LogModules } from '#log/disk.ts';
 import type { LogIdentity } from '#log/entry.ts';
 import { isLaterEpoch, nextEpoch } from '#log/epoch.ts';
 import { readLogIdentity } from '#log/recovery.ts';
 import { exportNoteIn } from '#replay/recording/export-note.ts';
+import { Ballast } from '#storage/disk/ballast.ts';
 import { createNodeCompressor } from '#storage/disk/compressor.ts';
 import { nodeDigest } from '#storage/disk/digest.ts';
 import type { PackingThread } from '#storage/disk/packing-thread.ts';
@@ -80,6 +81,7 @@ export async function openStorage(
       '--data-dir. To copy the state of a node, use tocsin backup and tocsin restore.';
     return { ok: false, exit: EXIT.refused, message };
   }
+  await new Ballast(directory).releaseForStart();
   const locked = await lockDataDirectory(directory);
   if (!locked.ok) {
     const exit = locked.code === 'in-use' ? EXIT.inUse : EXIT.refused;
@@ -114,9 +116,13 @@ async function openParts(
     logger.warn('damaged data moved aside; this node joins its cluster as a new node', { aside });
   }
   const syncTimes = new SyncTimes(clock);
+  const ballast = new Ballast(directory);
+  closers.push(ballast.keep(clock));
+  const diskAt = async (folder: string): Promise<Disk> =>
+    timedDisk(await createRealDisk({ directory: folder, ballast }), syncTimes);
   const log: LogModules = {
-    disk: timedDisk(await createRealDisk({ directory: path.join(directory, 'log') }), syncTimes),
-    witness: timedDisk(await createRealDisk({ directory: witness }), syncTimes),
+    disk: await diskAt(path.join(directory, 'log')),
+    witness: await diskAt(witness),
     digest: nodeDigest,
     compressor: createNodeCompressor(clock),
     // Verifying a long log must not block the other work of the process.
