@@ -68,7 +68,6 @@ const AFTERWARDS = [
   'check config FOLDER/nothing',
   'check routes CONFIG alertname=Hot -o json',
   'status --url URL',
-  'start',
   'start --config FOLDER/nothing --data-dir FOLDER/unused',
   'nonsense',
 ];

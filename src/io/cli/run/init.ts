@@ -11,7 +11,7 @@ import { notEmpty } from '../shared/flag-values.ts';
 export function initCommand(io: CommandIo): Command {
   return new Command('init')
     .argument('[file]', 'the file to create', notEmpty, 'tocsin.yml')
-    .addHelpText('after', '\nExample:\n  tocsin init && tocsin start --config tocsin.yml')
+    .addHelpText('after', '\nExample:\n  tocsin init && tocsin start')
     .action(async (file: string) => io.finish(await init(file, io)));
 }
 

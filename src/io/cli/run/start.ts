@@ -11,7 +11,6 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import type { ExitCode } from '#base/exit.ts';
 import { LABEL_LENGTH_MAX } from '#base/ports/peer-list.ts';
 import { problemOfPeerPort } from '#daemon/app/cluster/peer-port.ts';
-import { hasNodeData } from '#daemon/app/data/node-file.ts';
 import type { DaemonOptions, HostPort } from '#daemon/app/options.ts';
 import { LOG_LEVELS, type LogLevel } from '#daemon/app/process/system-ports.ts';
 import { classicNamesOption } from '../shared/classic-names.ts';
@@ -29,8 +28,12 @@ import { groupFlags } from '../shared/help-layout.ts';
 import { addCommonFlags, address, type CommonFlags, commonOptions } from './common-flags.ts';
 import { runNode, refuseStart } from './run-node.ts';
 
+/** The file that `tocsin init` writes. */
+const DEFAULT_CONFIG = 'tocsin.yml';
+
 interface Flags extends CommonFlags {
   readonly config?: string;
+  readonly isConfigImplied?: true;
   readonly checkConfig?: boolean;
   readonly shardingConfig?: string;
   readonly dataDir: string;
@@ -66,7 +69,13 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
   addCommonFlags(command, '127.0.0.1:2003');
   groupFlags(command, FLAG_GROUPS);
   return command.action(async (flags: Flags) => {
-    finish(await start(flags));
+    const isConfigImplied = flags.config === undefined && existsSync(DEFAULT_CONFIG);
+    finish(
+      await start({
+        ...flags,
+        ...(isConfigImplied && { config: DEFAULT_CONFIG, isConfigImplied }),
+      }),
+    );
   });
 }
 
@@ -75,7 +84,7 @@ function startOptions(): readonly Option[] {
   return [
     envOption(
       '--config <file>',
-      'configuration file, in the format of Tocsin or of Alertmanager; without it, the node keeps its stored configuration, and a new node uses the settings of tocsin init',
+      'configuration file, in the format of Tocsin or of Alertmanager (default: tocsin.yml, if it exists); without a file, the node keeps its stored configuration, and a new node uses the settings of tocsin init',
     ).argParser(notEmpty),
     new Option(
       '--check-config',
@@ -250,18 +259,10 @@ function parseLabel(text: string): string {
   throw new InvalidArgumentError(`it must have at most ${LABEL_LENGTH_MAX} characters.`);
 }
 
-function problemWithoutConfig({
-  checkConfig,
-  config,
-  dataDir,
-  shardingConfig,
-}: Flags): string | null {
+function problemWithoutConfig({ checkConfig, config, shardingConfig }: Flags): string | null {
   if (config !== undefined) return null;
   if (checkConfig === true) return '--check-config needs --config';
-  if (shardingConfig !== undefined) return '--sharding-config needs --config';
-  // A new node that ignored this file would notify nobody. A node with data still has its stored configuration.
-  if (!existsSync('tocsin.yml') || hasNodeData(dataDir)) return null;
-  return 'this directory has a tocsin.yml, but --config is missing: add --config tocsin.yml, or start in another directory to use no file';
+  return shardingConfig === undefined ? null : '--sharding-config needs --config';
 }
 
 function problemOfPeers({ bootstrapExpect, etcd, join, peers }: Flags): string | null {
@@ -298,6 +299,7 @@ function optionsOf(flags: Flags): Omit<DaemonOptions, 'peerTls' | 'programs'> {
     ...commonOptions(flags),
     flagNames: flags.peers === undefined ? {} : { '--join': '--peers' },
     configFile: flags.config ?? null,
+    isConfigImplied: flags.isConfigImplied,
     shardingFile: flags.shardingConfig,
     dataDirectory: flags.dataDir,
     backupDirectory: flags.backupDir,

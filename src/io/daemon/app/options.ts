@@ -21,8 +21,10 @@ export type Remedy = 'check-log' | 'rebuild-snapshots' | 'rejoin';
 export interface DaemonOptions {
   /** The flag names to use in error messages. Empty if the node was started with `tocsin start`. */
   readonly flagNames: FlagNames;
-  /** Null without `--config`. */
+  /** Null if the node has no file. */
   readonly configFile: string | null;
+  /** Set if the node has found the file in its working directory, without `--config`. */
+  readonly isConfigImplied?: true | undefined;
   /**
    * The file that says which part of the configuration this cluster applies. If absent, the whole configuration
    * applies.

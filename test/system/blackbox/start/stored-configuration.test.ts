@@ -150,8 +150,8 @@ it('a member whose file was missing for one start does not undo a reload of anot
 }, 120_000);
 
 it('a node keeps its rules if their folder is empty at its start', async () => {
-  const folder = await scratch();
-  const monitor = `{name: p, prometheus: {url: 'http://127.0.0.1:1', rule_files: ['rules/*.yml']}}`;
+  const [folder, { url }] = [await scratch(), await Receiver.listen()];
+  const monitor = `{name: p, prometheus: {url: '${url}', rule_files: ['rules/*.yml']}}`;
   const config = await configFile(folder, `${configWith('team')}monitors: [${monitor}]`);
   await mkdir(`${folder}/rules`);
   await writeFile(`${folder}/rules/a.yml`, 'groups: [{name: g, rules: [{alert: Down, expr: up}]}]');
@@ -177,8 +177,7 @@ it('without --config, a new node names the guided setup, and later takes a new -
 
 it('without --config, a node keeps the configuration that an earlier file has stored', async () => {
   const [folder, receiver] = [await scratch(), await Receiver.listen()];
-  const config = await configFile(folder, configWith('team', receiver.url));
-  await expect(startWithoutFile(folder)).rejects.toThrow(/ended with 2.*--config tocsin.yml/s);
+  const config = await configFile(await scratch(), configWith('team', receiver.url));
   await (await start({ config, dataDir: `${folder}/data` })).kill('SIGTERM');
 
   const node = await startWithoutFile(folder, '--config-auto-reload');
@@ -192,6 +191,25 @@ it('without --config, a node keeps the configuration that an earlier file has st
   expect(await receiversOf(node)).toEqual(['team']);
   expect((await run(node, 'status')).stdout).not.toContain('was refused');
 }, 60_000);
+
+it('without --config, a node reads tocsin.yml, unless another file has configured it', async () => {
+  const [folder, { url }] = [await scratch(), await Receiver.listen()];
+  const awaitReceiver = async (starting: Promise<Daemon>, name: string) => {
+    const node = await starting;
+    await until(async () => (await receiversOf(node)).includes(name));
+    await node.kill('SIGTERM');
+  };
+  for (const name of ['first', 'edited']) {
+    await configFile(folder, configWith(name, url));
+    await awaitReceiver(startWithoutFile(folder), name);
+  }
+  const config = await configFile(await scratch(), configWith('other', url));
+  await awaitReceiver(start({ config, dataDir: `${folder}/data` }), 'other');
+
+  const node = await startWithoutFile(folder);
+  await node.logged('keeps the stored configuration');
+  expect(await receiversOf(node)).toEqual(['other']);
+}, 120_000);
 
 it('the built-in configuration has the settings that tocsin init writes', async () => {
   const [builtIn, starter] = await Promise.all(

@@ -1,5 +1,5 @@
 /**
- * The configuration of a node that is started without `--config`. It has the settings that `tocsin init` writes, so the
+ * The configuration of a node that has no file. It has the settings that `tocsin init` writes, so the
  * guided setup works in the same way. It never replaces a configuration that came from a file.
  */
 

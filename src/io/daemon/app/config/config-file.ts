@@ -8,6 +8,7 @@
  * If the file is invalid at startup, the node keeps the stored configuration, as after a refused reload.
  */
 
+import path from 'node:path';
 import { detailOf } from '#base/lib/text/form-messages.ts';
 import { runInTurns } from '#base/lib/turns.ts';
 import type { AppliedEntry, NodeHandle } from '#base/ports/node.ts';
@@ -215,7 +216,9 @@ export class ConfigFile implements NodeConfiguration {
 
   /** Returns what this node offers to the cluster, or null if it keeps the stored configuration. */
   #offered(state: State): ApplyConfig | null {
-    return this.#options.file === BUILT_IN && storedFileOf(state) !== null ? null : this.#command;
+    const [{ file, isImplied = false }, stored] = [this.#options, storedFileOf(state)];
+    const isOfOtherFile = stored !== null && path.resolve(stored) !== path.resolve(file);
+    return isImplied && isOfOtherFile ? null : this.#command;
   }
 
   hash(state: State): string | null {

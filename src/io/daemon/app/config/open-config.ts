@@ -17,8 +17,16 @@ export function openConfigFile(
   const { classicNames, configFile, dataDirectory, externalUrl, shardingFile } = options;
   // Copy the environment, because it is sent to another thread.
   const environment = options.expandsEnv ? { ...process.env } : null;
+  const isImplied = configFile === null || options.isConfigImplied === true;
   return ConfigFile.open(
-    { file: configFile ?? BUILT_IN, shardingFile, externalUrl, classicNames, environment },
+    {
+      file: configFile ?? BUILT_IN,
+      isImplied,
+      shardingFile,
+      externalUrl,
+      classicNames,
+      environment,
+    },
     modules,
     { isFirstStart: !hasNodeData(dataDirectory) },
   );
