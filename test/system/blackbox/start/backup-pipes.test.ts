@@ -34,7 +34,7 @@ it('a backup passes through a pipe unchanged, and leaves no other file', async (
   );
   expect(stderr).toContain('stdout: cluster c up to entry 7');
   expect(stderr).toContain('data: cluster c~1 continues from entry 7');
-  expect(stderr).toMatch(/^The backup is \d+y\w* old/m);
+  expect(stderr).toMatch(/^The backup is (about )?\d+ days old/m);
   expect([code, await readFile(`${folder}/copy`)]).toEqual([0, BACKUP]);
   expect((await readdir(folder)).toSorted()).toEqual(['copy', 'data']);
 }, 60_000);
