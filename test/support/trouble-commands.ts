@@ -4,7 +4,7 @@ import type { ReportedTrouble, ReportTroubles } from '../../src/commands/cluster
 import { troubleLabels } from '../../src/io/service/queries/troubles/reports.ts';
 
 export function trouble(kind: string, subject = kind, isCritical = false): ReportedTrouble {
-  const labels = troubleLabels(kind, subject, isCritical);
+  const labels = troubleLabels({ kind, subject }, isCritical);
   return { labels, annotations: ['summary', `${subject} is broken.`] };
 }
 

@@ -71,6 +71,21 @@ describe('a monitor', () => {
     );
   });
 
+  test.each([
+    ['is lost', { 'a.b': 1 }],
+    ['has never worked', 'answered 401'],
+  ])('that %s, and is removed, has not recovered', async (_, firstPoll) => {
+    const watch = await Watch.start(monitors('graphite'));
+    watch.polls('graphite', firstPoll);
+    const stop = watch.every(MINUTE, () => watch.polls('graphite', 'answered 401'));
+    expect(await passes(watch, 13 * MINUTE)).toEqual([expect.stringMatching(/FIRING/)]);
+    stop();
+    await watch.load('');
+    expect(await passes(watch, 6 * MINUTE)).toEqual([
+      expect.stringMatching(/^ana quiet: \[ENDED.*The problem may remain/),
+    ]);
+  });
+
   test('that fails in part, and then wholly, is not reported as resolved', async () => {
     const watch = await Watch.start(monitors('graphite'));
     const stop = watch.every(MINUTE, () => {

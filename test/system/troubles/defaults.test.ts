@@ -45,6 +45,21 @@ describe('Prometheus', () => {
     ]);
   });
 
+  test.each([
+    ['cluster', 'us', 0],
+    ['alertname', 'Watchdog', 1],
+  ])('stops under a silence of %s=%s: %i pages', async (name, value, pages) => {
+    const watch = await Watch.start();
+    const stop = watch.every(MINUTE, () => watch.pushes({ ...WATCHDOG, cluster: 'us' }));
+    await watch.pass(3 * MINUTE);
+    const now = watch.harness.clock.now();
+    const silence = { matchers: [{ name, value, isRegex: false }], createdBy: 'ana', comment: 'c' };
+    const times = { startsAt: new Date(now), endsAt: new Date(now + HOUR) };
+    await watch.harness.post('/api/v2/silences', { ...silence, ...times });
+    stop();
+    expect(await passes(watch, 12 * MINUTE)).toHaveLength(pages);
+  });
+
   test('is rolled to new labels while Tocsin restarts: nobody hears of it', async () => {
     const watch = await Watch.start();
     const stop = watch.every(MINUTE, () => watch.pushes({ ...WATCHDOG, pod: 'old' }));
@@ -243,6 +258,21 @@ describe('the carbon stream', () => {
     `);
   });
 
+  test('stops after a day in which Tocsin was down again and again: a page', async () => {
+    const watch = await Watch.start(CPU);
+    watch.stepMs = 5 * MINUTE;
+    const stop = watch.every(MINUTE, () => watch.reads({ 'servers.a.cpu': 1 }));
+    for (let i = 0; i < 13; i++) {
+      await watch.pass(2 * HOUR);
+      watch.restart(20 * MINUTE);
+    }
+    await watch.pass(10 * MINUTE);
+    stop();
+    expect(await passes(watch, 20 * MINUTE)).toEqual([
+      expect.stringMatching(/^ana page.*on carbon \(critical\)/),
+    ]);
+  });
+
   test('is a nightly job: no trouble', async () => {
     const watch = await Watch.start();
     await watch.load(CPU);
@@ -264,7 +294,7 @@ describe('checks', () => {
     `);
     await watch.load(CPU);
     expect(await passes(watch, 5 * MINUTE)).toEqual([
-      expect.stringMatching(/^ana quiet: \[RESOLVED/),
+      expect.stringMatching(/^ana quiet: \[ENDED.*by a change of the configuration/),
     ]);
   });
 

@@ -62,7 +62,7 @@ export class TroubledMembers {
     const random = (this.#random = new SeededRandom(seed ^ 0x7b1e));
     for (let i = 0; i < CAUSES; i++) {
       const [subject, isCritical] = [`cause-${i}`, random.next() < 0.5];
-      const labels = troubleLabels('secret-file', subject, isCritical);
+      const labels = troubleLabels({ kind: 'secret-file', subject }, isCritical);
       const fromMs = 0.75 * random.next() * faultyMs;
       const untilMs = i % 2 === 0 ? Infinity : fromMs + random.next() * (faultyMs - fromMs);
       const member = i % 4 < 2 ? null : `n${1 + (i % 3)}`;

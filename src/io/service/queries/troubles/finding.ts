@@ -3,6 +3,7 @@
 import { listText } from '#base/lib/text/message-words.ts';
 import type { Trouble } from '#base/ports/troubles.ts';
 import type { Config } from '#commands/config/config.ts';
+import type { Labels } from '#commands/labels.ts';
 import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
 import type { State } from '#state/state.ts';
 
@@ -14,6 +15,8 @@ export interface Finding extends Pick<
   readonly kind: string;
   /** What is broken, such as the name of a check. The default is the kind. */
   readonly subject?: string;
+  /** The labels of what is broken. The alert has them too, so that a silence or a route for these labels covers it. */
+  readonly labels?: Labels;
   /** How long the finding must last before its alert fires. The default is five minutes. */
   readonly waitMs?: number;
   /** True while another finding explains this one. It then raises no alert, but an alert that it has raised goes on. */

@@ -204,7 +204,7 @@ export function* unreachedAlerts(scene: Scene): Interruptible<readonly Finding[]
       key,
       alert,
       'all of its channels fail',
-      'Look at that alert now. `tocsin status` says why they fail.',
+      'Look at that alert now. `tocsin status` says why its channels fail.',
       4 * MINUTE_MS,
     );
   const unstaffed = [...(yield* unstaffedAlertNames(scene))].flatMap(([policy, all]) => {

@@ -6,6 +6,7 @@
 import { oneLine } from '#base/lib/text/message-words.ts';
 import { MINUTE_MS } from '#base/lib/time/durations.ts';
 import {
+  LOST_SOURCE,
   TROUBLE_ALERT_NAME,
   TROUBLES_MAX,
   type ReportedTrouble,
@@ -15,7 +16,9 @@ import type { Config } from '#commands/config/config.ts';
 import {
   annotationsFrom,
   fingerprint,
+  labelPairs,
   labelsFrom,
+  labelValue,
   sameLabels,
   type Labels,
 } from '#commands/labels.ts';
@@ -31,17 +34,22 @@ const SETTLE_MS = 3 * MINUTE_MS;
 /** A change of the texts alone is reported at most this often. */
 const TEXTS_EVERY_MS = 5 * MINUTE_MS;
 const TEXT_LENGTH_MAX = 1_024;
+const INHERITED_LABELS_MAX = 32;
+/** An edit can end the troubles of these kinds before their source has delivered anything. That end is no recovery. */
+const KINDS_OF_SOURCES = new Set([LOST_SOURCE, 'blind-check', 'failing-monitor', 'failing-rule']);
 
 /** A shard adds its name. Otherwise the troubles of all shards would be one alert on the notifying cluster. */
 export function troubleLabels(
-  kind: string,
-  subject = kind,
+  { kind, labels = [], subject = kind }: Pick<Finding, 'kind' | 'labels' | 'subject'>,
   isCritical = false,
   shard?: Config['shard'],
 ): Labels {
   const severity = isCritical ? 'critical' : 'warning';
   const pairs = { alertname: TROUBLE_ALERT_NAME, kind, severity, subject: subject.toWellFormed() };
-  return labelsFrom(Object.entries({ ...pairs, ...(shard && { shard: shard.name }) }));
+  const inherited = Object.fromEntries([...labelPairs(labels)].slice(0, INHERITED_LABELS_MAX));
+  return labelsFrom(
+    Object.entries({ ...inherited, ...pairs, ...(shard && { shard: shard.name }) }),
+  );
 }
 
 export function troubleRows({ troubles }: State): readonly (readonly [string, TroubleRow])[] {
@@ -55,6 +63,8 @@ export class TroubleReports {
   #since = new Map<string, number>();
   #startedAt: number | undefined;
   #reportedAt = -Infinity;
+  /** The configuration at the previous call of `next`. */
+  #config: State['config'] = null;
 
   constructor(reporter: string) {
     this.#reporter = reporter;
@@ -71,6 +81,8 @@ export class TroubleReports {
     const raised = new Map(
       troubleRows(state).filter(([, row]) => row.reporters.includes(reporter)),
     );
+    const isEdited = this.#config !== null && this.#config !== state.config;
+    this.#config = state.config;
     const wanted = this.#dueTroubles(state, now, findings);
     if (now - (this.#startedAt ??= now) < SETTLE_MS)
       for (const [key, { reporters: _reporters, ...trouble }] of raised)
@@ -84,7 +96,13 @@ export class TroubleReports {
     const areTextsDue = hasNewTexts && now - this.#reportedAt >= TEXTS_EVERY_MS;
     if (hasSameAlerts && lastResorts.length === 0 && !areTextsDue) return null;
     this.#reportedAt = now;
-    return { kind: 'troubles', reporter, troubles: listed.map(([, each]) => each), lastResorts };
+    const endsByEdit = [...raised].some(
+      ([key, { labels }]) =>
+        isEdited && !wanted.has(key) && KINDS_OF_SOURCES.has(labelValue(labels, 'kind')),
+    );
+    const troubles = listed.map(([, each]) => each);
+    const cause = endsByEdit && { endCause: 'check changed' as const };
+    return { kind: 'troubles', reporter, troubles, lastResorts, ...cause };
   }
 
   /** Returns the findings that fire or have lasted long enough, the critical findings first. */
@@ -96,10 +114,10 @@ export class TroubleReports {
     const [since, due] = [new Map<string, number>(), new Map<string, ReportedTrouble>()];
     const rank = ({ isCritical }: Finding): number => (isCritical === true ? 0 : 1);
     for (const finding of findings.toSorted((a, b) => rank(a) - rank(b))) {
-      const { isCovered = false, isCritical = false, kind, subject, waitMs = WAIT_MS } = finding;
+      const { isCovered = false, isCritical = false, waitMs = WAIT_MS } = finding;
       // The warning about a trouble that has become critical goes on, because its end would read as a recovery.
       for (const severity of new Set([isCritical, false])) {
-        const labels = troubleLabels(kind, subject, severity, state.config?.command.config.shard);
+        const labels = troubleLabels(finding, severity, state.config?.command.config.shard);
         const key = fingerprint(labels);
         if (!isCovered && severity === isCritical) since.set(key, this.#since.get(key) ?? now);
         const isDue = now - (since.get(key) ?? Infinity) >= waitMs;

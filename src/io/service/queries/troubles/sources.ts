@@ -79,6 +79,7 @@ export function* lostWatchdogs(scene: Scene): Interruptible<readonly Finding[]> 
     found.push({
       ...lostSource(scene, key, row.lastAt),
       isCritical: true,
+      labels: row.labels,
       problem: `Prometheus has not sent its alert ${key} since ${wallTime(scene, row.lastAt)}.`,
       consequence: 'Its other alerts do not arrive either.',
       remedy: `Check that Prometheus runs, and that it can reach Tocsin. ${CLOSE_IT}`,
@@ -109,7 +110,7 @@ function isPrometheusReported(scene: Scene, lastAt: number): boolean {
   const isSameCause = (since = -Infinity): boolean =>
     since >= lastAt && since <= lastAt + LOST_AFTER_MS;
   const refusals = ['refused-sender', 'input-refused'].map((kind) =>
-    get(state.alerts, fingerprint(troubleLabels(kind, kind, true, config.shard))),
+    get(state.alerts, fingerprint(troubleLabels({ kind }, true, config.shard))),
   );
   return (
     refusals.some((each) => each?.resolved === false && isSameCause(each.startsAt)) ||
