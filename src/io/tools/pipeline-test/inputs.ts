@@ -3,6 +3,7 @@
 import type { Command } from '#commands/command.ts';
 import type { PushAlerts } from '#commands/input/alerts.ts';
 import { CARBON, POINT_TIME_MAX, timesField, type Observe } from '#commands/input/observe.ts';
+import { fingerprint } from '#commands/labels.ts';
 import { LIMITS } from '#commands/limits.ts';
 import { OVERRIDE_KEEP_MS, overridePeopleFields } from '#commands/on-call/overrides.ts';
 import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
@@ -68,9 +69,15 @@ function eventsOf(test: PipelineTest): readonly Input[] {
   );
   // The sort is stable: alerts remain before actions of users.
   return mergeByTime(
-    [...pointInputs(test), ...pushed, ...pinged, ...requested, ...done, ...overridden].sort(
-      (a, b) => a.atMs - b.atMs,
-    ),
+    [
+      ...pointInputs(test),
+      ...recoveryInputs(test),
+      ...pushed,
+      ...pinged,
+      ...requested,
+      ...done,
+      ...overridden,
+    ].sort((a, b) => a.atMs - b.atMs),
   );
 }
 
@@ -158,6 +165,28 @@ function mergeByTime(inputs: readonly Input[]): readonly Input[] {
  * decision.
  */
 const AFTER_END_MS = 60_000;
+
+/**
+ * Returns a push for each alert that stops firing. Without that push, the alert would only expire, and an unanswered page
+ * would keep it firing. An alert goes on if another item with the same labels lasts longer.
+ */
+function recoveryInputs({ alerts, endMs, startAt }: PipelineTest): readonly Input[] {
+  const recoveries: Input[] = [];
+  const lastOfLabels = new Map<string, TestAlert>();
+  const endOf = ({ atMs, forMs }: TestAlert): number => atMs + (forMs ?? Infinity);
+  const recover = (alert: TestAlert): void => {
+    if (endOf(alert) > endMs) return;
+    recoveries.push({ atMs: endOf(alert), commands: [alertsCommand(alert, startAt, 0)] });
+  };
+  for (const alert of alerts.toSorted((a, b) => a.atMs - b.atMs)) {
+    const key = fingerprint(alert.labels);
+    const last = lastOfLabels.get(key);
+    if (last !== undefined && endOf(last) <= alert.atMs) recover(last);
+    if (last === undefined || endOf(last) <= endOf(alert)) lastOfLabels.set(key, alert);
+  }
+  for (const alert of lastOfLabels.values()) recover(alert);
+  return recoveries;
+}
 
 export function alertsCommand(alert: TestAlert, startAt: number, endAt: number): PushAlerts {
   const { annotations, atMs, forMs, labels } = alert;
