@@ -247,7 +247,7 @@ test('a nightly job is late: the page says since when', async () => {
 const EXPIRED = 'HostDown on node-1 is no longer reported by its sender. The problem may remain';
 
 test('Prometheus stops pushing: no message calls the alert resolved', async () => {
-  const { ledger } = await play({ '03:00': (week) => week.firesOnce(host(1)), '03:07': null });
+  const { ledger } = await play({ '03:00': (week) => week.firesOnce(host(1)), '03:52': null });
   expect(ledger).toContain(`ana ntfy 2   [EXPIRED] ${EXPIRED}`);
   expect(ledger).not.toMatch(/resolved/i);
 });
@@ -354,16 +354,29 @@ const NO_RECOVERY = 'No recovery was reported. | The problem was: No answer to p
 
 test.each([
   ['heals', 2, `${EXPIRED}. | ${NO_RECOVERY} | No longer firing: node-2.`],
-  ['fires', 2, `${EXPIRED}. | ${NO_RECOVERY} | Still open: node-2.`],
+  ['fires', 2, `HostDown on node-2 | No answer to ping | ${EXPIRED}.`],
   ['fires', 3, `Also firing: node-2. | ${EXPIRED}.`],
 ] as const)('host 1 expires, and a host %s (%i): both are named', async (verb, number, text) => {
+  const { ledger } = await play(
+    {
+      '03:00': (week) => week.firesOnce(host(1)),
+      '03:00:10': (week) => week.fires(host(2)),
+      '03:06': (week) => week[verb](host(number)),
+      '03:12': null,
+    },
+    { steps: '[{notify: [primary], wait: 7m}]' },
+  );
+  expect(ledger).toContain(text);
+});
+
+test('the sender of host 1 falls silent, and host 2 heals: the update says which host is not reported', async () => {
   const { ledger } = await play({
     '03:00': (week) => week.firesOnce(host(1)),
     '03:00:10': (week) => week.fires(host(2)),
-    '03:03': (week) => week[verb](host(number)),
+    '03:03': (week) => week.heals(host(2)),
     '03:07': null,
   });
-  expect(ledger).toContain(text);
+  expect(ledger).toMatch(/node-2 is resolved.* \| The sender no longer reports node-1,/);
 });
 
 test('only the step that Ana has asked for says so, also in its call', async () => {

@@ -402,9 +402,11 @@ function noDataLines(story: Story, max: number): readonly string[] {
   return [`No data${source} since ${timeText(noDataSince, notification.decidedAt, phrases.zone)}.`];
 }
 
-function unreportedLines({ firing, phrases, unreported }: Story, max: number): readonly string[] {
+function unreportedLines(story: Story, max: number): readonly string[] {
+  const { firing, phrases, topic, unreported } = story;
   if (unreported.count === 0) return [];
-  const which = unreported.count === firing.length ? 'this' : phrases.places(unreported, max);
+  const isHeadline = topic === 'firing' && unreported.count === firing.length;
+  const which = isHeadline ? 'this' : phrases.places(unreported, max);
   return [`The sender no longer reports ${which}, but has reported no recovery.`];
 }
 
