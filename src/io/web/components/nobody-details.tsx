@@ -16,7 +16,14 @@ export function NobodyDetails(found: ReachingNobody) {
     <>
       <p>
         <bdi>{named.join(', ')}</bdi>
-        {found.alerts.count > named.length && ' and others'}: <bdi>{unreachedSentence(found)}.</bdi>
+        {found.alerts.count > named.length && ' and others'}
+        {/* The status has only the cause of the most urgent alert, which it names first. */}
+        {named.length > 1 && (
+          <>
+            . The cause for <bdi>{named[0]}</bdi>
+          </>
+        )}
+        : <bdi>{unreachedSentence(found)}.</bdi>
       </p>
       <p class="bar">
         <WayOut {...found} />{' '}
