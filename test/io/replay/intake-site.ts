@@ -77,5 +77,6 @@ export function eventfulHalfHour(): { readonly scenario: Tools; readonly snapsho
     .sends('close', 'private-a', item);
   scenario.at('8:00').reload(FILE.replace(/ {2}- \{name: grafana.*\n/, ''));
   scenario.at('20:00').sends('trigger', 'private-link', says('private link is down'));
+  scenario.sends('acknowledge', 'private-load', { user: 'private-user' });
   return { scenario: scenario.at('30:00').sends('close', 'private-unknown'), snapshotAt };
 }

@@ -215,7 +215,7 @@ describe('the explanation of a running node', () => {
     ],
     ['Its sender closed it', (scenario) => scenario.sends('close', 'a')],
     ['ana closed it by hand', (scenario) => scenario.closesByHand('a')],
-    ['no trigger came for close_after', (scenario) => scenario.at('20:01')],
+    ['no trigger came for close_after', (scenario) => scenario.sends('acknowledge', 'a').at('20:01')],
     ['the intake was removed', (scenario) => scenario.reload(BASE)],
     ['was renamed', (scenario) => scenario.reload(FILE.replace('name: zabbix', 'name: new'))],
     [
@@ -258,10 +258,11 @@ describe('a what-if', () => {
     const lost = shorter.pages.filter(
       ({ b, integration }) => b === null && integration === 'ben/webhook[0]',
     );
-    expect(lost.flatMap(({ a }) => a?.firing)).toEqual([
+    // An unanswered alert outlasts close_after, so only its end comes sooner.
+    expect(lost.flatMap(({ a }) => a?.firing)).toEqual([]);
+    expect(shorter.pages.flatMap(({ b }) => b?.resolved)).toContain(
       'zabbix "private load is high"',
-      'zabbix "private link is down"',
-    ]);
+    );
     const tuned = await ask(tuneCommand, folder, '--check', 'zabbix', '--close-after', '1h');
     expect(tuned.lines.map((line) => line.split(' | ')[0])).toEqual(['CLOSE-AFTER', '20m', '1h']);
     const sooner = await whatIf(folder, '--set', 'escalations.ops.steps.0.wait=2m');

@@ -62,7 +62,7 @@ export function intakeAlertText(state: State, alert: Alert, origin: Origin): str
   if (row === undefined || intake === undefined) return opened;
   return (
     `${opened}. Its last trigger came at ${timeText(row.triggeredAt)}. It stays open until its sender or a person closes it. ` +
-    `Without another trigger, close_after (${durationText(intake.closeAfterMs)}) ends it at ${timeText(expiryOf(state.facts, intake, row))}`
+    `Without another trigger, close_after (${durationText(intake.closeAfterMs)}) ends it at ${timeText(expiryOf(state.facts, intake, row))}, unless an unanswered page keeps it firing`
   );
 }
 
