@@ -171,7 +171,14 @@ function compare(sketch: Sketch, all: readonly Step[], version: number): number 
   for (const step of [...all, { is: 'silence', ms: 12_000 } as const]) {
     history.take(step, tick);
     if (step.is === 'gap' && step.ms > 10_000) naive.resumptions.push(history.listened);
-    if (step.is === 'forget') naive.forget(step.series);
+    if (step.is === 'forget' && history.projection.seriesId(step.series) < 0)
+      naive.forget(step.series);
+    // A series outlasts its expiry only while an alert may report that its readings are missing.
+    else if (step.is === 'forget')
+      expect([history.firing().size > 0, JSON.stringify(sketch)]).toEqual([
+        true,
+        expect.stringMatching(/"noData":"fire"|missing/),
+      ]);
     for (const [name, value] of step.is === 'readings' ? step.values : []) {
       const id = history.projection.seriesId(name);
       const foldSteps = Object.fromEntries(

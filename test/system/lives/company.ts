@@ -50,7 +50,8 @@ export class Company {
     const groupBy = `group_by: [alertname${this.#life.groupsByJob ? ', job' : ''}]`;
     const initial = (await initialFile()).replace('group_by: [alertname]', groupBy);
     if (!initial.includes(groupBy)) throw new Error('the file of tocsin init has another group_by');
-    const file = `${initial}\n${phones.providers()}`;
+    // A life raises no troubles, and older reducer versions refuse this key.
+    const file = `${initial.replace('trouble_alerts: true', '')}\n${phones.providers()}`;
     const read = readConfig(file, { file: 'tocsin.yml', externalUrl: EXTERNAL_URL });
     if (!read.ok) throw new Error(JSON.stringify(read.problems));
     this.#harness.node.fold([

@@ -88,10 +88,23 @@ checks: [{name: DiskFull, series: '*.disk', above: 90}]`;
     new Map([...real.byType].map(([type, each]) => [type, keeping(each)])),
   );
 
+  /** The alerts whose sender will report a recovery, by the time of that recovery. */
+  const recoveries = new Map<number, readonly object[]>();
+  const push = (all: readonly object[], endsAt: number) =>
+    harness.post(
+      '/api/v2/alerts',
+      all.map((labels) => ({ labels, endsAt: new Date(endsAt) })),
+    );
+
   async function until(minute: number): Promise<void> {
     const [{ clock }, end] = [harness, NOON + minute * MINUTE];
     while (clock.now() < end) {
-      clock.advance(Math.max(1, Math.min(end, leader.wakeAt) - clock.now()));
+      const recoveryAt = Math.min(...recoveries.keys());
+      clock.advance(Math.max(1, Math.min(end, leader.wakeAt, recoveryAt) - clock.now()));
+      if (clock.now() >= recoveryAt) {
+        await push(recoveries.get(recoveryAt), clock.now());
+        recoveries.delete(recoveryAt);
+      }
       await leader.work();
     }
   }
@@ -99,11 +112,8 @@ checks: [{name: DiskFull, series: '*.disk', above: 90}]`;
   /** Lets alerts fire from the minute `from` to the minute `to`. */
   async function fire(from: number, to: number, ...all: readonly object[]): Promise<void> {
     await until(from);
-    const endsAt = new Date(NOON + to * MINUTE);
-    await harness.post(
-      '/api/v2/alerts',
-      all.map((labels) => ({ labels, endsAt })),
-    );
+    await push(all, NOON + (to + 5) * MINUTE);
+    recoveries.set(NOON + to * MINUTE, all);
   }
 
   /** Names the incident that the first link of a text opens, by its first host and its start. */

@@ -57,12 +57,12 @@ test('the page says who has silenced an alert, until the silence ends', async ()
 test('neither the page nor a reply calls an expired alert resolved', async () => {
   const { ledger } = await play({
     '03:00': (week) => week.firesOnce(host(1)),
-    '03:07': (week) => week.opensLink('ana'),
-    '03:08': (week) => week.repliesBySms('ana'),
+    '03:47': (week) => week.opensLink('ana'),
+    '03:48': (week) => week.repliesBySms('ana'),
     '06:00': (week) => week.opensLink('ana'),
     '06:01': (week) => week.repliesBySms('ana'),
   });
-  expect(ledger).toMatch(/03:07:00 .* no longer reported by its sender. The problem may remain/);
+  expect(ledger).toMatch(/03:47:00 .* no longer reported by its sender. The problem may remain/);
   expect(ledger).not.toMatch(/resolved/i);
 });
 

@@ -113,7 +113,8 @@ async function play({ begins, ends }: Case) {
       '03:09': opensLink,
       '03:12': null,
     },
-    { sections: `${INTAKES}\n${CHECKS}` },
+    // An unanswered alert expires only after a round of its policy.
+    { sections: `${INTAKES}\n${CHECKS}`, steps: '[{notify: [primary], wait: 7m}]' },
     false,
   );
   const batches: Batch[] = [];

@@ -225,9 +225,10 @@ it('never tells an expiry as a recovery', async () => {
     [
       "01:00 2 alerts fired",
       "01:00 ana was paged by webhook and webhook 2, 2 times",
-      "05:00 Down on h1 expired without a recovery, because nothing had renewed it",
       "09:00 Down on h2 resolved",
-      "10:00 ana was told of the end",
+      "11:00 ben was paged by webhook (step 2)",
+      "41:00 Down on h1 expired without a recovery, because nothing had renewed it",
+      "43:00 ana and ben were told of the end",
     ]
   `);
   const markdown = incidentMarkdown(incident, UTC);

@@ -343,9 +343,11 @@ it('withdraws a note only from the firing with the given start, also at a second
 
 it('says which alerts got the note, firing alerts first, and prints every fingerprint', async () => {
   const harness = await openHarness({}, onCall());
-  for (let i = 0; i < 12; i++) await push(harness, { ...A, host: `storm${i}` }, MINUTE);
+  for (let i = 0; i < 12; i++) await push(harness, { ...A, host: `storm${i}` });
   await push(harness, { ...A, host: 'web1' });
-  for (const ms of [MINUTE, 2 * MINUTE]) wait(harness, ms);
+  wait(harness, MINUTE);
+  for (let i = 0; i < 12; i++) await push(harness, { ...A, host: `storm${i}` }, 0);
+  wait(harness, 2 * MINUTE);
 
   const { talk, text } = await noteOn(harness, 'A');
 

@@ -70,7 +70,7 @@ it('lists an incident that began days before the range with an address, but with
 });
 
 it('takes an expiry neither as resolved nor as healed', async () => {
-  const scenario = company().push(down('h1'), { until: '5:00' }).at('20:00');
+  const scenario = company().push(down('h1'), { until: '5:00' }).at('50:00');
   const directory = await recorded(scenario);
 
   const { alerts, summary } = await reviewOf(directory);
@@ -212,15 +212,15 @@ it.for([
 ])(
   'says $ending in the list and the review if one host expires, returns ($returns), and the last host resolves',
   async ({ ending, healed, returns }) => {
-    const scenario = company().push(down('h1'), { until: '5:00' }).push(down('h2')).at('7:00');
-    if (returns) end(scenario.push(down('h1')).at('8:00'), down('h1'));
-    const directory = await recorded(end(scenario.at('9:00'), down('h2')).wait('1h'));
+    const scenario = company().push(down('h1'), { until: '5:00' }).push(down('h2')).at('47:00');
+    if (returns) end(scenario.push(down('h1')).at('48:00'), down('h1'));
+    const directory = await recorded(end(scenario.at('49:00'), down('h2')).wait('1h'));
 
     const { alerts, summary } = await reviewOf(directory);
     const list = await ask(incidentsCommand, directory, '--ending', ending, ...AS_JSON);
 
     expect(JSON.parse(list.text).incidents).toMatchObject([
-      { ending, endedAt: '2026-01-05T00:09:00.000Z' },
+      { ending, endedAt: '2026-01-05T00:49:00.000Z' },
     ]);
     expect([alerts[0]?.current?.healed, summary.current?.expired]).toEqual([healed, 1 - healed]);
   },

@@ -175,7 +175,10 @@ test('a check and a receiver of the API forward, until they are deleted', async 
   await tier.wait('1s');
   await shard.propose(define(remove('receivers', 'up')));
   await tier.wait('1m');
-  expect([tier.story, tier.target.state.senders.size]).toEqual([['firing Own', 'pushed Own'], 0]);
+  expect([tier.story, tier.target.state.senders.size]).toEqual([
+    ['firing Own', 'check changed Own'],
+    0,
+  ]);
 });
 
 /** Two levels fire; the shard is cut off for longer than a lease, and then falls to the lower level. */
