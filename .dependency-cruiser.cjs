@@ -64,7 +64,7 @@ const STRICTER = {
   'schemas-of-integrations-are-data': [
     'connectors/notify/[^/]+/schema.ts',
     'connectors/notify/integration(-schema)?.ts',
-    'base/(schema/|lib/parsed.ts)',
+    'base/(schema/|lib/(parsed|net/teams-connectors).ts)',
   ],
   'config-reads-the-registries': [
     'config/',
@@ -77,7 +77,7 @@ const STRICTER = {
     'replay/(?!export/)',
     PORTS_AND_TEMPLATES,
     'service/(api|queries)/',
-    'config/(matcher-text|redact|definitions/written).ts',
+    'config/(matcher-text|redact|secret-keys|definitions/written).ts',
     'storage/disk/(backup-format|compressor|digest|real-disk).ts',
     'storage/snapshots/(format|read|read-only|root).ts',
   ],
@@ -122,7 +122,7 @@ const STRICTEST = {
     'io/web/',
     'io/service/api/',
     'io/base/lib/graph/(?!markup.ts)',
-    'io/base/lib/text/(alert-title|alike-runs|author-text|capitalized|channel-names|counted|curl-line|date-text|failure-text|failure-tolerance|form-messages|incident-id|json-values|message-words|morning|password-length|quote-meta|request-path|responder-summary|shared-causes|status-tag|test-page|unknown-consequences|yaml-losses).ts',
+    'io/base/lib/text/(alert-title|alike-runs|author-text|capitalized|channel-names|counted|curl-line|date-text|dead-mans-switch|failure-text|failure-tolerance|form-messages|incident-id|json-values|message-words|morning|password-length|quote-meta|request-path|responder-summary|shared-causes|status-tag|test-page|unknown-consequences|yaml-losses).ts',
     'commands/(labels|limits|config/(channel-traits|kinds)|on-call/shift-notice).ts',
   ],
 };
