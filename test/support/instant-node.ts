@@ -53,6 +53,8 @@ export class InstantNode implements NodeHandle {
   leader: string | null = 'n1';
   /** What the node reports as its status. */
   fitness: FitnessReport | null = null;
+  /** Clients follow this address, so a harness that serves the node sets its own. */
+  httpAddress = 'n1.invalid:9093';
 
   /** The second is the version of the fold, from the beginning. */
   constructor(clock: Clock, reducers = REDUCERS_MAX) {
@@ -160,7 +162,7 @@ export class InstantNode implements NodeHandle {
       clockOffsetMs: 0,
       fitness: this.fitness,
     } as const;
-    const address = { peerAddress: '127.0.0.1:9094', httpAddress: '127.0.0.1:9093' };
+    const address = { peerAddress: '127.0.0.1:9094', httpAddress: this.httpAddress };
     const { name, nodeId, role } = self;
     const { version } = this.view().state.reducers;
     return {

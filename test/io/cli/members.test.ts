@@ -22,7 +22,7 @@ describe('tocsin members', () => {
     const { code, lines } = await members(await openHarness(), 'list');
     expect(lines[0]).toMatch(/^NAME +ROLE +LAG +HEARD +CLOCK +PEER +HTTP +NODE ID$/);
     expect(lines[1]).toMatch(
-      /^n1 +leader +- +- +0 ms +127\.0\.0\.1:9094 +127\.0\.0\.1:9093 +node-1$/,
+      /^n1 +leader +- +- +0 ms +127\.0\.0\.1:9094 +127\.0\.0\.1:\d+ +node-1$/,
     );
     expect(code).toBe(0);
   });

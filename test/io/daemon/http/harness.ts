@@ -179,6 +179,7 @@ export async function openHarness(
   const server = await createHttpServer(all, modules);
   const scheme = (options.web?.tls ?? null) === null ? 'http' : 'https';
   const url = `${scheme}://${server.address}`;
+  node.httpAddress = server.address;
   const request = (path: string, init?: RequestInit) => answered(`${url}${path}`, init);
   const harness: ApiHarness = {
     node,

@@ -303,8 +303,12 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
     await expectUsableOnScreens(page);
     await page.setViewportSize({ width: 360, height: 640 });
     await page.evaluate('scrollTo(0, 0)');
-    const { y = Infinity, height = 0 } = (await button('Acknowledge').boundingBox()) ?? {};
-    expect(y + height).toBeLessThan((await page.locator('.tabs').boundingBox())?.y ?? 0);
+    // The tabs move to the bottom of a phone's screen only with the next layout.
+    const gapAboveTabs = async () => {
+      const { y = Infinity, height = 0 } = (await button('Acknowledge').boundingBox()) ?? {};
+      return ((await page.locator('.tabs').boundingBox())?.y ?? 0) - (y + height);
+    };
+    await expect.poll(gapAboveTabs).toBeGreaterThan(0);
     await page.setViewportSize({ width: 1280, height: 800 });
 
     await page.evaluate(`
@@ -397,8 +401,8 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
   it('does not ask the history again about an old incident, nor act on a later firing', async () => {
     const labels = alertOf('Old', 1);
     await push([labels]);
-    await resolve([labels]);
     const address = addressOf(labels);
+    await resolve([labels]);
     const ended = await get<IncidentDocument>(`history/incidents/${address}`);
     expect(ended.ending).toBe('resolved');
     await push([labels]);

@@ -138,7 +138,7 @@ describe('GET /tocsin/v1/status and members', () => {
       tables: { series: 1, alerts: 0, groups: 0, silences: 0, notifications: 0 },
     });
     expect((await harness.get('/tocsin/v1/members')).json()).toMatchObject([
-      { name: 'n1', role: 'leader', httpAddress: '127.0.0.1:9093' },
+      { name: 'n1', role: 'leader', httpAddress: expect.stringMatching(/^127\.0\.0\.1:\d+$/) },
     ]);
   });
 });
