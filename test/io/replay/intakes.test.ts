@@ -215,7 +215,10 @@ describe('the explanation of a running node', () => {
     ],
     ['Its sender closed it', (scenario) => scenario.sends('close', 'a')],
     ['ana closed it by hand', (scenario) => scenario.closesByHand('a')],
-    ['no trigger came for close_after', (scenario) => scenario.sends('acknowledge', 'a').at('20:01')],
+    [
+      'no trigger came for close_after',
+      (scenario) => scenario.sends('acknowledge', 'a').at('20:01'),
+    ],
     ['the intake was removed', (scenario) => scenario.reload(BASE)],
     ['was renamed', (scenario) => scenario.reload(FILE.replace('name: zabbix', 'name: new'))],
     [
