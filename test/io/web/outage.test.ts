@@ -176,7 +176,8 @@ receivers: [{name: team}, {name: 'null'}]
     [browser, sink, node] = await Promise.all([
       openBrowser(),
       startSink(),
-      startNode(root, { 'tocsin.yml': FILE }),
+      // The troubles about these alerts would join the banner at a moment that the test does not control.
+      startNode(root, { 'tocsin.yml': `${FILE}\ntrouble_alerts: false` }),
     ]);
   });
   afterAll(async () => {
@@ -213,7 +214,7 @@ receivers: [{name: team}, {name: 'null'}]
       webhook_configs: [{ url: `${sink.url}/chat` }],
     });
     await textOf(banner).toContain(
-      '<b>Down</b>, KubePodCrashLooping: The receiver team has no channel.',
+      '<b>Down</b>, KubePodCrashLooping. The cause for <b>Down</b>: The receiver team has no channel.',
     );
     await expectUsableOnScreens(page);
     const query = new URLSearchParams((await linkOf('Create a subscription'))?.split('?')[1]);
