@@ -3,7 +3,6 @@
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { defineConfig, type Plugin } from 'vitest/config';
-import { OPTIMIZE_LATER, QUICK_START_ENV } from './test/support/node-flags.ts';
 import { CostlyFirst } from './test/support/sequencer.ts';
 import { thorough } from './test/support/thorough.ts';
 import { WORKERS } from './test/support/workers.ts';
@@ -102,13 +101,9 @@ export default defineConfig({
     server: { deps: { external: [/\/dist\/(?!ui\/).*\.js$/] } },
     maxWorkers: WORKERS,
     // test/repo/tidy/purity.test.ts links ES modules inside a bare context; Node hides that behind a flag.
-    execArgv: [
-      '--experimental-vm-modules',
-      '--disable-warning=ExperimentalWarning',
-      ...OPTIMIZE_LATER,
-    ],
-    // The long run and the tests of packages start each program without flags of Node.js, as users do.
-    env: testsPackages ? {} : thorough({}, QUICK_START_ENV),
+    execArgv: ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning'],
+    // Short tests start the program hundreds of times. The long run and the tests of packages start it as users do.
+    env: testsPackages ? {} : thorough({}, { NODE_COMPILE_CACHE: path.join(DIST, 'code-cache') }),
     // Generous: no test measures time, so a timeout only ever means that something hangs.
     // In the long run, one property can compute for minutes.
     testTimeout: thorough(900_000, 120_000),

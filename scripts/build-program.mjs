@@ -89,7 +89,7 @@ async function bundle(inputs, outDir, ssr, output = {}) {
       ssr: true,
       outDir,
       emptyOutDir: false,
-      target: 'node20',
+      target: 'node26',
       minify: false,
       sourcemap: true,
       rolldownOptions: {

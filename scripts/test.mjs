@@ -121,7 +121,7 @@ async function runTests(files) {
   const times = path.join(root, `node_modules/.cache/test-times-${suite}.tsv`);
   mkdirSync(path.dirname(times), { recursive: true });
   rmSync(times, { force: true });
-  // Node.js 20 parses these authorities at every start, and tests start hundreds of processes.
+  // Node.js parses these authorities at every start, and tests start hundreds of processes.
   // Only the test that installs packages needs them.
   const { NODE_EXTRA_CA_CERTS: TOCSIN_TEST_REGISTRY_CA, ...inherited } = process.env;
   const env = {

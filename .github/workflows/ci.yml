@@ -14,15 +14,10 @@ permissions:
 
 jobs:
   test:
-    strategy:
-      fail-fast: false
-      matrix:
-        # The oldest supported major version of Node.js, and the version that the packages ship.
-        node: ['20', '26.15.1']
     runs-on: ubuntu-24.04
     # The tests compare Tocsin with the programs of Debian 12, and some mount small file systems.
     container:
-      image: node:${{ matrix.node }}-bookworm
+      image: node:26.15.1-bookworm
       options: --init --privileged
     timeout-minutes: 330
     steps:
@@ -47,7 +42,7 @@ jobs:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
     container:
-      image: node:20-bookworm
+      image: node:26.15.1-bookworm
       options: --init
     timeout-minutes: 60
     steps:

@@ -1,6 +1,6 @@
 /** Arbitrary commands of every kind, small and with varied content. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ACTOR_KINDS } from '../../src/commands/actor.ts';
 import { ADMIN_ACTIONS } from '../../src/commands/cluster/admin.ts';
 import { ROLES, STORED_SCOPES } from '../../src/commands/cluster/roles.ts';

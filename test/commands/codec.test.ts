@@ -3,7 +3,7 @@
  * enforced.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { actorOf } from '../../src/commands/actor.ts';
 import { COMMAND_KINDS, type Batch, type Command } from '../../src/commands/command.ts';
@@ -37,8 +37,8 @@ describe('a batch', () => {
     expect([...COMMAND_KINDS].sort()).toEqual([...KINDS].sort());
   });
 
-  it.each(KINDS)('with a command of kind %s is unchanged after a round trip', (kind) => {
-    fc.assert(
+  it.each(KINDS)('with a command of kind %s is unchanged after a round trip', async (kind) => {
+    await fc.assert(
       fc.property(commandsOf(kind), (command) => {
         const batch: Batch = { at: 1, commands: [command] };
         expect(decodeBatch(encodeBatch(batch))).toEqual(batch);
@@ -46,8 +46,8 @@ describe('a batch', () => {
     );
   });
 
-  it('has one encoding: after a round trip, and whatever the order of its keys', () => {
-    fc.assert(
+  it('has one encoding: after a round trip, and whatever the order of its keys', async () => {
+    await fc.assert(
       fc.property(batches, (batch) => {
         const bytes = hex(encodeBatch(batch));
         expect(hex(encodeBatch(decodeBatch(encodeBatch(batch))))).toBe(bytes);
@@ -363,8 +363,8 @@ describe('a page of state', () => {
     ),
   })).value;
 
-  it('is unchanged after a round trip, and has one encoding whatever the order of its keys', () => {
-    fc.assert(
+  it('is unchanged after a round trip, and has one encoding whatever the order of its keys', async () => {
+    await fc.assert(
       fc.property(plain, (page) => {
         const bytes = encodeCanonical(page);
         expect(decodeCanonical(bytes)).toEqual(page);

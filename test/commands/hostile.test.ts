@@ -3,7 +3,7 @@
  * named error or a batch, at once, and does not affect what is read next.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { batchToWire, type Batch } from '../../src/commands/command.ts';
 import { LIMITS } from '../../src/commands/limits.ts';
@@ -24,8 +24,8 @@ function isBatch(bytes: Uint8Array): boolean {
 }
 
 describe('random bytes', () => {
-  it('are refused', () => {
-    fc.assert(
+  it('are refused', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
         isBatch(bytes);
       }),
@@ -33,8 +33,8 @@ describe('random bytes', () => {
     );
   });
 
-  it('in a batch: one changed, truncated, inserted or left out', () => {
-    fc.assert(
+  it('in a batch: one changed, truncated, inserted or left out', async () => {
+    await fc.assert(
       fc.property(batches, fc.nat(), fc.nat(255), (batch, at, byte) => {
         const good = [...encodeBatch(batch)];
         const place = at % good.length;
@@ -66,8 +66,8 @@ describe('a wrong type', () => {
     Uint8Array.of(1, 2, 3),
   ];
 
-  it.each(KINDS)('at any place of %s gives a named error or a batch', (kind) => {
-    for (const command of fc.sample(commandsOf(kind), { numRuns: thorough(5, 2), seed: 1 })) {
+  it.each(KINDS)('at any place of %s gives a named error or a batch', async (kind) => {
+    for (const command of await fc.sample(commandsOf(kind), { numRuns: thorough(5, 2), seed: 1 })) {
       const wire = batchToWire({ at: 1, commands: [command] });
       for (const path of pathsOf(wire)) {
         for (const value of wrong) isBatch(encodeCanonical(withAt(wire, path, value)));

@@ -1,6 +1,6 @@
 /** Label sets: their order, their text, and the fingerprint, which equals that of other tools. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   annotationsFrom,
@@ -25,8 +25,8 @@ describe('fingerprint', () => {
     expect(fingerprint(labelsFrom(Object.entries(set)))).toBe(expected);
   });
 
-  it('is 64-bit FNV-1a, for any labels', () => {
-    fc.assert(
+  it('is 64-bit FNV-1a, for any labels', async () => {
+    await fc.assert(
       fc.property(labels, (set) => {
         expect(fingerprint(set)).toBe(fnv(set));
       }),
@@ -46,8 +46,8 @@ function fnv(set: readonly string[]): string {
 }
 
 describe('a label set', () => {
-  it('takes one more label as if it were built with that label', () => {
-    fc.assert(
+  it('takes one more label as if it were built with that label', async () => {
+    await fc.assert(
       fc.property(labels, text, text, fc.boolean(), (set, other, value, isKnown) => {
         const name = (isKnown ? set[0] : other) || 'name';
         expect(withLabel(set, name, value)).toEqual(
@@ -57,13 +57,13 @@ describe('a label set', () => {
     );
   });
 
-  it('is the same list whatever the order of its pairs', () => {
+  it('is the same list whatever the order of its pairs', async () => {
     const pair = fc.tuple(
       text.filter((name) => name !== ''),
       text,
     );
     const pairs = fc.uniqueArray(pair, { selector: ([name]) => name });
-    fc.assert(
+    await fc.assert(
       fc.property(pairs, (given) => {
         const set = labelsFrom(given);
         expect(sameLabels(set, labelsFrom(given.toReversed()))).toBe(true);

@@ -1,6 +1,6 @@
 /** The times of points in an `observe` command: what the fold reads, and what they cost in the log. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   NO_TIME,
@@ -24,14 +24,14 @@ function encoded(command: Observe): Uint8Array {
 }
 
 describe('the time of a point', () => {
-  it('is read from the log as the sender wrote it', () => {
+  it('is read from the log as the sender wrote it', async () => {
     const time = fc.oneof(
       fc.constantFrom(NO_TIME, 1, NOW, POINT_TIME_MAX),
       fc.integer({ min: -95, max: 95 }).map((seconds) => NOW + 1_000 * seconds),
       fc.integer({ min: -40, max: 40 }).map((ms) => NOW + ms),
     );
     const runs = fc.array(fc.tuple(time, fc.constantFrom(1, 2, 3, 200)));
-    fc.assert(
+    await fc.assert(
       fc.property(runs, (each) => {
         const times = [NOW, ...each.flatMap(([one, count]) => Array<number>(count).fill(one))];
         const [read] = decodeBatch(encoded(pointsAt(times))).commands;

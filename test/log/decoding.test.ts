@@ -1,6 +1,6 @@
 /** Any log is read as it was written; any other bytes give a named error, and nothing worse. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { brotliCompressor } from '../../src/io/storage/disk/compressor.ts';
 import { nodeDigest } from '../../src/io/storage/disk/digest.ts';
@@ -34,7 +34,7 @@ describe('what was written is read', () => {
 
   test('whatever the entries, the conflicts, the segments and the restarts', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(step, { maxLength: 25 }),
         fc.integer({ min: 300, max: 5_000 }),
         async (steps, segmentBytesMax) => {
@@ -99,7 +99,7 @@ describe('other bytes', () => {
       insert: fc.uint8Array({ maxLength: 40 }),
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(edit, { minLength: 1, maxLength: 4 }), async (edits) => {
+      fc.property(fc.array(edit, { minLength: 1, maxLength: 4 }), async (edits) => {
         const files = new Map(store);
         for (const { file, at, remove, insert } of edits) {
           const bytes = files.get(file) ?? new Uint8Array(0);
@@ -118,7 +118,7 @@ describe('other bytes', () => {
 
   test('at random are not a header, a group or a compressed segment', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.uint8Array({ maxLength: 600 }), async (bytes) => {
+      fc.property(fc.uint8Array({ maxLength: 600 }), async (bytes) => {
         expect(decodeHeader(bytes, nodeDigest).ok).toBe(false);
         expect(walk(bytes)).toHaveProperty('what');
         expect((await unpack(bytes, CODEC)).fault).toBeDefined();
@@ -183,8 +183,8 @@ describe('other bytes', () => {
 });
 
 describe('the mask', () => {
-  test('restores the bytes when it is applied twice, at any offset', () => {
-    fc.assert(
+  test('restores the bytes when it is applied twice, at any offset', async () => {
+    await fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 700 }),
         fc.nat(1_000),

@@ -1,6 +1,6 @@
 /** Readings that are taken out of the bytes of a batch are those that decoding gives. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Batch } from '../../src/commands/command.ts';
 import type { Observe } from '../../src/commands/input/observe.ts';
@@ -55,8 +55,8 @@ const known = batches.map(({ at, commands }) => ({
   ),
 }));
 
-it('takes the readings of every batch without new names, whatever else it holds', () => {
-  fc.assert(
+it('takes the readings of every batch without new names, whatever else it holds', async () => {
+  await fc.assert(
     fc.property(known, (batch) => {
       const bytes = encodeBatch(batch);
       expect(taken(bytes)).toEqual(decoded(decodeBatch(bytes)));
@@ -64,8 +64,8 @@ it('takes the readings of every batch without new names, whatever else it holds'
   );
 });
 
-it('leaves to the decoder what it cannot tell, and takes nothing of it', () => {
-  fc.assert(
+it('leaves to the decoder what it cannot tell, and takes nothing of it', async () => {
+  await fc.assert(
     fc.property(batches, (batch) => {
       const bytes = encodeBatch(batch);
       const found = taken(bytes);
@@ -78,8 +78,8 @@ it('leaves to the decoder what it cannot tell, and takes nothing of it', () => {
   );
 });
 
-it('never reads beyond bytes that end early', () => {
-  fc.assert(
+it('never reads beyond bytes that end early', async () => {
+  await fc.assert(
     fc.property(known, fc.nat(), (batch, cut) => {
       const bytes = encodeBatch(batch);
       expect(taken(bytes.subarray(0, cut % bytes.length))).toBeNull();

@@ -3,7 +3,7 @@
  * use all operations; the others show that each check detects its violation.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkMark, checkMarkRises, checkSegments, checkSuffix } from '../../src/log/invariants.ts';
 import type { SegmentHeader } from '../../src/log/segment-header.ts';
@@ -31,7 +31,7 @@ const steps = fc.array(
 
 test('all of them hold in a log that is appended to, truncated, pruned and opened again', async () => {
   await fc.assert(
-    fc.asyncProperty(steps, async (story) => {
+    fc.property(steps, async (story) => {
       const disk = createSimulatedDisk();
       let log = await open(disk);
       let term = 1;

@@ -3,7 +3,7 @@
  * have encoded itself.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
 import { LIMITS } from '../../src/commands/limits.ts';
@@ -19,9 +19,9 @@ import { batches } from '../commands/arbitraries.ts';
 const clock: Command = { kind: 'clock' };
 
 describe('a batch of encoded parts', () => {
-  it('has the bytes of the whole batch, and decodes to the same commands', () => {
+  it('has the bytes of the whole batch, and decodes to the same commands', async () => {
     const parts = fc.array(fc.tuple(batches, fc.boolean()), { maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(parts, fc.nat(2_000_000_000_000), (given, at) => {
         const encoded = given.map(([batch, isForwarded]) =>
           isForwarded ? decodeCommands(encodeBatch(batch)) : encodeCommands(batch.commands),

@@ -3,7 +3,7 @@
  * disk whose calls end in an order that a seed decides.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Compressor } from '../../src/log/disk.ts';
 import type { Log } from '../../src/log/log.ts';
@@ -35,7 +35,7 @@ const action = fc.oneof(
 
 test('overlapping work does not fail, returns nothing that was never written, and loses nothing', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(action, { minLength: 20, maxLength: 120 }),
       fc.array(fc.nat(6), { minLength: 7, maxLength: 31 }),
       async (actions, hops) => {

@@ -2,7 +2,7 @@
  * The encoder writes the same bytes as msgpackr with sorted keys, which wrote all earlier stores.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Packr } from 'msgpackr/pack';
 import { expect, it } from 'vitest';
 import { EncodedRows, pack, packInParts } from '../../src/log/pack.ts';
@@ -65,8 +65,8 @@ function asMaps(data: unknown): unknown {
   return new Map(Object.entries(data).map(([name, each]) => [name, asMaps(each)]));
 }
 
-it('writes what msgpackr writes of the same data with sorted keys', () => {
-  fc.assert(
+it('writes what msgpackr writes of the same data with sorted keys', async () => {
+  await fc.assert(
     fc.property(value, (data) => {
       const bytes = Buffer.from(pack(data)).toString('hex');
       expect(bytes).toBe(packr.pack(sorted(data)).toString('hex'));
@@ -76,8 +76,8 @@ it('writes what msgpackr writes of the same data with sorted keys', () => {
   );
 });
 
-it('writes rows beside their keys as an object that has them', () => {
-  fc.assert(
+it('writes rows beside their keys as an object that has them', async () => {
+  await fc.assert(
     fc.property(fc.dictionary(key, value, { maxKeys: 40, noNullPrototype: true }), (data) => {
       const keys = Object.keys(data).sort();
       const rows = keys.map((name) => data[name]);
@@ -92,9 +92,9 @@ it('refuses values that have no encoding, and writes the next value correctly', 
   expect([...pack(1)]).toEqual([1]);
 });
 
-it('the parts of a value with long lists are its bytes, whatever is packed between them', () => {
+it('the parts of a value with long lists are its bytes, whatever is packed between them', async () => {
   const length = fc.constantFrom(0, 128, 129, 256, 1_024, 1_025, 2_049);
-  fc.assert(
+  await fc.assert(
     fc.property(value, length, length, (inner, items, rows) => {
       const keys = Array.from({ length: rows }, (_, i) => i);
       const nested = [inner, new EncodedRows(keys, keys), keys];

@@ -5,7 +5,7 @@
 
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
 import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
@@ -39,8 +39,8 @@ function runsAt(reducers: number, count: number): { readonly numRuns: number } {
 describe.each(LAW_VERSIONS)(
   'by reducer version %i, the same log gives the same state',
   (reducers) => {
-    it('page for page, however often it is folded', () => {
-      fc.assert(
+    it('page for page, however often it is folded', async () => {
+      await fc.assert(
         fc.property(anyHistory, (actions) => {
           const scenario = play(actions, reducers);
           expect(pageBytes(fold(scenario.log).state)).toEqual(pageBytes(scenario.state));
@@ -49,8 +49,8 @@ describe.each(LAW_VERSIONS)(
       );
     });
 
-    it('page for page, when a snapshot is taken and loaded at any entry', () => {
-      fc.assert(
+    it('page for page, when a snapshot is taken and loaded at any entry', async () => {
+      await fc.assert(
         fc.property(anyHistory, fc.nat(), (actions, at) => {
           const { log, state } = play(actions, reducers);
           const cut = at % (log.length + 1);
@@ -62,7 +62,10 @@ describe.each(LAW_VERSIONS)(
     });
 
     it('page for page, in a process with empty caches', async () => {
-      const { log, state } = play(fc.sample(anyHistory, { numRuns: 20, seed: 7 }).flat(), reducers);
+      const { log, state } = play(
+        (await fc.sample(anyHistory, { numRuns: 20, seed: 7 })).flat(),
+        reducers,
+      );
       const worker = new Worker(new URL('fresh-fold.mjs', import.meta.url), { workerData: log });
       expect(await once(worker, 'message')).toEqual([pageBytes(state)]);
     });
@@ -91,8 +94,8 @@ describe.each(LAW_VERSIONS)(
 );
 
 describe.each(LAW_VERSIONS)('by reducer version %i, the state', (reducers) => {
-  it('is restored from its pages, including its sizes', () => {
-    fc.assert(
+  it('is restored from its pages, including its sizes', async () => {
+    await fc.assert(
       fc.property(anyHistory, (actions) => {
         const { state } = play(actions, reducers);
         const again = reloaded(state);
@@ -112,8 +115,8 @@ describe.each(LAW_VERSIONS)('by reducer version %i, the state', (reducers) => {
     },
   );
 
-  it('is frozen at all levels, so that a fold cannot change its input', () => {
-    fc.assert(
+  it('is frozen at all levels, so that a fold cannot change its input', async () => {
+    await fc.assert(
       fc.property(anyHistory, (actions) => {
         expectFrozen(play(actions, reducers).state, 'state');
       }),
@@ -121,8 +124,8 @@ describe.each(LAW_VERSIONS)('by reducer version %i, the state', (reducers) => {
     );
   });
 
-  it('folding changes no command', () => {
-    fc.assert(
+  it('folding changes no command', async () => {
+    await fc.assert(
       fc.property(anyHistory, (actions) => {
         const projection = new Projection(INITIAL_STATE);
         play(actions, reducers).log.forEach((bytes, i) => {
@@ -142,8 +145,8 @@ describe.each(LAW_VERSIONS)('by reducer version %i, readings', (reducers) => {
     fc.constantFrom(10, 50, 85, 95),
   );
 
-  it('of one time give the same state in one batch or in many', () => {
-    fc.assert(
+  it('of one time give the same state in one batch or in many', async () => {
+    await fc.assert(
       fc.property(fc.array(reading, { maxLength: 30 }), fc.array(fc.nat(4)), (readings, sizes) => {
         const model = config({
           checks: [

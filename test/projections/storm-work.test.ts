@@ -1,6 +1,6 @@
 /** The work for many silences, routes and alerts at once, counted in uses of matchers and in yields. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { RE2Set } from 're2js';
 import { describe, expect, it, vi } from 'vitest';
 import type { Command } from '../../src/commands/command.ts';
@@ -136,14 +136,14 @@ describe('many routes', () => {
     expect(uses).toBeLessThan(10);
   });
 
-  it('are those of a test of each in its order', () => {
+  it('are those of a test of each in its order', async () => {
     const texts = String.raw`a=x a=y b=x a= a!=x a=~x|y b=~^(x|x\.y)$ b=~x| a=~x.* b!~x|y`.split(
       ' ',
     );
     const when = fc.array(fc.constantFrom(...texts), { minLength: 1, maxLength: 2 });
     const child = fc.record({ when, continue: fc.boolean() }).map(route);
     const value = fc.constantFrom('', 'x', 'y', 'x.y');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(child, { minLength: 16 }), value, value, (routes, a, b) => {
         const labels = labelsFrom(Object.entries({ a, b }));
         const routing = routingOf(config({ route: route({ routes }) }));

@@ -2,7 +2,7 @@
  * Messages that no correct member sends: random in each field, and delivered to working members.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { EMPTY_CONFIG, encodeConfState } from '../../src/raft/confchange.ts';
 import { CommittedConflict } from '../../src/raft/follower.ts';
@@ -98,8 +98,8 @@ function leadersOf(cluster: Cluster): readonly string[] {
 }
 
 describe('messages that no correct member sends', () => {
-  test('of a node that is not a member end no leader and throw nowhere', () => {
-    fc.assert(
+  test('of a node that is not a member end no leader and throw nowhere', async () => {
+    await fc.assert(
       fc.property(fc.array(messageFrom(['z']), { maxLength: 20 }), (messages) => {
         const cluster = working();
         const before = VOTERS.map((id) => cluster.status(id));
@@ -113,8 +113,8 @@ describe('messages that no correct member sends', () => {
     );
   });
 
-  test('of members throw nowhere, save where the log is said to differ below the commit index', () => {
-    fc.assert(
+  test('of members throw nowhere, save where the log is said to differ below the commit index', async () => {
+    await fc.assert(
       fc.property(messageFrom([...VOTERS, 'z']), fc.nat(12), (message, ticks) => {
         const cluster = working();
         for (let tick = 0; tick < ticks; tick++) cluster.step(message.to, { type: 'tick' });

@@ -2,7 +2,7 @@
  * Laws of the parts that are arithmetic, against oracles too slow or too simple to be wrong.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   changeConfig,
@@ -43,9 +43,9 @@ function subsets(nodes: readonly NodeId[]): Set<NodeId>[] {
 }
 
 describe('quorums', () => {
-  test('the quorum index is the highest index that a deciding set has reached', () => {
+  test('the quorum index is the highest index that a deciding set has reached', async () => {
     const reached = fc.array(fc.nat(9), { minLength: 6, maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(sides, reached, (parts, indexes) => {
         const config = configOf(parts);
         const indexOf = (node: NodeId): number => indexes[NAMES.indexOf(node)] ?? 0;
@@ -58,9 +58,9 @@ describe('quorums', () => {
     );
   });
 
-  test('votes are won when every continuation wins, and lost when none does', () => {
+  test('votes are won when every continuation wins, and lost when none does', async () => {
     const grants = fc.array(fc.constantFrom(true, false, null), { minLength: 6, maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(sides, grants, (parts, given) => {
         const config = configOf(parts);
         const votes = new Map<NodeId, boolean>();
@@ -99,8 +99,8 @@ describe('configuration changes', () => {
     return configOf({ voters: [...voters].sort(), learners });
   });
 
-  test('neighbouring configurations cannot decide apart', () => {
-    fc.assert(
+  test('neighbouring configurations cannot decide apart', async () => {
+    await fc.assert(
       fc.property(plain, changes, leave, (before, wanted, how) => {
         const result = changeConfig(before, wanted, how);
         if (!result.ok) return;
@@ -118,8 +118,8 @@ describe('configuration changes', () => {
     );
   });
 
-  test('in the end everyone has the part that was asked for, and nobody else changed', () => {
-    fc.assert(
+  test('in the end everyone has the part that was asked for, and nobody else changed', async () => {
+    await fc.assert(
       fc.property(plain, changes, leave, (before, wanted, how) => {
         const result = changeConfig(before, wanted, how);
         if (!result.ok) return;
@@ -141,8 +141,8 @@ describe('configuration changes', () => {
     );
   });
 
-  test('no voter is a learner before it stops voting', () => {
-    fc.assert(
+  test('no voter is a learner before it stops voting', async () => {
+    await fc.assert(
       fc.property(plain, changes, leave, (before, wanted, how) => {
         const result = changeConfig(before, wanted, how);
         if (!result.ok) return;
@@ -155,8 +155,8 @@ describe('configuration changes', () => {
     );
   });
 
-  test('a configuration survives its encoding, and equal ones are equal bytes', () => {
-    fc.assert(
+  test('a configuration survives its encoding, and equal ones are equal bytes', async () => {
+    await fc.assert(
       fc.property(plain, changes, (before, wanted) => {
         const result = changeConfig(before, wanted, 'auto');
         const config = result.ok ? result.confState : before;
@@ -181,8 +181,8 @@ describe('the log view', () => {
     fc.record({ act: fc.constantFrom('truncate', 'sync', 'compact'), share }),
   );
 
-  test('it answers as a plain array would, within its memory', () => {
-    fc.assert(
+  test('it answers as a plain array would, within its memory', async () => {
+    await fc.assert(
       fc.property(fc.array(act, { maxLength: 40 }), (acts) => {
         const windowBytesMax = 200;
         const start = { compacted: { index: 0, term: 0 }, lastIndex: 0, terms: [] };
@@ -256,9 +256,9 @@ describe('the log view', () => {
 });
 
 describe('appends under way', () => {
-  test('the count and the bytes are those of the appends not yet confirmed', () => {
+  test('the count and the bytes are those of the appends not yet confirmed', async () => {
     const append = fc.record({ grow: fc.integer({ min: 1, max: 3 }), bytes: fc.nat(50) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(append, { maxLength: 20 }), fc.array(fc.nat(60)), (appends, acks) => {
         const inflights = new Inflights(5, 100);
         let model: { last: number; bytes: number }[] = [];

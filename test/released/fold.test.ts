@@ -1,7 +1,7 @@
 /** The fold of the last release and today's fold give the same pages for a log that today's code decided. */
 
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, type TestContext } from 'vitest';
 import { localTimeIn } from '../../src/io/base/lib/time/zone.ts';
 import { COMMANDS } from '../../src/io/replay/recording/fold.ts';
@@ -125,7 +125,7 @@ it.for(VERSIONS)(
       hasRule(version, 'deferrals') ? room : [],
     );
 
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(actions, { minLength: 5 }), (parts) => {
         expectSameFold(old, entriesOf(play(parts.flat(), version)));
       }),
@@ -139,7 +139,7 @@ it(
   TIMEOUT,
   async ({ skip }) => {
     const old = await releasedFold(skip);
-    fc.assert(
+    await fc.assert(
       fc.property(edits.histories, (steps) => {
         const scenario = edits.play(
           new Scenario({ config: edits.FILE, reducers: RELEASED_VERSION }),

@@ -32,7 +32,7 @@ export function compiled(text: string): string {
 function transpile(text: string): string {
   const { outputText } = ts.transpileModule(text, {
     compilerOptions: {
-      target: ts.ScriptTarget.ES2023,
+      target: ts.ScriptTarget.ES2025,
       module: ts.ModuleKind.ESNext,
       rewriteRelativeImportExtensions: true,
       verbatimModuleSyntax: true,

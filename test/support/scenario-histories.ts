@@ -4,7 +4,7 @@
  * that is where faults are.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Config } from '../../src/commands/config/config.ts';
 import { REDUCERS_MAX } from '../../src/projections/fold/state/reducers.ts';
 import { openAttempts } from '../../src/projections/views/views.ts';

@@ -6,7 +6,7 @@
  */
 
 import { randomInt } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { thorough } from './thorough.ts';
 
 // No test, and no program that a test starts, asks the metadata service of a cloud for credentials.

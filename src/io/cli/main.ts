@@ -11,13 +11,9 @@ if (['start', 'alertmanager', 'demo'].includes(String(process.argv[2]))) {
   for (const signal of ['SIGHUP', 'SIGUSR2']) process.on(signal, () => undefined);
 }
 
-const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-// Node.js 21 and 22.0 are rejected because they lack `URL.parse`.
-if (major > 22 || (major === 22 && minor >= 1) || (major === 20 && minor >= 19)) {
+if (Number.parseInt(process.versions.node, 10) >= 26) {
   void import('./dispatch.ts');
 } else {
-  process.stderr.write(
-    `Tocsin needs Node.js 20.19 or a later LTS release; this is ${process.version}.\n`,
-  );
+  process.stderr.write(`Tocsin needs Node.js 26 or newer; this is ${process.version}.\n`);
   process.exitCode = 1;
 }

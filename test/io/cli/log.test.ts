@@ -2,7 +2,7 @@
 
 import { readdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import { exportCommand } from '../../../src/io/cli/history/export.ts';
@@ -96,7 +96,8 @@ describe('the commands', () => {
   });
 
   const sampled = async (...kinds: readonly Command['kind'][]) => {
-    const all = kinds.flatMap((kind) => fc.sample(commandsOf(kind), { seed: 1, numRuns: 1 }));
+    const samples = kinds.map((kind) => fc.sample(commandsOf(kind), { seed: 1, numRuns: 1 }));
+    const all = (await Promise.all(samples)).flat();
     return (await written([encodeBatch({ at: 1, commands: all })])).folder;
   };
 
@@ -115,7 +116,7 @@ describe('the commands', () => {
 
   test('lack requests and flushes without news in the default table, which a note counts', async () => {
     const scenario = scenarioWith().push({ alertname: 'Disk' }, { until: '1:00:00' }).at('12:00');
-    scenario.commit(...fc.sample(commandsOf('request'), { seed: 1, numRuns: 1 }));
+    scenario.commit(...(await fc.sample(commandsOf('request'), { seed: 1, numRuns: 1 })));
     const folder = await recorded(scenario);
     const { lines, talk } = await log(folder);
     expect(lines.filter((line) => /flush|request/.test(line))).toEqual([
@@ -359,11 +360,10 @@ function withPlantedPaths(original: Command): Command {
 }
 
 test('no format shows a secret of any kind of command', async () => {
-  const planted = KINDS.flatMap((kind) =>
-    fc
-      .sample(commandsOf(kind), { seed: 1, numRuns: kind === 'config' ? 4 : 8 })
-      .map(withPlantedPaths),
+  const samples = KINDS.map((kind) =>
+    fc.sample(commandsOf(kind), { seed: 1, numRuns: kind === 'config' ? 4 : 8 }),
   );
+  const planted = (await Promise.all(samples)).flat().map(withPlantedPaths);
   // No path can be planted in a hexadecimal hash.
   planted.push(...credentials('ana', 'p1'));
   const secretsIn = (text: string) =>

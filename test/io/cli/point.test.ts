@@ -2,7 +2,7 @@
  * Points of a log as people write them: each has one meaning, or the refusal says what to write.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { timeTextIn } from '../../../src/io/base/lib/time/time-text.ts';
 import { zoneNamed } from '../../../src/io/base/lib/time/zone.ts';
@@ -100,10 +100,10 @@ describe('a point of the log', () => {
     }
   });
 
-  test('a time that was printed in any zone is read as the same time', () => {
+  test('a time that was printed in any zone is read as the same time', async () => {
     const zones = ['UTC', 'Europe/Berlin', 'Asia/Kathmandu', 'America/St_Johns', 'Pacific/Apia'];
     const times = fc.integer({ min: 1, max: 4_000_000_000_000 });
-    fc.assert(
+    await fc.assert(
       fc.property(times, fc.constantFrom(...zones), (at, zone) => {
         expect(parsePoint(timeTextIn(at, zone), NO_ZONE)).toMatchObject({ value: { at } });
       }),

@@ -1,6 +1,6 @@
 /** Tables, cuts and wraps count the columns of a terminal, not the characters of a text. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
 import { fitLine, wrapLine } from '../../../src/io/cli/shared/render-cells.ts';
@@ -24,9 +24,9 @@ const CLUSTERS = [
   '👩‍👩‍👧',
 ];
 
-test('a text is as wide as string-width says, and a cut divides no cluster', () => {
+test('a text is as wide as string-width says, and a cut divides no cluster', async () => {
   const clusters = fc.array(fc.constantFrom(...CLUSTERS), { maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(clusters, (parts) => {
       const text = parts.join('');
       expect(widthOf(text)).toBe(stringWidth(text));

@@ -5,7 +5,7 @@
 
 import { readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { replayAgainst, type AgainstArgs } from '../../../src/io/cli/history/replay-against.ts';
 import { replay, replayCommand, type ReplayArgs } from '../../../src/io/cli/history/replay.ts';
@@ -239,7 +239,7 @@ describe('the law', () => {
     let known = 0;
 
     await fc.assert(
-      fc.asyncProperty(sketches, async ({ pruneAt, snapshotsAt, lost, ranges }) => {
+      fc.property(sketches, async ({ pruneAt, snapshotsAt, lost, ranges }) => {
         const folder = await temporaryFolder();
         const sketch = { batches: HOUR.log, snapshotsAt, segmentBytesMax: 1_000 };
         await (await record(folder, sketch)).prune(pruneAt);

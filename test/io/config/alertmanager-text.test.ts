@@ -2,7 +2,7 @@
  * What `/api/v2/status` shows of a file: the part that Alertmanager has, as text that it can read.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseDocument } from 'yaml';
 import { alertmanagerConfig } from '../../../src/io/config/alertmanager-text.ts';
@@ -74,10 +74,10 @@ event_recorder: {outputs: [{type: file, path: /x}]}
     expect(text).not.toMatch(/#(?! no comment)|&|\*|hunter2|topsecret|secret1|checks|monitors/);
   });
 
-  it('preserves any value, whatever characters it has', () => {
+  it('preserves any value, whatever characters it has', async () => {
     const text = fc.string({ unit: 'binary', maxLength: 12 });
     const leaf = fc.oneof(text, fc.constantFrom('yes', 'null', '~', '', '-', '# a', 'a: b', '1e3'));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.dictionary(
           leaf.filter((key) => key !== '<<'),

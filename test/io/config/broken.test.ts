@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../../src/commands/limits.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
@@ -462,12 +462,12 @@ describe('a file that is wrong', () => {
     expect(problemsOf(tooMany)).toEqual([expect.stringContaining('has over 256 labels')]);
   });
 
-  test('any text gives a result and never an exception', () => {
+  test('any text gives a result and never an exception', async () => {
     const words = fc.constantFrom(
       ...'route|receivers|checks|: |:\n  |- |{|}|[|]|, |\n|\t|"|\'|&a |*a|<<|!x |>\n|#'.split('|'),
       ...'__proto__|null|5m|90|é|%'.split('|'),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(words, { maxLength: 40 }), (parts) => {
         const read = readConfig(parts.join(''), { file: 'f', localZone: 'UTC' });
         return read.ok || read.problems.length > 0;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   durationText,
@@ -30,8 +30,8 @@ describe('a duration', () => {
     },
   );
 
-  test('reads back what was printed, whatever the length', () => {
-    fc.assert(
+  test('reads back what was printed, whatever the length', async () => {
+    await fc.assert(
       fc.property(fc.nat(2 ** 40), (value) => {
         expect(parseDuration(durationText(value))).toEqual({ ok: true, value });
       }),

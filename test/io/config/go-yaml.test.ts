@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { isFields, Scalar, type Value } from '../../../src/io/base/schema/tree.ts';
@@ -147,8 +147,8 @@ function textAt(root: Value, steps: readonly (string | number)[]): string | null
   return value instanceof Scalar ? value.text : null;
 }
 
-test.each(TOOLS)('what $program reads has the same value here', (tool) => {
-  const sources = [...FORMS, ...fc.sample(someForm, thorough(6_000, 0))].map(tool.sourceOf);
+test.each(TOOLS)('what $program reads has the same value here', async (tool) => {
+  const sources = [...FORMS, ...(await fc.sample(someForm, thorough(6_000, 0)))].map(tool.sourceOf);
   const theirs = valuesByTool(tool, sources);
   const differing = sources.flatMap((source, i) => {
     const { faults, root } = parseYaml(source, { ignoresLater: () => true });

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseDocument } from 'yaml';
 import { redactSecrets } from '../../../src/io/config/redact.ts';
@@ -46,9 +46,9 @@ monitors:
 const COUNT = 25;
 
 describe('secrets of a configuration', () => {
-  test('none is left, wherever it was, and the text is still the same YAML', () => {
+  test('none is left, wherever it was, and the text is still the same YAML', async () => {
     const secret = fc.stringMatching(/^[A-Za-z0-9]{12,30}$/);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uniqueArray(secret, { minLength: COUNT, maxLength: COUNT }), (secrets) => {
         const source = TEMPLATE.replace(
           /\$(\d+)/g,

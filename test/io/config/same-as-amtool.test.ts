@@ -5,7 +5,7 @@
  */
 
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { isMap, isScalar, isSeq, parseDocument } from 'yaml';
 import { problemText } from '../../../src/io/config/problems.ts';
@@ -125,8 +125,8 @@ describe('amtool check-config and this reader agree', PATIENCE, () => {
     ).toEqual([]);
   });
 
-  test('on URLs', () => {
-    const urls = [...URLS, ...fc.sample(someUrl, thorough(1_000, 150))];
+  test('on URLs', async () => {
+    const urls = [...URLS, ...(await fc.sample(someUrl, thorough(1_000, 150)))];
     const cases = URL_FIELDS.flatMap(([field, sourceOf], i) =>
       urls
         .filter((_, j) => j < URLS.length || j % URL_FIELDS.length === i)

@@ -1,6 +1,6 @@
 /** The preview of a check gives what that check did when it ran. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import type { DefinitionChange, DefinitionKind } from '../../../src/commands/config/definitions.ts';
@@ -186,50 +186,45 @@ it('a preview leaves excluded series out', async () => {
 describe('the preview of a check that ran', () => {
   it.each(Object.entries(CHECKS))('with %s gives what happened', async (_, change) => {
     let notified = 0;
-    const property = fc.asyncProperty(
-      steps,
-      fc.boolean(),
-      fc.nat(6),
-      async (all, inhibits, cut) => {
-        const scenario = scenarioWith({
-          checks: [check({ name: 'HighLoad', series: 'servers.*.load', above: 90 })],
-          receivers: [receiver('team'), receiver('web', true, false)],
-          inhibitRules: inhibits ? [inhibit('alertname=HighLoad', 'alertname=HighCpu')] : [],
-          timeIntervals: [interval('early', { times: [[0, 20]] })],
-        });
-        scenario.readings({ 'other.x': 99, 'servers.a.cpu': 10 });
-        let from = '';
-        const snapshotsAt: number[] = [];
-        for (const [i, [waitMs, each]] of all.entries()) {
-          if (i === 3) snapshotsAt.push(scenario.log.length);
-          scenario.until(scenario.now + waitMs);
-          if (i === cut) {
-            from = iso(scenario.now);
-            scenario.append(define(change)).wait('1s');
-          }
-          if ('value' in each) scenario.reading(`servers.${each.host}.${each.metric}`, each.value);
-          else if ('forget' in each) scenario.forgets(`servers.${each.forget}.${each.metric}`);
-          else if ('gapMs' in each)
-            scenario
-              .dies()
-              .until(scenario.now + each.gapMs)
-              .leads('node-2');
-          else {
-            const until = scenario.clock(Math.ceil(scenario.now / 1_000) * 1_000 + 600_000);
-            scenario.silence(`s-${i}`, [`series=servers.${each.silence}.cpu`], { until });
-          }
+    const property = fc.property(steps, fc.boolean(), fc.nat(6), async (all, inhibits, cut) => {
+      const scenario = scenarioWith({
+        checks: [check({ name: 'HighLoad', series: 'servers.*.load', above: 90 })],
+        receivers: [receiver('team'), receiver('web', true, false)],
+        inhibitRules: inhibits ? [inhibit('alertname=HighLoad', 'alertname=HighCpu')] : [],
+        timeIntervals: [interval('early', { times: [[0, 20]] })],
+      });
+      scenario.readings({ 'other.x': 99, 'servers.a.cpu': 10 });
+      let from = '';
+      const snapshotsAt: number[] = [];
+      for (const [i, [waitMs, each]] of all.entries()) {
+        if (i === 3) snapshotsAt.push(scenario.log.length);
+        scenario.until(scenario.now + waitMs);
+        if (i === cut) {
+          from = iso(scenario.now);
+          scenario.append(define(change)).wait('1s');
         }
-        const folder = await written(scenario.wait('10m'), snapshotsAt);
-        const preview = await previewOf(scenario, change, { folder, from });
-        expect(sorted(preview)).toEqual(sorted(happened(scenario, change.name)));
-        expect(warningsIn(preview)).toEqual([]);
-        const packed = await temporaryFolder();
-        const sketch = { batches: scenario.log, snapshotsAt, segmentBytesMax: 3_000 };
-        await packBySeries(await record(packed, sketch), (sequence) => sequence % 4 > 0);
-        expect(await previewOf(scenario, change, { folder: packed, from })).toEqual(preview);
-        notified += Object.keys(preview.notifications).length;
-      },
-    );
+        if ('value' in each) scenario.reading(`servers.${each.host}.${each.metric}`, each.value);
+        else if ('forget' in each) scenario.forgets(`servers.${each.forget}.${each.metric}`);
+        else if ('gapMs' in each)
+          scenario
+            .dies()
+            .until(scenario.now + each.gapMs)
+            .leads('node-2');
+        else {
+          const until = scenario.clock(Math.ceil(scenario.now / 1_000) * 1_000 + 600_000);
+          scenario.silence(`s-${i}`, [`series=servers.${each.silence}.cpu`], { until });
+        }
+      }
+      const folder = await written(scenario.wait('10m'), snapshotsAt);
+      const preview = await previewOf(scenario, change, { folder, from });
+      expect(sorted(preview)).toEqual(sorted(happened(scenario, change.name)));
+      expect(warningsIn(preview)).toEqual([]);
+      const packed = await temporaryFolder();
+      const sketch = { batches: scenario.log, snapshotsAt, segmentBytesMax: 3_000 };
+      await packBySeries(await record(packed, sketch), (sequence) => sequence % 4 > 0);
+      expect(await previewOf(scenario, change, { folder: packed, from })).toEqual(preview);
+      notified += Object.keys(preview.notifications).length;
+    });
     await fc.assert(property, { numRuns: thorough(200, 2), seed: 35, endOnFailure: true });
     expect(notified).toBeGreaterThan(0);
   });

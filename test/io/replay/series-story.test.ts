@@ -1,6 +1,6 @@
 /** `tocsin explain` of a series that raised no alert, and what `explain` folds. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
@@ -182,7 +182,7 @@ describe('how near a series came', () => {
     });
     const steps = fc.array(step, { minLength: 6, maxLength: 25 });
     const windows = fc.constantFrom('avg', 'min', 'median');
-    const property = fc.asyncProperty(steps, windows, async (all, window) => {
+    const property = fc.property(steps, windows, async (all, window) => {
       const scenario = watched({ above: 95, value: `${window}(series, 3m)` }, []);
       const seen = all.map(({ isDown, value, waitS }) => {
         if (isDown === 0) scenario.dies().wait('4m').restarts();

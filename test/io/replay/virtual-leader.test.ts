@@ -3,7 +3,7 @@
  * the same decisions, attempts and outcomes at the same time, but for syncs of the disk.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Batch, Command } from '../../../src/commands/command.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
@@ -128,7 +128,7 @@ const SYNCS_MS = 6 * COMMIT_MS;
 test('any input gives what a node does, but for syncs of its disk', async () => {
   let count = 0;
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       inputs,
       fc.option(outage, { nil: undefined }),
       kill,

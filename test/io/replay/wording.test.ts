@@ -1,6 +1,6 @@
 /** The history tools print whole sentences and short numbers for people. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
 import { evaluationLines, numberText } from '../../../src/io/base/lib/text/evaluation-text.ts';
@@ -93,10 +93,10 @@ describe('a number', () => {
     expect(text).toContain('"value":8.031666666666668');
   });
 
-  test('stays on its side of any threshold', () => {
+  test('stays on its side of any threshold', async () => {
     const near = fc.double({ min: -1e-5, max: 1e-5, noNaN: true });
     const any = fc.double({ min: -1e20, max: 1e20, noNaN: true });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(any, fc.integer()), near, (threshold, offset) => {
         const value = threshold * (1 + offset);
         const shown = Number(numberText(value, [threshold]));

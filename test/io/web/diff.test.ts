@@ -1,6 +1,6 @@
 /** The difference of two configurations, as the web interface shows it. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { diffLines } from '../../../src/io/web/core/diff.ts';
 
@@ -14,8 +14,8 @@ function isPartOf(part: readonly string[], whole: readonly string[]): boolean {
   return at === part.length;
 }
 
-it('shows lines of both texts in their order, and each line that differs', () => {
-  fc.assert(
+it('shows lines of both texts in their order, and each line that differs', async () => {
+  await fc.assert(
     fc.property(text, text, (before, after) => {
       const lines = diffLines(before, after);
       const of = (...kinds: readonly string[]) =>

@@ -1,6 +1,6 @@
 /** The filters of the web interface: what is written is read again, and a fault has its place. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   filtersText,
@@ -12,13 +12,13 @@ import {
 const OPERATORS: readonly Operator[] = ['=', '!=', '=~', '!~'];
 
 describe('filters', () => {
-  it('reads what it writes, whatever names and values are', () => {
+  it('reads what it writes, whatever names and values are', async () => {
     const filter = fc.record({
       name: fc.string({ minLength: 1, unit: 'grapheme' }),
       operator: fc.constantFrom(...OPERATORS),
       value: fc.string({ unit: 'grapheme' }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(filter, { maxLength: 4 }), (filters) => {
         expect(parseFilters(filtersText(filters))).toEqual({ ok: true, filters });
       }),

@@ -1,6 +1,6 @@
 /** A segment by series gives back the bytes and the points of any entries. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tagOf, type Command } from '../../../src/commands/command.ts';
 import {
@@ -61,8 +61,8 @@ describe('a record', () => {
     return out.written;
   }
 
-  it('gives back every bit of any values, also of NaN, the infinities and -0', () => {
-    fc.assert(
+  it('gives back every bit of any values, also of NaN, the infinities and -0', async () => {
+    await fc.assert(
       fc.property(series, (values) => {
         const from = new ByteReader(recordOf(values));
         const read = readRecord(from, values.length).subarray(0, values.length);
@@ -142,7 +142,7 @@ describe('a segment by series', () => {
     const wanted = fc.array(fc.oneof(id, fc.constantFrom(...NAMES)), { maxLength: 6 });
     const entries = fc.array(payload, { maxLength: 25, size: 'max' });
     await fc.assert(
-      fc.asyncProperty(entries, wanted, fc.boolean(), async (payloads, series, wantsLeads) => {
+      fc.property(entries, wanted, fc.boolean(), async (payloads, series, wantsLeads) => {
         const segment = await segmentOf(payloads);
         const bytes = await packBySeries(segment, BROTLI);
 
@@ -181,7 +181,7 @@ describe('a segment by series', () => {
     const wanted = fc.oneof(id, fc.constantFrom(...NAMES));
     let skippedInAll = 0;
     await fc.assert(
-      fc.asyncProperty(entries, wanted, fc.nat(10), async (payloads, series, skipsFrom) => {
+      fc.property(entries, wanted, fc.nat(10), async (payloads, series, skipsFrom) => {
         const bytes = await packBySeries(await segmentOf(payloads), STORING);
         const selection = {
           ids: () => (typeof series === 'number' ? [series] : []),

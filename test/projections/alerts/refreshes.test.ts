@@ -1,6 +1,6 @@
 /** A refresh folds as the push that it stands for, and the copies that a leader leaves out would have changed nothing. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import type { PushAlerts, PushedAlert, RefreshAlerts } from '../../../src/commands/input/alerts.ts';
@@ -57,9 +57,9 @@ function folded(state: State, at: number, commands: readonly Command[]) {
 
 const EMPTY = folded(INITIAL_STATE, START, [{ kind: 'reducers', version: REDUCERS_MAX }]).state;
 
-it('a refresh gives the state and the transitions of the full push, and of its expansion', () => {
+it('a refresh gives the state and the transitions of the full push, and of its expansion', async () => {
   let refreshes = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(pauses, alerts, offsets), { minLength: 4 }), (steps) => {
       let [state, at] = [EMPTY, START];
       for (const [pauseMs, alert, offsetMs] of steps) {
@@ -97,7 +97,7 @@ it('a refresh takes nine bytes for each alert of one evaluation', () => {
   expect(bytesFor(200) - bytesFor(100)).toBe(900);
 });
 
-it('an entry without its copies gives the alert that the whole entry gives', () => {
+it('an entry without its copies gives the alert that the whole entry gives', async () => {
   const entry = fc.record({
     pauseMs: pauses,
     offsetMs: offsets,
@@ -107,7 +107,7 @@ it('an entry without its copies gives the alert that the whole entry gives', () 
     hasGap: fc.constantFrom(false, false, false, true),
   });
   let dropped = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.tuple(alerts, alerts), fc.array(entry, { minLength: 3 }), (two, entries) => {
       let [state, known, at, next] = [EMPTY, EMPTY, START, 0];
       let inFlight: EntryInFlight[] = [];

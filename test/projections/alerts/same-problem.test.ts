@@ -1,6 +1,6 @@
 /** Two alerts report the same problem only if they differ in nothing but the numbers of a machine or a pod. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { annotationsFrom, labelsFrom } from '../../../src/commands/labels.ts';
 import { problemKeyOf } from '../../../src/projections/fold/alerting/bundles/problems.ts';
@@ -147,7 +147,7 @@ describe('at an intake', () => {
   });
 });
 
-it('no hold takes an alert that reducer version 12 pages', () => {
+it('no hold takes an alert that reducer version 12 pages', async () => {
   const hosts = [
     '',
     'web-1',
@@ -188,6 +188,6 @@ it('no hold takes an alert that reducer version 12 pages', () => {
       return isHeld(a, b, 12);
     },
   );
-  fc.assert(property, { numRuns: thorough(200_000, 3_000) });
+  await fc.assert(property, { numRuns: thorough(200_000, 3_000) });
   expect(held).toBeGreaterThan(10);
 });

@@ -1,6 +1,6 @@
 /** Random storms: whatever people, senders and the cluster do, bundles lose no page and keep the phone bearable. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { entries, get } from '../../../src/projections/fold/state/store/table.ts';
 import { fold, pageBytes } from '../../support/scenario-fold.ts';
@@ -17,7 +17,7 @@ const event = fc.oneof(
   fc.tuple(fc.constant('answer'), fc.constantFrom(500, 'dies before', 'dies after')),
 );
 
-it('tells the person of every alert that stays open, and lets no page wait for over five minutes', () => {
+it('tells the person of every alert that stays open, and lets no page wait for over five minutes', async () => {
   let bundles = 0;
   const property = fc.property(fc.array(event, { minLength: 5, maxLength: 25 }), (events) => {
     const push = channel('ntfy', { topic: 'ana' }, { sendResolved: true });
@@ -55,6 +55,6 @@ it('tells the person of every alert that stays open, and lets no page wait for o
     expect(untold).toEqual([]);
     expect(pageBytes(fold(scenario.log).state)).toEqual(pageBytes(scenario.state));
   });
-  fc.assert(property, { numRuns: thorough(500, 15) });
+  await fc.assert(property, { numRuns: thorough(500, 15) });
   expect(bundles).toBeGreaterThan(0);
 });

@@ -1,6 +1,6 @@
 /** The audit table: which actions it records, for how long, and which it does not record. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Actor } from '../../../src/commands/actor.ts';
 import type { Command } from '../../../src/commands/command.ts';
@@ -144,9 +144,9 @@ describe('an action', () => {
     expect(stateFrom([...pagesOf(state)])).toEqual(state);
   });
 
-  it('is listed in parts that show each event once, for any filter', () => {
+  it('is listed in parts that show each event once, for any filter', async () => {
     const state = folded(REDUCERS_MAX, ...Array.from({ length: 40 }, (_, i) => silence(`s${i}`)));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 1, max: 20 }), { minLength: 40 }), (limits) => {
         const seen: number[] = [];
         let before = Infinity;

@@ -2,7 +2,7 @@
  * Inputs that a node forwards to the leader again because no answer came: each takes effect once.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
@@ -198,8 +198,8 @@ describe('a log with repetitions', () => {
   });
   const requests = fc.array(fc.tuple(fc.constantFrom('b', 'c'), commands), { minLength: 1 });
 
-  it('folds to the state of a log without them', () => {
-    fc.assert(
+  it('folds to the state of a log without them', async () => {
+    await fc.assert(
       fc.property(requests, fc.array(fc.tuple(fc.nat(), fc.nat())), (each, repetitions) => {
         const asked = each.map(([node, inner], i): readonly Command[] => [
           request(i + 1, 1, 1, node),

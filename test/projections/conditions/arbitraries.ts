@@ -1,6 +1,6 @@
 /** Random expression checks, each with the trees that its texts were printed from, and what can happen to their series. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Condition } from '../../../src/commands/config/config.ts';
 import type { ExpressionCheck } from '../../../src/commands/config/expression-checks.ts';
 import { expressionCheck } from '../../support/scenario-config.ts';
@@ -145,47 +145,43 @@ function sketchesOf(inputs: Inputs): fc.Arbitrary<Sketch> {
     { count: 2, readings: 3 },
     { count: 3, readings: 32 },
   );
-  return (
-    fc
-      .record({
-        value: fc.oneof(trees(inputs, 0), trees(inputs, 2), trees(inputs, 2)),
-        when: rarely<Tree | null>(trees(inputs, 2), null),
-        isWhenAlone: fc.boolean(),
-        policy: fc.record({
-          levels,
-          forMs: rarely(duration, 0),
-          among: isNamed ? fc.constant(null) : rarely<ExpressionCheck['among']>(counted, null),
-          keepFiringMs: rarely(duration, 0),
-          cooldownMs: rarely(duration, 0),
-          staleAfterMs: fc.constantFrom(1_000, 3_000, 600_000),
-          noData: fc.constantFrom('keep', 'resolve', 'fire'),
-        }),
-      })
-      .map(({ isWhenAlone, policy, value, when }): Sketch => {
-        const check: ExpressionCheck = {
-          ...expressionCheck({ name: 'Random' }),
-          ...policy,
-          ...(policy.among === null ? {} : { forMs: 0 }),
-          ...(isWhenAlone && when !== null
-            ? { levels: [{ severity: null, threshold: null }] }
-            : {}),
-          inputs: Object.entries(inputs).map(([name, { pattern }]) => ({ name, pattern })),
-          isNamed,
-          value: textOf(value),
-          when: when === null ? null : textOf(when),
-        };
-        const isOneInstance = inputs === UNCAPTURED;
-        const feeds: Sketch['feeds'] = (series) =>
-          Object.entries(inputs).flatMap(([name, { matches }]) => {
-            const found = matches.exec(series);
-            return found === null ? [] : [[name, found[1] ?? null] as const];
-          });
-        return { check, value, when, feeds, isOneInstance };
-      })
-      // An input without captures passes its readings on once a second, which only the times of a function over series show.
-      .filter(({ value, when }) => /across|^(?!.*"d")/.test(JSON.stringify([value, when])))
-      .filter(({ check }) => (`${check.value}${check.when}`.match(/\ds\)|ms\)/g) ?? []).length <= 8)
-  );
+  return fc
+    .record({
+      value: fc.oneof(trees(inputs, 0), trees(inputs, 2), trees(inputs, 2)),
+      when: rarely<Tree | null>(trees(inputs, 2), null),
+      isWhenAlone: fc.boolean(),
+      policy: fc.record({
+        levels,
+        forMs: rarely(duration, 0),
+        among: isNamed ? fc.constant(null) : rarely<ExpressionCheck['among']>(counted, null),
+        keepFiringMs: rarely(duration, 0),
+        cooldownMs: rarely(duration, 0),
+        staleAfterMs: fc.constantFrom(1_000, 3_000, 600_000),
+        noData: fc.constantFrom('keep', 'resolve', 'fire'),
+      }),
+    })
+    .map(({ isWhenAlone, policy, value, when }): Sketch => {
+      const check: ExpressionCheck = {
+        ...expressionCheck({ name: 'Random' }),
+        ...policy,
+        ...(policy.among === null ? {} : { forMs: 0 }),
+        ...(isWhenAlone && when !== null ? { levels: [{ severity: null, threshold: null }] } : {}),
+        inputs: Object.entries(inputs).map(([name, { pattern }]) => ({ name, pattern })),
+        isNamed,
+        value: textOf(value),
+        when: when === null ? null : textOf(when),
+      };
+      const isOneInstance = inputs === UNCAPTURED;
+      const feeds: Sketch['feeds'] = (series) =>
+        Object.entries(inputs).flatMap(([name, { matches }]) => {
+          const found = matches.exec(series);
+          return found === null ? [] : [[name, found[1] ?? null] as const];
+        });
+      return { check, value, when, feeds, isOneInstance };
+    })
+    // An input without captures passes its readings on once a second, which only the times of a function over series show.
+    .filter(({ value, when }) => /across|^(?!.*"d")/.test(JSON.stringify([value, when])))
+    .filter(({ check }) => (`${check.value}${check.when}`.match(/\ds\)|ms\)/g) ?? []).length <= 8);
 }
 
 export const sketches: fc.Arbitrary<Sketch> = fc.oneof(

@@ -1,6 +1,6 @@
 /** The parser and the compiler of expressions and patterns, on any text. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EXPRESSION_LENGTH_MAX } from '../../../src/commands/config/expression-checks.ts';
 import { compileFormula } from '../../../src/projections/fold/sources/conditions/formula.ts';
@@ -33,13 +33,13 @@ const damaged = fc
   });
 
 describe('the compiler', () => {
-  it('takes any expression, or names a position in it', () => {
+  it('takes any expression, or names a position in it', async () => {
     const series = { a: 'a.<k>', b: 'b.<k>.*', d: 'd', all: 'a.*' };
     const checks = fc.oneof(
       words.map((value) => expressionCheck({ series, value })),
       damaged,
     );
-    fc.assert(
+    await fc.assert(
       fc.property(checks, (check) => {
         const compiled = compileFormula(check);
         if (compiled.ok) return true;
@@ -50,8 +50,8 @@ describe('the compiler', () => {
     );
   }, 600_000);
 
-  it('takes any pattern, or names a position in it', () => {
-    fc.assert(
+  it('takes any pattern, or names a position in it', async () => {
+    await fc.assert(
       fc.property(textsOf('a . . <k> <j> < > * ? { } , [ ] ! - ;t= ;u= ; = \\'), (pattern) => {
         const compiled = compileFormula(
           expressionCheck({ series: { a: pattern }, when: 'sum(a)' }),

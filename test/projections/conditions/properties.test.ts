@@ -1,6 +1,6 @@
 /** Random expression checks under random histories: the fold against the naive evaluator, and through reloads. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import type { Config } from '../../../src/commands/config/config.ts';
@@ -210,10 +210,10 @@ describe('random expression checks', () => {
     ['without steps', REDUCERS_MAX, withoutSteps],
   ])(
     '%s fire and resolve when the naive evaluator does, with its values',
-    (_, version, checks) => {
+    async (_, version, checks) => {
       const numRuns = thorough(5_000, 40);
       let events = 0;
-      fc.assert(
+      await fc.assert(
         fc.property(
           checks,
           histories,
@@ -226,7 +226,7 @@ describe('random expression checks', () => {
     600_000,
   );
 
-  it('keep their invariants through reloads and an upgrade, and leave no row behind', () => {
+  it('keep their invariants through reloads and an upgrade, and leave no row behind', async () => {
     const plain = fc.constantFrom({ above: 1 }, { above: 1, for: '2s' }, { missing: '2s' });
     const configs = fc.oneof(
       { arbitrary: sketches.map((each) => config({ expressionChecks: [each.check] })), weight: 3 },
@@ -236,7 +236,7 @@ describe('random expression checks', () => {
       minLength: 2,
       maxLength: 6,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(eras, fc.nat(2), (all, upgraded) => {
         const history = new History(config(), 9);
         for (const [era, [model, own]] of all.entries()) {

@@ -1,6 +1,6 @@
 /** A change of one definition costs what its own series cost, and what is carried over to the next state is exact. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import type { Config } from '../../../src/commands/config/config.ts';
@@ -185,9 +185,9 @@ it('routes are indexed again only after many changes, and are those of a new pro
   expect(indexed).toBe(2);
 });
 
-it('the changes of a list turn the one into the other', () => {
+it('the changes of a list turn the one into the other', async () => {
   const list = fc.shuffledSubarray([1, 2, 3, 4, 5, 6]);
-  fc.assert(
+  await fc.assert(
     fc.property(list, list, (before, after) => {
       const { added, removed } = listChanges(before, after);
       expect(before.filter((each) => !removed.includes(each))).toEqual(
@@ -198,7 +198,7 @@ it('the changes of a list turn the one into the other', () => {
   );
 });
 
-it('counts that are carried through changes equal those of a new process, also for earlier states', () => {
+it('counts that are carried through changes equal those of a new process, also for earlier states', async () => {
   const NAMES = ['a.b.c', 'a.b.d', 'a.x.c', 'b.b.c', 'a.b', 'a.b.c;dc=eu.1', 'a.b.c;dc=us;os=x'];
   const PATTERNS = ['a.b.*', '*.b.*', 'a.b.c', '{a,b}.*.c', 'a.b.c;dc=eu.1', 'a.*.c;dc=*', 'z.*'];
   const name = fc.constantFrom('A', 'B', 'C');
@@ -233,7 +233,7 @@ it('counts that are carried through changes equal those of a new process, also f
     checks: many.map((each) => KINDS.plain(each, `${each}.*`)),
     expressionChecks: many.map((each) => KINDS.windowed(`w${each}`, `${each}.*`)),
   };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 8, maxLength: 12 }), (steps) => {
       const history = new History(file);
       const seen = steps.map((each) => {

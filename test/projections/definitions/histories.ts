@@ -1,6 +1,6 @@
 /** Random histories in which definitions of every kind come, change and go, among readings, reloads and faults. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Command } from '../../../src/commands/command.ts';
 import type { Config, Receiver } from '../../../src/commands/config/config.ts';
 import type {

@@ -1,6 +1,6 @@
 /** A subscription with `otherwise` yields an alert only to a subscription that pages for it, and takes it back at once. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import type { DefinitionKind } from '../../../src/commands/config/definitions.ts';
@@ -160,7 +160,7 @@ describe('while an alert fires', () => {
     ]);
   });
 
-  it('after any changes, the alert is in the groups of its routes, and somebody is paged', () => {
+  it('after any changes, the alert is in the groups of its routes, and somebody is paged', async () => {
     const changes: readonly (readonly [DefinitionKind, string])[] = [
       ['subscriptions', CATCH_ALL],
       ['subscriptions', CATCH_ALL.replace(', otherwise: true', '')],
@@ -187,6 +187,6 @@ describe('while an alert fires', () => {
       const later = site.at('55:00').messages.slice(before);
       expect(later.some(({ to }) => to.endsWith('-push'))).toBe(true);
     });
-    fc.assert(property, { numRuns: thorough(500, 15) });
+    await fc.assert(property, { numRuns: thorough(500, 15) });
   });
 });

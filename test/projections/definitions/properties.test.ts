@@ -1,6 +1,6 @@
 /** Laws of definitions, for random histories. `Scenario` also checks the invariants of the state after each entry. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import type { Config, Route } from '../../../src/commands/config/config.ts';
@@ -281,7 +281,7 @@ function expectSamePages({ log, state }: Scenario): void {
   expect(pageBytes(projection.state)).toEqual(pageBytes(state));
 }
 
-it('a change acts as a reload of its part, ends are told, and members agree', () => {
+it('a change acts as a reload of its part, ends are told, and members agree', async () => {
   const law = (steps: readonly Step[]): void => {
     const ends = new Ends();
     const scenario = watched((entry) => {
@@ -303,10 +303,10 @@ it('a change acts as a reload of its part, ends are told, and members agree', ()
     if (isTakenOver) scenario.wait('45m').append(reload(FILE));
     expect(configOf(scenario.state).command.config).toEqual(FILE);
   };
-  fc.assert(fc.property(histories, law), { numRuns: thorough(200, 6) });
+  await fc.assert(fc.property(histories, law), { numRuns: thorough(200, 6) });
 });
 
-it('a file that takes over the export sends nothing', () => {
+it('a file that takes over the export sends nothing', async () => {
   const law = (steps: readonly Step[]): void => {
     const scenario = calmed(play(new Scenario({ config: FILE }), steps)).wait('20m');
     const [count, firing] = [scenario.notifications.length, scenario.firing().length];
@@ -317,5 +317,5 @@ it('a file that takes over the export sends nothing', () => {
     const sent = scenario.notifications.slice(count).map(({ reason }) => reason);
     expect(sent.filter((reason) => reason !== 'escalation step')).toEqual([]);
   };
-  fc.assert(fc.property(histories, law), { numRuns: thorough(100, 3) });
+  await fc.assert(fc.property(histories, law), { numRuns: thorough(100, 3) });
 });

@@ -1,6 +1,6 @@
 /** Subscriptions add recipients and take nothing away, whether the file or the API owns them. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import type { DefinitionKind } from '../../../src/commands/config/definitions.ts';
@@ -189,7 +189,7 @@ it('an alert that returns pages and climbs after a reload that found it only in 
   ]);
 });
 
-it('no history of subscriptions changes what the receivers of the tree get', () => {
+it('no history of subscriptions changes what the receivers of the tree get', async () => {
   const matchers = fc.constantFrom('severity=critical', 'alertname=A', 'alertname=~"B|C"');
   const recipients = fc.constantFrom(
     'escalation: other',
@@ -208,7 +208,7 @@ it('no history of subscriptions changes what the receivers of the tree get', () 
     fc.tuple(fc.constantFrom('reload' as const, 'restart' as const)),
   );
   const file = `${FILE}  - {name: other, steps: [{notify: [mail], wait: 5m}]}\n`;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 8, maxLength: 24 }), (steps) => {
       const [subscribed, plain] = [true, false].map((hasSubscriptions) => {
         const site = new Site(file);

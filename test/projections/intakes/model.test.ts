@@ -1,6 +1,6 @@
 /** Compares the fold of intakes with a naive model, a map of the open ids, over generated histories. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import type { Config } from '../../../src/commands/config/config.ts';
@@ -55,7 +55,7 @@ const definitions = fc.record({
   closeAfterMs: fc.constantFrom(2 * MINUTE_MS, 1_440 * MINUTE_MS),
 });
 const steps = fc.array(
-  fc.oneof<fc.WeightedArbitrary<Step>[]>(
+  fc.oneof(
     { weight: 8, arbitrary: fc.record({ requests }) },
     { weight: 4, arbitrary: fc.record({ waitMs: fc.constantFrom(1, MINUTE_MS, 6 * MINUTE_MS) }) },
     { weight: 3, arbitrary: fc.record({ definition: fc.option(definitions) }) },
@@ -202,7 +202,7 @@ it.each([
   ['of the file', 'file', false],
   ['of the API', 'API', false],
   ['at max_alerts', 'file', true],
-] as const)('an intake %s has the open alerts of a naive model', (_, owner, isCrowded) => {
+] as const)('an intake %s has the open alerts of a naive model', async (_, owner, isCrowded) => {
   const property = fc.property(definitions, steps, (definition, all) => {
     // An urgent policy would keep an unanswered alert beyond close_after, which the model does not know.
     const quiet = edited(BASE, ['name: ops,', 'name: ops, urgency: low,']);
@@ -234,5 +234,5 @@ it.each([
     expect([acks, alerts, groups, intakeAlerts].map(({ size }) => size)).toEqual([0, 0, 0, 0]);
     expect(pageBytes(fold(site.log).state)).toEqual(pageBytes(site.state));
   });
-  fc.assert(property, { numRuns: thorough(300, 10), examples: [RENAMED_BACK] });
+  await fc.assert(property, { numRuns: thorough(300, 10), examples: [RENAMED_BACK] });
 });

@@ -3,7 +3,7 @@
  * Ana acknowledges each page. What the sender reports as new or worse must page her, and a mere repeat must not.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { fingerprint } from '../../../src/commands/labels.ts';
 import { translate } from '../../../src/io/connectors/intakes/translate.ts';
@@ -51,7 +51,7 @@ function isPagedBy(site: Tools, { body, route = 'webhook' }: Sender, problem: Pr
 
 it.each(Object.entries<Sender>({ ...FORMATS, ...KNOWN_SENDERS }))(
   'a new or worse problem from %s pages, and a repeat does not',
-  (_, sender) => {
+  async (_, sender) => {
     const { hasLevels, mapping, neverCloses, tellsNew } = sender;
     const property = fc.property(steps, (all) => {
       const intake = mapping ? edited(ZABBIX, ['routes', `mapping: ${mapping}, routes`]) : ZABBIX;
@@ -92,6 +92,6 @@ it.each(Object.entries<Sender>({ ...FORMATS, ...KNOWN_SENDERS }))(
         }
       }
     });
-    fc.assert(property, { numRuns: thorough(40, 2) });
+    await fc.assert(property, { numRuns: thorough(40, 2) });
   },
 );

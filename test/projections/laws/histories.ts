@@ -1,6 +1,6 @@
 /** Generated setups, and generated histories in which the host alpha has its problem all the time. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Driver } from './drivers.ts';
 import { TICK_MS, World, type Setup } from './world.ts';
 

@@ -1,6 +1,6 @@
 /** Resolved needs evidence: whatever happens to a source, no receiver is told of an end while the problem goes on. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { ALERT_SOURCES } from '../../../src/projections/views/sources/registry.ts';
@@ -16,7 +16,7 @@ describe('the drivers', () => {
 
   it.each(Object.entries(SOURCE_DRIVERS))(
     'make the source "%s" fire, and no other',
-    (kind, driver) => {
+    async (kind, driver) => {
       const property = fc.property(setups(driver), (setup) => {
         const { state } = new World(driver, setup).run(1).run(SETTLE_TICKS, ['alpha']).scenario;
         const firing = Object.entries(ALERT_SOURCES).filter(([, source]) =>
@@ -24,13 +24,13 @@ describe('the drivers', () => {
         );
         expect(firing.map(([name]) => name)).toEqual([kind]);
       });
-      fc.assert(property, { numRuns: thorough(20, 1) });
+      await fc.assert(property, { numRuns: thorough(20, 1) });
     },
   );
 });
 
 describe.each(DRIVERS)('a problem that "%s" reports', (kind, driver) => {
-  it('is resolved only after its recovery, once for each receiver, and leaves nothing behind', () => {
+  it('is resolved only after its recovery, once for each receiver, and leaves nothing behind', async () => {
     const property = fc.property(histories(driver), (history) => {
       const aboutAlpha = (subject: string): boolean => concerns(subject, 'alpha');
       const [calm, world] = [{ ...history, steps: [] }, history].map((each) =>
@@ -71,6 +71,6 @@ describe.each(DRIVERS)('a problem that "%s" reports', (kind, driver) => {
     });
     // A fault that needs levels, two hosts and the right grouping can take 45 histories to show.
     const hasLevels = kind === 'plain' || kind === 'expression';
-    fc.assert(property, { numRuns: thorough(60, hasLevels ? 50 : 8) });
+    await fc.assert(property, { numRuns: thorough(60, hasLevels ? 50 : 8) });
   });
 });

@@ -1,6 +1,6 @@
 /** A change that means the same changes nothing: one history runs twice, once with such changes. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { thorough } from '../../support/thorough.ts';
 import { DRIVERS, HOSTS, type Host } from './drivers.ts';
@@ -73,7 +73,7 @@ function repetitions(world: World): number {
 }
 
 describe.each(DRIVERS)('the pages of "%s"', (_, driver) => {
-  it('are the same after changes that mean the same, later by at most the gap', () => {
+  it('are the same after changes that mean the same, later by at most the gap', async () => {
     const property = fc.property(setups(driver), phases, (setup, all) => {
       const hasUpgrade = all.some(({ change }) => change === 'an upgrade');
       const calm = new World(driver, setup);
@@ -92,6 +92,6 @@ describe.each(DRIVERS)('the pages of "%s"', (_, driver) => {
       expect(changed.news().length, `\n${story}`).toBe(calm.news().length);
       expect(repetitions(changed), `\n${story}`).toBe(repetitions(calm));
     });
-    fc.assert(property, { numRuns: thorough(60, 3) });
+    await fc.assert(property, { numRuns: thorough(60, 3) });
   });
 });

@@ -1,6 +1,6 @@
 /** What a tool says is what the receivers saw: the timeline, `report` and `explain` against the ledger of a history. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
@@ -41,7 +41,7 @@ function lines(messages: readonly Message[]): readonly string[] {
 
 describe.each(DRIVERS)('the tools, about "%s"', (_, driver) => {
   it('name the messages that the receivers got, and call no other message delivered', async () => {
-    const property = fc.asyncProperty(histories(driver), troubles, async (history, answers) => {
+    const property = fc.property(histories(driver), troubles, async (history, answers) => {
       const world = worldOf(driver, history);
       for (const receiver of RECEIVERS) world.scenario.answers(receiver, ...answers);
       const { notifications } = play(world, history).run(SETTLE_TICKS, []).scenario;

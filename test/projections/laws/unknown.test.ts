@@ -1,6 +1,6 @@
 /** Unknown is not healthy: the queries show a host as ok only on current data that its definition finds healthy. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { thorough } from '../../support/thorough.ts';
 import { DRIVERS, HOSTS, type Host } from './drivers.ts';
@@ -29,7 +29,7 @@ const steps = fc.array(
 const WITH_STATUS = DRIVERS.filter(([, { shownOk }]) => shownOk !== null);
 
 describe.each(WITH_STATUS)('the status of "%s"', (_, driver) => {
-  it('is never ok without data, or after an edit that the last data would breach', () => {
+  it('is never ok without data, or after an edit that the last data would breach', async () => {
     const property = fc.property(setups(driver), fc.boolean(), steps, (setup, isLenient, all) => {
       const world = new World(driver, { ...setup, isLenient });
       const shownOk = (): readonly Host[] => driver.shownOk?.(world.scenario, world.setup) ?? [];
@@ -62,6 +62,6 @@ describe.each(WITH_STATUS)('the status of "%s"', (_, driver) => {
       world.run(SETTLE_TICKS, []);
       expect(shownOk(), `\n${world.story()}`).toEqual(HOSTS);
     });
-    fc.assert(property, { numRuns: thorough(60, 3) });
+    await fc.assert(property, { numRuns: thorough(60, 3) });
   });
 });

@@ -1,6 +1,6 @@
 /** The engine of reducer version 9, and the upgrade to that version. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Evaluator } from '../../../src/io/service/queries/checks/evaluations.ts';
 import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
@@ -470,10 +470,10 @@ describe('law 3: arrival does not matter', () => {
     'max(abs(a - b), 100s) + sum(b, 30s)',
   ];
 
-  it('for any batches and any order within the window', () => {
+  it('for any batches and any order within the window', async () => {
     const value = fc.integer({ min: 1, max: 50 });
     const steps = fc.array(fc.tuple(value, value), { minLength: 2, maxLength: 40 });
-    const shuffles = fc.infiniteStream(fc.nat(1_000));
+    const shuffles = fc.iterator(fc.nat(1_000), { minLength: Infinity });
     const property = fc.property(
       fc.constantFrom(...VALUES),
       steps,
@@ -496,7 +496,7 @@ describe('law 3: arrival does not matter', () => {
         expect(shuffled.answer.value).toBe(ordered.answer.value);
       },
     );
-    fc.assert(property, { numRuns: thorough(1_000, 40) });
+    await fc.assert(property, { numRuns: thorough(1_000, 40) });
   }, 600_000);
 });
 

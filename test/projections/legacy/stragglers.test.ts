@@ -1,6 +1,6 @@
 /** Under reducer version 9, two equal counters of each host never differ, however hosts come and go and however late one input arrives. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { withPoint } from '../../../src/projections/fold/sources/legacy/points.ts';
 import { Stragglers } from '../../../src/projections/fold/sources/legacy/stragglers.ts';
@@ -75,10 +75,10 @@ const arrival = fc.record({
 const expected = ({ faultFrom }: { faultFrom: number }) => (faultFrom < STEPS ? ['firing'] : []);
 const runs = { numRuns: thorough(250, 4) };
 
-it('a fleet pages only for a true fault, and only once, while hosts join and leave', () => {
+it('a fleet pages only for a true fault, and only once, while hosts join and leave', async () => {
   const visitor = fc.tuple(fc.integer({ min: 8, max: 20 }), fc.integer({ min: 22, max: 30 }));
   const value = fc.constantFrom('sum(a) - sum(b)', 'sum(max(a, 20s)) - sum(max(b, 20s))');
-  fc.assert(
+  await fc.assert(
     fc.property(arrival, fc.array(visitor, { maxLength: 2 }), value, (how, visitors, each) => {
       const traffic = { ...how, hosts: [[1, STEPS], [1, STEPS], ...visitors] as const };
       expect(eventsOf({ series: FLEET, value: each }, traffic)).toEqual(expected(how));
@@ -87,10 +87,10 @@ it('a fleet pages only for a true fault, and only once, while hosts join and lea
   );
 });
 
-it('a pair of series pages only for a true fault when a line is lost', () => {
+it('a pair of series pages only for a true fault when a line is lost', async () => {
   const lost = fc.tuple(fc.constantFrom('a', 'b'), fc.integer({ min: 8, max: 40 }));
   const pair = { series: { a: 'hosts.h0.a', b: 'hosts.h0.b' }, value: 'a - b' };
-  fc.assert(
+  await fc.assert(
     fc.property(arrival, lost, (how, [input, step]) => {
       const traffic = { ...how, hosts: [[1, STEPS]] as const, lost: `hosts.h0.${input} ${step}` };
       expect(eventsOf(pair, traffic)).toEqual(expected(how));
@@ -99,8 +99,8 @@ it('a pair of series pages only for a true fault when a line is lost', () => {
   );
 });
 
-it('a fleet pages only for a true fault when lines are lost in a restart', () => {
-  fc.assert(
+it('a fleet pages only for a true fault when lines are lost in a restart', async () => {
+  await fc.assert(
     fc.property(arrival, fc.integer({ min: 5, max: 200 }), (how, downSeconds) => {
       const traffic = {
         ...how,
@@ -119,8 +119,8 @@ it('a fleet pages only for a true fault when lines are lost in a restart', () =>
   );
 });
 
-it('a new check does not page for an input that already lags', () => {
-  fc.assert(
+it('a new check does not page for an input that already lags', async () => {
+  await fc.assert(
     fc.property(arrival, (how) => {
       const traffic = { ...how, hosts: [[1, 30]] as const };
       const pair = { series: { a: 'hosts.h0.a', b: 'hosts.h0.b' }, value: 'a - b' };

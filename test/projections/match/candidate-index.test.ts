@@ -1,6 +1,6 @@
 /** Lists of matchers that demand no exact value: few are candidates, and none that matches is left out. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Labels } from '../../../src/commands/labels.ts';
 import type { Matcher } from '../../../src/commands/matchers.ts';
@@ -46,8 +46,8 @@ function candidatesOf({ indexes, root }: Routing, labels: Labels): readonly numb
     .map(({ index }) => index - 1);
 }
 
-it('an expression matches what its branches match, and that contains their texts', () => {
-  fc.assert(
+it('an expression matches what its branches match, and that contains their texts', async () => {
+  await fc.assert(
     fc.property(expression, (whole) => {
       const branches = branchesOf(whole);
       if (branches === null) return;
@@ -74,14 +74,14 @@ it('an expression matches what its branches match, and that contains their texts
   );
 });
 
-it('silences and routes are those of a test of each', () => {
+it('silences and routes are those of a test of each', async () => {
   const name = fc.constantFrom('a', 'b');
   const matcher: fc.Arbitrary<Matcher> = fc.oneof(
     fc.record({ name, op: fc.constantFrom('=~', '!~'), value: expression }),
     fc.record({ name, op: fc.constantFrom('=', '!='), value: fc.constantFrom('', 'k') }),
   );
   const some = fc.array(matcher, { minLength: 3, maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(some, fc.array(matcher, { minLength: 16, maxLength: 16 }), (shared, own) => {
       const lists = own.flatMap((one) =>
         shared.flatMap((each, i) => [

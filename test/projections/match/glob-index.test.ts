@@ -1,6 +1,6 @@
 /** An index of many patterns finds what each pattern finds alone. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { GlobIndex } from '../../../src/projections/fold/state/match/glob-index.ts';
 import {
@@ -73,8 +73,8 @@ const nameTag = fc.constantFrom(
 const nameTags = fc.array(nameTag, { maxLength: 4 }).map((all) => all.map((each) => `;${each}`));
 const name = fc.tuple(namePath, nameTags).map(([text, all]) => text + all.join(''));
 
-it('an index of patterns gives what each pattern gives alone, in their order', () => {
-  fc.assert(
+it('an index of patterns gives what each pattern gives alone, in their order', async () => {
+  await fc.assert(
     fc.property(
       fc.array(pattern, { maxLength: 12 }),
       fc.array(name, { minLength: 1, maxLength: 12 }),
@@ -111,7 +111,7 @@ it('also for patterns that are too large for the index', () => {
   }
 });
 
-it('also where many patterns share alternatives', () => {
+it('also where many patterns share alternatives', async () => {
   const alternative = fc.constantFrom('a', 'a', 'b', 'ab', 'a*', '*b', '*', '?', '');
   const part = fc
     .array(alternative, { minLength: 1, maxLength: 4 })
@@ -127,7 +127,7 @@ it('also where many patterns share alternatives', () => {
         ),
       { minLength: 20 },
     );
-  fc.assert(
+  await fc.assert(
     fc.property(many(part), many(text), (texts, names) => {
       const globs = texts.map(globOf);
       const index = new GlobIndex(globs);

@@ -1,6 +1,6 @@
 /** Graphite globs: what they match, what they refuse, and that they are never slow. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   globMatches,
@@ -46,7 +46,7 @@ describe('matching', () => {
     expect(globMatches(globOf(pattern), series)).toBe(matches);
   });
 
-  it('agrees with a naive regular expression', () => {
+  it('agrees with a naive regular expression', async () => {
     const piece = fc.constantFrom(
       'a',
       'b',
@@ -63,7 +63,7 @@ describe('matching', () => {
       .array(piece, { minLength: 1, maxLength: 8 })
       .map((pieces) => pieces.join(''));
     const name = fc.array(fc.constantFrom('a', 'b', 'c', '.'), { maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(pattern, name, (text, letters) => {
         const parsed = parseGlob(text);
         fc.pre(parsed.ok);
@@ -76,12 +76,12 @@ describe('matching', () => {
 });
 
 describe('braces that are not expanded', () => {
-  it('agree with a naive regular expression', () => {
+  it('agree with a naive regular expression', async () => {
     const piece = fc.constantFrom('a', '*', '?', '[!a]', '{a,b*}', '{,b}', '{a{,b},?}', '{b}');
     const pieces = fc.array(piece, { maxLength: 4 }).map((all) => all.join(''));
     const name = fc.array(fc.constantFrom('a', 'b', 'c'), { maxLength: 8 });
     const long = 'x'.repeat(200);
-    fc.assert(
+    await fc.assert(
       fc.property(pieces, pieces, name, name, (start, end, before, after) => {
         const text = `${start}{,a,b,c,aa,bb,cc,abc}${long}${end}`;
         const parsed = parseGlob(text);
@@ -157,11 +157,11 @@ describe('refused, with the place', () => {
     expect(parseGlob(bomb.repeat(4_000)).ok).toBe(false);
   });
 
-  it('parsing ends with a result for any text', () => {
+  it('parsing ends with a result for any text', async () => {
     const text = fc.array(fc.constantFrom(...'a b . * ? [ ] { } , ; = ! - ^'.split(' '), ' '), {
       maxLength: 40,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(text, (letters) => {
         expect(parseGlob(letters.join('')).ok).toBeTypeOf('boolean');
       }),
@@ -196,9 +196,9 @@ function stepsFor(glob: Glob, length: number): number {
   return steps;
 }
 
-it('the quick check of a pattern finds the problem that the parser finds', () => {
+it('the quick check of a pattern finds the problem that the parser finds', async () => {
   const unit = fc.constantFrom(...'aa1_-**?...;={},[] \n'.split(''));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit, maxLength: 6 }), (text) => {
       const parsed = parseGlob(text);
       expect(globProblem(text)).toBe(parsed.ok ? null : parsed.message);

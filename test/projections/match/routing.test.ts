@@ -1,6 +1,6 @@
 /** The route tree: the receivers and groups of an alert. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Route } from '../../../src/commands/config/config.ts';
 import { labelsFrom } from '../../../src/commands/labels.ts';
@@ -55,11 +55,11 @@ describe('an alert goes depth first to', () => {
 });
 
 describe('a group', () => {
-  it('depends only on labels, not on earlier alerts', () => {
+  it('depends only on labels, not on earlier alerts', async () => {
     const known = routingOf(config({ route: route({ by: ['a', 'b'] }) })).root;
     // Each character may end a value.
     const value = fc.string({ unit: fc.constantFrom('1', ' ', 'x'), maxLength: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(value, value, value, (a, b, c) => {
         const labels = labelsFrom(Object.entries({ a, b, c }));
         const { root } = routingOf(config({ route: route({ by: ['a', 'b'] }) }));

@@ -3,7 +3,7 @@
  * definition.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sendLimits } from '../../../src/projections/decisions/next-commands.ts';
 import {
@@ -89,10 +89,10 @@ const limits = fc.record({
 });
 
 describe('the queue of attempts', () => {
-  it('agrees with the state after each entry', () => {
+  it('agrees with the state after each entry', async () => {
     const entry = fc.array(change, { maxLength: 8 });
     const underWay = fc.array(integration, { maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(entry, { maxLength: 8 }),
         at,

@@ -1,6 +1,6 @@
 /** Attempts that end the entry of their decisions. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import { nextCronTime } from '../../../src/io/base/lib/time/cron.ts';
@@ -92,7 +92,7 @@ test('a decision that is outdated when it is folded leaves the others begun', ()
   expect(first.map(({ notification }) => notification)).toContain(id);
 });
 
-test('whatever receivers have answered, the next entry would have begun the same attempts', () => {
+test('whatever receivers have answered, the next entry would have begun the same attempts', async () => {
   const answer = fc.constantFrom<Answer>('ok', 'ok', 'ok', 400, 503, 'unreadable', 'hangs', {
     retryAfterMs: 30_000,
   });
@@ -119,6 +119,6 @@ test('whatever receivers have answered, the next entry would have begun the same
     }
   });
   const numRuns = thorough(300, 60);
-  fc.assert(law, { numRuns });
+  await fc.assert(law, { numRuns });
   expect(begun).toBeGreaterThan(numRuns / 6);
 });

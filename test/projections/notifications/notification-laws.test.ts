@@ -1,6 +1,6 @@
 /** Laws of deciding and notifying, for random histories: nobody is notified twice, nobody is forgotten. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { hasRule } from '../../../src/projections/fold/state/fold-rules.ts';
 import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
@@ -23,26 +23,26 @@ import { thorough } from '../../support/thorough.ts';
 const REPEAT_MS = 30 * 60_000;
 
 describe.each(LAW_VERSIONS)('by reducer version %i', (reducers) => {
-  it('under one configuration a notification has the same content as the last one only after repeat_interval or an unknown outcome', () => {
-    holdsFor(reducers, histories(calm, people, trouble), repeatedNotifications);
+  it('under one configuration a notification has the same content as the last one only after repeat_interval or an unknown outcome', async () => {
+    await holdsFor(reducers, histories(calm, people, trouble), repeatedNotifications);
   });
 
-  it('one notification is delivered once, unless the outcome of an attempt was unknown', () => {
-    holdsFor(reducers, histories(calm, people, rules, trouble), notificationsDeliveredAgain);
+  it('one notification is delivered once, unless the outcome of an attempt was unknown', async () => {
+    await holdsFor(reducers, histories(calm, people, rules, trouble), notificationsDeliveredAgain);
   });
 
-  it('every firing alert is notified to each integration of its receiver, whatever happened before', () => {
-    holdsFor(reducers, histories(calm, people, rules, trouble), alertsThatNobodyHeardOf);
+  it('every firing alert is notified to each integration of its receiver, whatever happened before', async () => {
+    await holdsFor(reducers, histories(calm, people, rules, trouble), alertsThatNobodyHeardOf);
   });
 
-  it('the alerts that fire according to the notifications are those that fire, whatever the outcomes of attempts (no silence, no reload)', () => {
-    holdsFor(reducers, histories(calm, trouble), (scenario) =>
+  it('the alerts that fire according to the notifications are those that fire, whatever the outcomes of attempts (no silence, no reload)', async () => {
+    await holdsFor(reducers, histories(calm, trouble), (scenario) =>
       falseBeliefs(scenario, scenario.notifications),
     );
   });
 
-  it('and the same holds for a receiver that deduplicates by key', () => {
-    holdsFor(reducers, histories(calm, trouble), (scenario) => {
+  it('and the same holds for a receiver that deduplicates by key', async () => {
+    await holdsFor(reducers, histories(calm, trouble), (scenario) => {
       const keys = new Set<string>();
       const isFirst = ({ key }: ReceivedNotification): boolean =>
         !keys.has(key) && keys.add(key).has(key);
@@ -50,23 +50,23 @@ describe.each(LAW_VERSIONS)('by reducer version %i', (reducers) => {
     });
   });
 
-  it('one key has one content and one receiver', () => {
-    holdsFor(reducers, histories(calm, people, rules, trouble), keysThatSayTwoThings);
+  it('one key has one content and one receiver', async () => {
+    await holdsFor(reducers, histories(calm, people, rules, trouble), keysThatSayTwoThings);
   });
 });
 
 const ALLOWING_FOR_RACES = LAW_VERSIONS.filter((version) => hasRule(version, 'overtaking'));
 
 describe.each(ALLOWING_FOR_RACES)('with races, by reducer version %i', (reducers) => {
-  it('no end is lost and nothing repeated when inputs and outcomes are folded between a decision and its entry', () => {
-    holdsFor(reducers, histories(calm, trouble, races(calm)), (scenario) => [
+  it('no end is lost and nothing repeated when inputs and outcomes are folded between a decision and its entry', async () => {
+    await holdsFor(reducers, histories(calm, trouble, races(calm)), (scenario) => [
       ...repeatedNotifications(scenario),
       ...falseBeliefs(scenario, scenario.notifications),
     ]);
   });
 
-  it('everybody is notified, and once, when also silences and reloads are folded between them', () => {
-    holdsFor(
+  it('everybody is notified, and once, when also silences and reloads are folded between them', async () => {
+    await holdsFor(
       reducers,
       histories(calm, people, rules, trouble, races(calm, people, rules)),
       (scenario) =>
@@ -78,12 +78,12 @@ describe.each(ALLOWING_FOR_RACES)('with races, by reducer version %i', (reducers
 });
 
 /** A law: returns its violations, as sentences, after all faults have ended. */
-function holdsFor(
+async function holdsFor(
   reducers: number,
   arbitrary: fc.Arbitrary<readonly Action[]>,
   objections: (scenario: Scenario) => readonly string[],
-): void {
-  fc.assert(
+): Promise<void> {
+  await fc.assert(
     fc.property(arbitrary, (actions) => {
       expect(objections(recover(play(actions, reducers)))).toEqual([]);
     }),

@@ -1,6 +1,6 @@
 /** Absences and `backs_up` in the fold: who is paged, and who gets which shift notice. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { ABSENCES, type SetOverride } from '../../../src/commands/on-call/overrides.ts';
@@ -166,12 +166,12 @@ it('loses no page and repeats no notice if the upgrade is finalized in an incide
   expect(notices(scenario)).toHaveLength(2);
 });
 
-it('lists shifts that agree with who is on call at each instant', () => {
+it('lists shifts that agree with who is on call at each instant', async () => {
   const name = fc.constantFrom(...EVERYBODY);
   const kind = fc.constantFrom('primary', 'secondary', ABSENCES);
   const change = fc.tuple(kind, name, name, fc.nat(20), fc.integer({ min: 1, max: 12 }));
   const config = team();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 6 }), (changes) => {
       const scenario = scenarioOf(config);
       for (const [i, [schedule, who, other, start, length]] of changes.entries()) {

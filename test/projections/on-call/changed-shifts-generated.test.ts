@@ -3,7 +3,7 @@
  * oracle. The oracle shares no code with Tocsin: it works out who is on call in each half of a day, by the manual's rules.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { ABSENCES } from '../../../src/commands/on-call/overrides.ts';
@@ -198,13 +198,13 @@ function apply(scenario: Scenario, world: World, each: Edit, now: number): void 
   scenario.config(configOf(world));
 }
 
-it('tells each person exactly how their eight weeks differ, and tells nobody else', () => {
+it('tells each person exactly how their eight weeks differ, and tells nobody else', async () => {
   const round = fc.record({
     edits: fc.array(edit, { minLength: 1, maxLength: 4 }),
     pause: fc.nat(3),
   });
   const seen = { told: 0, untold: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(round, { minLength: 3, maxLength: 6 }), (rounds) => {
       const turns = {
         primary: { people: ['ana', 'ben', 'cy'], slots: 14 },

@@ -1,6 +1,6 @@
 /** Random histories under `ack_hold`: whatever people, senders and the cluster do, no page is lost. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { labelValue } from '../../../src/commands/labels.ts';
@@ -260,7 +260,7 @@ function hostOf(series = ''): Host {
   return series.replace('hosts.', '') as Host;
 }
 
-it('every held alert is announced and released in time, and every open alert pages', () => {
+it('every held alert is announced and released in time, and every open alert pages', async () => {
   let releases = 0;
   const histories = fc.array(actions, { maxLength: 20, size: 'max' });
   const property = fc.property(keyOf(FILES), actions, histories, (file, first, rest) => {
@@ -272,6 +272,6 @@ it('every held alert is announced and released in time, and every open alert pag
     expect(pageBytes(fold(history.scenario.log).state)).toEqual(pageBytes(history.scenario.state));
     releases += history.releases;
   });
-  fc.assert(property, { numRuns: thorough(500, 10) });
+  await fc.assert(property, { numRuns: thorough(500, 10) });
   expect(releases).toBeGreaterThan(0);
 });

@@ -1,6 +1,6 @@
 /** The promises of receivers and people: a fallback, the end of what was told, and a digest. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Config, Receiver, Route } from '../../../src/commands/config/config.ts';
 import { fingerprint, labelsFrom } from '../../../src/commands/labels.ts';
@@ -406,7 +406,7 @@ describe('whatever is held, muted, rerouted or fails', () => {
       scenario.answersNow(notification.integration, 'ok');
   }
 
-  it('each firing alert reaches somebody, and each firing message is followed by its end', () => {
+  it('each firing alert reaches somebody, and each firing message is followed by its end', async () => {
     const story = fc.array(fc.tuple(event, fc.integer({ min: 1, max: 300 })), {
       minLength: 5,
       maxLength: 16,
@@ -459,6 +459,6 @@ describe('whatever is held, muted, rerouted or fails', () => {
         for (const each of 'ABCD') expect(words(to, each).at(-1)?.resolved).not.toBe(false);
       expect(rows(scenario)).toBe(0);
     });
-    fc.assert(property, { seed: 19, numRuns: thorough(25, 12) });
+    await fc.assert(property, { seed: 19, numRuns: thorough(25, 12) });
   });
 });

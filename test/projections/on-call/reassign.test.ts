@@ -1,6 +1,6 @@
 /** A person gives an alert to another policy. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { get } from '../../../src/projections/fold/state/store/table.ts';
@@ -205,7 +205,7 @@ describe('the routes apply again, from step 1,', () => {
   });
 });
 
-it('pages somebody for every open alert, and only the policy that has it, in any history', () => {
+it('pages somebody for every open alert, and only the policy that has it, in any history', async () => {
   const alerts = [A, B, { ...A, host: '2' }];
   const PEOPLE = { ops: ['ana', 'ben', 'cy'], pay: ['gita', 'hugo'], db: ['ivo'] };
   const act = fc.tuple(
@@ -227,7 +227,7 @@ it('pages somebody for every open alert, and only the policy that has it, in any
     fc.constantFrom('0s', '1s', '1m', '4m', '20m', '35m'),
   );
   const history = fc.array(act, { minLength: 4, maxLength: 25 });
-  fc.assert(
+  await fc.assert(
     fc.property(history, fc.boolean(), (acts, hasHold) => {
       const base = hasHold ? holding() : onCall();
       const scenario = scenarioOf(withTeams(base));

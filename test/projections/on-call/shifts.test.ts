@@ -1,6 +1,6 @@
 /** The listing of shifts: against fixed values, and against the person whom a decision finds. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import type { Rotation, Turn } from '../../../src/commands/on-call/schedules.ts';
@@ -201,7 +201,7 @@ const sketches = fc.record({
   clockAheadMs: fc.constantFrom(0, 17_345, -3 * HOUR - 1),
 });
 
-it('the listing has no hole, and names the people whom a decision finds at each instant', () => {
+it('the listing has no hole, and names the people whom a decision finds at each instant', async () => {
   const property = fc.property(sketches, (sketch) => {
     const {
       change: [zone, time],
@@ -258,5 +258,5 @@ it('the listing has no hole, and names the people whom a decision finds at each 
       last.startsAt,
     );
   });
-  fc.assert(property, { seed: 31, numRuns: thorough(150, 50) });
+  await fc.assert(property, { seed: 31, numRuns: thorough(150, 50) });
 });

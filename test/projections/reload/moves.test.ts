@@ -1,6 +1,6 @@
 /** Reloads, definitions and edits that give the alerts of an escalation other groups. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { check } from '../../support/scenario-config.ts';
 import { define, ownRoute, put } from '../../support/scenario-definitions.ts';
@@ -188,7 +188,7 @@ describe('groups that merge or split', () => {
   });
 });
 
-it('a reload that means the same changes no notification, also under flapping, overrides and failovers', () => {
+it('a reload that means the same changes no notification, also under flapping, overrides and failovers', async () => {
   const EVENTS = {
     fire: (site: Site) => site.push(A),
     resolve: (site: Site) => site.resolve(A),
@@ -238,5 +238,5 @@ it('a reload that means the same changes no notification, also under flapping, o
     });
     expect(changed).toEqual(calm);
   });
-  fc.assert(property, { numRuns: thorough(400, 12), ...thorough({}, { seed: 39 }) });
+  await fc.assert(property, { numRuns: thorough(400, 12), ...thorough({}, { seed: 39 }) });
 });

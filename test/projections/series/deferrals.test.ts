@@ -1,6 +1,6 @@
 /** More series breach than there is room for alerts: the others wait, and none is lost. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { deferredCount } from '../../../src/projections/fold/alerting/alerts/deferrals.ts';
 import { REDUCERS_MAX } from '../../../src/projections/fold/state/reducers.ts';
@@ -172,9 +172,9 @@ it.each([
   },
 );
 
-it('any history with little room keeps the invariants, and folds alike from a snapshot at any entry', () => {
+it('any history with little room keeps the invariants, and folds alike from a snapshot at any entry', async () => {
   let deferrals = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(histories(calm, room, ends, rules, trouble), fc.nat(), (actions, at) => {
       const scenario = play(actions);
       deferrals += scenario.timeline('deferred').length;

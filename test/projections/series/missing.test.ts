@@ -1,6 +1,6 @@
 /** `missing`: the check on absent readings. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Config } from '../../../src/commands/config/config.ts';
 import { nextTimer } from '../../../src/projections/fold/state/store/timers.ts';
@@ -110,12 +110,12 @@ describe('a reload that changes no `missing` check', () => {
     expect(scenario.state.foldTimers).toBe(foldTimers);
   });
 
-  it('changes no time at which an alert fires or ends, among any other reloads and readings', () => {
+  it('changes no time at which an alert fires or ends, among any other reloads and readings', async () => {
     const series = fc.constantFrom('servers.a.up', 'servers.b.up');
     const pattern = fc.constantFrom('servers.*.up', 'servers.*.up', 'servers.a.up');
     const reload = fc.tuple(pattern, fc.constantFrom('10m', '10m', '4m'));
     const steps = fc.array(fc.tuple(fc.integer({ min: 1, max: 900 }), fc.oneof(series, reload)));
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (all) => {
         const [before, now] = [5, 6].map((reducers) => {
           const scenario = new Scenario({ config: watching('servers.*.up'), reducers });

@@ -1,6 +1,6 @@
 /** The coarse time of the last reading of each series, and the times of the edits of checks. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../../src/commands/command.ts';
 import type { ApplyConfig } from '../../../src/commands/config/config.ts';
@@ -73,7 +73,7 @@ class History {
 const SERIES = Array.from({ length: 70 }, (_, i) => i);
 
 describe('read times', () => {
-  it('tell exactly which series were read since an edit, on a running and on a restarted member', () => {
+  it('tell exactly which series were read since an edit, on a running and on a restarted member', async () => {
     const some = fc.shuffledSubarray(SERIES, { minLength: 1 });
     const step = fc.record({
       passMs: fc.constantFrom(0, 0, 1, 4 * MINUTE_MS, 16 * MINUTE_MS),
@@ -118,7 +118,7 @@ describe('read times', () => {
       }
       expect(history.restarted).toEqual(history.running.state);
     });
-    fc.assert(property, { numRuns: thorough(2_000, 30) });
+    await fc.assert(property, { numRuns: thorough(2_000, 30) });
   });
 
   it('are written once in a period, in one row for 32 series', () => {

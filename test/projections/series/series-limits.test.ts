@@ -1,6 +1,6 @@
 /** A month of short-lived containers: the limit of series, and how series expire. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeBatch } from '../../../src/log/codec.ts';
 import { seriesExpiryMs } from '../../../src/projections/decisions/series-expiry.ts';
@@ -122,8 +122,8 @@ describe('a reading under an id that was given to another name meanwhile', () =>
 describe('random histories with series that end', () => {
   const history = histories(calm, people, rules, trouble, ends, ends);
 
-  it('give the same state page for page, when a snapshot is loaded at any entry', () => {
-    fc.assert(
+  it('give the same state page for page, when a snapshot is loaded at any entry', async () => {
+    await fc.assert(
       fc.property(history, fc.nat(), (actions, at) => {
         const { log, state } = play(actions);
         const cut = at % (log.length + 1);

@@ -1,6 +1,6 @@
 /** The fast path for an instance with one series and no alert gives the same results as the full evaluation. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { ExpressionSketch } from '../../support/scenario-config.ts';
 import { thorough } from '../../support/thorough.ts';
@@ -45,7 +45,7 @@ const points = fc.array(
   { minLength: 20, maxLength: 60 },
 );
 
-it('fires and resolves at the same times with and without the fast path', () => {
+it('fires and resolves at the same times with and without the fast path', async () => {
   const property = fc.property(
     conditions,
     timings,
@@ -66,7 +66,7 @@ it('fires and resolves at the same times with and without the fast path', () => 
       );
     },
   );
-  fc.assert(property, { numRuns: thorough(2_000, 40) });
+  await fc.assert(property, { numRuns: thorough(2_000, 40) });
 });
 
 // The fast path keeps the timer that an earlier, delayed point of the same step has set. The manual lists that limit.

@@ -1,6 +1,6 @@
 /** The rules of steps, one by one, with what `explain` says about them. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { evaluationLines } from '../../../src/io/base/lib/text/evaluation-text.ts';
 import { Evaluator } from '../../../src/io/service/queries/checks/evaluations.ts';
@@ -155,7 +155,7 @@ describe('a point', () => {
     expect(checked.events).toEqual(['1:09:30 firing']);
   });
 
-  it('gives the same value in any batches and any order within the window', () => {
+  it('gives the same value in any batches and any order within the window', async () => {
     const windows = ['avg', 'min', 'max', 'sum', 'count', 'median', 'rate', 'delta'].map(
       (name) => `${name}(a, 10m)`,
     );
@@ -165,7 +165,7 @@ describe('a point', () => {
       order: fc.nat(1_000),
       isLast: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         value,
         fc.array(point, { minLength: 4, maxLength: 80, size: 'max' }),

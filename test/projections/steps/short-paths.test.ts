@@ -1,6 +1,6 @@
 /** The short paths for a punctual point and for the end of a step give exactly the results of the general paths. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { stepEndAt } from '../../../src/projections/fold/sources/steps/closing.ts';
 import {
@@ -28,9 +28,9 @@ const offsets = fc.oneof(
   { weight: 1, arbitrary: fc.constantFrom(1, -1, 1_000, -1_000, 2_500, 10_000, -20_000, 700_000) },
 );
 
-it('the general path would only store the stamp of a punctual point, and count the point at that time', () => {
+it('the general path would only store the stamp of a punctual point, and count the point at that time', async () => {
   let punctual = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(
       starts,
       fc.constantFrom(1_000, 4_000, 5_000, 7_000, 10_000, 11_000, 60_000, 600_000),
@@ -61,7 +61,7 @@ it('the general path would only store the stamp of a punctual point, and count t
   expect(punctual).toBeGreaterThan(500);
 });
 
-it('the end of a step is the time less its remainder, also for negative, fractional and huge times', () => {
+it('the end of a step is the time less its remainder, also for negative, fractional and huge times', async () => {
   const steps = fc.oneof(
     fc.integer({ min: 1, max: 86_400_000 }),
     fc.constantFrom(1, 3, 1_000, 10_000, 60_000, 0.1, 1_500.5, 0, Infinity),
@@ -73,7 +73,7 @@ it('the end of a step is the time less its remainder, also for negative, fractio
     fc.double(),
     fc.constantFrom(0, -0, 2 ** 53 - 1, 2 ** 53, 2 ** 60, Infinity, -Infinity),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(times, steps, (time, stepMs) => {
       const end = time - (time % stepMs);
       return [time, end, end - 1, end + 1].every((each) =>

@@ -1,6 +1,6 @@
 /** A fold that changes the windows of steady series in place computes the same states as a fold that copies them. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { timesField } from '../../../src/commands/input/observe.ts';
 import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
@@ -154,7 +154,7 @@ const sketches = fc.record(
   { requiredKeys: ['value', 'threshold'] },
 );
 
-test('random histories give the same states and transitions, and no kept state changes', () => {
+test('random histories give the same states and transitions, and no kept state changes', async () => {
   let inPlace = 0;
   const property = (first, edited, intervalMs, reducers, seed) => {
     const random = new SeededRandom(seed);
@@ -200,7 +200,7 @@ test('random histories give the same states and transitions, and no kept state c
   const intervals = fc.constantFrom(5_000, 10_000, 10_000, 20_000, 120_000);
   const versions = fc.constantFrom(9, 10, REDUCERS_MAX, REDUCERS_MAX);
 
-  fc.assert(fc.property(sketches, sketches, intervals, versions, fc.nat(), property), {
+  await fc.assert(fc.property(sketches, sketches, intervals, versions, fc.nat(), property), {
     numRuns: thorough(1_000, 15),
   });
 

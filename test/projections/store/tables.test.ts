@@ -4,7 +4,7 @@
 
 import { setFlagsFromString } from 'node:v8';
 import { runInThisContext } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   changedPages,
@@ -63,8 +63,8 @@ function leftOf<Key>(changes: readonly (readonly [Key, number | null])[]): Map<K
 }
 
 describe('a table', () => {
-  it('has the rows of a map, whatever the keys are', () => {
-    fc.assert(
+  it('has the rows of a map, whatever the keys are', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(key, change)), key, together, (changes, other, inOne) => {
         const table = tableOf(changes, inOne);
         const left = leftOf(changes);
@@ -75,8 +75,8 @@ describe('a table', () => {
     );
   });
 
-  it('is the same table when the same rows were written in another order', () => {
-    fc.assert(
+  it('is the same table when the same rows were written in another order', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(key, change)), (changes) => {
         const direct = tableOf([...leftOf(changes)].toReversed());
         expect(tableOf(changes)).toEqual(direct);
@@ -109,10 +109,10 @@ describe('a table', () => {
 });
 
 describe('pages', () => {
-  it('have the rows of a map when a full page gets gaps, and the earlier pages stay as they were', () => {
+  it('have the rows of a map when a full page gets gaps, and the earlier pages stay as they were', async () => {
     const filling = Array.from({ length: 1_030 }, (_, at) => [at, at] as const);
     const full = pagesFrom(filling);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(1_040), change)), (changes) => {
         const pages = changedPages(full, changes);
         const left = leftOf([...filling, ...changes]);
@@ -123,8 +123,8 @@ describe('pages', () => {
     expect([...rowsOf(full)]).toEqual(filling);
   });
 
-  it('have the rows of a map, in the order of ids', () => {
-    fc.assert(
+  it('have the rows of a map, in the order of ids', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(id, change)), id, together, (changes, other, inOne) => {
         const pages = pagesFrom(changes, inOne);
         const left = leftOf(changes);
@@ -145,8 +145,8 @@ describe('pages', () => {
     ).toBe(pages);
   });
 
-  it('are the same pages when the same rows were written in another order', () => {
-    fc.assert(
+  it('are the same pages when the same rows were written in another order', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(id, change)), (changes) => {
         expect(pagesFrom(changes)).toEqual(pagesFrom([...leftOf(changes)].toReversed()));
       }),

@@ -1,6 +1,6 @@
 /** The index of the next due timer, compared with a list that is sorted for each query. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { runToCompletion } from '../../../src/projections/fold/state/store/interruptible.ts';
 import { hashOf, Rewrite } from '../../../src/projections/fold/state/store/table.ts';
@@ -30,8 +30,8 @@ it('20,000 alerts end within one minute: an entry does not read those that end l
   expect(rowsVisited() - before).toBeLessThan(200);
 });
 
-it('answers as a sorted list does, in any order of setting and clearing', () => {
-  fc.assert(
+it('answers as a sorted list does, in any order of setting and clearing', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), at, fc.nat(8), (steps, now, countMax) => {
       let timers: Timers = {};
       let list: readonly Timer[] = [];
@@ -50,9 +50,9 @@ it('answers as a sorted list does, in any order of setting and clearing', () => 
   );
 });
 
-it('finds the next due timer after many changes at once', () => {
+it('finds the next due timer after many changes at once', async () => {
   const steps = fc.array(step, { maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(steps, { maxLength: 8 }), (entries) => {
       let timers: Timers = {};
       for (const changes of entries) {
@@ -64,8 +64,8 @@ it('finds the next due timer after many changes at once', () => {
   );
 });
 
-it('is empty again when everything is cleared', () => {
-  fc.assert(
+it('is empty again when everything is cleared', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(key, at)), (pairs) => {
       const all = (set: boolean) => pairs.map(([name, time]) => ({ set, key: name, at: time }));
       const empty = changedTimers(changedTimers({}, all(true)), all(false));

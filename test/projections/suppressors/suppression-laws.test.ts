@@ -3,7 +3,7 @@
  * of each silence, each rule and each alert.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { labelsFrom, labelValue, type Labels } from '../../../src/commands/labels.ts';
 import type { Matcher } from '../../../src/commands/matchers.ts';
@@ -47,9 +47,9 @@ const labels: fc.Arbitrary<Labels> = fc
   .map(labelsFrom);
 
 describe('an index of matchers', () => {
-  it('finds the lists that match, in their order, whatever parts they came in', () => {
+  it('finds the lists that match, in their order, whatever parts they came in', async () => {
     const lists = fc.array(fc.array(matcher, { maxLength: 3 }), { maxLength: 150, size: 'medium' });
-    fc.assert(
+    await fc.assert(
       fc.property(
         lists,
         fc.array(labels, { minLength: 5, maxLength: 5 }),
@@ -155,8 +155,8 @@ function push(scenario: Scenario, set: Labels, times: { readonly until: string }
 }
 
 describe('suppressions', () => {
-  it('are those of a full scan, after any history, also for an earlier state', () => {
-    fc.assert(
+  it('are those of a full scan, after any history, also for an earlier state', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 1, maxLength: 40 }), (steps) => {
         const scenario = new Scenario({ config: config({ inhibitRules: RULES }) });
         const seen: { readonly state: State; readonly now: number }[] = [];

@@ -20,7 +20,6 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { broken, compiled } from '../../support/broken-copy.ts';
-import { OPTIMIZE_LATER } from '../../support/node-flags.ts';
 import type { Mutant } from './mutants.ts';
 import type { Detection, Extent } from './trial.ts';
 
@@ -99,7 +98,7 @@ function runTrial(folder: string, seeds: number, extent: Extent): TrialResult {
   const scenarios = path.join(folder, 'scenarios');
   const { stdout, status, signal, stderr } = spawnSync(
     process.execPath,
-    [...OPTIMIZE_LATER, program, String(seeds), scenarios, extent],
+    [program, String(seeds), scenarios, extent],
     { encoding: 'utf8', timeout: TRIAL_MS_MAX },
   );
   if (signal !== null)

@@ -35,8 +35,8 @@ it('the workflow runs scripts that exist', () => {
 
 it('the Dockerfile and the workflow name the newest security release of Node.js', () => {
   const files = `${read('Dockerfile')}${read('.github/workflows/ci.yml')}`;
-  const named = files.match(/(?<=node:|node: \['20', ')\d+\.[\d.]+/g);
-  expect(named).toEqual([SECURITY_RELEASE, SECURITY_RELEASE, SECURITY_RELEASE]);
+  const named = files.match(/(?<=node:)\d+\.[\d.]+/g);
+  expect(named).toEqual(Array(4).fill(SECURITY_RELEASE));
 });
 
 it('packaging warns of a Node.js that is older than the newest security release', () => {

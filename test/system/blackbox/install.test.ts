@@ -196,12 +196,12 @@ it('the demo prints notifications, and stops in order', async () => {
   );
 });
 
-it.each(['18.20.4', '20.18.3', '21.7.3'])('Node.js %s is refused with a sentence', async (old) => {
+it.each(['20.19.0', '25.9.0'])('Node.js %s is refused with a sentence', async (old) => {
   const preload = path.join(await scratch(), 'old.cjs');
   await writeFile(preload, `Object.defineProperty(process.versions, 'node', { value: '${old}' });`);
   for (const entry of [program, path.join(ROOT, 'scripts/node-version.cjs')]) {
     const { code, stderr } = await command(process.execPath, '-r', preload, entry);
-    expect(stderr).toMatch(/^Tocsin needs Node\.js 20\.19 [^\n]*\n$/);
+    expect(stderr).toMatch(/^Tocsin needs Node\.js 26 [^\n]*\n$/);
     expect(code).toBe(1);
   }
 });

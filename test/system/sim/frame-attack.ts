@@ -4,7 +4,7 @@
  * Promise: one seed gives one attack, so that it can be repeated, also against a mutant.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Wire } from '../../../src/commands/schema.ts';
 import { localTimeIn } from '../../../src/io/base/lib/time/zone.ts';
 import { StateDiffers } from '../../../src/io/daemon/node/storage/roots.ts';
@@ -121,9 +121,12 @@ export async function problemWithMembers(
 }
 
 /** The attack of a seed: odd seeds are of non-members. */
-export function problemOfSeed(seed: number): Promise<string | null> {
+export async function problemOfSeed(seed: number): Promise<string | null> {
   const isStrange = seed % 2 === 1;
-  const [attacks = []] = fc.sample(fc.noBias(isStrange ? STRANGE : MIXED), { seed, numRuns: 1 });
+  const [attacks = []] = await fc.sample(fc.noBias(isStrange ? STRANGE : MIXED), {
+    seed,
+    numRuns: 1,
+  });
   return isStrange ? problemWithStrangers(attacks, seed) : problemWithMembers(attacks, seed);
 }
 

@@ -4,7 +4,7 @@
  * working.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Wire } from '../../../src/commands/schema.ts';
 import { encodeFrame } from '../../../src/io/daemon/node/consensus/wire.ts';
@@ -35,7 +35,7 @@ describe('frames that no correct member sends', () => {
     { timeout: PATIENCE_MS },
     async () => {
       await fc.assert(
-        fc.asyncProperty(STRANGE, fc.nat(1_000), async (attacks, seed) => {
+        fc.property(STRANGE, fc.nat(1_000), async (attacks, seed) => {
           expect(await problemWithStrangers(attacks, seed)).toBeNull();
         }),
         { ...AS_FOUND, numRuns: thorough(10, 1) },
@@ -48,7 +48,7 @@ describe('frames that no correct member sends', () => {
     { timeout: PATIENCE_MS },
     async () => {
       await fc.assert(
-        fc.asyncProperty(MIXED, fc.nat(1_000), async (attacks, seed) => {
+        fc.property(MIXED, fc.nat(1_000), async (attacks, seed) => {
           expect(await problemWithMembers(attacks, seed)).toBeNull();
         }),
         { ...AS_FOUND, numRuns: thorough(20, 2) },

@@ -3,7 +3,7 @@
  * flipped, ends cut off or added, fields changed for others that no correct member would send.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Wire } from '../../../src/commands/schema.ts';
 import { decodeCanonical, encodeWire } from '../../../src/log/codec.ts';
 

@@ -19,15 +19,13 @@ const RELOAD = withTextAnswer(
 
 export function reloadCommand(io: CommandIo): Command {
   const [url, timeout, web] = nodeOptions();
-  return (
-    new Command('reload')
-      .addOption(url)
-      // The node answers only after it has read and committed the file, which takes long for a large configuration.
-      .addOption(timeout.default(60_000, '1m'))
-      .addOption(web)
-      .addHelpText('after', HELP)
-      .action(async (flags: NodeFlags) => io.finish(await reload(flags, io)))
-  );
+  return new Command('reload')
+    .addOption(url)
+    // The node answers only after it has read and committed the file, which takes long for a large configuration.
+    .addOption(timeout.default(60_000, '1m'))
+    .addOption(web)
+    .addHelpText('after', HELP)
+    .action(async (flags: NodeFlags) => io.finish(await reload(flags, io)));
 }
 
 const HELP = `

@@ -1,7 +1,7 @@
 /** A response counts once its status can be read. */
 
 import { execFile, spawnSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 import { ResponseReader } from '../../../../src/io/base/http-client/response-reader.ts';
 import { STRANGE, type Strange } from './responses.ts';
@@ -65,10 +65,10 @@ function curlStatus(url: URL): Promise<number> {
 }
 
 describe('the reader', () => {
-  it('reads the same however the bytes are cut', () => {
+  it('reads the same however the bytes are cut', async () => {
     const strange = fc.constantFrom(...STRANGE);
     const cuts = fc.array(fc.nat(400), { maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(strange, cuts, ({ bytes, status, body }, at) => {
         const read = readInPieces(Buffer.from(bytes, 'latin1'), at);
         expect(read.response?.status ?? null).toBe(status);
@@ -77,13 +77,13 @@ describe('the reader', () => {
     );
   });
 
-  it('ends for any bytes, keeps within its limits, and never throws', () => {
+  it('ends for any bytes, keeps within its limits, and never throws', async () => {
     const piece = fc.oneof(
       fc.constantFrom(...STRANGE.map(({ bytes }) => bytes.slice(0, 200))),
       fc.string({ unit: 'binary' }),
       fc.constantFrom('\r\n', '\n', ':', 'HTTP/1.1 ', '200', 'ffffffffffff\r\n'),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece), fc.array(fc.nat(400), { maxLength: 4 }), (pieces, at) => {
         const { isDone, response } = readInPieces(Buffer.from(pieces.join(''), 'latin1'), at);
         expect(isDone).toBe(true);

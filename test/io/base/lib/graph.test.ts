@@ -1,6 +1,6 @@
 /** The drawing of readings and thresholds as SVG. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { timeTicks, valueTicks } from '../../../../src/io/base/lib/graph/axes.ts';
 import { drawGraph, type Graph, type SvgNode } from '../../../../src/io/base/lib/graph/graph.ts';
@@ -140,7 +140,7 @@ it('puts the ticks at round times on both sides of a change of the clocks', () =
   ]);
 });
 
-it('gives well-formed XML with finite coordinates for any input', () => {
+it('gives well-formed XML with finite coordinates for any input', async () => {
   const value = fc.oneof(fc.double(), fc.integer({ min: -3, max: 3 }));
   const time = fc.oneof(
     fc.integer({ min: 0, max: 4e12 }),
@@ -161,7 +161,7 @@ it('gives well-formed XML with finite coordinates for any input', () => {
     lines: fc.array(fc.record({ value, title: name, tone: fc.constant('bad' as const) })),
     span: fc.option(fc.record({ from: time, to: fc.option(time), title: name })),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(graphs, (graph) => {
       const root = draw(graph);
       elementsOf(svgFile(root));

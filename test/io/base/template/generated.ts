@@ -3,7 +3,7 @@
  * prints its memory (a time under a verb for numbers) are left out.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Picks from a list, or builds with a part that is drawn. */
 type Draw = <T>(from: readonly T[]) => T;
@@ -137,11 +137,11 @@ class Generator {
 }
 
 /** The same templates for the same seed. */
-export function generatedTemplates(seed: number, count: number): readonly string[] {
+export async function generatedTemplates(seed: number, count: number): Promise<readonly string[]> {
   const template = fc.gen().map((value) => {
     const draw: Draw = (from) =>
       from[value(fc.nat, { max: from.length - 1 })] as (typeof from)[number];
     return new Generator(draw).template();
   });
-  return [...new Set(fc.sample(template, { seed, numRuns: count }))];
+  return [...new Set(await fc.sample(template, { seed, numRuns: count }))];
 }

@@ -63,8 +63,8 @@ describe('templates: as a newer amtool renders them', () => {
     expect(differing(cases, 'amtool-later')).toEqual([]);
   });
 
-  it('five hundred templates that nobody thought of', () => {
-    const all = generatedTemplates(14, 500);
+  it('five hundred templates that nobody thought of', async () => {
+    const all = await generatedTemplates(14, 500);
     const good = all.filter((text) => ours(text).ok);
     const faulty = all.filter((text) => !ours(text).ok).slice(0, 40);
     expect(good.length).toBeGreaterThan(300);

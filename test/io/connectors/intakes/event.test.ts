@@ -1,6 +1,6 @@
 /** What holds for the events of every format: they fit into the log, and a sender's text stays text. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { batchToWire } from '../../../../src/commands/command.ts';
 import { lengthOfEvent } from '../../../../src/io/connectors/intakes/event.ts';
@@ -124,7 +124,7 @@ const anyBody = fc.tuple(anyObject, anyObject, anyObject, fc.nat(4)).map(([outer
 }));
 
 describe('any body', () => {
-  it('gives a refusal, or a command that encodes and whose triggers have a summary', () => {
+  it('gives a refusal, or a command that encodes and whose triggers have a summary', async () => {
     const templates = {
       id: '{{ .id }}',
       summary: '{{ toJson . }}',
@@ -160,6 +160,6 @@ describe('any body', () => {
         }
       },
     );
-    fc.assert(property, { numRuns: thorough(5_000, 100) });
+    await fc.assert(property, { numRuns: thorough(5_000, 100) });
   });
 });

@@ -1,6 +1,6 @@
 /** The JSON parser of intakes agrees with `JSON.parse`, except that it keeps long integers exact, and reads unescaped strings. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { jsonText, parseJson } from '../../../../src/io/connectors/intakes/json.ts';
 import { runToCompletion } from '../../../../src/projections/fold/state/store/interruptible.ts';
@@ -32,7 +32,7 @@ describe('parseJson', () => {
     expect(parsed.ok && jsonText(parsed.value, 1_000)).toBe(text);
   });
 
-  it('accepts and reads what JSON.parse does, also after a typing error', () => {
+  it('accepts and reads what JSON.parse does, also after a typing error', async () => {
     const slip = fc.constantFrom('', '', ...'{}[],:"\\ \n0-e.tx'.split(''));
     const property = fc.property(
       fc.json(),
@@ -50,7 +50,7 @@ describe('parseJson', () => {
         else expect(parsed.ok ? rounded(parsed.value) : null).toBe(byJsonParse(text));
       },
     );
-    fc.assert(property, { numRuns: thorough(20_000, 500) });
+    await fc.assert(property, { numRuns: thorough(20_000, 500) });
   });
 
   it('reads the escapes beside a raw line break, without a call of JSON.parse for each', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   CarbonLines,
@@ -134,8 +134,8 @@ describe('a stream of lines', () => {
     )
     .map((lines) => lines.map((line) => `${line}\n`).join(''));
 
-  it('gives the same readings and losses however it is cut into chunks', () => {
-    fc.assert(
+  it('gives the same readings and losses however it is cut into chunks', async () => {
+    await fc.assert(
       fc.property(texts, fc.array(fc.nat(), { maxLength: 30 }), (text, cuts) => {
         const { lines, batch, ingest, ingestCounters } = sender();
         const bytes = Buffer.from(text);
@@ -152,8 +152,8 @@ describe('a stream of lines', () => {
     );
   });
 
-  it('accepts any bytes, and reads the valid line after them', () => {
-    fc.assert(
+  it('accepts any bytes, and reads the valid line after them', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         const { lines, read, batch, ingest } = sender();
         lines.read(Buffer.from(bytes));

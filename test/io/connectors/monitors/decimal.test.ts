@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readDecimal, type Cursor } from '../../../../src/io/connectors/monitors/carbon/decimal.ts';
 import { thorough } from '../../../support/thorough.ts';
@@ -24,8 +24,8 @@ const decimals = fc
   );
 
 describe('a decimal in bytes', () => {
-  it('has the value that Number gives, to the last bit, and is read to its end', () => {
-    fc.assert(
+  it('has the value that Number gives, to the last bit, and is read to its end', async () => {
+    await fc.assert(
       fc.property(decimals, (text) => {
         const { value, length } = read(text);
         expect(value).toBe(Number(text) + 0);
@@ -35,8 +35,8 @@ describe('a decimal in bytes', () => {
     );
   });
 
-  it('reads back every double that was printed', () => {
-    fc.assert(
+  it('reads back every double that was printed', async () => {
+    await fc.assert(
       fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (value) => {
         expect(read(String(value)).value).toBe(value + 0);
       }),

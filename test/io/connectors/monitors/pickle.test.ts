@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import net from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { CarbonLines } from '../../../../src/io/connectors/monitors/carbon/carbon-lines.ts';
 import { listenCarbon } from '../../../../src/io/connectors/monitors/carbon/carbon.ts';
@@ -136,14 +136,14 @@ describe('a pickle frame', () => {
     expect(read(frameOf(deep, doubled, item('good')))).toEqual({ readings, 'bad-point': 2 });
   });
 
-  it('has integers of any size', () => {
+  it('has integers of any size', async () => {
     expect(read(frameOf(item('a', '\x8a\x02\x00\x80'), item('a', '\x8a\0')))).toEqual({
       readings: [
         ['a', -32_768],
         ['a', 0],
       ],
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.bigInt({ min: -(2n ** 1_030n), max: 2n ** 1_030n }), (value) => {
         const hex = BigInt.asUintN(1_040, value).toString(16).padStart(260, '0');
         expect(pickledInteger(Buffer.from(hex, 'hex').reverse())).toBe(Number(value));
@@ -175,7 +175,7 @@ describe('a pickle frame', () => {
     expect(work.bytes).toBe(0);
   });
 
-  it('of any bytes affects no other, wherever the chunks end', () => {
+  it('of any bytes affects no other, wherever the chunks end', async () => {
     const edits = fc.array(fc.tuple(fc.nat(), fc.nat(3), fc.uint8Array({ maxLength: 3 })), {
       maxLength: 4,
     });
@@ -190,7 +190,7 @@ describe('a pickle frame', () => {
       item('a'),
     );
     const program = fc.array(opcodes, { maxLength: 30 }).map((all) => `${all.join('')}.`);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(edited, program), fc.nat(), (body, place) => {
         const bytes = Buffer.concat([frame(body), GOOD]);
         const [whole, at] = [read(bytes), place % bytes.length];

@@ -1,6 +1,6 @@
 /** Many senders write at once, or one sends a hundred thousand new series: other work runs in between. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import {
   CarbonStream,
@@ -51,13 +51,13 @@ function world() {
   return { allTurns, connect, turn, turns };
 }
 
-it('the bytes of each sender are read in order, each once, and before its end', () => {
+it('the bytes of each sender are read in order, each once, and before its end', async () => {
   const step = fc.record({
     sender: fc.nat(2),
     bytes: fc.integer({ min: 1, max: 40_000 }),
     turnsAfter: fc.nat(3),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step), fc.boolean(), (steps, isStopped) => {
       const { allTurns, connect, turn, turns } = world();
       const senders = ['a', 'b', 'c'].map((name) =>

@@ -1,6 +1,6 @@
 /** One spelling for a series in the lines of senders, in targets, and in the patterns of checks. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { normalizeDots } from '../../../../src/commands/input/series-path.ts';
 import {
@@ -20,8 +20,8 @@ const path = fc
   }));
 const tags = fc.constantFrom('', ';v=1..2', ';v=.x.;w=..');
 
-it('a name has the same spelling however many dots its sender writes', () => {
-  fc.assert(
+it('a name has the same spelling however many dots its sender writes', async () => {
+  await fc.assert(
     fc.property(path, tags, ({ dotted, plain }, tagged) => {
       expect(normalSeriesName(dotted + tagged)).toBe(plain + tagged);
       expect(monitorSeriesName(dotted + tagged)).toBe(plain + tagged);
@@ -29,8 +29,8 @@ it('a name has the same spelling however many dots its sender writes', () => {
   );
 });
 
-it('a pattern with the same dots as a name matches it', () => {
-  fc.assert(
+it('a pattern with the same dots as a name matches it', async () => {
+  await fc.assert(
     fc.property(path, path, tags, ({ dotted, plain }, other, tagged) => {
       const glob = parseGlob(normalizeDots(dotted + tagged));
       if (!glob.ok) throw new Error(glob.message);
@@ -41,8 +41,8 @@ it('a pattern with the same dots as a name matches it', () => {
   );
 });
 
-it('normalising a name twice changes nothing', () => {
-  fc.assert(
+it('normalising a name twice changes nothing', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary', maxLength: 12 }), (text) => {
       const name = monitorSeriesName(text);
       if (name !== null) expect(monitorSeriesName(name)).toBe(name);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   SeriesTable,
@@ -22,9 +22,9 @@ function fnv(name: string): number {
 }
 
 describe('the table of series', () => {
-  it('agrees with a map over any order of adding and finding', () => {
+  it('agrees with a map over any order of adding and finding', async () => {
     const names = fc.stringMatching(/^[ab]{1,9}$/);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(names, { maxLength: 200 }), (asked) => {
         const table = new SeriesTable();
         const model = new Map<string, number>();

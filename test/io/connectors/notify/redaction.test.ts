@@ -2,7 +2,7 @@
  * The answer of a receiver may quote the request in any form; the stored part contains no secret.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { blankOut, blankOutCut } from '../../../../src/io/base/http-client/redaction.ts';
 import { secretsOfUrl } from '../../../../src/io/base/http-client/url-secrets.ts';
@@ -57,9 +57,9 @@ describe('a secret', () => {
     expect(blank.replace(/[^*]/g, '').length).toBeGreaterThan(write(SECRET).trimEnd().length - 9);
   });
 
-  it('of any kind, in any form, leaves no four characters of that form', () => {
+  it('of any kind, in any form, leaves no four characters of that form', async () => {
     const secret = fc.string({ unit: 'grapheme', minLength: 6, maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(secret, fc.constantFrom(...FORMS), (word, [, write]) => {
         fc.pre(word.isWellFormed() && word === word.trim() && word.replace(/\s/gu, '').length >= 4);
         const written = write(word);

@@ -1,6 +1,6 @@
 /** Laws of input: no request leads to a proposal that the log would refuse. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { batchFromWire, batchToWire, type Command } from '../../../../src/commands/command.ts';
 import { normalSeriesName } from '../../../../src/io/base/lib/text/series-name.ts';
@@ -65,8 +65,8 @@ function survivesTheLog(commands: readonly Command[]): void {
 }
 
 describe('laws of posted bodies', () => {
-  it('an alert is stored or named as a problem, and a stored one survives the log', () => {
-    fc.assert(
+  it('an alert is stored or named as a problem, and a stored one survives the log', async () => {
+    await fc.assert(
       fc.property(fc.array(alertish, { maxLength: 5 }), (posted) => {
         const alerts = new PostedAlerts(rules);
         alerts.read(sent(posted) as readonly unknown[], 0);
@@ -77,7 +77,7 @@ describe('laws of posted bodies', () => {
     );
   });
 
-  it('a silence is refused, or survives the log', () => {
+  it('a silence is refused, or survives the log', async () => {
     const matcherish = fc.record({
       name: mostly(word),
       value: mostly(word),
@@ -91,7 +91,7 @@ describe('laws of posted bodies', () => {
       comment: mostly(word),
       annotations: labelsish,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(silenceish, (posted) => {
         const silence = readPostedSilence(sent(posted), rules);
         if (!silence.ok) return;
@@ -101,10 +101,10 @@ describe('laws of posted bodies', () => {
     );
   });
 
-  it('readings are refused, or survive the log in their order', () => {
+  it('readings are refused, or survive the log in their order', async () => {
     const node = new InstantNode(new HandClock(NOON));
     const readingish = fc.record({ series: mostly(word), value: mostly(fc.double()) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(readingish, { maxLength: 5 }), (posted) => {
         const names = { normalSeriesName, lateness: (): Lateness => 'on-time' };
         const readings = new Readings(names, () => undefined);
@@ -118,18 +118,18 @@ describe('laws of posted bodies', () => {
     );
   });
 
-  it('a time that was shown is read as the same time', () => {
-    fc.assert(
+  it('a time that was shown is read as the same time', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 253_402_300_799_999 }), (epochMs) => {
         expect(readTime(alertmanagerTime(epochMs))).toBe(epochMs);
       }),
     );
   });
 
-  it('times are written alike, whichever was written before', () => {
+  it('times are written alike, whichever was written before', async () => {
     const day = fc.integer({ min: 0, max: 2_932_897 });
     const inDay = fc.array(fc.integer({ min: 0, max: 86_399_999 }), { maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(day, inDay, (days, times) => {
         for (const ms of times) {
           const epochMs = Math.max(1, days * 86_400_000 + ms);

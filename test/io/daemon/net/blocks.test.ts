@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   BlockReader,
@@ -35,8 +35,8 @@ function cut(bytes: Uint8Array, places: readonly number[]): Uint8Array[] {
 }
 
 describe('a reader of blocks', () => {
-  it('returns what was sent, however the network splits it', () => {
-    fc.assert(
+  it('returns what was sent, however the network splits it', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.uint8Array({ maxLength: 50 }), { maxLength: 10 }),
         fc.array(fc.nat(), { maxLength: 20 }),
@@ -51,9 +51,9 @@ describe('a reader of blocks', () => {
     );
   });
 
-  it('returns nothing that one flipped bit has changed', () => {
+  it('returns nothing that one flipped bit has changed', async () => {
     const good = blockOf(TAG, Buffer.from('the only true frame'));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(good.length - 1), fc.nat(7), (at, bit) => {
         const { taken, reader } = reading();
         const bytes = Uint8Array.from(good);

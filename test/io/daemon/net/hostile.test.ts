@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 import { blockOf, headerOf } from '../../../../src/io/daemon/net/blocks.ts';
 import {
@@ -72,7 +72,7 @@ describe('bytes that are not a hello', () => {
   it('have no other effect, however many there are', async () => {
     const one = await member('one');
     await fc.assert(
-      fc.asyncProperty(strangeBytes(), async (bytes) => {
+      fc.property(strangeBytes(), async (bytes) => {
         const { socket, closed } = await call(one.port);
         socket.write(bytes);
         socket.end();
@@ -153,7 +153,7 @@ describe('invalid frames', () => {
   it('random bytes after a valid hello, again and again: only valid frames are accepted', async () => {
     const one = await member('one');
     await fc.assert(
-      fc.asyncProperty(fc.uint8Array({ minLength: 16, maxLength: 300 }), async (noise) => {
+      fc.property(fc.uint8Array({ minLength: 16, maxLength: 300 }), async (noise) => {
         const { socket, closed } = await greet(one.port, helloOf());
         socket.end(noise);
         await closed;
@@ -203,7 +203,7 @@ describe('invalid answers', () => {
   it('random ones have no other effect, again and again', async () => {
     const one = await member('one');
     await fc.assert(
-      fc.asyncProperty(strangeBytes(), async (bytes) => {
+      fc.property(strangeBytes(), async (bytes) => {
         const odd = await pretender((socket) => socket.end(bytes));
         const asked = one.transport.askToJoin(odd.address, {
           nodeId: 'node-1',

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Canceller } from '../../../../src/io/base/lib/cancellation.ts';
 import type { Cancellation } from '../../../../src/io/base/ports/cancellation.ts';
@@ -25,12 +25,12 @@ function played(steps: readonly Step[], signal: Cancellation, abort: (reason: st
   return { called, aborted: signal.aborted, reason: signal.reason };
 }
 
-test('a canceller does what an AbortController does', () => {
+test('a canceller does what an AbortController does', async () => {
   const step = fc.oneof(
     fc.tuple(fc.constantFrom('add' as const, 'add' as const, 'remove' as const), fc.nat(2)),
     fc.tuple(fc.constant('abort' as const), fc.string()),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step), (steps) => {
       const [ours, theirs] = [new Canceller(), new AbortController()];
       expect(played(steps, ours, (reason) => ours.abort(reason))).toEqual(

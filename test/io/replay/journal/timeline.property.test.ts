@@ -1,6 +1,6 @@
 /** On random histories, `tocsin replay` prints the same timeline from the journal as from a fold of the log. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
 import * as outside from '../../../support/scenario-histories.ts';
@@ -19,11 +19,11 @@ test.for(SEEDS)('the history %i of a company, with every kind of command', (seed
   return expectSameTimelines(log, { title: 'company', seed, questions });
 });
 
-test.for(SEEDS)('the history %i with crashes and races', (seed) => {
+test.for(SEEDS)('the history %i with crashes and races', async (seed) => {
   foldWithoutFreezing();
   const { calm, ends, people, races, rules, trouble } = outside;
   const histories = outside.histories(calm, calm, people, ends, rules, trouble, races(calm));
-  const [actions] = fc.sample(histories, { seed, numRuns: 1 });
+  const [actions] = await fc.sample(histories, { seed, numRuns: 1 });
   const { log } = outside.play(actions!, REDUCERS_MAX);
   return expectSameTimelines(log, { title: 'crashes', seed, questions });
 });

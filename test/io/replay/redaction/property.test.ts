@@ -1,6 +1,6 @@
 /** `tocsin export --redact --from` on random histories: it succeeds, decides alike, and hides what it promises to hide. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { COMMAND_KINDS, type Command } from '../../../../src/commands/command.ts';
 import { SeededRandom } from '../../../../src/io/base/lib/seeded-random.ts';
@@ -148,7 +148,7 @@ const runs = { numRuns: thorough(30, 1), endOnFailure: true };
 
 test('histories in which definitions change among faults', () =>
   fc.assert(
-    fc.asyncProperty(definitions.histories, version, fc.nat(), (steps, reducers, seed) => {
+    fc.property(definitions.histories, version, fc.nat(), (steps, reducers, seed) => {
       const scenario = new Scenario({ config: definitions.FILE, reducers, skipsInvariants: true });
       definitions.play(scenario, steps.map(adaptedStep));
       fc.pre(!mergesAlerts(scenario));
@@ -161,7 +161,7 @@ test('histories with crashes and races', () => {
   const { calm, ends, people, races, rules, trouble } = outside;
   const histories = outside.histories(calm, calm, people, ends, rules, trouble, races(calm));
   return fc.assert(
-    fc.asyncProperty(histories, version, fc.nat(), (actions, reducers, seed) =>
+    fc.property(histories, version, fc.nat(), (actions, reducers, seed) =>
       checkRandomExport(outside.play(actions, reducers), seed),
     ),
     runs,

@@ -4,7 +4,7 @@
  */
 
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { Batch, Command } from '../../../../src/commands/command.ts';
 import { MalformedCommand } from '../../../../src/commands/schema.ts';
@@ -86,7 +86,7 @@ describe.each([
   it.each(versions)('by version %i folds every batch that is accepted', async (version) => {
     const start = { ...(await stateOf(golden)), reducers: { version } };
     const steps = fc.array(fc.tuple(batches, fc.nat(1_000), fc.nat(10_000_000)), { maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (history) => {
         const projection = new Projection(start);
         let at = NOW;

@@ -3,7 +3,7 @@
 import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { open, type FileHandle } from 'node:fs/promises';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Level } from 'level';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { LevelDamage } from '../../../../src/io/storage/snapshots/leveldb/bytes.ts';
@@ -24,7 +24,7 @@ describe('a database that LevelDB has open', () => {
   it('reads the same through our own reader, whatever was put, deleted, compacted and reopened', async () => {
     const kinds = { log: 0, ldb: 0 };
     await fc.assert(
-      fc.asyncProperty(steps, async (script) => {
+      fc.property(steps, async (script) => {
         // Given a database with small files, so that there are many of them.
         const folder = temporaryFolder();
         let db = await opened(folder);

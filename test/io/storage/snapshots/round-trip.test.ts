@@ -1,6 +1,6 @@
 /** What is saved is what is loaded, whatever was folded before and whatever is folded after. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 import { rootOf } from '../../../../src/io/storage/snapshots/root.ts';
 import { decodeBatch } from '../../../../src/log/codec.ts';
@@ -64,7 +64,7 @@ describe('a snapshot store', () => {
 describe('law: for any run of commands', () => {
   it('save and load give the same state, the same root and the same future', async () => {
     await fc.assert(
-      fc.asyncProperty(steps, steps, steps, async (before, between, future) => {
+      fc.property(steps, steps, steps, async (before, between, future) => {
         // Given a scenario with a random history, whose state is saved halfway and at the end.
         const folder = temporaryFolder();
         const scenario = new Scenario({ config: null });

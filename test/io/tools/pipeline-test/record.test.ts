@@ -2,7 +2,7 @@
 
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { ApplyConfig } from '../../../../src/commands/config/config.ts';
 import { testCommand } from '../../../../src/io/cli/check/test.ts';
@@ -278,18 +278,15 @@ receivers:
   test('writes a test that passes, for any record', async () => {
     const data = await temporaryFolder();
     let count = 0;
-    const tries = fc.asyncProperty(
-      fc.array(action, { minLength: 5, maxLength: 40 }),
-      async (all) => {
-        const own = path.join(data, String(++count));
-        const scenario = new Scenario({ config: null }).append(config);
-        for (const act of all) act(scenario.wait('7s'));
-        await record(own, { batches: scenario.wait('3m').log });
-        const file = path.join(own, 'it.yml');
-        const { code, talk } = await run('--record', own, file);
-        expect({ code, talk }).toMatchObject({ code: 0, talk: expect.stringContaining('wrote') });
-      },
-    );
+    const tries = fc.property(fc.array(action, { minLength: 5, maxLength: 40 }), async (all) => {
+      const own = path.join(data, String(++count));
+      const scenario = new Scenario({ config: null }).append(config);
+      for (const act of all) act(scenario.wait('7s'));
+      await record(own, { batches: scenario.wait('3m').log });
+      const file = path.join(own, 'it.yml');
+      const { code, talk } = await run('--record', own, file);
+      expect({ code, talk }).toMatchObject({ code: 0, talk: expect.stringContaining('wrote') });
+    });
     await fc.assert(tries, { numRuns: thorough(12, 4) });
   });
 

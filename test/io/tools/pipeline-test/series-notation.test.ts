@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   parseSamples,
@@ -42,10 +42,10 @@ describe('the values of a series', () => {
     expect(parseSamples('_x99999999999')).toMatchObject({ ok: false });
   });
 
-  it('are read back as they were written', () => {
+  it('are read back as they were written', async () => {
     const value = fc.oneof(fc.constant(null), fc.integer({ min: -2, max: 2 }), fc.double());
     const samples = fc.array(value.map((each) => (Number.isFinite(each) ? (each ?? 0) + 0 : null)));
-    fc.assert(
+    await fc.assert(
       fc.property(samples, (given) => {
         expect(parseSamples(samplesText(given))).toEqual({ ok: true, value: given });
       }),
@@ -67,7 +67,7 @@ it.skipIf(!hasPromtool)('promtool reads the same values', async () => {
       .tuple(sign, number, fc.constantFrom('+', '-'), number, count)
       .map(([a, b, c, d, n]) => `${a}${b}${c}${d}x${n}`),
   );
-  const texts = fc.sample(
+  const texts = await fc.sample(
     fc.array(item, { minLength: 1, maxLength: 6 }).map((items) => items.join(' ')),
     { numRuns: 60, seed: 1 },
   );

@@ -1,6 +1,6 @@
 /** The groups that the list of alerts keeps from one list to the next. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { KeptGroups } from '../../../../src/io/web/views/alerts/list/groups.ts';
 import { rowOf, valuesOf, type Row } from '../../../../src/io/web/views/alerts/list/rows.ts';
@@ -41,12 +41,12 @@ const plain = (groups: ReturnType<KeptGroups['of']> | ReturnType<typeof freshGro
     rows: rows.map(({ alert }) => alert.fingerprint),
   }));
 
-it('kept groups equal a fresh grouping, after any changes of the rows and of the label', () => {
+it('kept groups equal a fresh grouping, after any changes of the rows and of the label', async () => {
   const step = fc.tuple(
     fc.constantFrom('alertname', 'host', '@receiver'),
     fc.uniqueArray(fc.nat(11)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 5 }), (steps) => {
       const all = Array.from({ length: 12 }, (_, n) => rowNumber(n));
       const keptBy = new Map(steps.map(([by]) => [by, new KeptGroups(by)]));

@@ -2,7 +2,7 @@
 
 import { rename, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { blockOf } from '../../../../src/io/daemon/net/blocks.ts';
 import { encodeHello, frameTag, type PeerHello } from '../../../../src/io/daemon/net/hello.ts';
@@ -241,7 +241,7 @@ export async function attack(
     const hello = helloFrom(from, to, 1_000);
     await say(daemon, hello, [blockFor(hello, frame, [])]);
   }
-  for (const changes of fc.sample(fc.array(changesOf, { maxLength: 20 }), {
+  for (const changes of await fc.sample(fc.array(changesOf, { maxLength: 20 }), {
     numRuns: rounds,
     seed,
   })) {

@@ -20,7 +20,6 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { compiledManifest, importedFile } from '../../../../scripts/layers.mjs';
 import { broken, compiled } from '../../../support/broken-copy.ts';
-import { OPTIMIZE_LATER } from '../../../support/node-flags.ts';
 import type { Mutant } from './mutants.ts';
 import type { Detection } from './trial.ts';
 
@@ -111,7 +110,7 @@ function runTrial(
   lastSeed: number,
 ): Promise<Detection | null> {
   const program = path.join(folder, TRIAL.replace(/\.ts$/, '.js'));
-  const command = [...OPTIMIZE_LATER, program, String(firstSeed), String(lastSeed), attack];
+  const command = [program, String(firstSeed), String(lastSeed), attack];
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, command);
     const limit = setTimeout(() => child.kill('SIGKILL'), SEED_MS_MAX);

@@ -324,7 +324,8 @@ function closeAfter(response: Outgoing): void {
 function refuse(url: string, response: Outgoing, message: string): void {
   const isTocsinApi = url.includes(`${TOCSIN_API}/`);
   const type = isTocsinApi ? PROBLEM_JSON : 'application/json';
-  response.writeHead(503, { 'Content-Type': type, 'Retry-After': '1' });
+  // HTTP/2 has the same method, but TypeScript cannot call the union of their overloads.
+  (response as ServerResponse).writeHead(503, { 'Content-Type': type, 'Retry-After': '1' });
   response.end(JSON.stringify(isTocsinApi ? { detail: message, code: 'not-applied' } : message));
 }
 

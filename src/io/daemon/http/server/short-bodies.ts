@@ -3,6 +3,7 @@
  * more processor time than the fold of an alert.
  */
 
+import type { ServerResponse } from 'node:http';
 import type { getRequestListener } from '@hono/node-server';
 import { RESPONSE_ALREADY_SENT } from '@hono/node-server/utils/response';
 import type { Context } from 'hono';
@@ -36,7 +37,8 @@ export function withShortBodies(fetch: Fetch): Fetch {
       ...Object.fromEntries(response.headers),
       'content-length': Buffer.byteLength(text),
     };
-    env.outgoing.writeHead(response.status, headers);
+    // HTTP/2 has the same method, but TypeScript cannot call the union of their overloads.
+    (env.outgoing as ServerResponse).writeHead(response.status, headers);
     env.outgoing.end(text);
     return RESPONSE_ALREADY_SENT;
   };

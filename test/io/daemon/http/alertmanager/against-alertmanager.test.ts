@@ -7,7 +7,7 @@
  */
 
 import { readFile } from 'node:fs/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { thorough } from '../../../../support/thorough.ts';
 import { configFile, isReady, scratch, start, until } from '../../../../system/blackbox/program.ts';
@@ -57,7 +57,7 @@ it(
     // for both.
     const tainted = new Set<string>();
     const comparisons = [1, 2].map((i) => new Comparison(servers, i, tainted));
-    for (const [n, draft] of fc.sample(drafts, { seed: SEED, numRuns: COUNT }).entries()) {
+    for (const [n, draft] of (await fc.sample(drafts, { seed: SEED, numRuns: COUNT })).entries()) {
       // Only a silence that all servers have can be requested.
       const shared = [...(servers[0]?.silences.keys() ?? [])].filter((made) =>
         servers.every(({ silences }) => silences.has(made)),

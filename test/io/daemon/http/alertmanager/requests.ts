@@ -4,7 +4,7 @@
  */
 
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Sent } from './oracle.ts';
 
 /** One request. `{n}` in it is replaced by its number, `{id k}` by the id of an earlier silence. */

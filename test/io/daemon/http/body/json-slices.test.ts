@@ -2,7 +2,7 @@
  * A list that is parsed in slices equals the list that is parsed as a whole, wherever the cuts are.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   BodyFault,
@@ -53,8 +53,8 @@ const json = fc.array(fc.jsonValue({ maxDepth: 4 }), { maxLength: 6 });
 const indent = fc.constantFrom(undefined, 1, '\t', '\r\n');
 
 describe('a list that is read in slices', () => {
-  it('has the values that JSON.parse reads', () => {
-    fc.assert(
+  it('has the values that JSON.parse reads', async () => {
+    await fc.assert(
       fc.property(json, indent, fc.integer({ min: 1, max: 40 }), (value, space, sliceBytes) => {
         const text = JSON.stringify(value, null, space);
         expect(outcome(text, sliceBytes)).toEqual(JSON.parse(text));
@@ -63,13 +63,13 @@ describe('a list that is read in slices', () => {
     );
   });
 
-  it('is refused when JSON.parse refuses it, and only then', () => {
+  it('is refused when JSON.parse refuses it, and only then', async () => {
     const cut = fc.record({
       at: fc.nat(),
       length: fc.nat(2),
       insert: fc.constantFrom('', ',', ']', '[', '{', '}', '"', '\\', ':', ' ', '1', 'null', '😀'),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(json, cut, fc.integer({ min: 1, max: 40 }), (value, edit, sliceBytes) => {
         const text = JSON.stringify(value);
         const at = 1 + (edit.at % text.length);
@@ -160,9 +160,9 @@ describe('a short list that is read at once', () => {
     digits.map((count) => `"${'x'.repeat(count)}"`),
   );
 
-  it('equals its slices, or is parsed in slices', () => {
+  it('equals its slices, or is parsed in slices', async () => {
     let countRead = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(item, { maxLength: 7 }),
         fc.constantFrom(',', ' ,\n'),

@@ -1,6 +1,6 @@
 /** JSON that is written as text equals the result of `JSON.stringify`. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { localTimeIn } from '../../../../../src/io/base/lib/time/zone.ts';
 import { alertList } from '../../../../../src/io/daemon/http/alertmanager/alert-rows.ts';
@@ -22,8 +22,8 @@ const text = fc.oneof(
     .map((parts) => parts.join('')),
 );
 
-it('writes any text as JSON.stringify does', () => {
-  fc.assert(
+it('writes any text as JSON.stringify does', async () => {
+  await fc.assert(
     fc.property(text, fc.array(text), (one, some) => {
       expect(textJson(one)).toBe(JSON.stringify(one));
       expect(textsJson(some)).toBe(JSON.stringify(some));
@@ -31,9 +31,9 @@ it('writes any text as JSON.stringify does', () => {
   );
 });
 
-it('writes labels as an object, whatever their names', () => {
+it('writes labels as an object, whatever their names', async () => {
   const name = fc.oneof(text, fc.constantFrom('__proto__', 'constructor', '1'));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(fc.tuple(name, text), { selector: ([key]) => key }), (pairs) => {
       const read = JSON.parse(labelsJson(pairs.flat())) as object;
       const wanted = JSON.parse(JSON.stringify(Object.fromEntries(pairs))) as object;
@@ -42,9 +42,9 @@ it('writes labels as an object, whatever their names', () => {
   );
 });
 
-it('gives alerts by fingerprint, however many there are', () => {
+it('gives alerts by fingerprint, however many there are', async () => {
   const digits = fc.stringMatching(/^[0-9a-f]{16}$/);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(digits, { maxLength: 50 }), fc.boolean(), (some, isMany) => {
       const many = isMany
         ? Array.from({ length: 2_000 }, (_, i) => (i * 7_919).toString(16).padStart(16, '0'))

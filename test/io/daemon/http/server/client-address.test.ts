@@ -1,6 +1,6 @@
 /** The client of a request, behind proxies and with headers that any client can write. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseNetwork } from '../../../../../src/io/config/networks.ts';
 import {
@@ -46,8 +46,8 @@ describe('the address of a client', () => {
     expect(clientOf(proxies, remote, forwarded)).toBe(client);
   });
 
-  it('an untrusted client cannot change its address by the header', () => {
-    fc.assert(
+  it('an untrusted client cannot change its address by the header', async () => {
+    await fc.assert(
       fc.property(fc.ipV4(), fc.array(fc.oneof(fc.ipV4(), fc.ipV6(), fc.string())), (own, hops) => {
         fc.pre(!proxies.has(own));
         expect(clientOf(proxies, own, hops.join(', '))).toBe(own);

@@ -1,6 +1,6 @@
 /** Which member can lead: laws that hold for any figures that members report. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Fitness } from '../../../../../src/io/base/ports/status.ts';
 import {
@@ -39,8 +39,8 @@ function candidates(all: readonly Fitness[]): readonly Candidate[] {
 }
 
 describe('a member takes the place of the leader', () => {
-  test('never while the leader has no problem, whatever the others report', () => {
-    fc.assert(
+  test('never while the leader has no problem, whatever the others report', async () => {
+    await fc.assert(
       fc.property(fitness, fc.array(fitness), (own, others) => {
         fc.pre(fitnessProblems(own).length === 0);
         expect(chooseSuccessor(own, candidates(others))).toBeNull();
@@ -48,16 +48,16 @@ describe('a member takes the place of the leader', () => {
     );
   });
 
-  test('never when all report the same: a receiver that is down for all members moves nothing', () => {
-    fc.assert(
+  test('never when all report the same: a receiver that is down for all members moves nothing', async () => {
+    await fc.assert(
       fc.property(fitness, fc.integer({ min: 1, max: 6 }), (own, count) => {
         expect(chooseSuccessor(own, candidates(Array<Fitness>(count).fill(own)))).toBeNull();
       }),
     );
   });
 
-  test('never from one to the other and back while their figures do not change', () => {
-    fc.assert(
+  test('never from one to the other and back while their figures do not change', async () => {
+    await fc.assert(
       fc.property(fitness, fitness, (a, b) => {
         const there = chooseSuccessor(a, [{ node: 'b', fitness: b }]);
         const back = chooseSuccessor(b, [{ node: 'a', fitness: a }]);
@@ -66,8 +66,8 @@ describe('a member takes the place of the leader', () => {
     );
   });
 
-  test('never in a cycle: a chain of transfers ends before a member leads twice', () => {
-    fc.assert(
+  test('never in a cycle: a chain of transfers ends before a member leads twice', async () => {
+    await fc.assert(
       fc.property(fc.array(fitness, { minLength: 2, maxLength: 7 }), (all) => {
         let leader = 0;
         const led = new Set<number>();
@@ -84,8 +84,8 @@ describe('a member takes the place of the leader', () => {
     );
   });
 
-  test('only if it has no more unreachable receivers than the leader, and no other problem', () => {
-    fc.assert(
+  test('only if it has no more unreachable receivers than the leader, and no other problem', async () => {
+    await fc.assert(
       fc.property(fitness, fc.array(fitness, { minLength: 1 }), (own, others) => {
         const decision = chooseSuccessor(own, candidates(others));
         if (decision === null) return;
@@ -97,8 +97,8 @@ describe('a member takes the place of the leader', () => {
     );
   });
 
-  test('whatever the order in which the others have answered', () => {
-    fc.assert(
+  test('whatever the order in which the others have answered', async () => {
+    await fc.assert(
       fc.property(fitness, fc.array(fitness, { minLength: 2, maxLength: 6 }), (own, others) => {
         const all = candidates(others);
         expect(chooseSuccessor(own, all.toReversed())).toEqual(chooseSuccessor(own, all));
@@ -160,8 +160,8 @@ describe('a member takes the place of the leader', () => {
 });
 
 describe('a transfer waits', () => {
-  test('for a minute after the last one, and for a quarter of it after a transfer that failed', () => {
-    fc.assert(
+  test('for a minute after the last one, and for a quarter of it after a transfer that failed', async () => {
+    await fc.assert(
       fc.property(fc.nat(120_000), fc.nat(120_000), (sinceTransferMs, sinceFailureMs) => {
         const may = mayTransfer({ sinceTransferMs, sinceFailureMs });
         if (sinceTransferMs < TRANSFER_PAUSE_MS) expect(may).toBe(false);

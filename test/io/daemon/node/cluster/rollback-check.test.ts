@@ -3,7 +3,7 @@
  * answers. test/system/sim/put-back.test.ts has whole runs with restored disks.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   PeerDurablePositions,
@@ -166,10 +166,10 @@ describe('what the others remember about a member', () => {
     expect(positionShownBy({ ...message('heartbeat'), term: TERM_LIMIT })).toBeNull();
   });
 
-  test('law: the last position of all earlier starts, in whatever order they were recorded', () => {
+  test('law: the last position of all earlier starts, in whatever order they were recorded', async () => {
     const position = fc.record({ term: fc.nat(3), index: fc.nat(3) });
     const note = fc.record({ incarnation: fc.nat(4), position });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(note), (notes) => {
         const positions = new PeerDurablePositions();
         for (const each of notes) positions.note('a', each.incarnation, each.position);

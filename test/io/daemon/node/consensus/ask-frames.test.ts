@@ -3,7 +3,7 @@
  * and without actors.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ACTOR_KINDS } from '../../../../../src/commands/actor.ts';
 import { MalformedCommand } from '../../../../../src/commands/schema.ts';
@@ -47,8 +47,8 @@ const requests: fc.Arbitrary<MembershipRequest> = fc.oneof(
 );
 
 describe('a request of a follower', () => {
-  it('arrives with its actor, or without one', () => {
-    fc.assert(
+  it('arrives with its actor, or without one', async () => {
+    await fc.assert(
       fc.property(requests, (request) => {
         const { frame } = decodeFrame(SELF, bytesOf(request));
         expect(frame).toEqual({ kind: 'ask', ref: 1, request } satisfies Frame);

@@ -1,6 +1,6 @@
 /** Several nodes without data agree on who creates their cluster. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type {
   BootstrapRequest,
@@ -58,9 +58,9 @@ it('a node that reaches no majority of its list creates no cluster', async () =>
 
 it('whatever messages are lost, and in whatever order nodes ask, no two nodes are chosen', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.integer({ min: 1, max: 5 }),
-      fc.infiniteStream(fc.boolean()),
+      fc.iterator(fc.boolean(), { minLength: Infinity }),
       fc.array(fc.nat({ max: 4 }), { minLength: 1, maxLength: 12 }),
       async (size, arrivals, order) => {
         const ids = ['a', 'b', 'c', 'd', 'e'].slice(0, size);

@@ -1,6 +1,6 @@
 /** Readings whose sender waits for no answer: each ends in the log or is counted as lost. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Command } from '../../../../../src/commands/command.ts';
 import type { Observe } from '../../../../../src/commands/input/observe.ts';
@@ -96,7 +96,7 @@ describe('an offer with readings that the log would refuse', () => {
     let offered = 0;
     const { count, lost } = counting();
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.tuple(name, value), { maxLength: 8 }), async (readings) => {
+      fc.property(fc.array(fc.tuple(name, value), { maxLength: 8 }), async (readings) => {
         world.node.offer(observe(readings), lost);
         offered += readings.length;
         await world.wait('1s');

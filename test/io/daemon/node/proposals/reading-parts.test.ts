@@ -3,7 +3,7 @@
  * wait.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Command } from '../../../../../src/commands/command.ts';
 import type { Observe } from '../../../../../src/commands/input/observe.ts';
@@ -31,13 +31,13 @@ function said({ ids, names, values }: Observe): readonly string[] {
   return [...ids].map((id, i) => `${id >= 0 ? id : names[-1 - id]}=${values[i]}`);
 }
 
-it('parts have the same readings and names, those of one series in their order', () => {
+it('parts have the same readings and names, those of one series in their order', async () => {
   const readings = fc
     .integer({ min: 1, max: 3 * NAMES_PER_PART })
     .chain((names) =>
       fc.array(fc.integer({ min: -names, max: 50 })).map((ids) => observe(names, ids)),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(readings, (all) => {
       const parts = inParts(all);
       expect(parts.flatMap(said).toSorted()).toEqual(said(all).toSorted());

@@ -1,6 +1,6 @@
 /** Readings on their way through two queues, of which that with new names may be slower by any amount. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Observe } from '../../../../../src/commands/input/observe.ts';
 import { inParts } from '../../../../../src/io/daemon/node/proposals/reading-parts.ts';
@@ -73,10 +73,10 @@ class Queues {
   }
 }
 
-test('each series gets all its readings in their order, and each name is learnt', () => {
+test('each series gets all its readings in their order, and each name is learnt', async () => {
   const names = fc.array(fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f'), { maxLength: 3 });
   const step = fc.oneof(fc.constantFrom('known', 'named', 'advanced'), fc.tuple(names, names));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40, size: 'max' }), (steps) => {
       const queues = new Queues();
       const sent: Record<string, number[]> = {};

@@ -1,6 +1,6 @@
 /** Which snapshots are kept: laws that hold for every history of a log. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { KeptSnapshot } from '../../../../../src/io/base/ports/snapshots.ts';
 import {
@@ -56,8 +56,8 @@ const cutHistory = fc
   });
 
 describe('thinning, whatever the history,', () => {
-  test('drops nothing when it is repeated', () => {
-    fc.assert(
+  test('drops nothing when it is repeated', async () => {
+    await fc.assert(
       fc.property(cutHistory, ({ snapshots, firstIndex }) => {
         const kept = thinned(snapshots, firstIndex);
         expect(thinned(kept, firstIndex)).toEqual(kept);
@@ -65,8 +65,8 @@ describe('thinning, whatever the history,', () => {
     );
   });
 
-  test('keeps the newest, and the one at which the log begins', () => {
-    fc.assert(
+  test('keeps the newest, and the one at which the log begins', async () => {
+    await fc.assert(
       fc.property(cutHistory, ({ snapshots, firstIndex }) => {
         const kept = keptOf(snapshots, firstIndex);
         expect(kept.at(-1)).toBe(snapshots.at(-1)?.index);
@@ -76,8 +76,8 @@ describe('thinning, whatever the history,', () => {
     );
   });
 
-  test('keeps no more than 60 for an hour, one an hour for a day, four a day, and those for readings', () => {
-    fc.assert(
+  test('keeps no more than 60 for an hour, one an hour for a day, four a day, and those for readings', async () => {
+    await fc.assert(
       fc.property(history, (snapshots) => {
         const kept = thinned(snapshots, 1);
         const first = snapshots[0];
@@ -92,8 +92,8 @@ describe('thinning, whatever the history,', () => {
     );
   });
 
-  test('leaves more readings between two snapshots than their age allows only where no snapshot was taken', () => {
-    fc.assert(
+  test('leaves more readings between two snapshots than their age allows only where no snapshot was taken', async () => {
+    await fc.assert(
       fc.property(history, (all) => {
         const snapshots = all.filter(({ readings }) => readings !== null);
         const kept = thinned(snapshots, 1);
@@ -108,13 +108,13 @@ describe('thinning, whatever the history,', () => {
     );
   });
 
-  test('leaves at most two million readings to fold for the last day, and six million for earlier weeks', () => {
+  test('leaves at most two million readings to fold for the last day, and six million for earlier weeks', async () => {
     // As a node takes them that gets up to 1.7 million readings in a minute.
     const busy = fc.record({
       ms: fc.oneof(fc.constant(0), fc.constant(MINUTE), fc.integer({ min: 0, max: 3 * DAY })),
       readings: fc.integer({ min: 0, max: READINGS_BETWEEN_MAX / 2 + 700_000 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(busy, { minLength: 2, maxLength: 150 }), (steps) => {
         let [at, readings] = [START, 0];
         let kept: readonly KeptSnapshot[] = [];
@@ -133,8 +133,8 @@ describe('thinning, whatever the history,', () => {
     );
   });
 
-  test('keeps the first of each hour of a day and of each quarter of every day', () => {
-    fc.assert(
+  test('keeps the first of each hour of a day and of each quarter of every day', async () => {
+    await fc.assert(
       fc.property(history, (snapshots) => {
         const kept = new Set(keptOf(snapshots, 1));
         const now = snapshots.at(-1)?.at ?? 0;
@@ -148,8 +148,8 @@ describe('thinning, whatever the history,', () => {
     );
   });
 
-  test('gives the same result after every snapshot as once at the end, for the snapshots of the slots', () => {
-    fc.assert(
+  test('gives the same result after every snapshot as once at the end, for the snapshots of the slots', async () => {
+    await fc.assert(
       fc.property(history, (snapshots) => {
         const uncounted = snapshots.map((each) => ({ ...each, readings: null }));
         let step: readonly KeptSnapshot[] = [];
@@ -161,9 +161,9 @@ describe('thinning, whatever the history,', () => {
     );
   });
 
-  test('gives the same result on members that took additional snapshots, at stops or because of limits', () => {
-    fc.assert(
-      fc.property(history, fc.infiniteStream(fc.boolean()), (all, coin) => {
+  test('gives the same result on members that took additional snapshots, at stops or because of limits', async () => {
+    await fc.assert(
+      fc.property(history, fc.iterator(fc.boolean(), { minLength: Infinity }), (all, coin) => {
         const uncounted = all.map((each) => ({ ...each, readings: null }));
         const common = new Set(slotFirsts(uncounted, MINUTE));
         const newest = uncounted.at(-1);
@@ -194,9 +194,9 @@ describe('members that count readings', () => {
     { minLength: 2, maxLength: 200 },
   );
 
-  test('keep the same snapshots for them, wherever each began to count and whatever else it took', () => {
-    fc.assert(
-      fc.property(busy, fc.infiniteStream(fc.boolean()), (steps, coin) => {
+  test('keep the same snapshots for them, wherever each began to count and whatever else it took', async () => {
+    await fc.assert(
+      fc.property(busy, fc.iterator(fc.boolean(), { minLength: Infinity }), (steps, coin) => {
         const newest = START + sum(steps.map(({ minutes }) => minutes)) * MINUTE;
         const member = (counted: number): readonly KeptSnapshot[] => {
           let [at, index, readings] = [START, 0, counted];

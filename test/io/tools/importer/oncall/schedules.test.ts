@@ -1,6 +1,6 @@
 /** Tests that OnCall's schedules become rotations that agree with the shifts that the mock computes. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Account } from '../../../../../src/io/tools/importer/account.ts';
 import {
@@ -296,7 +296,7 @@ describe('random schedules of OnCall', () => {
 
   it('agree with the vendor for a whole year', async () => {
     await fc.assert(
-      fc.asyncProperty(schedule, async (parts) => expectAgreement(await importOne(parts))),
+      fc.property(schedule, async (parts) => expectAgreement(await importOne(parts))),
       { numRuns: thorough(150, 5) },
     );
   });

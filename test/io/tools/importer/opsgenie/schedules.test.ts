@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Account, Schedule } from '../../../../../src/io/tools/importer/account.ts';
 import { OPSGENIE } from '../../../../../src/io/tools/importer/opsgenie/opsgenie.ts';
@@ -310,7 +310,7 @@ describe("Opsgenie's schedules", () => {
       overrides: fc.array(overrides, { maxLength: 2 }),
     });
     await fc.assert(
-      fc.asyncProperty(schedules, async (schedule) => {
+      fc.property(schedules, async (schedule) => {
         expect((await readOne(schedule)).result.verdict.difference).toBeNull();
       }),
       { numRuns: thorough(400, 4) },

@@ -1,6 +1,6 @@
 /** Tests how PagerDuty's schedules are read, and that their translations agree with the mock for a year. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { instantsOf } from '../../../../../src/io/base/lib/time/zone.ts';
 import type { Account, Schedule } from '../../../../../src/io/tools/importer/account.ts';
@@ -261,9 +261,8 @@ describe('a random schedule of PagerDuty', () => {
   ])(
     'agrees with its translation if it has %s',
     async (_, schedule) => {
-      const property = fc.asyncProperty<[Omit<MockSchedule, 'id' | 'name'>]>(
-        schedule,
-        async (each) => expectAgreement(await readOne(each)),
+      const property = fc.property<[Omit<MockSchedule, 'id' | 'name'>]>(schedule, async (each) =>
+        expectAgreement(await readOne(each)),
       );
 
       await fc.assert(property, { numRuns: thorough(300, 4) });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Shift } from '../../../../../src/io/tools/importer/account.ts';
 import { SCHEDULE_NOTES } from '../../../../../src/io/tools/importer/schedules/notes.ts';
@@ -130,7 +130,7 @@ describe('a translation that agrees with the vendor', () => {
     ]);
   });
 
-  it('is found for any rotations', () => {
+  it('is found for any rotations', async () => {
     const zones = fc.constantFrom(BERLIN, 'America/New_York', 'Asia/Kolkata', 'UTC');
     const instant = fc
       .integer({ min: -2_000, max: 1_500 })
@@ -151,7 +151,7 @@ describe('a translation that agrees with the vendor', () => {
       ),
       together: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         zones,
         fc.array(anyRotation, { minLength: 1, maxLength: 4 }),

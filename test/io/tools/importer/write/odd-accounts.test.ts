@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { readDefinitionFile } from '../../../../../src/io/cli/client/definition-file.ts';
@@ -38,7 +38,7 @@ it(
   'the file means the same to the configuration file, to definition apply and to YAML 1.1',
   async () => {
     await fc.assert(
-      fc.asyncProperty(oddAccount, template, async (account, template) => {
+      fc.property(oddAccount, template, async (account, template) => {
         const conversion = convert(account, { template, secretFor });
         const text = definitionsText(conversion, 'Opsgenie', FETCHED_AT);
         const sections = Object.entries(conversion.definitions).filter(([, all]) => all.length > 0);
@@ -72,8 +72,8 @@ it(
 
 it(
   "the order of the vendor's lists changes neither the file nor the notes",
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(oddAccount, template, (account, template) => {
         const [one, other] = [account, reversed(account)].map((each) => {
           const conversion = convert(each, { template, secretFor });
@@ -89,8 +89,8 @@ it(
 
 it(
   'an item that is not written has a note that asks for action',
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(oddAccount, template, (account, template) => {
         const { names, notes } = convert(account, { template, secretFor });
         const asked = notes.flatMap(({ level, subject }) =>

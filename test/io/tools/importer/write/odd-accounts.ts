@@ -1,6 +1,6 @@
 /** Generates accounts whose names collide, whose texts look like syntax, and whose references and numbers are odd. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   METHODS,
   type Account,
