@@ -14,7 +14,6 @@ import {
 import { instanceKey } from '#fold/sources/conditions/instance-rows.ts';
 import { owns, shardOf } from '#state/match/ownership.ts';
 import type { Alert, State } from '#state/state.ts';
-import { groupBy } from '#state/store/collections.ts';
 import { rowAt } from '#state/store/paged-table.ts';
 import { get } from '#state/store/table.ts';
 import { integrationOfSeries } from '#state/tables/failures.ts';
@@ -90,7 +89,7 @@ function namedByName({
   all,
 }: ExpressionChecks): ReadonlyMap<string, readonly CompiledExpressionCheck[]> {
   const named = all.filter(({ check }) => check.isNamed);
-  return groupBy(named, ({ check }) => check.name);
+  return Map.groupBy(named, ({ check }) => check.name);
 }
 
 function timesToFire(state: Configured, config: Config): ReadonlyMap<string, number> {

@@ -1,4 +1,4 @@
-/** In Node.js 20 an object can get a hidden class of its own, which is larger than it (`with-fields.ts`). */
+/** Rows of one table must share their hidden classes, because a class of its own is larger than a row. */
 
 import { setFlagsFromString } from 'node:v8';
 import { runInThisContext } from 'node:vm';

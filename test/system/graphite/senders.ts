@@ -57,7 +57,7 @@ export async function startStatsd(
   };
   const require = createRequire(import.meta.url);
   const program = require.resolve('statsd/stats.js');
-  // statsd calls `util.log`, which Node.js 24 no longer has.
+  // statsd calls `util.log`, which Node.js no longer has.
   const preload =
     "--import=data:text/javascript,import util from 'node:util'; util.log = console.log";
   started(process.execPath, [preload, program, await written(JSON.stringify(settings))]);

@@ -1,8 +1,6 @@
 /**
- * A cheap replacement for `AbortController`, used to cancel an attempt to send a notification.
- *
- * In Node.js 20 each `AbortSignal` has its own hidden class. Creating one takes microseconds, and every function that
- * reads one misses its inline caches. An attempt would need three.
+ * Cancels an attempt to send a notification. Unlike an `AbortController`, it can follow a parent, and detach from that
+ * parent again. So a storm of attempts leaves nothing behind in a long-lived parent.
  *
  * Listeners are called in the order in which they were added, each at most once.
  */

@@ -25,16 +25,9 @@ export function parseHttpUrl(text: string): Parsed<string> {
   return good(text);
 }
 
-/**
- * Whether Node.js can parse the URL and finds a host. `URL.canParse` is not used, because in Node.js 20 it gives wrong
- * results for letters such as ö once V8 has optimized its caller.
- */
+/** Whether Node.js can parse the URL and finds a host. */
 function canConnect(text: string): boolean {
-  try {
-    return new URL(text).host !== '';
-  } catch {
-    return false;
-  }
+  return (URL.parse(text)?.host ?? '') !== '';
 }
 
 /** Validates the URL of a proxy. Any scheme is accepted, and the empty string means no proxy. */

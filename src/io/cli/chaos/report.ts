@@ -6,7 +6,6 @@
 
 import { EXIT, type ExitCode } from '#base/exit.ts';
 import { counted } from '#base/lib/text/counted.ts';
-import { groupBy } from '#state/store/collections.ts';
 import type { FaultKind } from './faults.ts';
 import type { ReceivedNotification } from './inbox.ts';
 import type { Ledger, Traffic } from './ledger.ts';
@@ -254,7 +253,7 @@ function isLost(push: Push, wasNotified: boolean, { listed, listedAt }: Observat
 function notificationsByAlert(
   notifications: readonly ReceivedNotification[],
 ): ReadonlyMap<string, readonly ReceivedNotification[]> {
-  return groupBy(notifications, ({ alert }) => alert);
+  return Map.groupBy(notifications, ({ alert }) => alert);
 }
 
 /**

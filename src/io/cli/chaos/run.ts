@@ -159,13 +159,7 @@ class ChaosRun {
     const { everyMs, forMs, kinds: wanted, nodes, seed, shadow } = this.#options;
     const random = new SeededRandom(seed);
     const untilMs = performance.now() + forMs;
-    // `AbortSignal.timeout` is avoided: Node 20 garbage-collects such a signal if only `AbortSignal.any` refers to it.
-    const ending = new AbortController();
-    const end = (): void => ending.abort();
-    const timer = setTimeout(end, forMs);
-    this.#signal.addEventListener('abort', end);
-    if (this.#signal.aborted) end();
-    const over = ending.signal;
+    const over = AbortSignal.any([this.#signal, AbortSignal.timeout(forMs)]);
     const report = (line: string): void => this.#say(`${line}  (${workload.progress()})`);
     const maker = new FaultMaker(
       this.#cluster,
@@ -179,7 +173,6 @@ class ChaosRun {
       await sleep(Math.max(0, pauseMs), undefined, { signal: over }).catch(() => undefined);
       if (!over.aborted && kinds.length > 0) await maker.make(nextFault(random, kinds, nodes));
     }
-    clearTimeout(timer);
     return maker;
   }
 

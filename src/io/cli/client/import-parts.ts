@@ -2,7 +2,6 @@
 
 import { EXIT, type ExitCode } from '#base/exit.ts';
 import { IMPORT_OPERATIONS, type ImportRequest } from '#service/api/import.ts';
-import { groupBy } from '#state/store/collections.ts';
 import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';
 
@@ -56,7 +55,7 @@ export async function importParts(
  */
 export function* partsOf({ notifications, silences }: ImportRequest): Generator<ImportRequest> {
   for (const part of packItems(silences)) yield { silences: part, notifications: [] };
-  const byGroup = groupBy(notifications, ({ group, receiver }) =>
+  const byGroup = Map.groupBy(notifications, ({ group, receiver }) =>
     JSON.stringify([receiver, group]),
   );
   for (const part of packItems(byGroup.values()))

@@ -4,7 +4,6 @@
  */
 
 import { counted } from '#base/lib/text/counted.ts';
-import { groupBy } from '#state/store/collections.ts';
 
 /** The pages of one snapshot that were lost to one cause. This is the shape used in JSON output. */
 export interface Damage {
@@ -26,7 +25,7 @@ const EXAMPLES_MAX = 5;
 
 /** Groups the lost pages of one snapshot by cause. */
 export function damageOf(lost: readonly LostPage[]): readonly Damage[] {
-  const groups = groupBy(lost, ({ fault }) => withoutOffset(fault));
+  const groups = Map.groupBy(lost, ({ fault }) => withoutOffset(fault));
   return [...groups].map(([fault, pages]) => ({
     fault,
     pages: pages.length,

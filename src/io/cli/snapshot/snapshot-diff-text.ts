@@ -1,7 +1,6 @@
 /** Prints the differences between two states for people: first the sentences, and then the count of the bookkeeping. */
 
 import { counted } from '#base/lib/text/counted.ts';
-import { groupBy } from '#state/store/collections.ts';
 import { cellText, listLines, type Column, type Format } from '../shared/render-table.ts';
 import type { Change } from './snapshot-change.ts';
 import type { RowFilter } from './snapshot-filter.ts';
@@ -33,7 +32,7 @@ export function diffLines(
   if (listed.length === 0) return [...first, '', summary];
   if (format === 'wide' || filter.hasNamedTables)
     return [...first, '', ...table(listed), '', summary];
-  const counts = [...groupBy(bookkeeping, (change) => change.table)]
+  const counts = [...Map.groupBy(bookkeeping, (change) => change.table)]
     .sort(([, a], [, b]) => b.length - a.length)
     .map(([name, rows]) => `${name} ${rows.length}`);
   const hidden = `bookkeeping: ${counted(listed.length, 'row')} (${counts.join(', ')})`;

@@ -17,7 +17,6 @@ import { peopleOfOverride } from '#commands/on-call/overrides.ts';
 import { isSameData } from '#log/codec.ts';
 import { changesBetween } from '#replay/timeline/configuration-changes.ts';
 import { readableReason } from '#service/queries/wording/names.ts';
-import { groupBy } from '#state/store/collections.ts';
 import type { PagedTable } from '#state/store/paged-table.ts';
 import { get, type Table } from '#state/store/table.ts';
 import type { State, TableName } from '#state/tables.ts';
@@ -243,7 +242,7 @@ export function describeChanges(
       ? []
       : [{ key, text: `${names.alert(key)}: ${before} → ${after ?? end}` }];
   });
-  const byTable = groupBy(changes, ({ table }) => table);
+  const byTable = Map.groupBy(changes, ({ table }) => table);
   const sentences = [phases.sort((a, b) => (a.text < b.text ? -1 : 1))];
   const bookkeeping: Change[] = [];
   for (const table of new Set([...Object.keys(DESCRIBERS), ...byTable.keys()])) {
@@ -282,7 +281,9 @@ function mergeAlike(
     const change = name !== '' && text.startsWith(`${title}: `) ? text.slice(title.length) : null;
     return { text, name, change, place: title.replace(`${name} on `, '') };
   });
-  const groups = groupBy(parts, (part) => (part.change === null ? part : part.name + part.change));
+  const groups = Map.groupBy(parts, (part) =>
+    part.change === null ? part : part.name + part.change,
+  );
   return [...groups.values()].flatMap((alike) => {
     const [first] = alike;
     if (first === undefined || alike.length <= ALERTS_NAMED_MAX)

@@ -12,7 +12,6 @@ import { parentOfIntakeRoutes } from '#commands/config/route-inheritance.ts';
 import { INTAKE_LABEL } from '#commands/input/intakes.ts';
 import { labelPairs, labelValue, type Labels } from '#commands/labels.ts';
 import type { Matcher } from '#commands/matchers.ts';
-import { groupBy } from '#state/store/collections.ts';
 import { sortedMatchers } from '../matcher-text.ts';
 import type { RouteTree } from './routes.ts';
 
@@ -40,7 +39,7 @@ export function withOwnRoutes(
   sources: readonly AlertSource[],
   intakes: readonly IntakeRoutes[],
 ): Route {
-  const byName = groupBy(sources, ({ labels }) => labelValue(labels, 'alertname'));
+  const byName = Map.groupBy(sources, ({ labels }) => labelValue(labels, 'alertname'));
   const ofSources = sources.flatMap((source) =>
     tree.readChildren(source.routes, [...source.path, 'routes'], tree.root, (route) => {
       const namesakes = byName.get(labelValue(source.labels, 'alertname')) ?? [];

@@ -11,7 +11,6 @@ import type { IncidentDocument } from '#service/api/incident.ts';
 import { SEVERITY_RANKS, severityOf } from '#service/api/severity.ts';
 import { teamOfPaged } from '#service/queries/alerts/alert-teams.ts';
 import type { AlertingState } from '#state/state.ts';
-import { groupBy } from '#state/store/collections.ts';
 import { combinedFiring, commonLabels, distinctNotes } from '../incidents/combined.ts';
 import { endingOf, textsOf, type Firing } from '../incidents/firing.ts';
 import { graphOf } from '../incidents/graph.ts';
@@ -175,7 +174,7 @@ function linksOf({ labels, source }: Firing, fired: Read['fired']): IncidentDocu
 
 function endingsOf(firings: readonly Firing[]): IncidentDocument['endings'] {
   const ends = firings.flatMap(({ end }) => end ?? []);
-  const byEnding = groupBy(ends, ({ cause }) => endingOf(cause));
+  const byEnding = Map.groupBy(ends, ({ cause }) => endingOf(cause));
   return Object.fromEntries([...byEnding].map(([ending, same]) => [ending, same.length]));
 }
 

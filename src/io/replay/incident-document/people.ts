@@ -4,7 +4,6 @@ import { pageAuthor } from '#base/lib/text/alert-title.ts';
 import { timeOrNull, timeText } from '#base/lib/time/time-text.ts';
 import { labelValue } from '#commands/labels.ts';
 import type { IncidentDocument } from '#service/api/incident.ts';
-import { groupBy } from '#state/store/collections.ts';
 import { textsOf, type Firing } from '../incidents/firing.ts';
 import { answerJson } from '../incidents/rows.ts';
 import type { SentPage } from '../incidents/sent-pages.ts';
@@ -21,7 +20,7 @@ export function peopleOf(
   pages: readonly SentPage[],
   { answers, messages }: IncidentTimeline,
 ): IncidentDocument['people'] {
-  const byPerson = groupBy(pages, ({ person }) => person);
+  const byPerson = Map.groupBy(pages, ({ person }) => person);
   const unreached = [...messages.failedAt.keys()].filter((name) => !messages.reached.has(name));
   const firstAt = (person: string): number =>
     messages.failedAt.get(person) ??

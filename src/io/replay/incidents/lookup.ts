@@ -2,7 +2,6 @@
 
 import { parseIncidentAddress, type IncidentAddress } from '#base/lib/text/incident-id.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '#base/lib/time/durations.ts';
-import { groupBy } from '#state/store/collections.ts';
 import { withJournal } from '../reader/plan.ts';
 import type { Recording } from '../recording/recording.ts';
 import type { Unknown } from '../recording/unknown.ts';
@@ -86,7 +85,7 @@ async function findFrom(
   });
   const { incident } = best;
   if (incident !== null && at <= reader.endsAt + FUTURE_MS) {
-    const byAlert = groupBy(
+    const byAlert = Map.groupBy(
       incident.firings.flatMap((firing) => firing.fingerprints.map((key) => ({ firing, key }))),
       ({ key }) => key,
     );

@@ -5,7 +5,6 @@ import { titleAmong } from '#base/lib/text/alert-title.ts';
 import { countedWithCommas } from '#base/lib/text/counted.ts';
 import { oneLine } from '#base/lib/text/message-words.ts';
 import { labelPairs, labelValue, type Labels } from '#commands/labels.ts';
-import { groupBy } from '#state/store/collections.ts';
 
 /** Up to this many alerts of one name are listed individually. More are shown as a count. */
 const NAMED_MAX = 2;
@@ -24,11 +23,11 @@ export class AlertNames {
 
   constructor(alerts: readonly NamedAlert[]) {
     this.#alerts = new Map(alerts.map((alert) => [alert.fingerprint, alert]));
-    for (const namesakes of groupBy(this.#alerts.values(), nameOf).values()) {
+    for (const namesakes of Map.groupBy(this.#alerts.values(), nameOf).values()) {
       const placeNames = placeLabels(namesakes.map(({ labels }) => labels));
       const titleOf = ({ headline, labels }: NamedAlert): string =>
         headline ?? titleAmong(labels, placeNames);
-      for (const [title, alike] of groupBy(namesakes, titleOf)) {
+      for (const [title, alike] of Map.groupBy(namesakes, titleOf)) {
         // Alerts with the same title differ in their severity, for example. Those values follow in parentheses.
         const differing = differingLabels(alike);
         for (const { fingerprint, labels } of alike) {
@@ -52,7 +51,7 @@ export class AlertNames {
       const total = countedWithCommas(fingerprints.length + omitted, 'alert');
       return `${total}, among them ${this.all(fingerprints)}`;
     }
-    const names = groupBy(fingerprints, (each) => nameOf(this.#alerts.get(each)));
+    const names = Map.groupBy(fingerprints, (each) => nameOf(this.#alerts.get(each)));
     const texts = [...names].flatMap(([name, same]) => {
       if (same.length <= NAMED_MAX) return same.map((each) => this.one(each));
       return [name === '' ? countedWithCommas(same.length, 'alert') : `${name} ×${same.length}`];
@@ -69,7 +68,7 @@ function nameOf(alert: NamedAlert | undefined): string {
 /** Returns the names of the labels that are not the same in all of the alerts. */
 function differingLabels(alerts: readonly NamedAlert[]): readonly string[] {
   const pairs = alerts.flatMap(({ labels }) => [...labelPairs(labels)]);
-  return [...groupBy(pairs, ([name]) => name)]
+  return [...Map.groupBy(pairs, ([name]) => name)]
     .filter(
       ([, own]) => own.length < alerts.length || new Set(own.map(([, value]) => value)).size > 1,
     )

@@ -9,7 +9,6 @@
 import { countedWithCommas } from '#base/lib/text/counted.ts';
 import { labelValue } from '#commands/labels.ts';
 import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
-import { groupBy } from '#state/store/collections.ts';
 import { compareStrings } from '#state/store/compare-strings.ts';
 import type { ReportedAlert, Span } from './alerts.ts';
 import { ReceiverAttempts, type Burst } from './attempts.ts';
@@ -225,7 +224,7 @@ function clusterLanes(
 
 /** Returns one lane for each integration that was notified, or for which a notification was attempted or withheld. */
 function receiverLanes({ notifications, withheld }: ReportData, scale: Scale): Lane[] {
-  const held = groupBy(withheld.all, ({ receiver }) => receiver);
+  const held = Map.groupBy(withheld.all, ({ receiver }) => receiver);
   const names = new Set([
     ...notifications.all.map(({ receiver }) => receiver),
     ...notifications.byReceiver.keys(),
@@ -263,7 +262,7 @@ function receiverLanes({ notifications, withheld }: ReportData, scale: Scale): L
  * Returns one lane for each alert name, with the most firings first. The height of a bar shows how many alerts fire.
  */
 function alertLanes(alerts: readonly ReportedAlert[], scale: Scale): Lane[] {
-  const names = groupBy(alerts, ({ labels }) => labelValue(labels, 'alertname'));
+  const names = Map.groupBy(alerts, ({ labels }) => labelValue(labels, 'alertname'));
   const firingsOf = (all: readonly ReportedAlert[]): number =>
     all.reduce((sum, { firing }) => sum + firing.length, 0);
   return [...names]

@@ -1,6 +1,5 @@
 /** Defines what a review counts, finds a team's own part of a firing, and joins the firings of each incident. */
 
-import { groupBy } from '#state/store/collections.ts';
 import { bestAnswer } from '../incidents/combined.ts';
 import type { answerOf } from '../incidents/firing.ts';
 
@@ -74,7 +73,7 @@ export function firingOfTeam(firing: CountedFiring, team: string): CountedFiring
 
 /** Joins the firings of each incident. For a team, pass only its own firings, so that only its own answers count. */
 export function joinedByIncident(firings: readonly CountedFiring[]): readonly Counted[] {
-  return [...groupBy(firings, ({ incident }) => incident)].map(([span, members]) => {
+  return [...Map.groupBy(firings, ({ incident }) => incident)].map(([span, members]) => {
     const answer = bestAnswer(members.map((each) => each.answer));
     const [first] = members
       .filter((each) => each.answer === answer)

@@ -14,7 +14,6 @@ import type {
   ReviewPeriod,
   Totals,
 } from '#service/api/review.ts';
-import { groupBy } from '#state/store/collections.ts';
 import { compareStrings } from '#state/store/compare-strings.ts';
 import type { NoiseRow } from '../noise.ts';
 import type { Period } from '../shifts/served-shifts.ts';
@@ -180,7 +179,10 @@ function incidentFiguresOf({ firings, incidents }: Tally): IncidentFigures {
   const held = others.filter(({ answer }) => answer === 'held').length;
   // If one answer to a bundle counted for each of its 45 incidents, that answer would decide the medians.
   const answers = [
-    ...groupBy(acknowledged, (each) => `${each.acknowledgedAt} ${each.acknowledgedBy}`).values(),
+    ...Map.groupBy(
+      acknowledged,
+      (each) => `${each.acknowledgedAt} ${each.acknowledgedBy}`,
+    ).values(),
   ];
   return {
     incidents: incidents.length,
@@ -224,7 +226,8 @@ function loadOf({ interruptions, shifts }: Pick<Tally, 'interruptions' | 'shifts
   const counts = { working: 0, sleep: 0, other: 0, unconfirmed: 0 };
   for (const { kind } of interruptions) counts[kind]++;
   let onCallMs = 0;
-  for (const own of groupBy(shifts, ({ person }) => person).values()) onCallMs += coveredMs(own);
+  for (const own of Map.groupBy(shifts, ({ person }) => person).values())
+    onCallMs += coveredMs(own);
   return { interruptions: interruptions.length - counts.unconfirmed, ...counts, onCallMs };
 }
 
@@ -247,8 +250,8 @@ function teamRows(facts: Facts, scope: Scope): NonNullable<Review['teams']> {
 function personRows(tallies: Compared<Tally>, pages: readonly CountedPage[]): Review['people'] {
   const renamed = pages.filter(({ nameThen, person }) => nameThen !== person);
   const byPerson = forBoth(tallies, ({ interruptions, shifts }) => ({
-    interruptions: groupBy(interruptions, ({ person }) => person),
-    shifts: groupBy(shifts, ({ person }) => person),
+    interruptions: Map.groupBy(interruptions, ({ person }) => person),
+    shifts: Map.groupBy(shifts, ({ person }) => person),
   }));
   const people = namesIn(byPerson, (each) => [...each.interruptions.keys(), ...each.shifts.keys()]);
   const rows = people.map((person) => {

@@ -2,7 +2,6 @@
 
 import { MINUTE_MS } from '#base/lib/time/durations.ts';
 import { localTimeIn } from '#base/lib/time/zone.ts';
-import { groupBy } from '#state/store/collections.ts';
 
 /** A page that was delivered, or that may have been delivered. */
 export interface CountedPage {
@@ -39,7 +38,7 @@ const WORKING_HOURS = { from: 8, to: 18, days: 5 } as const;
 const SLEEP_HOURS = { from: 22, to: 8 } as const;
 
 export function interruptionsOf(pages: readonly CountedPage[]): readonly Interruption[] {
-  return [...groupBy(pages, ({ person }) => person).values()].flatMap((unsorted) => {
+  return [...Map.groupBy(pages, ({ person }) => person).values()].flatMap((unsorted) => {
     const own = unsorted.toSorted((a, b) => a.at - b.at);
     const delivered = own.filter(({ isDelivered }) => isDelivered);
     return [...merged(delivered), ...merged(unconfirmedAlone(own))];

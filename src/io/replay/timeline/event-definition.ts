@@ -19,10 +19,6 @@ import { timeField } from './event-fields.ts';
 /** The events of one entry are sorted by these stages, so that causes come before their effects. */
 export const STAGES = ['recording', 'input', 'alert', 'decision', 'delivery', 'discard'] as const;
 
-/**
- * The events of a storm copy `index` and `at` by name. In Node.js 20, a literal that begins with `...position` gets a
- * hidden class of its own each time, which slows down all code that reads the event.
- */
 export interface Position {
   readonly index: number;
   readonly at: number;

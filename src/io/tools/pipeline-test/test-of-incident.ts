@@ -6,7 +6,6 @@
 import { MINUTE_MS, SECOND_MS } from '#base/lib/time/durations.ts';
 import { ABSENCES, peopleOfOverride } from '#commands/on-call/overrides.ts';
 import { equalMatchers } from '#state/match/matching.ts';
-import { groupBy } from '#state/store/collections.ts';
 import { compareStrings } from '#state/store/compare-strings.ts';
 import type { Incident, Reading, RecordedAttempt } from './incident.ts';
 import { requestOfEvent } from './intake-requests.ts';
@@ -255,7 +254,7 @@ function overridesOf({ overrides, to }: Incident, startAt: number): readonly Tes
 
 function receiversOf({ tries }: Incident, startAt: number): readonly TestReceiver[] {
   const oldestFirst = tries.toSorted((a, b) => a.at - b.at);
-  const byIntegration = groupBy(oldestFirst, ({ integration }) => integration);
+  const byIntegration = Map.groupBy(oldestFirst, ({ integration }) => integration);
   return [...byIntegration].flatMap(([name, all]) => {
     const down = outagesOf(all, startAt);
     const latencyMs = latencyOf(all);

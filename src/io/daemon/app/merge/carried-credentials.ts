@@ -17,7 +17,6 @@ import { isLaterEpoch } from '#log/epoch.ts';
 import { auditEvents, oldestAudited } from '#state/audit.ts';
 import { routingOf } from '#state/match/routing.ts';
 import type { AuditEvent, State } from '#state/state.ts';
-import { groupBy } from '#state/store/collections.ts';
 import { rowAt } from '#state/store/paged-table.ts';
 import { entries, get } from '#state/store/table.ts';
 import type { Account, Token } from '#state/tables/accounts.ts';
@@ -202,7 +201,7 @@ const indexes = new WeakMap<State['audit'], Index>();
 
 function indexOf(state: State): Index {
   const index = indexes.get(state.audit) ?? {
-    events: groupBy(
+    events: Map.groupBy(
       auditEvents(state, { before: Infinity, limit: LIMITS.auditEvents }),
       ({ action }) => action,
     ),

@@ -22,7 +22,6 @@ import { intakeStatus } from '#service/queries/sources/intakes.ts';
 import { definedOfKind } from '#state/config/lists.ts';
 import { checkKey } from '#state/match/checks.ts';
 import type { State } from '#state/state.ts';
-import { groupBy } from '#state/store/collections.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { get } from '#state/store/table.ts';
 import type { DefinitionRow } from '#state/tables/definitions.ts';
@@ -148,7 +147,7 @@ export async function itemsNamed(
   const row = get(state.definitions, definitionKey(kind, name));
   if (row !== undefined) return [definedItem(row, modules, tagKey)];
   const all = (await definitionsOf(state))[kind];
-  const index = indexes.get(all) ?? groupBy(all, (each) => each.name);
+  const index = indexes.get(all) ?? Map.groupBy(all, (each) => each.name);
   indexes.set(all, index);
   return (index.get(name) ?? []).map((written) => fileItem(state, kind, written));
 }

@@ -4,7 +4,6 @@
  */
 
 import { z } from 'zod';
-import { groupBy } from '#state/store/collections.ts';
 import type { Member } from '../account.ts';
 import { audited } from '../fields.ts';
 import { listReaders } from '../pagination.ts';
@@ -212,5 +211,5 @@ export function inOrderBy<T extends { readonly position?: number | null | undefi
   ownerOf: (item: T) => string | null | undefined,
 ): ReadonlyMap<string, readonly T[]> {
   const ordered = items.toSorted((a, b) => (a.position ?? 0) - (b.position ?? 0));
-  return groupBy(ordered, (item) => ownerOf(item) ?? '');
+  return Map.groupBy(ordered, (item) => ownerOf(item) ?? '');
 }

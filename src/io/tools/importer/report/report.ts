@@ -3,7 +3,7 @@
 import { countedWithCommas, withCommas } from '#base/lib/text/counted.ts';
 import { shellQuoted } from '#base/lib/text/text.ts';
 import { timeTextIn } from '#base/lib/time/time-text.ts';
-import { groupBy, uniqueBy } from '#state/store/collections.ts';
+import { uniqueBy } from '#state/store/collections.ts';
 import type { Conversion, UrlChange, Verdict } from '../conversion.ts';
 import type { Note, NoteLevel, Subject, SubjectKind } from '../notes.ts';
 import type { Vendor } from '../vendor.ts';
@@ -81,7 +81,7 @@ function noteLines({ names, notes }: Conversion, level: NoteLevel): readonly str
     .filter((note) => note.level === level)
     .sort((a, b) => Number(a.isRoutine ?? 0) - Number(b.isRoutine ?? 0));
   return spaced(
-    [...groupBy(ordered, ({ text }) => text)].map(([text, group]) => [
+    [...Map.groupBy(ordered, ({ text }) => text)].map(([text, group]) => [
       ...paragraph('  ', text),
       ...itemLines(group, names),
     ]),

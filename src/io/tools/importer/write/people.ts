@@ -1,7 +1,6 @@
 /** Writes the people of an account, with their identities and channels. */
 
 import { durationText } from '#base/lib/time/durations.ts';
-import { groupBy } from '#state/store/collections.ts';
 import { membersOf, type Account, type Person, type Schedule } from '../account.ts';
 import type { Definition } from '../conversion.ts';
 import { notesAbout, subjectOf, type Note } from '../notes.ts';
@@ -98,7 +97,7 @@ function uniqueIdentities(
     return value === null ? [] : [{ person, value }];
   });
   const identities = new Map<string, string>();
-  for (const [lowerCase, rivals] of groupBy(claims, ({ value }) => value.toLowerCase())) {
+  for (const [lowerCase, rivals] of Map.groupBy(claims, ({ value }) => value.toLowerCase())) {
     const owners =
       rivals.length === 1
         ? rivals

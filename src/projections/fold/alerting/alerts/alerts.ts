@@ -13,7 +13,6 @@ import { hasRule } from '#state/fold-rules.ts';
 import { alertsPerYield } from '#state/match/routing.ts';
 import type { Alert } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
-import { withFields } from '#state/store/with-fields.ts';
 import {
   byClientClock,
   clientTimeOf,
@@ -212,9 +211,7 @@ function mergePush(tx: Transaction, before: Alert | undefined, pushed: Alert): A
     groups: before.groups,
   };
   const clocked = withLinks(offsetMs === undefined ? row : { ...row, offsetMs }, before);
-  return before.firedIndex === undefined
-    ? clocked
-    : withFields(clocked, { firedIndex: before.firedIndex });
+  return before.firedIndex === undefined ? clocked : { ...clocked, firedIndex: before.firedIndex };
 }
 
 /**
@@ -297,11 +294,7 @@ export function beginFiring(tx: Transaction, key: string, fired: Alert, source: 
   const wakeAt = wakeUpAt(tx, key, alert);
   const row = { ...withPredecessors(tx, key, alert), wakeAt, groups: joinGroups(tx, key, alert) };
   tx.begunAlerts?.set(key, 0);
-  tx.put(
-    'alerts',
-    key,
-    mayEscalate(tx, alert) ? withFields<Alert>(row, { firedIndex: tx.index }) : row,
-  );
+  tx.put('alerts', key, mayEscalate(tx, alert) ? { ...row, firedIndex: tx.index } : row);
   afterFiring(tx, key, before);
 }
 

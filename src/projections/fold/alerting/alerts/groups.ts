@@ -31,7 +31,6 @@ import type {
 } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { isEmpty } from '#state/store/paged-table.ts';
-import { withFields } from '#state/store/with-fields.ts';
 import { logTimeOf } from '#state/time/client-time.ts';
 import type { Transaction } from '#state/transaction.ts';
 import { isOver } from '../life-cycle/successors.ts';
@@ -236,7 +235,7 @@ export function* markNotified(
     ...(told.unconfirmed === undefined
       ? withDelivery(certain, integration)
       : withFallbackSent(certain, integration)),
-    told: withFields(group.told, { [integration]: recorded }),
+    told: { ...group.told, [integration]: recorded },
   });
 }
 

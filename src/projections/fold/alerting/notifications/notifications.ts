@@ -24,7 +24,6 @@ import { configOf, routeOfGroup } from '#state/match/routing.ts';
 import type { Notification, NotificationStatus, State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { get } from '#state/store/table.ts';
-import { withFields } from '#state/store/with-fields.ts';
 import { attemptResult } from '#state/tables/notifications.ts';
 import type { Transaction } from '#state/transaction.ts';
 import type { GivenUp } from '#state/transitions.ts';
@@ -160,11 +159,12 @@ function* endAttempt(
   const hasStatus = command.status !== 0 && !isUnreadable && !isOwnFault;
   const status = hasStatus ? ` ${command.status}` : '';
   const lastResult = `${command.result}${status}${command.detail === '' ? '' : `: ${command.detail}`}`;
-  const tried: Notification = withFields(row, {
+  const tried: Notification = {
+    ...row,
     lastResult,
     lastAt: tx.at,
     ...withAttempt(tx, row, command, lastResult),
-  });
+  };
   const isSingle = row.bundle === undefined;
   if (!isOwnFault && isSingle) yield* noteAttempt(tx, tried, command);
   if (!isFinalOutcome(command)) {
@@ -365,7 +365,7 @@ function finish(
   const keepMs =
     bundleKeepMs(row, status, isStorm) ?? (isStorm || isLarge ? briefMs : FINAL_KEEP_MS);
   if ((isStorm || isLarge) && hasRule(tx, 'rowExpiry') && tx.facts.keptBrieflyAt !== tx.at) {
-    tx.facts = withFields(tx.facts, { keptBrieflyAt: tx.at });
+    tx.facts = { ...tx.facts, keptBrieflyAt: tx.at };
   }
   const final: Notification = {
     ...withoutAuthors(row),

@@ -1,7 +1,6 @@
 /** Counts `for` in closed steps. A pending alert has a `breachStep` until a step in breach completes `for`. */
 
 import type { ExpressionCheck } from '#commands/config/expression-checks.ts';
-import { withFields } from '#state/store/with-fields.ts';
 import type { LevelAlert } from '#state/tables/conditions.ts';
 import type { Evaluation } from './evaluation.ts';
 
@@ -24,10 +23,7 @@ export function withBreachStep(
     return { ...withoutBreachStep(before), changedAt: Math.min(changedAt, now - forMs) };
   const isOverdue = evaluation.hasCome(changedAt + forMs + 2 * stepMs);
   if (first === breachStep && isOverdue === (before.isOverdue === true)) return before;
-  return withFields(withoutBreachStep(before), {
-    breachStep: first,
-    ...(isOverdue && { isOverdue }),
-  });
+  return { ...withoutBreachStep(before), breachStep: first, ...(isOverdue && { isOverdue }) };
 }
 
 function withoutBreachStep({

@@ -8,7 +8,6 @@
 import { isSameData } from '#state/store/collections.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { visitRows } from '#state/store/visited.ts';
-import { withFields } from '#state/store/with-fields.ts';
 import { newInstance, type Instance, type Progress, type Wait } from '#state/tables/conditions.ts';
 import type { Transaction } from '#state/transaction.ts';
 import { endAlert } from '../../alerting/life-cycle/life-cycle.ts';
@@ -174,7 +173,7 @@ function evaluateStep<Row extends Instance>(
     const cause = evaluation.openCause(check, level, alert);
     if (cause === 'step not over') evaluation.hasCome(overAt(subject.compiled, front, end));
     if (evaluation.onStep?.cause === 'young') evaluation.hasCome(pairedAt(front, progress.born));
-    if (cause === null && check.among !== null) progress = withFields(progress, { counted: end });
+    if (cause === null && check.among !== null) progress = { ...progress, counted: end };
   }
   // With `keep_firing_for`, a breach that is over still deserves its alert.
   const isPast = end < closed && check.keepFiringMs === 0;
@@ -217,9 +216,7 @@ function silenceDeadline(
 
 export function withProgress<Row extends Instance>(row: Row, progress: Progress): Row {
   if (row.progress === progress) return row;
-  return row.progress === undefined
-    ? (withFields<Instance>(row, { progress }) as Row)
-    : { ...row, progress };
+  return { ...row, progress };
 }
 
 function withoutProgress<Row extends Instance>({ progress: _progress, ...row }: Row): Row {

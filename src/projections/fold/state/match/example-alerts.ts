@@ -2,7 +2,6 @@
 
 import { labelPairs, labelsFrom, type Labels } from '#commands/labels.ts';
 import type { Matcher } from '#commands/matchers.ts';
-import { groupBy } from '../store/collections.ts';
 import { matches } from './matching.ts';
 import type { RouteNode } from './route-nodes.ts';
 
@@ -30,7 +29,7 @@ export function matchersTo({ parent, route }: RouteNode): readonly Matcher[] {
  */
 export function exampleAlert(all: readonly Matcher[], source?: SourceLabels): Labels | null {
   const fixed = new Map(source === undefined ? [] : labelPairs(source.labels));
-  const byName = groupBy(all, ({ name }) => name);
+  const byName = Map.groupBy(all, ({ name }) => name);
   const labels = new Map(fixed);
   for (const [name, matchers] of byName) {
     const candidates = valuesInSource(source, name, fixed) ?? [

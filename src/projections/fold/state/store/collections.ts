@@ -1,4 +1,4 @@
-/** Groups lists, compares lists and data, and converts the values of records. Node.js 20 has no `Map.groupBy`. */
+/** Groups lists, compares lists and data, and converts the values of records. */
 
 import type { Interruptible } from './interruptible.ts';
 
@@ -9,17 +9,7 @@ export function addToList<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: It
   else list.push(item);
 }
 
-/** Returns the items by their keys. The groups, and the items in each group, keep the order of `items`. */
-export function groupBy<Key, Item>(
-  items: Iterable<Item>,
-  keyOf: (item: Item) => Key,
-): ReadonlyMap<Key, Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) addToList(groups, keyOf(item), item);
-  return groups;
-}
-
-/** Like {@link groupBy}, but yields before each item. */
+/** Like `Map.groupBy`, but yields before each item. */
 export function* groupByInterruptibly<Key, Item>(
   items: Iterable<Item>,
   keyOf: (item: Item) => Key,

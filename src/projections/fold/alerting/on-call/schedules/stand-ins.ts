@@ -5,7 +5,6 @@
 
 import type { Config } from '#commands/config/config.ts';
 import { peopleOfOverride, type CoveredShift } from '#commands/on-call/overrides.ts';
-import { groupBy } from '#state/store/collections.ts';
 import type { Override } from '#state/tables/on-call/overrides.ts';
 import { isPersonIn } from '../directory.ts';
 
@@ -42,7 +41,7 @@ const indexes = new WeakMap<readonly Override[], ReadonlyMap<string, readonly Ov
 export function absencesOfPerson(all: readonly Override[], person: string): readonly Override[] {
   if (all.length === 0) return all;
   let index = indexes.get(all);
-  if (index === undefined) indexes.set(all, (index = groupBy(all, absentPerson)));
+  if (index === undefined) indexes.set(all, (index = Map.groupBy(all, absentPerson)));
   return index.get(person) ?? [];
 }
 
