@@ -24,20 +24,17 @@ it('near the limit, growth and freed memory are noticed without more allocation'
   await expect.poll(percent, { timeout: 60_000 }).toBeLessThan(50);
 });
 
-// Measured with Node.js 20 (V8 11) and 24 (V8 13), with 512 MiB to 20 GiB of memory.
+// Measured with Node.js 26, with 512 MiB to 20 GiB of memory.
 it.each([
-  ['11.3', 259, 256],
-  ['11.3', 312, 300],
-  ['11.3', 1_048, 1_024],
-  ['11.3', 4_144, 4_096],
-  ['13.6', 259, 256],
-  ['13.6', 348, 300],
-  ['13.6', 1_120, 1_024],
-  ['13.6', 4_288, 4_096],
-])('V8 %s with a heap of %d MiB has %d for the old generation', (v8, heap, old) => {
-  expect(oldGenerationLimit({ env: {}, execArgv: [], versions: { v8 } }, heap * MIB)).toBe(
-    old * MIB,
-  );
+  [268, 256],
+  [324, 300],
+  [536, 512],
+  [798, 750],
+  [1_072, 1_024],
+  [1_596, 1_500],
+  [4_192, 4_096],
+])('a default heap of %d MiB has %d for the old generation', (heap, old) => {
+  expect(oldGenerationLimit({ env: {}, execArgv: [] }, heap * MIB)).toBe(old * MIB);
 });
 
 it.each([
@@ -45,7 +42,7 @@ it.each([
   ['--max-semi-space-size=2', '--max-semi-space-size=20', 4_096],
   ['--max-old-space-size=100', '--max_old_space_size=4000', 4_000],
 ])('%s in NODE_OPTIONS yields to %s on the command line', (NODE_OPTIONS, flag, old) => {
-  const started = { env: { NODE_OPTIONS }, execArgv: [flag], versions: { v8: '13.6' } };
+  const started = { env: { NODE_OPTIONS }, execArgv: [flag] };
   expect(oldGenerationLimit(started, 4_192 * MIB)).toBe(old * MIB);
 });
 

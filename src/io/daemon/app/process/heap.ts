@@ -23,8 +23,8 @@ const CHECK_EVERY_MS = 2_000;
 /** How often, and for how long, `measure` checks whether its collection has finished. */
 const MEASURE_MS = { every: 20, max: 5_000 };
 const MIB = 1024 * 1024;
-/** V8's default heap size on machines with up to 512 MiB of memory. */
-const SMALL_HEAP_MIB = 259;
+/** By default, V8 gives a semi-space this share of the old generation, up to this size. */
+const SEMI_SPACE = { share: 1 / 64, mibMax: 32 };
 const YOUNG_SPACES: ReadonlySet<string> = new Set(['new_space', 'new_large_object_space']);
 
 /** Subtracted from the limit, because request bodies can take this much memory between two measurements. */
@@ -159,8 +159,6 @@ export class Heap {
     setFlagsFromString('--optimize-for-size');
     this.#requestCollection();
     setFlagsFromString('--no-optimize-for-size');
-    // On Node.js 20 the first flag has also limited the young generation of all later threads, which makes them slow.
-    setFlagsFromString(`--max-semi-space-size=${givenMib('semi', process)}`);
   }
 
   /** The heap limit in bytes. {@link usedPercent} is relative to it. */
@@ -278,9 +276,7 @@ function usedOfOldGeneration(): number {
 }
 
 /** The fields of `process` that determine the size of the heap. */
-interface Started extends Pick<NodeJS.Process, 'env' | 'execArgv'> {
-  readonly versions: { readonly v8: string };
-}
+type Started = Pick<NodeJS.Process, 'env' | 'execArgv'>;
 
 /** Returns the last value of `--max-old-space-size` or `--max-semi-space-size`, or 0 if that option is not given. */
 function givenMib(space: 'old' | 'semi', { env, execArgv }: Started): number {
@@ -299,19 +295,9 @@ export function oldGenerationLimit(
   // between V8 versions.
   const given = givenMib('old', started);
   if (given > 0) return given * MIB;
-  const semiSpaceMib =
-    givenMib('semi', started) || defaultSemiSpaceMib(heapBytes / MIB, started.versions.v8);
+  const defaultMib = Math.min(SEMI_SPACE.mibMax, heapBytes / MIB / (1 / SEMI_SPACE.share + 3));
+  const semiSpaceMib = givenMib('semi', started) || defaultMib;
   // The young generation is three semi-spaces, whose size V8 rounds up to a power of two.
   const young = 3 * MIB * 2 ** Math.ceil(Math.log2(semiSpaceMib));
   return Math.max(MIB, heapBytes - young);
-}
-
-/**
- * Returns V8's default semi-space size: a fixed fraction of the old generation, up to a cap. Both are larger since
- * Node.js 24.
- */
-function defaultSemiSpaceMib(heapMib: number, v8: string): number {
-  if (heapMib <= SMALL_HEAP_MIB) return 1;
-  const [ratio, mibMax] = Number.parseInt(v8, 10) >= 13 ? [32, 64] : [128, 16];
-  return Math.min(mibMax, heapMib / (ratio + 3));
 }
