@@ -122,6 +122,13 @@ export class Recorder {
     for (const rows of [entries(this.#tables.alerts), this.#waiting.rows]) {
       for (const [key, { labels }] of rows) yield { section: 'labels', body: [key, labels] };
     }
+    // An unfinished notification can outlast its alerts, and its outcome will mention them.
+    for (const [, { alerts }] of entries(this.#tables.notifications)) {
+      for (const { fingerprint: key, labels } of alerts)
+        yield get(this.#tables.alerts, key)
+          ? undefined
+          : { section: 'labels', body: [key, labels] };
+    }
   }
 
   /**

@@ -140,6 +140,7 @@ export class FromJournal implements EntryLookup {
       const table = tableOf(section);
       if (table !== undefined)
         return tables.includes(table) && !(section.startsWith('base.') && carried.includes(table));
+      if (section === 'labels') return isStart && tables.includes('notifications');
       if (section === 'counts') return hasExtent || wantsBreaches;
       if (isIdle && ALERT_SECTIONS.has(section)) return false;
       if (isSkipped && section !== 'events.gap' && section !== 'events.leader') return false;
@@ -192,8 +193,9 @@ export class FromJournal implements EntryLookup {
         if (event.what === 'leader' && cursor.first === null) cursor.firstLeader = event.node;
     }
     if (isKnown) {
+      this.#moment.removedAlerts = removedAlertsIn(this.#moment.state, chunks);
       cursor.moment = this.#moment;
-      alertFilter?.begin(this.#moment.state);
+      alertFilter?.begin(this.#moment.state, this.#moment.removedAlerts);
       yield* cursor.regain({ index: stretch.from - 1, at: stretch.fromAt });
     }
     if (extent !== null && (next.done === true || extent.first.index < next.value.index))
@@ -263,6 +265,7 @@ interface Loaded {
 
 class JournalMoment implements Moment {
   readonly state: JournalState;
+  removedAlerts: readonly Labels[] = [];
 
   constructor(state: JournalState) {
     this.state = state;
@@ -275,6 +278,21 @@ class JournalMoment implements Moment {
 
 function emptyRecord({ at, index }: EntryPosition): JournalRecord {
   return { index, at, events: [], annexes: null, changes: [] };
+}
+
+/** Looks up {@link Moment.removedAlerts} in the index of a file. Returns no alerts if `chunks` lacks the index. */
+function removedAlertsIn(state: JournalState, chunks: readonly Chunk[]): readonly Labels[] {
+  const removed = new Set<string>();
+  for (const [, { firing, resolved, status }] of entries(state.notifications)) {
+    if (status !== 'owed' && status !== 'trying') continue;
+    for (const key of [...firing, ...resolved]) if (!get(state.alerts, key)) removed.add(key);
+  }
+  if (removed.size === 0) return [];
+  return chunks
+    .flatMap(({ sections }) => sections.filter(({ name }) => name === 'labels'))
+    .flatMap(bodiesOf)
+    .map((json) => JSON.parse(json) as [string, Labels])
+    .flatMap(([key, labels]) => (removed.has(key) ? [labels] : []));
 }
 
 /** Returns the keys of the groups in which the selected alerts are, in the state before a file or anywhere in that file. */

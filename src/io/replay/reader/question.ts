@@ -1,5 +1,6 @@
 /** Declares what a tool asks of the history reader, and which sections of the journal such a question needs. */
 
+import type { Labels } from '#commands/labels.ts';
 import type { AlertingState, AppliedConfig, State } from '#state/state.ts';
 import type { WaitingAlert } from '#views/sources/source.ts';
 import type { EntryPosition } from '../journal/chunks.ts';
@@ -16,6 +17,11 @@ export interface Moment {
   readonly state: AlertingState;
   /** The same state with all its tables, if a fold has computed it. */
   readonly whole?: State;
+  /**
+   * The alerts that have left the state, but that an unfinished notification still names. Only the journal sets this
+   * list, for the state at which reading begins, because the journal's rows of notifications have no labels.
+   */
+  readonly removedAlerts?: readonly Labels[] | undefined;
   waiting(): Iterable<WaitingAlert>;
 }
 

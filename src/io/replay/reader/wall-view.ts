@@ -45,7 +45,8 @@ export class WallView {
       state = { ...moment.state, ...Object.fromEntries(tables) } as AlertingState;
       this.#states.set(moment.state, state);
     }
-    return { state, waiting: () => clock.inWallTime([...moment.waiting()]) };
+    const { removedAlerts } = moment;
+    return { state, removedAlerts, waiting: () => clock.inWallTime([...moment.waiting()]) };
   }
 
   /** Converts each event only when it is read, because the reader's state advances with the events. */

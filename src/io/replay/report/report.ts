@@ -105,7 +105,7 @@ export async function reportOf(
     alertFilter: null,
     onProgress,
     onStart: (before, { at, index }) => {
-      every.begin(before.state);
+      every.begin(before.state, before.removedAlerts);
       collector.begin(before, index - 1);
       noise.begin(before.state);
       facts.begin(before, at);

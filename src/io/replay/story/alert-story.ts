@@ -308,6 +308,9 @@ export class AlertStory {
   }
 
   onOutcome(event: EventOf<'outcome'>, state: AlertingState | null): void {
+    // If the alert has left the state before this history began, only the message shows that it has resolved.
+    const isFirstNews = state !== null && this.#state === 'pending' && this.#breach === null;
+    if (isFirstNews && event.resolved.includes(this.fingerprint)) this.#state = 'resolved';
     const alert = { fingerprint: this.fingerprint, state };
     noteOutcome(this.#lines, this.#progressOf(event.integration, state), event, alert);
   }

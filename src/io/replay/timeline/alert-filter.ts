@@ -191,9 +191,15 @@ export class AlertFilter implements SelectedAlerts {
     return this.#alerts.size;
   }
 
-  /** Selects the matching alerts of a state that comes from a snapshot. */
-  begin(state: AlertingState): void {
+  /**
+   * Selects the matching alerts of the state at which reading begins. An unfinished notification can outlast its alerts, so
+   * these alerts count too. A state from the journal lacks their labels, and `removedAlerts` supplies them.
+   */
+  begin(state: AlertingState, removedAlerts: readonly Labels[] = []): void {
+    for (const labels of removedAlerts) this.select(labels);
     for (const [key, { labels }] of entries(state.alerts)) this.select(labels, key);
+    for (const [, { alerts }] of entries(state.notifications))
+      for (const each of alerts) this.select(each.labels, each.fingerprint);
   }
 
   /**
