@@ -18,7 +18,7 @@ import { redactSecrets } from '#config/redact.ts';
 import { comparable, Repetitions } from '#replay/reader/comparable.ts';
 import { HistoryReader } from '#replay/reader/reader.ts';
 import { revisionsOf } from '#replay/reader/revisions.ts';
-import type { ConfigurationsRead } from '#replay/recording/configurations.ts';
+import { byOf, type ConfigurationsRead } from '#replay/recording/configurations.ts';
 import type { Revision } from '#replay/recording/definition-history.ts';
 import { definitionIn, definitionsIn } from '#replay/recording/definitions.ts';
 import { parsePoint, type Clock, type Point } from '#replay/recording/point.ts';
@@ -173,12 +173,14 @@ async function log(
       before = command;
     }
     for (const event of events) {
-      const { change, changes, effectUnknown, kind, name } = event;
+      const { actor, change, changes, effectUnknown, kind, name } = event;
+      // A revision from the journal covers a whole entry, which may have the changes of several people.
+      const author = change === 'taken over' ? by : byOf(actor);
       const last = rows.at(-1);
       const former = event.replaced && stateBefore && definitionIn(stateBefore, event);
       const shown = former ? shownDefinition(kind, former.text) : null;
       if (isJson && last !== undefined) {
-        const own = { index, at, by, kind, name, change, changes: changes ?? [] };
+        const own = { index, at, by: author, kind, name, change, changes: changes ?? [] };
         (last.definitions ??= []).push({
           ...own,
           ...(effectUnknown && { effectUnknown }),
@@ -187,9 +189,9 @@ async function log(
       } else {
         // In a table, each change of a definition gets a row without a number. The actor is removed from the text,
         // because it has a column.
-        const text = `${whoText(event)} ${detailText(event).replace(actorSuffix(event.actor), '')}`;
+        const text = `${whoText(event)} ${detailText(event).replace(actorSuffix(actor), '')}`;
         const texts = shown === null ? [text] : [text, `it was ${shown}`];
-        rows.push({ number: 0, index, at, by, origin: '', changes: texts, sameAs: null });
+        rows.push({ number: 0, index, at, by: author, origin: '', changes: texts, sameAs: null });
       }
     }
     stateBefore = rest.state;

@@ -116,11 +116,11 @@ export async function originalOf(
   const first = recording.manifests.find((each) => each.index >= logFrom - 1);
   const to = logFrom === 1 ? index : Math.max(index, (first?.index ?? 0) + 1);
   const part = partOfLog(recording, { from: index, to });
-  for await (const each of revisionsInLog(part, { damages: [] })) {
-    if (each.index === index && each.state !== null)
-      return { ...revision, state: each.state, file: { ...each.file, number: file.number } };
-  }
-  return null;
+  // The log has a revision for each command. The journal has the state after the entry, and so after its last command.
+  let last: Revision | null = null;
+  for await (const each of revisionsInLog(part, { damages: [] }))
+    if (each.index === index && each.state !== null) last = each;
+  return last && { ...revision, state: last.state, file: { ...last.file, number: file.number } };
 }
 
 /** Applies the changes of the configuration and of the definitions in one file after the other. */
