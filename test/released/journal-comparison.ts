@@ -1,7 +1,6 @@
 /** Compares the answers of each tool from the journal of a pinned log with its answers from a replay of that log. */
 
 import path from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
 import { verifyJournal } from '../../src/io/replay/verify/journal.ts';
 import { decodeBatch } from '../../src/log/codec.ts';
@@ -11,14 +10,13 @@ import * as tools from '../io/replay/journal/journals.ts';
 import { sampled, thorough } from '../support/thorough.ts';
 import { LOGS, pinnedFiles, readLogs, type PinnedLog } from './pinned-logs.ts';
 
+type Revision = Awaited<ReturnType<typeof tools.revisionsIn>>[number];
+
 /**
  * The journal has the configuration after each entry. So it lists no reload that the fold has refused, and of two reloads
  * in one entry it lists the last. `applied` has the indexes of the entries that have applied a file.
  */
-function appliedAmong<Revision extends { index: number; number: number }>(
-  revisions: readonly Revision[],
-  applied: readonly unknown[],
-) {
+function appliedAmong(revisions: readonly Revision[], applied: readonly unknown[]) {
   let dropped = 0;
   return revisions.flatMap((each, i) => {
     const isReload = each.number !== revisions[i - 1]?.number;
@@ -43,18 +41,39 @@ const MORE_IN_JOURNAL = /also when the resolved alert is the first push$/;
  */
 const NOTE_BEYOND_RANGE = /^says which alerts got the note, firing alerts first/;
 
-/** In this log, one entry has several changes by one person. The journal lists them together, and a replay one by one. */
-const CHANGES_IN_ONE_ENTRY = /^an account ends even if one entry makes it/;
+/**
+ * A replay has a revision for each command. The journal knows only the state after each entry, so it has one revision for
+ * all commands of an entry. That revision has the author of the reload, or else the author of the first change.
+ */
+function joinedByEntry(revisions: readonly Revision[]): Revision[] {
+  return [...Map.groupBy(revisions, ({ index }) => index).values()].map((ofEntry) => ({
+    ...(ofEntry.find(({ isReload }) => isReload) ?? ofEntry[0]!),
+    definitions: ofEntry.flatMap(({ definitions }) => definitions),
+  }));
+}
 
-function joinedByEntry(revisions: readonly { index: number; by: string; changes: unknown[] }[]) {
-  const joined: (typeof revisions)[number][] = [];
-  for (const each of revisions) {
-    const last = joined.at(-1);
-    const isSame = isDeepStrictEqual({ ...last, changes: [] }, { ...each, changes: [] });
-    if (isSame) last!.changes.push(...each.changes);
-    else joined.push({ ...each, changes: [...each.changes] });
-  }
-  return joined;
+/**
+ * If one entry changes a definition twice, the journal lacks the version in between. Both changes then list the
+ * differences of the whole entry, as they do in the `timeline` of a replay. Only random logs edit a definition twice in one
+ * entry: a node sends the version that it expects, so the fold refuses the second edit.
+ */
+function withDifferencesOfEntry(
+  revision: Revision,
+  timeline: readonly Record<string, unknown>[],
+): Revision {
+  const { definitions, index } = revision;
+  const events = timeline.filter(
+    (each) => each['what'] === 'definition' && each['index'] === index,
+  );
+  return {
+    ...revision,
+    definitions: definitions.map((each, i) => {
+      const same = definitions.filter(({ kind, name }) => kind === each.kind && name === each.name);
+      return same.length === 1
+        ? each
+        : { ...each, changes: events[i]!['changes'] as string[] | null };
+    }),
+  };
 }
 
 /**
@@ -95,12 +114,12 @@ export async function compare({ entries, title }: PinnedLog, directory: string):
       .soft(await tools.answersOf(recorded!, range), title)
       .toEqual(await tools.answersOf(replayed!, range));
   const [ofJournal, ofLog] = await Promise.all([recorded!, replayed!].map(tools.revisionsIn));
-  const reloads = (await tools.timelineIn(replayed!)).filter(({ what }) => what === 'config');
-  const applied = reloads.map(({ index }) => index);
-  const expected = appliedAmong(ofLog!, applied);
+  const timeline = await tools.timelineIn(replayed!);
+  const applied = timeline.filter(({ what }) => what === 'config').map(({ index }) => index);
+  const expected = joinedByEntry(appliedAmong(ofLog!, applied));
   expect
     .soft(ofJournal, title)
-    .toEqual(CHANGES_IN_ONE_ENTRY.test(title) ? joinedByEntry(expected) : expected);
+    .toEqual(expected.map((each) => withDifferencesOfEntry(each, timeline)));
   expect
     .soft(await verifyJournal(recorded!, true), title)
     .toMatchObject({ comparedEntries: entries.length, differences: [] });

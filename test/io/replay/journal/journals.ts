@@ -153,9 +153,17 @@ export async function pagesOf(recording: Recording, range = ALL) {
 
 export async function revisionsIn(recording: Recording) {
   const all = [];
-  for await (const { at, by, events, file, index } of revisionsOf(recording, { damages: [] })) {
-    const changes = events.map(({ change, changes, kind, name }) => [kind, name, change, changes]);
-    all.push({ index, at, by, number: file.number, changes });
+  for await (const { at, by, events, file, index, isReload } of revisionsOf(recording, {
+    damages: [],
+  })) {
+    const definitions = events.map(({ actor, change, changes, kind, name }) => ({
+      kind,
+      name,
+      change,
+      changes,
+      actor,
+    }));
+    all.push({ index, at, by, isReload, number: file.number, definitions });
   }
   return all;
 }
