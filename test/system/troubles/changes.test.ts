@@ -86,6 +86,19 @@ describe('a monitor', () => {
     ]);
   });
 
+  test('that is lost, and is removed by a restart with another file, has not recovered', async () => {
+    const watch = await Watch.start(monitors('graphite'));
+    watch.polls('graphite', { 'a.b': 1 });
+    const stop = watch.every(MINUTE, () => watch.polls('graphite', 'answered 401'));
+    expect(await passes(watch, 13 * MINUTE)).toEqual([expect.stringMatching(/FIRING/)]);
+    stop();
+    watch.restart();
+    await watch.load('');
+    expect(await passes(watch, 6 * MINUTE)).toEqual([
+      expect.stringMatching(/^ana quiet: \[ENDED.*The problem may remain/),
+    ]);
+  });
+
   test('that fails in part, and then wholly, is not reported as resolved', async () => {
     const watch = await Watch.start(monitors('graphite'));
     const stop = watch.every(MINUTE, () => {

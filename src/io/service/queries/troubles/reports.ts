@@ -65,6 +65,8 @@ export class TroubleReports {
   #reportedAt = -Infinity;
   /** The configuration at the previous call of `next`. */
   #config: State['config'] = null;
+  /** Whether the configuration has changed since the last call of `next` that could end an alert. */
+  #isEdited = false;
 
   constructor(reporter: string) {
     this.#reporter = reporter;
@@ -81,10 +83,15 @@ export class TroubleReports {
     const raised = new Map(
       troubleRows(state).filter(([, row]) => row.reporters.includes(reporter)),
     );
-    const isEdited = this.#config !== null && this.#config !== state.config;
+    const isSettling = now - (this.#startedAt ??= now) < SETTLE_MS;
+    // A start applies an edited file before the first call.
+    const isRecent = now - (state.config?.at ?? 0) < SETTLE_MS;
+    const isEdited =
+      this.#isEdited || (this.#config === null ? isRecent : this.#config !== state.config);
     this.#config = state.config;
+    this.#isEdited = isEdited && isSettling;
     const wanted = this.#dueTroubles(state, now, findings);
-    if (now - (this.#startedAt ??= now) < SETTLE_MS)
+    if (isSettling)
       for (const [key, { reporters: _reporters, ...trouble }] of raised)
         if (!wanted.has(key)) wanted.set(key, trouble);
     const listed = [...wanted].slice(0, TROUBLES_MAX);
