@@ -34,7 +34,9 @@ const SETTLE_MS = 3 * MINUTE_MS;
 /** A change of the texts alone is reported at most this often. */
 const TEXTS_EVERY_MS = 5 * MINUTE_MS;
 const TEXT_LENGTH_MAX = 1_024;
+/** Limits for the labels that a trouble inherits. All troubles of a reporter must fit into one log entry. */
 const INHERITED_LABELS_MAX = 32;
+const INHERITED_LABEL_LENGTH_MAX = 256;
 /** An edit can end the troubles of these kinds before their source has delivered anything. That end is no recovery. */
 const KINDS_OF_SOURCES = new Set([LOST_SOURCE, 'blind-check', 'failing-monitor', 'failing-rule']);
 
@@ -46,7 +48,10 @@ export function troubleLabels(
 ): Labels {
   const severity = isCritical ? 'critical' : 'warning';
   const pairs = { alertname: TROUBLE_ALERT_NAME, kind, severity, subject: subject.toWellFormed() };
-  const inherited = Object.fromEntries([...labelPairs(labels)].slice(0, INHERITED_LABELS_MAX));
+  const short = [...labelPairs(labels)].filter(
+    ([name, value]) => name.length + value.length <= INHERITED_LABEL_LENGTH_MAX,
+  );
+  const inherited = Object.fromEntries(short.slice(0, INHERITED_LABELS_MAX));
   return labelsFrom(
     Object.entries({ ...inherited, ...pairs, ...(shard && { shard: shard.name }) }),
   );
