@@ -2,8 +2,10 @@
 
 import { randomBytes } from 'node:crypto';
 import { statSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
+import { Ballast } from '../../../src/io/storage/disk/ballast.ts';
+import { createRealDisk } from '../../../src/io/storage/disk/real-disk.ts';
 import { thorough } from '../../support/thorough.ts';
 import { notificationsFor, push, Site, statusOf } from './cluster/site.ts';
 import { command, configFile, refused, scratch, start, until, type Daemon } from './program.ts';
@@ -56,6 +58,17 @@ it.runIf(canMount)(
     await expectPages(await startNode(), 'After');
   },
 );
+
+// A full XFS refuses even an empty file, such as a new segment of the log. A tmpfs refuses it only for lack of inodes.
+it.runIf(canMount)('the creation of a file fails only when the ballast is used up', async () => {
+  const directory = await mountDisk(await scratch(), 2e6);
+  await writeFile(`${directory}/ballast`, Buffer.alloc(1e6));
+  await command('mount', '-o', 'remount,nr_inodes=2', directory);
+  const disk = await createRealDisk({ directory, ballast: new Ballast(directory) });
+
+  await expect(disk.create('segment')).rejects.toThrow('ENOSPC');
+  expect(statSync(`${directory}/ballast`).size).toBe(0);
+});
 
 it.runIf(canMount)('a first start on a full disk ends with 6 and says which disk', async () => {
   const folder = await scratch();

@@ -25,8 +25,11 @@ export async function createRealDisk(options: {
   return {
     ...createReadOnlyDisk({ directory }),
     open: async (name) => new RealFile(await open(at(name), constants.O_RDWR), ballast),
-    create: async (name) => new RealFile(await open(at(name), 'wx+', FILE_MODE), ballast),
-    rename: (from, to) => rename(at(from), at(to)),
+    create: async (name) => {
+      const create = () => open(at(name), 'wx+', FILE_MODE);
+      return new RealFile(await withRoom(ballast, NAME_BYTES, create), ballast);
+    },
+    rename: (from, to) => withRoom(ballast, NAME_BYTES, () => rename(at(from), at(to))),
     remove: (name) => rm(at(name)),
     syncDirectory: () => syncDirectory(directory),
   };
@@ -54,6 +57,24 @@ export function createReadOnlyDisk(options: { readonly directory: string }): Rea
 
 const DIRECTORY_MODE = 0o700;
 const FILE_MODE = 0o600;
+/** The space that is freed for each attempt to create or rename a file. A full XFS refuses even an empty file. */
+const NAME_BYTES = 64 * 1024;
+
+/** Runs `change`. While it fails because the disk is full, frees `bytes` of the ballast and runs it again. */
+async function withRoom<Result>(
+  ballast: Ballast | undefined,
+  bytes: number,
+  change: () => Promise<Result>,
+): Promise<Result> {
+  for (;;) {
+    try {
+      return await change();
+    } catch (error) {
+      const isFull = (error as NodeJS.ErrnoException).code === 'ENOSPC';
+      if (!isFull || (await ballast?.release(bytes)) !== true) throw error;
+    }
+  }
+}
 
 class RealFile implements DiskFile {
   readonly #handle: FileHandle;
@@ -88,13 +109,9 @@ class RealFile implements DiskFile {
     let written = 0;
     // Loop, because a full disk may accept part of the bytes and report the error only on the next write.
     while (written < bytes.length) {
-      const rest = bytes.length - written;
-      try {
-        written += (await this.#handle.write(bytes, written, rest, offset + written)).bytesWritten;
-      } catch (error) {
-        const isFull = (error as NodeJS.ErrnoException).code === 'ENOSPC';
-        if (!isFull || (await this.#ballast?.release(rest)) !== true) throw error;
-      }
+      const [from, rest] = [written, bytes.length - written];
+      const write = () => this.#handle.write(bytes, from, rest, offset + from);
+      written += (await withRoom(this.#ballast, rest, write)).bytesWritten;
     }
   }
 
