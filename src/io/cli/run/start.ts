@@ -7,6 +7,7 @@
 
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
+import path from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { ExitCode } from '#base/exit.ts';
 import { LABEL_LENGTH_MAX } from '#base/ports/peer-list.ts';
@@ -69,11 +70,12 @@ export function startCommand(finish: (code: ExitCode) => void): Command {
   addCommonFlags(command, '127.0.0.1:2003');
   groupFlags(command, FLAG_GROUPS);
   return command.action(async (flags: Flags) => {
+    // The log stores the file's path. Only an absolute path tells this file from a tocsin.yml in another directory.
     const isConfigImplied = flags.config === undefined && existsSync(DEFAULT_CONFIG);
     finish(
       await start({
         ...flags,
-        ...(isConfigImplied && { config: DEFAULT_CONFIG, isConfigImplied }),
+        ...(isConfigImplied && { config: path.resolve(DEFAULT_CONFIG), isConfigImplied }),
       }),
     );
   });

@@ -211,6 +211,45 @@ it('without --config, a node reads tocsin.yml, unless another file has configure
   expect(await receiversOf(node)).toEqual(['other']);
 }, 120_000);
 
+/** Returns the data directory of a stopped node that was started with `--config tocsin.yml`, and that file's folder. */
+async function configuredByRelativePath(url: string) {
+  const folder = await scratch();
+  await configFile(folder, configWith('real', url));
+  const node = await startWithoutFile(folder, '--config=tocsin.yml');
+  await until(async () => (await receiversOf(node)).includes('real'));
+  await node.kill('SIGTERM');
+  return { folder, dataDir: `${folder}/data` };
+}
+
+it('a node that was started with --config tocsin.yml reads that file without the flag too', async () => {
+  const { url } = await Receiver.listen();
+  const { folder } = await configuredByRelativePath(url);
+  await configFile(folder, configWith('edited', url));
+  const node = await startWithoutFile(folder);
+  await until(async () => (await receiversOf(node)).includes('edited'));
+}, 60_000);
+
+it.each([
+  ['valid', (url: string) => configWith('stray', url)],
+  ['invalid', () => 'rout: {}'],
+])(
+  'a tocsin.yml of another directory that is %s changes nothing, at a start or at a reload',
+  async (_, textWith) => {
+    const [elsewhere, { url }] = [await scratch(), await Receiver.listen()];
+    const { dataDir } = await configuredByRelativePath(url);
+    await configFile(elsewhere, textWith(url));
+    const node = await startWithoutFile(elsewhere, `--data-dir=${dataDir}`);
+    expect(await run(node, 'reload')).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('restart it with --config FILE'),
+    });
+    await node.logged('keeps the stored configuration');
+    expect(await receiversOf(node)).toEqual(['real']);
+    expect((await run(node, 'status')).stdout).not.toContain('was refused');
+  },
+  60_000,
+);
+
 it('the built-in configuration has the settings that tocsin init writes', async () => {
   const [builtIn, starter] = await Promise.all(
     [BUILT_IN, `${import.meta.dirname}/../../../../examples/starter.yml`].map(async (file) => {

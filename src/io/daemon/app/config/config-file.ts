@@ -214,11 +214,19 @@ export class ConfigFile implements NodeConfiguration {
     this.#globals = [[source, global], ...others.slice(0, 1)];
   }
 
+  /** Whether this node has no `--config`, and the cluster's configuration came from a file that this node does not read. */
+  keepsStored(state: State): boolean {
+    const [{ file, implied }, stored] = [this.#options, storedFileOf(state)];
+    if (implied === undefined || stored === null) return false;
+    // A relative path that another member may have stored says nothing about this node's files.
+    if (!path.isAbsolute(stored) && (implied.isFirstStart || state.members.size > 1)) return true;
+    // By default, the data directory is in the working directory, where a relative path begins.
+    return path.resolve(implied.dataDirectory, '..', stored) !== file;
+  }
+
   /** Returns what this node offers to the cluster, or null if it keeps the stored configuration. */
   #offered(state: State): ApplyConfig | null {
-    const [{ file, isImplied = false }, stored] = [this.#options, storedFileOf(state)];
-    const isOfOtherFile = stored !== null && path.resolve(stored) !== path.resolve(file);
-    return isImplied && isOfOtherFile ? null : this.#command;
+    return this.keepsStored(state) ? null : this.#command;
   }
 
   hash(state: State): string | null {
@@ -246,6 +254,8 @@ export class ConfigFile implements NodeConfiguration {
   }
 
   onAnnounced(state: State): void {
+    // A mistake in a file that the node does not use is no failed reload.
+    if (this.#failedReload !== null && this.keepsStored(state)) return this.#keepStored(state);
     if (!this.#isStartOpen) return;
     const command = this.#offered(state);
     if (command === null) return this.#keepStored(state);
@@ -368,10 +378,8 @@ export class ConfigFile implements NodeConfiguration {
     actor: Actor,
   ): Promise<Reloaded> {
     const { logger } = this.#modules;
-    if (this.#options.file === BUILT_IN) {
-      this.#warn([NO_FILE]);
-      return { ok: false, message: NO_FILE };
-    }
+    if (this.#options.file === BUILT_IN || this.keepsStored(node.view().state))
+      return this.#refuseWithoutFile();
     const config = await this.#read().catch(unreadable);
     this.#isStartOpen = false;
     if (!config.ok) return this.#refuse(config.message);
@@ -383,6 +391,7 @@ export class ConfigFile implements NodeConfiguration {
       return { ...this.#refuse(NOT_READY), isTemporary: true };
     }
     const { state } = node.view();
+    if (this.keepsStored(state)) return this.#refuseWithoutFile();
     const tooNew = versionRefusal(config.command, state);
     if (tooNew !== null) {
       // If the file read at startup is held back, it is still applied when the reducer version switches. That clears
@@ -437,6 +446,11 @@ export class ConfigFile implements NodeConfiguration {
     this.#isStartOpen = false;
     this.#failedReload = null;
     this.#modules.metrics.configReloaded(true, this.#modules.clock.now());
+  }
+
+  #refuseWithoutFile(): Reloaded {
+    this.#warn([NO_FILE]);
+    return { ok: false, message: NO_FILE };
   }
 
   #refuse(message: string, isOpen = false): Extract<Reloaded, { readonly ok: false }> {

@@ -21,8 +21,8 @@ import { versionRefusal } from './versioned-settings.ts';
 export interface ConfigurationOptions {
   /** The path of the file, or {@link BUILT_IN}. */
   readonly file: string;
-  /** Set if `--config` does not name the file. At a start, it then never replaces the configuration of another file. */
-  readonly isImplied?: boolean;
+  /** Set if `--config` does not name the file. The file then never replaces the configuration of another file. */
+  readonly implied?: { readonly dataDirectory: string; readonly isFirstStart: boolean } | undefined;
   readonly shardingFile?: string | undefined;
   readonly externalUrl: string | null;
   readonly classicNames: boolean;

@@ -18,17 +18,18 @@ export function openConfigFile(
   // Copy the environment, because it is sent to another thread.
   const environment = options.expandsEnv ? { ...process.env } : null;
   const isImplied = configFile === null || options.isConfigImplied === true;
+  const isFirstStart = !hasNodeData(dataDirectory);
   return ConfigFile.open(
     {
       file: configFile ?? BUILT_IN,
-      isImplied,
+      implied: isImplied ? { dataDirectory, isFirstStart } : undefined,
       shardingFile,
       externalUrl,
       classicNames,
       environment,
     },
     modules,
-    { isFirstStart: !hasNodeData(dataDirectory) },
+    { isFirstStart },
   );
 }
 
