@@ -133,7 +133,7 @@ describe('two replicas', () => {
     await expect.poll(() => timers.mock.calls.some(([ms]) => ms === 1_000)).toBe(true);
     await after(1_000);
     answer(has('1'));
-    await expect.poll(firing).toEqual(['1']);
+    await expect.poll(() => firing()).toEqual(['1']);
   });
 });
 

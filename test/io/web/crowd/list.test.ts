@@ -176,7 +176,12 @@ describe.skipIf(CHROMIUM === '')('300 alerts in a browser', () => {
   it('does not regroup under the pointer when the alerts become many', async () => {
     await open('#/alerts?q=RebootRequired');
     await textOf(page.locator('.headline')).toMatch(/^28 active alerts.*in all/);
-    await page.mouse.move(600, 400);
+    // Chromium drops input until it has drawn a new page, so move the pointer until the page has noticed it.
+    await page.evaluate("addEventListener('pointermove', () => (window.isTouched = true))");
+    let x = 600;
+    const isTouched = () => page.mouse.move(x++, 400).then(() => page.evaluate('window.isTouched'));
+    await expect.poll(isTouched).toBe(true);
+    expect(await page.locator('tr.group').count()).toBe(0);
     const data = [1, 2, 3].map((n) => ({ labels: { alertname: 'RebootRequired', n: `${n}` } }));
     await page.request.post(`${crowd.url}/api/v2/alerts`, { data, failOnStatusCode: true });
     await page.getByRole('heading', { name: '31 active alerts' }).waitFor();
