@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent, request } from 'undici';
 import { packChart } from '../../../scripts/release/chart.mjs';
 import { condaTool } from '../../../scripts/release/tools.mjs';
@@ -23,7 +24,7 @@ const ROOT = path.resolve(import.meta.dirname, '../../..');
 export const CHART_VERSION = '1.2.3';
 
 export interface HelmOptions {
-  /** Whether a kubelet runs the pods of the namespace. Otherwise an upgrade skips the hooks, which would never end. */
+  /** Whether a kubelet runs the pods of the namespace. Otherwise the pod of a hook is marked as succeeded, without running. */
   readonly hasKubelet?: boolean;
   readonly isHelm3?: boolean;
   /** A commit whose chart is used instead of the present one. */
@@ -78,10 +79,21 @@ export class Kubernetes {
 
   /** Installs or upgrades the release, and returns its notes. */
   async install(namespace: string, values: object, options: HelmOptions = {}): Promise<string> {
-    const hooks = options.hasKubelet === true ? [] : ['--no-hooks'];
-    return succeeded(
-      await this.helmWith(options, namespace, values, 'upgrade', '--install', ...hooks),
-    );
+    const helm = this.helmWith(options, namespace, values, 'upgrade', '--install');
+    if (options.hasKubelet !== true)
+      while ((await Promise.race([helm, sleep(200)])) === undefined)
+        await this.#endHooks(namespace);
+    return succeeded(await helm);
+  }
+
+  async #endHooks(namespace: string): Promise<void> {
+    const pods = `/api/v1/namespaces/${namespace}/pods`;
+    const pending = `${pods}?fieldSelector=spec.restartPolicy=Never,status.phase=Pending`;
+    const { items } = await this.call<{ items: { metadata: { name: string } }[] }>('GET', pending);
+    for (const { metadata } of items)
+      await this.call('PATCH', `${pods}/${metadata.name}/status`, {
+        status: { phase: 'Succeeded' },
+      });
   }
 
   /** Refuses unknown fields, and whatever causes a warning, as a pod template that is not "restricted" does. */
