@@ -48,9 +48,11 @@ describe('Prometheus', () => {
   test.each([
     ['cluster', 'us', 0],
     ['alertname', 'Watchdog', 1],
+    ['type', 'heartbeat', 1],
   ])('stops under a silence of %s=%s: %i pages', async (name, value, pages) => {
     const watch = await Watch.start();
-    const stop = watch.every(MINUTE, () => watch.pushes({ ...WATCHDOG, cluster: 'us' }));
+    const labels = { ...WATCHDOG, cluster: 'us', type: 'heartbeat' };
+    const stop = watch.every(MINUTE, () => watch.pushes(labels));
     await watch.pass(3 * MINUTE);
     const now = watch.harness.clock.now();
     const silence = { matchers: [{ name, value, isRegex: false }], createdBy: 'ana', comment: 'c' };

@@ -29,7 +29,7 @@ test.each([200, 4_000])(
   'the troubles of Watchdogs whose labels have %i characters fit into one entry',
   (length) => {
     const pairs = Array.from({ length: 100 }, (_, i) => [`l${i}`, 'x'.repeat(length)] as const);
-    const inherited = labelsFrom([['cluster', 'eu'], ...pairs]);
+    const inherited = labelsFrom([['cluster', 'eu'], ['region', 'x'.repeat(length)], ...pairs]);
     const labels = troubleLabels({ kind: 'lost-source', labels: inherited });
     const troubles = Array.from({ length: TROUBLES_MAX }, () => ({ labels, annotations: [] }));
     const bytes = bytesOf([{ kind: 'troubles', reporter: '', troubles, lastResorts: [] }]);

@@ -15,7 +15,7 @@ export interface Finding extends Pick<
   readonly kind: string;
   /** What is broken, such as the name of a check. The default is the kind. */
   readonly subject?: string;
-  /** The labels of what is broken. The alert has them too, so that a silence or a route for these labels covers it. */
+  /** The labels of what is broken. The alert inherits the labels that name a place, so a silence of that place covers the alert. */
   readonly labels?: Labels;
   /** How long the finding must last before its alert fires. The default is five minutes. */
   readonly waitMs?: number;

@@ -34,8 +34,12 @@ const SETTLE_MS = 3 * MINUTE_MS;
 /** A change of the texts alone is reported at most this often. */
 const TEXTS_EVERY_MS = 5 * MINUTE_MS;
 const TEXT_LENGTH_MAX = 1_024;
-/** Limits for the labels that a trouble inherits. All troubles of a reporter must fit into one log entry. */
-const INHERITED_LABELS_MAX = 32;
+/**
+ * A trouble inherits only the labels that say where its source is. A silence for such a label covers all alerts of that source.
+ * A silence for any other label may be meant for the Watchdog alone, and must not mute the Watchdog's loss.
+ */
+const INHERITED_LABELS = new Set(['cluster', 'datacenter', 'env', 'environment', 'region']);
+/** All troubles of a reporter must fit into one log entry. */
 const INHERITED_LABEL_LENGTH_MAX = 256;
 /** An edit can end the troubles of these kinds before their source has delivered anything. That end is no recovery. */
 const KINDS_OF_SOURCES = new Set([LOST_SOURCE, 'blind-check', 'failing-monitor', 'failing-rule']);
@@ -48,10 +52,11 @@ export function troubleLabels(
 ): Labels {
   const severity = isCritical ? 'critical' : 'warning';
   const pairs = { alertname: TROUBLE_ALERT_NAME, kind, severity, subject: subject.toWellFormed() };
-  const short = [...labelPairs(labels)].filter(
-    ([name, value]) => name.length + value.length <= INHERITED_LABEL_LENGTH_MAX,
+  const places = [...labelPairs(labels)].filter(
+    ([name, value]) =>
+      INHERITED_LABELS.has(name) && name.length + value.length <= INHERITED_LABEL_LENGTH_MAX,
   );
-  const inherited = Object.fromEntries(short.slice(0, INHERITED_LABELS_MAX));
+  const inherited = Object.fromEntries(places);
   return labelsFrom(
     Object.entries({ ...inherited, ...pairs, ...(shard && { shard: shard.name }) }),
   );
