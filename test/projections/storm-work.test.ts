@@ -136,7 +136,7 @@ describe('many routes', () => {
     expect(uses).toBeLessThan(10);
   });
 
-  it('are those of a test of each in its order', async () => {
+  it('give the same matches as testing each route in its order', async () => {
     const texts = String.raw`a=x a=y b=x a= a!=x a=~x|y b=~^(x|x\.y)$ b=~x| a=~x.* b!~x|y`.split(
       ' ',
     );

@@ -256,7 +256,7 @@ describe('the log view', () => {
 });
 
 describe('appends under way', () => {
-  test('the count and the bytes are those of the appends not yet confirmed', async () => {
+  test('the count and the bytes add up the appends that are not yet confirmed', async () => {
     const append = fc.record({ grow: fc.integer({ min: 1, max: 3 }), bytes: fc.nat(50) });
     await fc.assert(
       fc.property(fc.array(append, { maxLength: 20 }), fc.array(fc.nat(60)), (appends, acks) => {

@@ -198,7 +198,7 @@ it('the changes of a list turn the one into the other', async () => {
   );
 });
 
-it('counts that are carried through changes equal those of a new process, also for earlier states', async () => {
+it('counts that are carried through changes equal the counts of a new process, also for earlier states', async () => {
   const NAMES = ['a.b.c', 'a.b.d', 'a.x.c', 'b.b.c', 'a.b', 'a.b.c;dc=eu.1', 'a.b.c;dc=us;os=x'];
   const PATTERNS = ['a.b.*', '*.b.*', 'a.b.c', '{a,b}.*.c', 'a.b.c;dc=eu.1', 'a.*.c;dc=*', 'z.*'];
   const name = fc.constantFrom('A', 'B', 'C');

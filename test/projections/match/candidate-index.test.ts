@@ -74,7 +74,7 @@ it('an expression matches what its branches match, and that contains their texts
   );
 });
 
-it('silences and routes are those of a test of each', async () => {
+it('the index finds the same silences and routes as testing each of them', async () => {
   const name = fc.constantFrom('a', 'b');
   const matcher: fc.Arbitrary<Matcher> = fc.oneof(
     fc.record({ name, op: fc.constantFrom('=~', '!~'), value: expression }),

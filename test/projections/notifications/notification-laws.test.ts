@@ -35,7 +35,7 @@ describe.each(LAW_VERSIONS)('by reducer version %i', (reducers) => {
     await holdsFor(reducers, histories(calm, people, rules, trouble), alertsThatNobodyHeardOf);
   });
 
-  it('the alerts that fire according to the notifications are those that fire, whatever the outcomes of attempts (no silence, no reload)', async () => {
+  it('the alerts that fire according to the notifications are the alerts that really fire, whatever the outcomes of attempts (no silence, no reload)', async () => {
     await holdsFor(reducers, histories(calm, trouble), (scenario) =>
       falseBeliefs(scenario, scenario.notifications),
     );

@@ -155,7 +155,7 @@ function push(scenario: Scenario, set: Labels, times: { readonly until: string }
 }
 
 describe('suppressions', () => {
-  it('are those of a full scan, after any history, also for an earlier state', async () => {
+  it('equal the suppressions that a full scan finds, after any history, also for an earlier state', async () => {
     await fc.assert(
       fc.property(fc.array(step, { minLength: 1, maxLength: 40 }), (steps) => {
         const scenario = new Scenario({ config: config({ inhibitRules: RULES }) });

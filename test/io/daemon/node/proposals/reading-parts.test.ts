@@ -31,7 +31,7 @@ function said({ ids, names, values }: Observe): readonly string[] {
   return [...ids].map((id, i) => `${id >= 0 ? id : names[-1 - id]}=${values[i]}`);
 }
 
-it('parts have the same readings and names, those of one series in their order', async () => {
+it('parts have the same readings and names, and the readings of each series keep their order', async () => {
   const readings = fc
     .integer({ min: 1, max: 3 * NAMES_PER_PART })
     .chain((names) =>

@@ -76,7 +76,7 @@ describe('thinning, whatever the history,', () => {
     );
   });
 
-  test('keeps no more than 60 for an hour, one an hour for a day, four a day, and those for readings', async () => {
+  test('keeps no more than 60 for an hour, one an hour for a day, four a day, and the snapshots that the number of readings calls for', async () => {
     await fc.assert(
       fc.property(history, (snapshots) => {
         const kept = thinned(snapshots, 1);
