@@ -144,6 +144,9 @@ function configuration(sink: string): string {
         },
       ],
       checks: CHECKS,
+      // The scene must not change while tests look at it. Its unreached alerts and its failing channel would each add a
+      // `TocsinTrouble`, seconds or minutes after the start.
+      trouble_alerts: false,
     },
     null,
     2,
