@@ -206,6 +206,8 @@ export class RefusedSenders {
   #isCritical({ firstMs, lastMs, owner, sender, state }: Refusals): boolean {
     // A heartbeat whose pings are refused fires by itself, and a refused change of a definition loses no alert.
     if (owner === undefined || INPUTS[sender.input].consequence !== LOST) return false;
+    // A sender repeats its alerts and its readings, but may never repeat an event of an intake.
+    if (sender.input === 'intake') return true;
     // If requests are accepted in between, only further refusals show that the sender is still broken.
     const untilMs = state === 'mixed' ? lastMs : this.#clock.monotonicMs();
     return untilMs - firstMs >= GRACE_MS;

@@ -316,14 +316,14 @@ test.each(['revoked', 'expired'])(
   },
 );
 
-test('the replaced key of an intake is critical, until its sender has the new key', async () => {
+test('the replaced key of an intake is critical at once, until its sender has the new key', async () => {
   const harness = await securedHarness();
   await send(harness, `POST /in/webhook/${STALE}`);
   expect(await criticalAfter(harness, 5)).toBe(false);
   expect(await criticalAfter(harness, 60)).toBeUndefined();
   replaceKey(harness, 'newer-key-0123456789');
   expect(await send(harness, `POST /in/webhook/${KEY}`)).toBe(401);
-  expect(await criticalAfter(harness, 5)).toBe(true);
+  expect(await criticalAfter(harness, 0)).toBe(true);
   await send(harness, 'POST /in/webhook/newer-key-0123456789');
   expect(await criticalAfter(harness, 0)).toBeUndefined();
 });
