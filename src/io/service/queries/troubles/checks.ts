@@ -16,8 +16,10 @@ import { OTHERS, withOthers, type Finding, type Scene } from './finding.ts';
 
 /** A new check may be saved this long before its series are deployed. */
 const WAIT_MS = 10 * MINUTE_MS;
-/** A single reading gives a check a value for up to 15 minutes. A check that has had values for longer reports steadily. */
+/** A check reports steadily once it has had a value and readings for this long, without a pause of over `PAUSE_MS`. */
 const STEADY_MS = 30 * MINUTE_MS;
+/** A single reading gives a plain check a value for up to this long. */
+const PAUSE_MS = 15 * MINUTE_MS;
 /** A check whose newest reading is younger than this does not lack its value because of silence. */
 const FRESH_MS = 5 * MINUTE_MS;
 /** A count evaluates every instance of every check, so it is repeated only this often. */
@@ -28,7 +30,7 @@ const KIND = 'blind-check';
 interface Past {
   /** The patterns of the check. After an edit of them, its past says nothing. */
   readonly patterns: string;
-  /** Since when the check has had a value without a break. */
+  /** Since when the check has had a value and readings without a pause. */
   valuedSince: number | null;
   hasMatched: boolean;
   isSteady: boolean;
@@ -53,27 +55,35 @@ export class CheckWatch {
     // A shard has only a part of the series, and they move between shards.
     const isShard = config.shard !== undefined;
     const unmatched = new Set(isShard ? [] : yield* unmatchedChecks(state));
-    const unknown = new Set((yield* unknownChecks(state, now)).names);
-    const fresh = unknown.size === 0 ? new Set() : yield* checksWithReadings(state, now - FRESH_MS);
+    const { instances: unknownInstances, names } = yield* unknownChecks(state, now);
+    const [unknown, readTimes] = [new Set(names), yield* newestReadTimes(state)];
     const [pasts, found] = [new Map<string, Past>(), [] as Finding[]];
     for (const [name, checks] of checksByName(state)) {
       yield;
       const past = this.#pastOf(name, checks);
       pasts.set(name, past);
-      const hasValue = !unmatched.has(name) && !unknown.has(name);
-      past.valuedSince = hasValue ? (past.valuedSince ?? now) : null;
-      past.hasMatched ||= !unmatched.has(name);
+      const readAt = Math.max(...checks.map(({ id }) => readTimes.get(id) ?? -Infinity));
+      const [isMatched, hasReadings] = [!unmatched.has(name), now - readAt <= FRESH_MS];
+      const hasValue = isMatched && !unknown.has(name);
+      // A long window, or `default`, gives an expression a value long after its last reading.
+      const isRead = now - readAt <= PAUSE_MS || checks.some((each) => 'glob' in each);
+      past.valuedSince = hasValue && isRead ? (past.valuedSince ?? now) : null;
+      past.hasMatched ||= isMatched;
       past.isSteady ||= now - (past.valuedSince ?? now) >= STEADY_MS;
-      if (hasValue || checks.some(({ check }) => 'noData' in check && check.noData !== undefined))
-        continue;
-      const hasReadings = checks.some(({ id }) => fresh.has(id));
+      // The series of a rare counter expires. The check works on if its other inputs still give it a value.
+      const worksOn = past.hasMatched && hasReadings && !unknownInstances.has(name);
+      // `no_data: fire` reports the silence of a series, but not a pattern that matches no series.
+      const isHandled = hasNoData(checks, 'resolve') || (isMatched && hasNoData(checks, 'fire'));
+      if (hasValue || worksOn || isHandled) continue;
       const isUnexpected = hasReadings || (past.isSteady && !isShard) || !past.hasMatched;
       if (!isUnexpected && !isRaised(KIND, name) && !isRaised(KIND, OTHERS)) continue;
-      const texts = unmatched.has(name)
-        ? unmatchedTexts(name, past.patterns)
-        : unknownTexts(name, hasReadings);
+      const texts = isMatched
+        ? unknownTexts(name, hasReadings)
+        : unmatchedTexts(name, past.patterns);
       const isCovered = !isUnexpected || (isBlind && !hasReadings);
-      found.push({ kind: KIND, subject: name, waitMs: WAIT_MS, isCovered, ...texts });
+      // A total over time has no value until its window is full.
+      const waitMs = WAIT_MS + (isMatched && hasReadings ? longestWindowMs(checks) : 0);
+      found.push({ kind: KIND, subject: name, waitMs, isCovered, ...texts });
     }
     this.#pasts = pasts;
     return withOthers(scene, found, 'checks');
@@ -111,13 +121,22 @@ function unknownTexts(name: string, hasReadings: boolean): Texts {
   };
 }
 
-/** Returns the ids of the expression checks that have had a reading since log time `from`. A plain check then has a value. */
-function* checksWithReadings({ tracks }: State, from: number): Interruptible<ReadonlySet<number>> {
-  const ids = new Set<number>();
+/** Whether one of the checks has this value of `no_data`. */
+export function hasNoData(checks: readonly AnyCheck[], policy: 'fire' | 'resolve'): boolean {
+  return checks.some(({ check }) => 'noData' in check && check.noData === policy);
+}
+
+function longestWindowMs(checks: readonly AnyCheck[]): number {
+  return Math.max(...checks.map((each) => ('formula' in each ? each.formula.longestMs : 0)));
+}
+
+/** Returns the log time of the newest reading of each expression check, by the id of the check. */
+function* newestReadTimes({ tracks }: State): Interruptible<ReadonlyMap<number, number>> {
+  const times = new Map<number, number>();
   for (const [, { rows }] of pagesIn(tracks)) {
     yield;
     for (const { checkId, samples } of rows.flat())
-      if ((samples[READ_AT_LOG_TIME] as number) >= from) ids.add(checkId);
+      times.set(checkId, Math.max(times.get(checkId) ?? 0, samples[READ_AT_LOG_TIME] as number));
   }
-  return ids;
+  return times;
 }
