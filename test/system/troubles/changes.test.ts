@@ -1,6 +1,8 @@
 /** Troubles whose circumstances change: they return, get worse, or meet an edit. */
 
 import { describe, expect, test } from 'vitest';
+import { fingerprint } from '../../../src/commands/labels.ts';
+import { troubleLabels } from '../../../src/io/service/queries/troubles/reports.ts';
 import { passes, REFUSED } from './cases.ts';
 import { MINUTE, Watch } from './watch.ts';
 
@@ -55,8 +57,9 @@ ${policy === undefined ? '' : `escalations: [{name: ${policy}, steps: [{notify: 
 });
 
 describe('a monitor', () => {
-  const monitors = (name: string): string =>
-    `monitors: [{name: ${name}, graphite: {url: 'http://graphite.invalid', targets: [a.b, c.d]}}]`;
+  const monitor = (name: string): string =>
+    `{name: ${name}, graphite: {url: 'http://graphite.invalid', targets: [a.b, c.d]}}`;
+  const monitors = (...names: string[]): string => `monitors: [${names.map(monitor).join()}]`;
 
   test('that is renamed while it is lost is reported again under its new name', async () => {
     const watch = await Watch.start(monitors('graphite'));
@@ -86,20 +89,55 @@ describe('a monitor', () => {
     ]);
   });
 
-  test('that is lost, and is removed by a restart with another file, has not recovered', async () => {
+  async function withLostMonitor(): Promise<Watch> {
     const watch = await Watch.start(monitors('graphite'));
     watch.polls('graphite', { 'a.b': 1 });
     const stop = watch.every(MINUTE, () => watch.polls('graphite', 'answered 401'));
     expect(await passes(watch, 13 * MINUTE)).toEqual([expect.stringMatching(/FIRING/)]);
     stop();
+    return watch;
+  }
+
+  test.each([0, 2])(
+    'that is lost, and is removed by a restart with another file, has not recovered after %i further restarts',
+    async (restarts) => {
+      const watch = await withLostMonitor();
+      watch.restart();
+      await watch.load('');
+      for (let i = 0; i < restarts; i++) {
+        expect(await passes(watch, 2 * MINUTE)).toEqual([]);
+        watch.restart();
+      }
+      expect(await passes(watch, 6 * MINUTE)).toEqual([
+        expect.stringMatching(/^ana quiet: \[ENDED.*The problem may remain/),
+      ]);
+    },
+  );
+
+  test('that is lost, and works again after a restart with a corrected file, has recovered', async () => {
+    const watch = await withLostMonitor();
     watch.restart();
-    await watch.load('');
+    await watch.load(monitors('graphite').replace('c.d', 'e.f'));
+    watch.every(MINUTE, () => watch.polls('graphite', { 'a.b': 1 }));
+    expect(await passes(watch, 6 * MINUTE)).toEqual([expect.stringMatching(/RESOLVED/)]);
+  });
+
+  test('that is removed does not hide the recovery of another monitor at the same moment', async () => {
+    const watch = await Watch.start(monitors('removed', 'repaired'));
+    const stop = watch.every(MINUTE, () => {
+      for (const name of ['removed', 'repaired']) watch.polls(name, 'answered 401');
+    });
+    expect(await passes(watch, 13 * MINUTE)).toEqual([expect.stringMatching(/FIRING:2/)]);
+    stop();
+    await watch.load(monitors('repaired'));
+    watch.every(MINUTE, () => watch.polls('repaired', { 'a.b': 1 }));
     expect(await passes(watch, 6 * MINUTE)).toEqual([
-      expect.stringMatching(/^ana quiet: \[ENDED.*The problem may remain/),
+      expect.stringMatching(/removed .*was ended by a change/),
+      expect.stringMatching(/RESOLVED.*repaired/),
     ]);
   });
 
-  test('that fails in part, and then wholly, is not reported as resolved', async () => {
+  test('that fails in part, and then wholly, is not reported as resolved, even if its loss is closed', async () => {
     const watch = await Watch.start(monitors('graphite'));
     const stop = watch.every(MINUTE, () => {
       watch.reads({ 'a.b': 1, 'graphite.up': 0 }, 'graphite');
@@ -110,5 +148,8 @@ describe('a monitor', () => {
     stop();
     watch.every(MINUTE, () => watch.polls('graphite', 'answered 502'));
     expect(await passes(watch, 14 * MINUTE)).toEqual([expect.stringMatching(/^ana page/)]);
+    const loss = troubleLabels({ kind: 'lost-source', subject: 'monitor graphite' }, true);
+    watch.fold({ kind: 'closePage', fingerprint: fingerprint(loss), closedBy: 'ana' });
+    expect(await passes(watch, 10 * MINUTE)).toEqual([expect.stringMatching(/CLOSED/)]);
   });
 });

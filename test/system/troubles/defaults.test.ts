@@ -296,7 +296,7 @@ describe('checks', () => {
     `);
     await watch.load(CPU);
     expect(await passes(watch, 5 * MINUTE)).toEqual([
-      expect.stringMatching(/^ana quiet: \[ENDED.*by a change of the configuration/),
+      expect.stringMatching(/^ana quiet: \[RESOLVED/),
     ]);
   });
 

@@ -30,6 +30,17 @@ test.each([
   ]);
 });
 
+test.each([
+  ['gets the right pattern', check(`series: requests, ${AVERAGE}`), /RESOLVED/],
+  ['gets no_data: resolve', check(`series: requets, ${AVERAGE}, no_data: resolve`), /ENDED/],
+  ['is removed', '', /ENDED/],
+])('the trouble ends if the check %s', async (_, edited, end) => {
+  const watch = await withCheck(`series: requets, ${AVERAGE}`);
+  await watch.pass(15 * MINUTE);
+  await watch.load(edited);
+  expect(await passes(watch, 15 * MINUTE)).toEqual([expect.stringMatching(end)]);
+});
+
 test('a check that gets readings, but has no value, is reported', async () => {
   const watch = await withCheck("series: requests, value: '1 / (series - 1)'");
   expect(await passes(watch, 15 * MINUTE)).toEqual([

@@ -6,7 +6,6 @@
 import { oneLine } from '#base/lib/text/message-words.ts';
 import { MINUTE_MS } from '#base/lib/time/durations.ts';
 import {
-  LOST_SOURCE,
   TROUBLE_ALERT_NAME,
   TROUBLES_MAX,
   type ReportedTrouble,
@@ -18,14 +17,14 @@ import {
   fingerprint,
   labelPairs,
   labelsFrom,
-  labelValue,
   sameLabels,
   type Labels,
 } from '#commands/labels.ts';
 import type { State } from '#state/state.ts';
-import { entries, get } from '#state/store/table.ts';
+import { entries, existing, get } from '#state/store/table.ts';
 import type { TroubleRow } from '#state/tables/troubles.ts';
 import type { Finding } from './finding.ts';
+import { endsByEdit } from './recoveries.ts';
 
 /** Whoever repairs a mistake within this time hears nothing of it. */
 const WAIT_MS = 5 * MINUTE_MS;
@@ -41,8 +40,6 @@ const TEXT_LENGTH_MAX = 1_024;
 const INHERITED_LABELS = new Set(['cluster', 'datacenter', 'env', 'environment', 'region']);
 /** All troubles of a reporter must fit into one log entry. */
 const INHERITED_LABEL_LENGTH_MAX = 256;
-/** An edit can end the troubles of these kinds before their source has delivered anything. That end is no recovery. */
-const KINDS_OF_SOURCES = new Set([LOST_SOURCE, 'blind-check', 'failing-monitor', 'failing-rule']);
 
 /** A shard adds its name. Otherwise the troubles of all shards would be one alert on the notifying cluster. */
 export function troubleLabels(
@@ -73,10 +70,6 @@ export class TroubleReports {
   #since = new Map<string, number>();
   #startedAt: number | undefined;
   #reportedAt = -Infinity;
-  /** The configuration at the previous call of `next`. */
-  #config: State['config'] = null;
-  /** Whether the configuration has changed since the last call of `next` that could end an alert. */
-  #isEdited = false;
 
   constructor(reporter: string) {
     this.#reporter = reporter;
@@ -94,16 +87,13 @@ export class TroubleReports {
       troubleRows(state).filter(([, row]) => row.reporters.includes(reporter)),
     );
     const isSettling = now - (this.#startedAt ??= now) < SETTLE_MS;
-    // A start applies an edited file before the first call.
-    const isRecent = now - (state.config?.at ?? 0) < SETTLE_MS;
-    const isEdited =
-      this.#isEdited || (this.#config === null ? isRecent : this.#config !== state.config);
-    this.#config = state.config;
-    this.#isEdited = isEdited && isSettling;
     const wanted = this.#dueTroubles(state, now, findings);
-    if (isSettling)
-      for (const [key, { reporters: _reporters, ...trouble }] of raised)
-        if (!wanted.has(key)) wanted.set(key, trouble);
+    const ended = [...raised].filter(([key]) => !wanted.has(key));
+    const recovered = ended.filter(([key]) => !endsByEdit(state, existing(state.alerts, key)));
+    const isByEdit = !isSettling && recovered.length < ended.length;
+    // All troubles that one command ends have the same cause, so recoveries wait for the next command.
+    const kept = isSettling ? ended : isByEdit ? recovered : [];
+    for (const [key, { reporters: _reporters, ...trouble }] of kept) wanted.set(key, trouble);
     const listed = [...wanted].slice(0, TROUBLES_MAX);
     const hasSameAlerts = listed.length === raised.size && listed.every(([key]) => raised.has(key));
     const hasNewTexts = listed.some(([key, { annotations }]) => {
@@ -113,12 +103,8 @@ export class TroubleReports {
     const areTextsDue = hasNewTexts && now - this.#reportedAt >= TEXTS_EVERY_MS;
     if (hasSameAlerts && lastResorts.length === 0 && !areTextsDue) return null;
     this.#reportedAt = now;
-    const endsByEdit = [...raised].some(
-      ([key, { labels }]) =>
-        isEdited && !wanted.has(key) && KINDS_OF_SOURCES.has(labelValue(labels, 'kind')),
-    );
     const troubles = listed.map(([, each]) => each);
-    const cause = endsByEdit && { endCause: 'check changed' as const };
+    const cause = isByEdit && { endCause: 'check changed' as const };
     return { kind: 'troubles', reporter, troubles, lastResorts, ...cause };
   }
 

@@ -143,7 +143,8 @@ export function* failingMonitors(scene: Scene): Interruptible<readonly Finding[]
     const { name, type } = monitor;
     const { failingSince, lastPollAt, problem: reason } = monitorStatus(state, monitor, null);
     const heard = get(state.heardSources, monitorKey(name));
-    if (reason === null || (heard?.kind === 'monitor' && heard.isForgotten)) continue;
+    if (reason === null) continue;
+    const isForgotten = heard?.kind === 'monitor' && heard.isForgotten === true;
     const isSilent = heard !== undefined && (lastPollAt ?? 0) - heard.lastAt > 2 * HEARD_EVERY_MS;
     // While Prometheus answers, each failing rule is a trouble of its own.
     const hasFailingRule = heard !== undefined && !isSilent && withFailingRules.has(name);
@@ -154,7 +155,7 @@ export function* failingMonitors(scene: Scene): Interruptible<readonly Finding[]
       : `The ${type === 'graphite' ? 'checks' : 'rules'} that need its data cannot fire.`;
     const remedy = 'Repair its target, or correct the monitor.';
     const isEarly = listenedMs(state.facts, failingSince ?? 0, now) < LOST_AFTER_MS;
-    if (isSilent) {
+    if (isSilent && !isForgotten) {
       const source = lostSource(scene, monitorKey(name), Math.max(heard.lastAt, failingSince ?? 0));
       lost.push({
         ...source,
@@ -164,9 +165,9 @@ export function* failingMonitors(scene: Scene): Interruptible<readonly Finding[]
         remedy: `${remedy} ${CLOSE_IT}`,
       });
     }
-    // A monitor that has failed in part keeps its warning when it is lost, because the end would read as a recovery.
+    // A monitor that has failed in part keeps its warning when it is lost or forgotten, because the end would read as a recovery.
     const finding = { kind: 'failing-monitor', subject: name, problem, consequence, remedy };
-    const isCovered = isEarly || isSilent;
+    const isCovered = isEarly || isSilent || isForgotten;
     failing.push({ ...finding, isCovered, ...(failingSince !== null && { waitMs: 0 }) });
   }
   return [...lost, ...withOthers(scene, failing, 'monitors')];
