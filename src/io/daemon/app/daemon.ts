@@ -492,8 +492,7 @@ class Daemon {
 
   #reload(node: NodeHandle, config: ConfigFile, actor: Actor): Promise<Reloaded> {
     const path = this.#options.configFile;
-    if (path === null || config.keepsStored(node.view().state))
-      return this.#web?.reload() ?? config.reload(node, actor);
+    if (path === null) return this.#web?.reload() ?? config.reload(node, actor);
     return reloadFiles({ path, reload: () => config.reload(node, actor) }, this.#web);
   }
 }

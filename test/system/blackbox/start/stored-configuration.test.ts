@@ -2,7 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { BUILT_IN } from '../../../../src/io/daemon/app/config/built-in.ts';
 import { readConfiguration } from '../../../../src/io/daemon/app/config/configuration.ts';
@@ -211,6 +211,22 @@ it('without --config, a node reads tocsin.yml, unless another file has configure
   expect(await receiversOf(node)).toEqual(['other']);
 }, 120_000);
 
+it('without --config, a node whose folder has moved finds the files of its secrets', async () => {
+  const [folder, receiver] = [await scratch(), await Receiver.listen()];
+  await mkdir(`${folder}/old`);
+  await writeFile(`${folder}/old/hook`, receiver.url);
+  await configFile(`${folder}/old`, configWith('team', 'hook').replace('url:', 'url_file:'));
+  const before = await startWithoutFile(`${folder}/old`);
+  await until(async () => (await receiversOf(before)).includes('team'));
+  await before.kill('SIGTERM');
+
+  await rename(`${folder}/old`, `${folder}/new`);
+  const node = await startWithoutFile(`${folder}/new`);
+  expect(await run(node, 'reload')).toMatchObject({ code: 0 });
+  await node.carbon('cpu 97\n');
+  await until(() => receiver.notifications.length > 0);
+}, 60_000);
+
 /** Returns the data directory of a stopped node that was started with `--config tocsin.yml`, and that file's folder. */
 async function configuredByRelativePath(url: string) {
   const folder = await scratch();
@@ -231,6 +247,7 @@ it('a node that was started with --config tocsin.yml reads that file without the
 
 it.each([
   ['valid', (url: string) => configWith('stray', url)],
+  ['a copy', (url: string) => configWith('real', url)],
   ['invalid', () => 'rout: {}'],
 ])(
   'a tocsin.yml of another directory that is %s changes nothing, at a start or at a reload',
@@ -238,7 +255,8 @@ it.each([
     const [elsewhere, { url }] = [await scratch(), await Receiver.listen()];
     const { dataDir } = await configuredByRelativePath(url);
     await configFile(elsewhere, textWith(url));
-    const node = await startWithoutFile(elsewhere, `--data-dir=${dataDir}`);
+    await writeFile(`${elsewhere}/web.yml`, '{}');
+    const node = await startWithoutFile(elsewhere, `--data-dir=${dataDir}`, '--web-config=web.yml');
     expect(await run(node, 'reload')).toMatchObject({
       code: 1,
       stderr: expect.stringContaining('restart it with --config FILE'),

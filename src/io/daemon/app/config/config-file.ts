@@ -215,18 +215,22 @@ export class ConfigFile implements NodeConfiguration {
   }
 
   /** Whether this node has no `--config`, and the cluster's configuration came from a file that this node does not read. */
-  keepsStored(state: State): boolean {
+  #keepsStored(state: State): boolean {
     const [{ file, implied }, stored] = [this.#options, storedFileOf(state)];
     if (implied === undefined || stored === null) return false;
+    // By default, the data directory is in the working directory, where a relative path begins.
+    const folder = path.resolve(implied.dataDirectory, '..');
+    // After a move of that folder, the stored paths of secrets and templates lead nowhere.
+    if (path.dirname(file) === folder && this.#command?.source === state.config?.command.source)
+      return false;
     // A relative path that another member may have stored says nothing about this node's files.
     if (!path.isAbsolute(stored) && (implied.isFirstStart || state.members.size > 1)) return true;
-    // By default, the data directory is in the working directory, where a relative path begins.
-    return path.resolve(implied.dataDirectory, '..', stored) !== file;
+    return path.resolve(folder, stored) !== file;
   }
 
   /** Returns what this node offers to the cluster, or null if it keeps the stored configuration. */
   #offered(state: State): ApplyConfig | null {
-    return this.keepsStored(state) ? null : this.#command;
+    return this.#keepsStored(state) ? null : this.#command;
   }
 
   hash(state: State): string | null {
@@ -255,7 +259,7 @@ export class ConfigFile implements NodeConfiguration {
 
   onAnnounced(state: State): void {
     // A mistake in a file that the node does not use is no failed reload.
-    if (this.#failedReload !== null && this.keepsStored(state)) return this.#keepStored(state);
+    if (this.#failedReload !== null && this.#keepsStored(state)) return this.#keepStored(state);
     if (!this.#isStartOpen) return;
     const command = this.#offered(state);
     if (command === null) return this.#keepStored(state);
@@ -378,7 +382,7 @@ export class ConfigFile implements NodeConfiguration {
     actor: Actor,
   ): Promise<Reloaded> {
     const { logger } = this.#modules;
-    if (this.#options.file === BUILT_IN || this.keepsStored(node.view().state))
+    if (this.#options.file === BUILT_IN || this.#keepsStored(node.view().state))
       return this.#refuseWithoutFile();
     const config = await this.#read().catch(unreadable);
     this.#isStartOpen = false;
@@ -391,7 +395,7 @@ export class ConfigFile implements NodeConfiguration {
       return { ...this.#refuse(NOT_READY), isTemporary: true };
     }
     const { state } = node.view();
-    if (this.keepsStored(state)) return this.#refuseWithoutFile();
+    if (this.#keepsStored(state)) return this.#refuseWithoutFile();
     const tooNew = versionRefusal(config.command, state);
     if (tooNew !== null) {
       // If the file read at startup is held back, it is still applied when the reducer version switches. That clears
