@@ -69,10 +69,7 @@ function inUtf8(bytes: Buffer, contentType: string): Buffer {
   const [, label] = /charset=["']?([\w.:-]{1,40})/i.exec(contentType) ?? [];
   try {
     const decoder = new TextDecoder(label);
-    // Without `stream`, some versions of Node.js read Windows-1252 as Latin-1, which has no euro sign.
-    return decoder.encoding === 'utf-8'
-      ? bytes
-      : Buffer.from(decoder.decode(bytes, { stream: true }));
+    return decoder.encoding === 'utf-8' ? bytes : Buffer.from(decoder.decode(bytes));
   } catch {
     // The charset is unknown, so the bytes count as UTF-8.
     return bytes;

@@ -94,6 +94,12 @@ describe('a body', () => {
     expect(openAlerts(harness)[0]?.annotations['description']).toBe(expected);
   });
 
+  it('shows that the last character of a form field is incomplete', async () => {
+    const harness = await open();
+    await post(harness, 'title=t&message=a%82', `${FORM}; charset=Shift_JIS`);
+    expect(openAlerts(harness)[0]?.annotations['description']).toBe('a\uFFFD');
+  });
+
   it.each([
     ['deflate', deflateSync(JSON_TEXT)],
     ['GZIP', gzipSync(JSON_TEXT)],
