@@ -3,7 +3,7 @@
  * The claims and defaults are the same as in prometheus/common.
  */
 
-import { createSign, randomUUID } from 'node:crypto';
+import { createPrivateKey, createSign, randomUUID } from 'node:crypto';
 import { UnusableSetting } from '../lib/secret-files.ts';
 import type { HttpConfig } from '../schema/http-config.ts';
 
@@ -33,11 +33,12 @@ export function signedAssertion(config: Claims, key: string, nowMs: number): str
     .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
     .join('.');
   try {
-    return `${signed}.${createSign(`RSA-SHA${alg.slice(2)}`)
-      .update(signed)
-      .sign(key, 'base64url')}`;
+    const privateKey = createPrivateKey(key);
+    const signer = createSign(`RSA-SHA${alg.slice(2)}`).update(signed);
+    if (privateKey.asymmetricKeyType === 'rsa')
+      return `${signed}.${signer.sign(privateKey, 'base64url')}`;
   } catch {
     // The error of OpenSSL is dropped, because it may quote a part of the key.
-    throw new UnusableSetting('oauth2.client_certificate_key: is no RSA key in PEM');
   }
+  throw new UnusableSetting('oauth2.client_certificate_key: is no RSA key in PEM');
 }

@@ -217,4 +217,18 @@ describe('a receiver that wants a token of OAuth 2', () => {
       });
     },
   );
+
+  test('is not asked for with a key that is no RSA key', async () => {
+    const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+    const key = JSON.stringify(privateKey.export({ type: 'pkcs8', format: 'pem' }));
+    const server = await startSink(() => ({ status: 200, body: '{"access_token":"signed"}' }));
+    const login =
+      `oauth2: {client_id: one, token_url: '${server.proxyUrl}/token', client_certificate_key: ${key}, ` +
+      "grant_type: 'urn:ietf:params:oauth:grant-type:jwt-bearer'}, ";
+    const answer = () => ({ status: 200, body: '' });
+    const { result } = await sendThrough('webhook', item, answer, {}, login);
+
+    expect(result.detail).toContain('is no RSA key');
+    expect(server.requests).toEqual([]);
+  });
 });
