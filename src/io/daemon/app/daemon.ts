@@ -182,6 +182,7 @@ class Daemon {
       cleanups: this.#cleanups,
     });
     const storage = await this.#openStorage();
+    config.useNodeFile(storage.file);
     if (storage.clusterId !== null) checkShadow(storage.clusterId, this.#options);
     if (this.#options.shadow)
       this.#logger.warn('shadow mode: notifications are decided but not sent');

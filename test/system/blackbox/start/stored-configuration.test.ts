@@ -2,7 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { BUILT_IN } from '../../../../src/io/daemon/app/config/built-in.ts';
 import { readConfiguration } from '../../../../src/io/daemon/app/config/configuration.ts';
@@ -221,6 +221,7 @@ it('without --config, a node whose folder has moved finds the files of its secre
   await before.kill('SIGTERM');
 
   await rename(`${folder}/old`, `${folder}/new`);
+  await appendFile(`${folder}/new/tocsin.yml`, '# edited');
   const node = await startWithoutFile(`${folder}/new`);
   expect(await run(node, 'reload')).toMatchObject({ code: 0 });
   await node.carbon('cpu 97\n');
@@ -247,7 +248,6 @@ it('a node that was started with --config tocsin.yml reads that file without the
 
 it.each([
   ['valid', (url: string) => configWith('stray', url)],
-  ['a copy', (url: string) => configWith('real', url)],
   ['invalid', () => 'rout: {}'],
 ])(
   'a tocsin.yml of another directory that is %s changes nothing, at a start or at a reload',

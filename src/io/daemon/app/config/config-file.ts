@@ -8,7 +8,6 @@
  * If the file is invalid at startup, the node keeps the stored configuration, as after a refused reload.
  */
 
-import path from 'node:path';
 import { detailOf } from '#base/lib/text/form-messages.ts';
 import { runInTurns } from '#base/lib/turns.ts';
 import type { AppliedEntry, NodeHandle } from '#base/ports/node.ts';
@@ -37,6 +36,7 @@ import { replacementWarnings } from '#views/replacement-warnings.ts';
 import type { FailedReload, Reloaded } from '../../http/modules.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import type { NodeConfiguration } from '../../node/options.ts';
+import type { NodeFile } from '../data/node-file.ts';
 import { StartupError } from '../process/startup-error.ts';
 import { BUILT_IN, storedFileOf } from './built-in.ts';
 import { fromParts } from './config-parts.ts';
@@ -101,6 +101,7 @@ export class ConfigFile implements NodeConfiguration {
   /** True until the file read at startup is accepted, or is replaced by a reload. */
   #isStartOpen = true;
   #failedReload: FailedReload | null = null;
+  #nodeFile: NodeFile | null = null;
   /**
    * Settles when the node is ready or the wait times out. All reloads await this one promise, so they keep their order.
    */
@@ -214,18 +215,15 @@ export class ConfigFile implements NodeConfiguration {
     this.#globals = [[source, global], ...others.slice(0, 1)];
   }
 
-  /** Whether this node has no `--config`, and the cluster's configuration came from a file that this node does not read. */
+  /** Call this once the data directory is open, and before the node starts. */
+  useNodeFile(nodeFile: NodeFile): void {
+    this.#nodeFile = nodeFile;
+  }
+
+  /** Whether this node has no `--config`, and has only found a file that it has not used before. */
   #keepsStored(state: State): boolean {
-    const [{ file, implied }, stored] = [this.#options, storedFileOf(state)];
-    if (implied === undefined || stored === null) return false;
-    // By default, the data directory is in the working directory, where a relative path begins.
-    const folder = path.resolve(implied.dataDirectory, '..');
-    // After a move of that folder, the stored paths of secrets and templates lead nowhere.
-    if (path.dirname(file) === folder && this.#command?.source === state.config?.command.source)
-      return false;
-    // A relative path that another member may have stored says nothing about this node's files.
-    if (!path.isAbsolute(stored) && (implied.isFirstStart || state.members.size > 1)) return true;
-    return path.resolve(folder, stored) !== file;
+    const [{ file, isImplied = false }, stored] = [this.#options, storedFileOf(state)];
+    return isImplied && stored !== null && stored !== file && !this.#nodeFile?.hasUsedConfig(file);
   }
 
   /** Returns what this node offers to the cluster, or null if it keeps the stored configuration. */
@@ -267,7 +265,7 @@ export class ConfigFile implements NodeConfiguration {
     if (tooNew === null) {
       // The node has joined the cluster with another file, or it has missed a reload on another member.
       if (state.config?.command.source !== command.source) this.#warn([OUTDATED]);
-      this.#accept();
+      this.#acceptFile();
     } else if (this.#failedReload === null) {
       this.#refuse(`${tooNew}\n${HELD_BACK}`);
     }
@@ -412,7 +410,7 @@ export class ConfigFile implements NodeConfiguration {
     const outcome = this.#outcomes.get(result.index);
     const reloaded = outcome?.reloaded ?? { ok: true };
     if (!reloaded.ok) return this.#refuse(reloaded.message);
-    this.#accept();
+    this.#acceptFile();
     this.#command = config.command;
     this.#warn(config.warnings);
     logger.info('configuration applied', { file: this.#options.file });
@@ -444,6 +442,14 @@ export class ConfigFile implements NodeConfiguration {
 
   #warn(warnings: readonly string[]): void {
     for (const warning of warnings) this.#modules.logger.warn('configuration', { warning });
+  }
+
+  #acceptFile(): void {
+    this.#accept();
+    if (this.#options.file === BUILT_IN) return;
+    this.#nodeFile?.rememberConfig(this.#options.file).catch((error: Error) => {
+      this.#modules.logger.warn('node.json not written', { error: error.message });
+    });
   }
 
   #accept(): void {

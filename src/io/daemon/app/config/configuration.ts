@@ -22,7 +22,7 @@ export interface ConfigurationOptions {
   /** The path of the file, or {@link BUILT_IN}. */
   readonly file: string;
   /** Set if `--config` does not name the file. The file then never replaces the configuration of another file. */
-  readonly implied?: { readonly dataDirectory: string; readonly isFirstStart: boolean } | undefined;
+  readonly isImplied?: boolean;
   readonly shardingFile?: string | undefined;
   readonly externalUrl: string | null;
   readonly classicNames: boolean;

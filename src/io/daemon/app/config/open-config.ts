@@ -22,7 +22,7 @@ export function openConfigFile(
   return ConfigFile.open(
     {
       file: configFile ?? BUILT_IN,
-      implied: isImplied ? { dataDirectory, isFirstStart } : undefined,
+      isImplied,
       shardingFile,
       externalUrl,
       classicNames,

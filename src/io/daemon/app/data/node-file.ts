@@ -42,6 +42,8 @@ const schema = z.object({
   isStandalone: z.boolean(),
   /** Whether `tocsin restore` wrote this directory, and no start has founded the restored cluster yet. */
   isRestored: z.boolean().optional(),
+  /** The configuration file that this node has last used. The path starts at the data directory, so it outlasts a move of both. */
+  configFile: z.string().optional(),
   /** This node's vote on which node creates the cluster, if it has voted. See `daemon/node/peer-list/bootstrap.ts`. */
   bootstrap: z
     .object({
@@ -137,6 +139,16 @@ export class NodeFile {
       await write(copies, this.#facts);
     });
     return this.#writing;
+  }
+
+  /** Whether `file` is the configuration file that this node has last used. */
+  hasUsedConfig(file: string): boolean {
+    return this.#facts.configFile === path.relative(this.#paths.directory, file);
+  }
+
+  async rememberConfig(file: string): Promise<void> {
+    if (!this.hasUsedConfig(file))
+      await this.change({ configFile: path.relative(this.#paths.directory, file) });
   }
 
   /** Stores the other members, which are needed when the log is damaged. */
