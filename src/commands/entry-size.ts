@@ -142,7 +142,7 @@ function estimatedBytes(command: Command): number {
     case 'troubles':
       return command.troubles.reduce(
         (sum, { annotations, labels }) => sum + maxBytes(labels) + maxBytes(annotations),
-        512 + 32 * command.lastResorts.length,
+        512 + 32 * (command.lastResorts.length + (command.checks?.length ?? 0)),
       );
     case 'ack':
     case 'unack':

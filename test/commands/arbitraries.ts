@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import { ACTOR_KINDS } from '../../src/commands/actor.ts';
 import { ADMIN_ACTIONS } from '../../src/commands/cluster/admin.ts';
 import { ROLES, STORED_SCOPES } from '../../src/commands/cluster/roles.ts';
-import { LAST_RESORTS } from '../../src/commands/cluster/troubles.ts';
+import { CHECK_PASTS, LAST_RESORTS } from '../../src/commands/cluster/troubles.ts';
 import type { Batch, Command, CommandKind } from '../../src/commands/command.ts';
 import type { Check, Config, Route } from '../../src/commands/config/config.ts';
 import { DEFINITION_KINDS, type WrittenRoute } from '../../src/commands/config/definitions.ts';
@@ -615,6 +615,7 @@ const FIELDS: {
       ),
       lastResorts: list(fc.record({ fingerprint, to: fc.constantFrom(...LAST_RESORTS) })),
       endCause: fc.constantFrom('expired', 'check changed'),
+      checks: list(fc.record({ key: fingerprint, past: fc.constantFrom(...CHECK_PASTS) })),
     },
     { requiredKeys: ['reporter', 'troubles', 'lastResorts'] },
   ),

@@ -16,6 +16,16 @@ export const CLUSTER = '';
 export const TROUBLES_MAX = 128;
 /** The most last resorts that one command changes. */
 export const LAST_RESORTS_MAX = 256;
+/** The most checks whose past one command records. The others follow in later commands. */
+export const CHECK_PASTS_MAX = 2_048;
+
+/**
+ * What a check has shown so far: it has had a value, or it has even reported steadily. `none` removes the record of a check
+ * that no longer exists.
+ */
+export const CHECK_PASTS = ['none', 'valued', 'steady'] as const;
+
+export type CheckPast = (typeof CHECK_PASTS)[number];
 
 /** How an alert about Tocsin itself is sent if its own routes reach nobody: see `on-call/last-resort.ts`. */
 export const LAST_RESORTS = ['urgent', 'quiet'] as const;
@@ -42,6 +52,8 @@ export const reportTroublesSchema = record(
   {
     /** Why the reporter's other troubles end, if nobody has seen them recover. */
     endCause: oneOf(['expired', 'check changed']),
+    /** The checks whose past has changed. `key` is a hash of the name and the patterns of a check. */
+    checks: list(record({ key: text(16), past: oneOf(CHECK_PASTS) }), CHECK_PASTS_MAX),
   },
 );
 

@@ -115,6 +115,26 @@ describe('Prometheus', () => {
     `);
   });
 
+  test.each([
+    ['alertname="Watchdog"', 0],
+    ['cluster="eu"', 1],
+    ['severity!="critical"', 1],
+  ])(
+    'stops, and the route %s takes its Watchdog to a channel: %i troubles',
+    async (matcher, count) => {
+      const watch = await Watch.withoutSetup();
+      watch.loadFile(`
+trouble_alerts: true
+route: {receiver: nobody, routes: [{matchers: ['${matcher}'], receiver: chat}]}
+receivers: [{name: nobody}, {name: chat, ntfy_configs: [{api_url: '${watch.team.ntfyOrigin}', topic: chat}]}]`);
+      const stop = watch.every(MINUTE, () => watch.pushes({ ...WATCHDOG, cluster: 'eu' }));
+      await watch.pass(10 * MINUTE);
+      stop();
+      await watch.pass(12 * MINUTE);
+      expect(watch.harness.node.view().state.troubles.size).toBe(count);
+    },
+  );
+
   test('is refused: one page, although its Watchdog stops too', async () => {
     const watch = await withLostPrometheus();
     watch.troubles = [REFUSED];
@@ -204,8 +224,12 @@ describe('Graphite', () => {
     expect(await passes(watch, 14 * MINUTE)).toEqual([expect.stringMatching(/^ana page.* Down /)]);
   });
 
-  test('fails, and a wide check matches its series only by chance: a page', async () => {
-    const { answer, watch } = await polled(`checks: [{name: High, series: '*.*', above: 90}]`);
+  test.each([
+    "series: '*.*', above: 90",
+    'series: graphite.up, missing: 5m, keep_firing_for: 5m',
+    'series: {up: graphite.up, cpu: servers.a.cpu}, value: cpu, above: 90, when: up == 1',
+  ])('fails, and a check on its series does not fire: a page (%s)', async (keys) => {
+    const { answer, watch } = await polled(`checks: [{name: Other, ${keys}}]`);
     await watch.pass(2 * MINUTE);
     answer('answered 502');
     expect(await passes(watch, 14 * MINUTE)).toEqual([
@@ -291,7 +315,7 @@ describe('checks', () => {
     await watch.load(CPU.replace('servers', 'server'));
     expect(await passes(watch, 15 * MINUTE)).toMatchInlineSnapshot(`
       [
-        "ana quiet: [FIRING:1] TocsinTrouble on HighCpu (warning) | The check HighCpu has a pattern that matches no series: server.*.cpu | The check cannot fire. Correct the pattern, or look at its senders. | Labels: kind=blind-check | Escalation can-wait, step 1.",
+        "ana quiet: [FIRING:1] TocsinTrouble on HighCpu (warning) | The check HighCpu has a pattern that matches no series: server.*.cpu | The check cannot fire until a series matches. Correct the pattern, or look at its senders. | Labels: kind=blind-check | Escalation can-wait, step 1.",
       ]
     `);
     await watch.load(CPU);

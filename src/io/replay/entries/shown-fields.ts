@@ -145,7 +145,11 @@ const SHOWN: { readonly [Kind in CommandKind]: Shown<Extract<Command, { kind: Ki
     },
   ],
   polls: ['node', { results: ['monitor', ({ problem }) => ({ problem: errorText(problem) })] }],
-  troubles: ['reporter', { troubles: LABELS, lastResorts: ['fingerprint', 'to'] }, 'endCause'],
+  troubles: [
+    'reporter',
+    { troubles: LABELS, lastResorts: ['fingerprint', 'to'], checks: ['key', 'past'] },
+    'endCause',
+  ],
   pollers: ['voters', 'learners'],
   lost: ['node', { losses: ['reason', 'count'] }, 'withinMs'],
   forgetSeries: [({ ids }) => ({ series: ids.length }), { byHand: ['subject', ...BY] }],

@@ -130,6 +130,7 @@ const COMMANDS: {
     reporter: node,
     troubles: { labels, annotations: emptyList },
     lastResorts: { fingerprint },
+    checks: emptyList,
   },
   clock: {},
   forgetSeries: {

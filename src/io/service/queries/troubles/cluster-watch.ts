@@ -3,6 +3,7 @@
 import { CLUSTER, type ReportTroubles } from '#commands/cluster/troubles.ts';
 import { labelValue } from '#commands/labels.ts';
 import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
+import { alertCounts } from '#fold/sources/conditions/check-census.ts';
 import { monitorKey } from '#fold/sources/troubles/heard-sources.ts';
 import { configOf } from '#state/match/routing.ts';
 import type { State } from '#state/state.ts';
@@ -14,6 +15,7 @@ import { CheckWatch } from './checks.ts';
 import type { Finding, Scene } from './finding.ts';
 import { onCallFindings } from './on-call.ts';
 import { lastResorts, unreachedAlerts } from './reach.ts';
+import { endsByEdit } from './recoveries.ts';
 import { TroubleReports, troubleRows } from './reports.ts';
 import {
   failingMonitors,
@@ -80,7 +82,9 @@ function* readingFindings(scene: Scene, checks: CheckWatch): Interruptible<reado
 /** One leader's watch over the cluster. It remembers only how long findings have lasted, so a new leader makes a new watch. */
 export class ClusterWatch {
   readonly #checks = new CheckWatch();
-  readonly #reports = new TroubleReports(CLUSTER);
+  readonly #reports = new TroubleReports(CLUSTER, (state, alert) =>
+    endsByEdit(state, alert, this.#checks),
+  );
 
   /** Returns the command to append, or null. `more` has the findings that the leader knows from outside the state. */
   *look(
@@ -96,10 +100,14 @@ export class ClusterWatch {
     const scene: Scene = {
       ...at,
       config: configOf(state).command.config,
+      alertTally: yield* alertCounts(state),
       isRaised: (kind, subject) => raised.has(`${kind} ${subject}`),
     };
     const findings = [...more];
     for (const find of FINDERS) findings.push(...(yield* find(scene, this.#checks)));
-    return this.#reports.next(state, now, findings, yield* lastResorts(scene));
+    return this.#reports.next(state, now, findings, {
+      lastResorts: yield* lastResorts(scene),
+      checks: yield* this.#checks.unrecordedPasts(scene),
+    });
   }
 }

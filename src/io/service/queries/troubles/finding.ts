@@ -5,6 +5,7 @@ import type { Trouble } from '#base/ports/troubles.ts';
 import type { Config } from '#commands/config/config.ts';
 import type { Labels } from '#commands/labels.ts';
 import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
+import type { AlertTally } from '#fold/sources/conditions/check-census.ts';
 import type { State } from '#state/state.ts';
 
 /** Every {@link Trouble} of a node is a finding. Findings with the same kind and subject are one alert. */
@@ -28,6 +29,8 @@ export interface Finding extends Pick<
 /** What the leader's finders examine. */
 export interface Scene extends StateAtTime<State> {
   readonly config: Config;
+  /** The pending and the firing alerts of each check. */
+  readonly alertTally: AlertTally;
   /** Whether the alert of a finding fires already. */
   readonly isRaised: (kind: string, subject: string) => boolean;
 }

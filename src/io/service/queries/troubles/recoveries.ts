@@ -2,7 +2,6 @@
 
 import { LOST_SOURCE } from '#commands/cluster/troubles.ts';
 import { labelValue } from '#commands/labels.ts';
-import { checksByName } from '#fold/sources/conditions/check-census.ts';
 import { ruleIndexOf } from '#fold/sources/prometheus/definitions.ts';
 import { monitorKey } from '#fold/sources/troubles/heard-sources.ts';
 import { monitorsOf } from '#state/config/placement.ts';
@@ -10,10 +9,10 @@ import type { Alert, State } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
 import { awaitsEvaluation, ruleStatus } from '#views/prometheus/views.ts';
 import { monitorStatus } from '../sources/monitors.ts';
-import { hasNoData } from './checks.ts';
+import type { CheckWatch } from './checks.ts';
 
 /** Whether the state shows that `subject` has worked since log time `since`, given that its finding has ended. */
-type HasWorked = (state: State, subject: string, since: number) => boolean;
+type HasWorked = (state: State, subject: string, since: number, checks: CheckWatch) => boolean;
 
 /** An edit that ends a trouble of any other kind has repaired it. */
 const HAS_WORKED: Readonly<Record<string, HasWorked>> = {
@@ -34,19 +33,16 @@ const HAS_WORKED: Readonly<Record<string, HasWorked>> = {
         const row = rule.name === subject ? ruleStatus(state, rule.id) : undefined;
         return row !== undefined && !awaitsEvaluation(row);
       }),
-  // The finding of a check ends when the check has a value, or when it gets a `no_data` that handles the silence.
-  'blind-check': (state, subject) => {
-    const checks = checksByName(state).get(subject);
-    return checks !== undefined && !hasNoData(checks, 'resolve') && !hasNoData(checks, 'fire');
-  },
+  'blind-check': (_state, subject, _since, checks) => checks.works(subject),
 };
 
 /** Whether the configuration has changed since a trouble's alert began, and nothing shows that the trouble's source works again. */
-export function endsByEdit(state: State, { labels, startsAt }: Alert): boolean {
+export function endsByEdit(state: State, { labels, startsAt }: Alert, checks: CheckWatch): boolean {
   const { config } = state;
   const editedAt = Math.max(config?.at ?? 0, config?.command.config.defined?.at ?? 0);
   const hasWorked = HAS_WORKED[labelValue(labels, 'kind')];
   return (
-    editedAt >= startsAt && hasWorked?.(state, labelValue(labels, 'subject'), startsAt) === false
+    editedAt >= startsAt &&
+    hasWorked?.(state, labelValue(labels, 'subject'), startsAt, checks) === false
   );
 }

@@ -20,11 +20,10 @@ import {
   sameLabels,
   type Labels,
 } from '#commands/labels.ts';
-import type { State } from '#state/state.ts';
+import type { Alert, State } from '#state/state.ts';
 import { entries, existing, get } from '#state/store/table.ts';
 import type { TroubleRow } from '#state/tables/troubles.ts';
 import type { Finding } from './finding.ts';
-import { endsByEdit } from './recoveries.ts';
 
 /** Whoever repairs a mistake within this time hears nothing of it. */
 const WAIT_MS = 5 * MINUTE_MS;
@@ -64,15 +63,20 @@ export function troubleRows({ troubles }: State): readonly (readonly [string, Tr
   return [...entries(troubles)];
 }
 
+/** Whether an edit, and not a recovery, has ended the finding of an alert. */
+type EndsByEdit = (state: State, alert: Alert) => boolean;
+
 export class TroubleReports {
   readonly #reporter: string;
+  readonly #endsByEdit: EndsByEdit;
   /** Since when each present finding has lasted, by the fingerprint of its alert. */
   #since = new Map<string, number>();
   #startedAt: number | undefined;
   #reportedAt = -Infinity;
 
-  constructor(reporter: string) {
+  constructor(reporter: string, endsByEdit: EndsByEdit = () => false) {
     this.#reporter = reporter;
+    this.#endsByEdit = endsByEdit;
   }
 
   /** Returns the command to append at log time `now`, or null if the state agrees with the findings. */
@@ -80,7 +84,7 @@ export class TroubleReports {
     state: State,
     now: number,
     findings: readonly Finding[],
-    lastResorts: ReportTroubles['lastResorts'] = [],
+    { checks = [], lastResorts = [] }: Partial<ReportTroubles> = {},
   ): ReportTroubles | null {
     const reporter = this.#reporter;
     const raised = new Map(
@@ -89,7 +93,9 @@ export class TroubleReports {
     const isSettling = now - (this.#startedAt ??= now) < SETTLE_MS;
     const wanted = this.#dueTroubles(state, now, findings);
     const ended = [...raised].filter(([key]) => !wanted.has(key));
-    const recovered = ended.filter(([key]) => !endsByEdit(state, existing(state.alerts, key)));
+    const recovered = ended.filter(
+      ([key]) => !this.#endsByEdit(state, existing(state.alerts, key)),
+    );
     const isByEdit = !isSettling && recovered.length < ended.length;
     // All troubles that one command ends have the same cause, so recoveries wait for the next command.
     const kept = isSettling ? ended : isByEdit ? recovered : [];
@@ -101,11 +107,18 @@ export class TroubleReports {
       return row?.reporters[0] === reporter && !sameLabels(row.annotations, annotations);
     });
     const areTextsDue = hasNewTexts && now - this.#reportedAt >= TEXTS_EVERY_MS;
-    if (hasSameAlerts && lastResorts.length === 0 && !areTextsDue) return null;
+    if (hasSameAlerts && lastResorts.length + checks.length === 0 && !areTextsDue) return null;
     this.#reportedAt = now;
     const troubles = listed.map(([, each]) => each);
     const cause = isByEdit && { endCause: 'check changed' as const };
-    return { kind: 'troubles', reporter, troubles, lastResorts, ...cause };
+    return {
+      kind: 'troubles',
+      reporter,
+      troubles,
+      lastResorts,
+      ...cause,
+      ...(checks.length > 0 && { checks }),
+    };
   }
 
   /** Returns the findings that fire or have lasted long enough, the critical findings first. */

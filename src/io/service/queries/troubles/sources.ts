@@ -16,7 +16,7 @@ import {
   STEADY_BEATS,
 } from '#fold/sources/troubles/heard-sources.ts';
 import { textSetting } from '#state/config/settings.ts';
-import { integrationsOf, routesOf, routingOf } from '#state/match/routing.ts';
+import { integrationsOf, routesOf, routingOf, type RouteNode } from '#state/match/routing.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { entries, get } from '#state/store/table.ts';
 import type { HeardStream, HeardWatchdog } from '#state/tables/troubles.ts';
@@ -90,14 +90,22 @@ export function* lostWatchdogs(scene: Scene): Interruptible<readonly Finding[]> 
   return found.map((each) => ({ ...each, isCovered: true }));
 }
 
-/** The root route takes every alert that no other route wants, so its channel is no sign that somebody expects the watchdog. */
+/** A route that takes the watchdog among other alerts, such as the route of a team, is no sign that somebody expects it. */
 function hasOwnWatcher({ config }: Scene, { labels }: HeardWatchdog): boolean {
   const routing = routingOf(config);
   return routesOf(routing, labels, null).some(
-    ({ route }) =>
-      route.matchers.length > 0 &&
-      route.receiver !== config.route.receiver &&
-      integrationsOf(routing, route.receiver).length > 0,
+    (node) =>
+      asksForName(node) &&
+      node.route.receiver !== config.route.receiver &&
+      integrationsOf(routing, node.route.receiver).length > 0,
+  );
+}
+
+/** Whether the route, or a route above it, takes alerts by their `alertname`. */
+function asksForName({ parent, route }: RouteNode): boolean {
+  return (
+    route.matchers.some(({ name, op }) => name === 'alertname' && op.startsWith('=')) ||
+    (parent !== null && asksForName(parent))
   );
 }
 
@@ -123,11 +131,19 @@ function isPrometheusReported(scene: Scene, lastAt: number): boolean {
   );
 }
 
-/** Whether a check is about this series of the monitor. A pattern such as `*.*` matches the series only by chance. */
-function isWatched({ state }: Scene, { name, pollFrom }: Monitor, series: string): boolean {
+/**
+ * Whether a check that is about this series of the monitor has a pending or firing alert. A pattern such as `*.*` matches the
+ * series only by chance.
+ */
+function isWatched(
+  { alertTally, state }: Scene,
+  { name, pollFrom }: Monitor,
+  series: string,
+): boolean {
   const tag = pollFrom === 'all' ? `;member=${get(state.polls, name)?.failures[0]?.part}` : '';
   return checksWatching(state, `${name}.${series}${tag}`).some(
     (each) =>
+      alertTally.has(each.id) &&
       !('glob' in each && each.check.condition.kind === 'missing') &&
       inputsOf(each).some(({ pattern }) => pattern.includes(`.${series}`)),
   );
@@ -148,7 +164,8 @@ export function* failingMonitors(scene: Scene): Interruptible<readonly Finding[]
     const isSilent = heard !== undefined && (lastPollAt ?? 0) - heard.lastAt > 2 * HEARD_EVERY_MS;
     // While Prometheus answers, each failing rule is a trouble of its own.
     const hasFailingRule = heard !== undefined && !isSilent && withFailingRules.has(name);
-    if (hasFailingRule || isWatched(scene, monitor, 'up')) continue;
+    if (hasFailingRule) continue;
+    const hasOwnAlert = isWatched(scene, monitor, 'up');
     const problem = `The monitor ${name} fails: ${sentence(reason)}`;
     const consequence = !isSourceMonitor(monitor)
       ? 'No check watches this monitor, so no other alert says so.'
@@ -159,6 +176,7 @@ export function* failingMonitors(scene: Scene): Interruptible<readonly Finding[]
       const source = lostSource(scene, monitorKey(name), Math.max(heard.lastAt, failingSince ?? 0));
       lost.push({
         ...source,
+        isCovered: source.isCovered || hasOwnAlert,
         isCritical: true,
         problem,
         consequence,
@@ -167,7 +185,7 @@ export function* failingMonitors(scene: Scene): Interruptible<readonly Finding[]
     }
     // A monitor that has failed in part keeps its warning when it is lost or forgotten, because the end would read as a recovery.
     const finding = { kind: 'failing-monitor', subject: name, problem, consequence, remedy };
-    const isCovered = isEarly || isSilent || isForgotten;
+    const isCovered = isEarly || isSilent || isForgotten || hasOwnAlert;
     failing.push({ ...finding, isCovered, ...(failingSince !== null && { waitMs: 0 }) });
   }
   return [...lost, ...withOthers(scene, failing, 'monitors')];

@@ -9,6 +9,7 @@ import {
 import { fingerprint, labelsText, labelValue, sameLabels } from '#commands/labels.ts';
 import type { ClosePage } from '#commands/on-call/pages.ts';
 import { audit } from '#state/audit.ts';
+import { raisesTroubles } from '#state/config/trouble-alerts.ts';
 import { hasRule } from '#state/fold-rules.ts';
 import type { Alert } from '#state/state.ts';
 import { compareStrings } from '#state/store/compare-strings.ts';
@@ -19,7 +20,7 @@ import { withdrawAlert } from '../../alerting/life-cycle/raised-alerts.ts';
 import { forgetSource } from './heard-sources.ts';
 
 export function* reportTroubles(tx: Transaction, command: ReportTroubles): Interruptible<void> {
-  const { endCause, lastResorts, reporter, troubles } = command;
+  const { checks = [], endCause, lastResorts, reporter, troubles } = command;
   if (!hasRule(tx, 'troubleAlerts')) return;
   const reported = new Map(troubles.map((each) => [fingerprint(each.labels), each]));
   for (const [key, trouble] of reported) yield raise(tx, key, trouble, reporter);
@@ -41,6 +42,11 @@ export function* reportTroubles(tx: Transaction, command: ReportTroubles): Inter
     if (tx.get('alerts', key)?.resolved !== false || tx.config === null) continue;
     tx.update('alerts', key, (alert) => void (alert.lastResort = to));
     tx.alertsToMove.add(key);
+  }
+  for (const { key, past } of raisesTroubles(tx) ? checks : []) {
+    yield;
+    if (past === 'none') tx.remove('heardSources', key);
+    else tx.put('heardSources', key, { kind: 'check', lastAt: tx.at, past });
   }
 }
 

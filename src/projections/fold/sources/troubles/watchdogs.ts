@@ -49,7 +49,7 @@ function keyOf(labels: Labels): string {
 
 /** Returns the recorded watchdogs. The watchdog that has delivered last comes first. */
 function watchdogsOf(tx: Transaction): readonly Entry[] {
-  // oxlint-disable-next-line walks/interruptible -- at most WATCHDOGS_MAX rows, and one row for each source monitor
+  // oxlint-disable-next-line walks/interruptible -- at most WATCHDOGS_MAX rows, and one small row for each source monitor and each check
   return [...tx.entries('heardSources')]
     .filter((entry): entry is [string, HeardWatchdog] => entry[1].kind === 'watchdog')
     .sort(([aKey, a], [bKey, b]) => b.lastAt - a.lastAt || compareStrings(aKey, bKey));

@@ -1,6 +1,6 @@
 /** The tables behind the alert `TocsinTrouble`: the reported troubles, and the sources whose silence is a trouble. */
 
-import type { ReportedTrouble } from '#commands/cluster/troubles.ts';
+import type { CheckPast, ReportedTrouble } from '#commands/cluster/troubles.ts';
 import { labelsText, type Labels } from '#commands/labels.ts';
 import { entries, type Table } from '../store/table.ts';
 import { keyed, section } from './layout.ts';
@@ -27,8 +27,17 @@ export const TROUBLES = {
   ),
 } as const;
 
-/** A source that has worked, keyed by the name that its trouble gives it. All times are log times. */
-export type HeardSource = HeardStream | HeardMonitor | HeardWatchdog;
+/** A source that has worked. Unless it is a check, its key is the name that its trouble gives it. All times are log times. */
+export type HeardSource = HeardStream | HeardMonitor | HeardWatchdog | HeardCheck;
+
+/**
+ * A check that has had a value. The leader records it, so that the next leader can tell a misspelt pattern from a rare counter.
+ * `lastAt` is the time of the record.
+ */
+interface HeardCheck extends Heard {
+  readonly kind: 'check';
+  readonly past: Exclude<CheckPast, 'none'>;
+}
 
 interface Heard {
   /** When the source last delivered. The time is rounded down by up to half a minute. */
