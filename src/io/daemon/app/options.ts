@@ -13,10 +13,10 @@ export interface HostPort {
 }
 
 /**
- * What a restart does about damage that the previous daemon found. `check-log` needs no extra action, because every
- * start checks the log.
+ * What a restart does about damage that the previous daemon found. `check-log` and `reopen-snapshots` need no extra
+ * action, because every start checks the log and opens the snapshot store.
  */
-export type Remedy = 'check-log' | 'rebuild-snapshots' | 'rejoin';
+export type Remedy = 'check-log' | 'rebuild-snapshots' | 'rejoin' | 'reopen-snapshots';
 
 export interface DaemonOptions {
   /** The flag names to use in error messages. Empty if the node was started with `tocsin start`. */

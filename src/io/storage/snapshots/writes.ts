@@ -9,7 +9,7 @@ import { INCOMING_KEY, manifestKey, ownHashOf, readingsKey, RECEIVED_KEY } from 
 import type { KeyValues, KeyValueWrite } from './key-value.ts';
 import { newestNote } from './newest.ts';
 
-/** Thrown when a write has failed. The store refuses all further writes, and the process must exit. */
+/** Thrown when a write has failed. The store refuses all further writes until it is opened again. */
 export class SnapshotWriteFailed extends Error {
   readonly code = 'snapshot-write-failed';
 }
@@ -103,7 +103,7 @@ export class SnapshotWrites {
     } catch (error) {
       this.#failure = new SnapshotWriteFailed(
         `${this.#db.location} cannot be written: ${(error as Error).message}. Nothing more is written ` +
-          'to it by this process: check the disk, then restart',
+          'to it until the node starts again: check the disk',
         { cause: error },
       );
       throw this.#failure;

@@ -141,7 +141,7 @@ describe('a failed write', () => {
       .catch((error: unknown) => error);
     expect(failed).toBeInstanceOf(SnapshotWriteFailed);
     expect(failed).toMatchObject({ code: 'snapshot-write-failed' });
-    expect(String(failed)).toContain('check the disk, then restart');
+    expect(String(failed)).toContain('until the node starts again: check the disk');
 
     // When it comes back, nothing more is written.
     await rename(`${folder}-away`, folder);

@@ -1,6 +1,6 @@
 /**
  * Heals damaged data by restarting the daemon within the same process. This covers damage that is found while the node
- * runs, and the loss of the node's vote record.
+ * runs, the loss of the node's vote record, and a snapshot store that a full disk has interrupted.
  *
  * Damaged data is moved aside and never deleted. A node without other members never gives up its data.
  */
@@ -10,6 +10,7 @@ import path from 'node:path';
 import { unlessMissing } from '#base/lib/missing-files.ts';
 import type { Logger } from '#base/ports/system.ts';
 import { LogDamaged } from '#log/damage.ts';
+import { DISK_FULL } from '#storage/snapshots/leveldb/lock.ts';
 import { SnapshotWriteFailed } from '#storage/snapshots/store.ts';
 import type { DaemonOptions, Remedy } from '../options.ts';
 import { MustRejoin } from '../process/startup-error.ts';
@@ -33,7 +34,8 @@ export function optionsToHeal(
   const remedy = error instanceof Error ? remedyFor(error, options) : null;
   const starts = (options.healing?.starts ?? 0) + 1;
   if (remedy === null || starts > HEALING_STARTS_MAX) return null;
-  logger.error('data damaged: this node starts again to heal it', {
+  const what = remedy === 'reopen-snapshots' ? 'snapshot store interrupted' : 'data damaged';
+  logger.error(`${what}: this node starts again to heal it`, {
     problem: (error as Error).message,
     remedy,
   });
@@ -43,7 +45,9 @@ export function optionsToHeal(
 function remedyFor(error: Error, options: DaemonOptions): Remedy | null {
   if (error instanceof MustRejoin) return isMeantToBeAlone(options) ? null : 'rejoin';
   if (error instanceof LogDamaged) return 'check-log';
-  const isFolderGone = error instanceof SnapshotWriteFailed && /no such file/i.test(error.message);
+  const isOfWrite = error instanceof SnapshotWriteFailed;
+  if (isOfWrite && DISK_FULL.test(error.message)) return 'reopen-snapshots';
+  const isFolderGone = isOfWrite && /no such file/i.test(error.message);
   return isFolderGone || LEVEL_DAMAGE.test(error.message) ? 'rebuild-snapshots' : null;
 }
 

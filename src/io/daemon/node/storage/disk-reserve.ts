@@ -106,6 +106,12 @@ export class DiskReserve {
     return this.#freeBytes() - bytes > neededBytes;
   }
 
+  /** Measures the disk afresh, and resolves to whether it has no room for a snapshot. */
+  async isOutOfRoom(): Promise<boolean> {
+    await this.#measure();
+    return !this.hasRoomFor(0);
+  }
+
   /** Whether the disk has been below its reserve lately. */
   isShort(): boolean {
     return this.#shortage !== null;

@@ -327,8 +327,12 @@ export class Housekeeping {
         this.#enforceRetention();
       }
     } catch (error) {
+      // Another program may have filled the disk since the last measurement. The store then refuses all writes until a
+      // restart, which must wait for room: so the next snapshot after the shortage reports the failure.
+      const canWait = 'code' in (error as Error) && (await this.reserve.isOutOfRoom());
       this.#due = null;
-      this.#modules.onFailure(error as Error);
+      if (canWait) this.#tryLater('snapshot not written', error as Error);
+      else this.#modules.onFailure(error as Error);
     } finally {
       this.#saving = null;
     }

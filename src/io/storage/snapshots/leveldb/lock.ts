@@ -24,7 +24,7 @@ export type LockResult =
   | { readonly ok: false; readonly code: 'in-use' | 'unusable'; readonly message: string };
 
 /** Matches LevelDB's errors for a full disk, which have no error code of their own. */
-const DISK_FULL = /no space left on device|quota exceeded/i;
+export const DISK_FULL = /no space left on device|quota exceeded/i;
 
 /** Takes the lock of a data directory, and creates the directory if it is missing. */
 export async function lockDataDirectory(dataDirectory: string): Promise<LockResult> {
