@@ -22,6 +22,13 @@ export async function runNode(options: Omit<DaemonOptions, 'programs'>): Promise
     stop.abort();
   });
   const memoryLimitBytes = options.memoryLimitBytes ?? cgroupMemoryLimit();
+  // Once a flag of V8 has changed, V8 rejects the compiled code that Node.js has for its own modules. So load them first.
+  await Promise.all([
+    import('node:http'),
+    import('node:http2'),
+    import('node:https'),
+    import('node:zlib'),
+  ]);
   tuneHeapFor(memoryLimitBytes);
   const { runDaemon } = await import('#daemon/app/daemon.ts');
   const programs = {
