@@ -171,7 +171,7 @@ receivers: [{name: nobody}, {name: chat, ntfy_configs: [{api_url: '${watch.team.
     expect(await passes(watch, 30 * MINUTE)).toMatchInlineSnapshot(`
       [
         "ana quiet: [FIRING:1] TocsinTrouble on silent-sender (warning) | The sender of Slow has stopped sending, and has reported no recovery. | These problems may remain, and new alerts may not arrive. Check that the sender runs. If Prometheus sends an alert named Watchdog, its loss pages. | Labels: kind=silent-sender | Escalation can-wait, step 1.",
-        "ana quiet: [EXPIRED] TocsinTrouble on silent-sender (warning) is no longer reported by its sender. The problem may remain. | No recovery was reported. | The problem was: The sender of Slow has stopped sending, and has reported no recovery.",
+        "ana quiet: [EXPIRED] TocsinTrouble on silent-sender (warning) is no longer detected. The problem may remain. | No recovery was reported. | The problem was: The sender of Slow has stopped sending, and has reported no recovery.",
       ]
     `);
   });

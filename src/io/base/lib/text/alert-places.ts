@@ -51,7 +51,7 @@ function withoutIntakeLabels(labels: Labels): Labels {
   );
 }
 
-function isTrouble(labels: Labels): boolean {
+export function isTrouble(labels: Labels): boolean {
   return labelValue(labels, 'alertname') === TROUBLE_ALERT_NAME;
 }
 

@@ -7,6 +7,7 @@
  * reports the downgrade, so a channel that serves both policies hears of it twice.
  */
 
+import { isTrouble } from '#base/lib/text/alert-places.ts';
 import { counted } from '#base/lib/text/counted.ts';
 import { ENDING_WORDS, endedBy, UNRECOVERED_ENDINGS } from '#base/lib/text/endings.ts';
 import { severityBeforeRise } from '#base/lib/text/intake-text.ts';
@@ -312,7 +313,9 @@ function unrecoveredLines({ phrases, unrecovered }: Story, max: number): readonl
     if (ending === 'test expired')
       return `${phrases.names(alerts, max)} was a test, and has ended without an answer.`;
     const words = {
-      expired: `${is} no longer reported by ${its} sender`,
+      expired: alerts.kinds.every(({ first }) => isTrouble(first[0].labels))
+        ? `${is} no longer detected`
+        : `${is} no longer reported by ${its} sender`,
       'page expired': `${was} not closed within a day`,
       edited: `${was} ended by a change of the configuration`,
       forgotten: `${was} ended by ${authors}, who told Tocsin to forget ${its} series`,
