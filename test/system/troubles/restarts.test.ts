@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { passes, REFUSED, withLostPrometheus } from './cases.ts';
-import { MINUTE, Watch } from './watch.ts';
+import { HOUR, MINUTE, Watch } from './watch.ts';
 
 describe('a new process', () => {
   test('neither repeats nor ends a trouble that goes on', async () => {
@@ -36,4 +36,16 @@ test.each([
   watch.troubles = [REFUSED];
   await watch.pass(10 * MINUTE);
   expect(watch.harness.node.view().state.alerts.size).toBe(count);
+});
+
+test('a step of the clock makes no trouble due', async () => {
+  const watch = await Watch.start();
+  watch.troubles = [{ ...REFUSED, isCritical: false }];
+  await watch.pass(MINUTE);
+  const { clock } = watch.harness;
+  const previousAt = clock.now();
+  clock.advance(HOUR);
+  watch.fold({ kind: 'lead', node: 'n1', previousAt, stepMs: HOUR });
+  expect(await passes(watch, 3 * MINUTE)).toEqual([]);
+  expect(await passes(watch, 3 * MINUTE)).toEqual([expect.stringMatching(/^ana quiet/)]);
 });

@@ -20,6 +20,7 @@ import {
   sameLabels,
   type Labels,
 } from '#commands/labels.ts';
+import { listenedMs } from '#fold/sources/troubles/heard-sources.ts';
 import type { Alert, State } from '#state/state.ts';
 import { entries, existing, get } from '#state/store/table.ts';
 import type { TroubleRow } from '#state/tables/troubles.ts';
@@ -136,7 +137,8 @@ export class TroubleReports {
         const labels = troubleLabels(finding, severity, state.config?.command.config.shard);
         const key = fingerprint(labels);
         if (!isCovered && severity === isCritical) since.set(key, this.#since.get(key) ?? now);
-        const isDue = now - (since.get(key) ?? Infinity) >= waitMs;
+        const beganAt = since.get(key);
+        const isDue = beganAt !== undefined && listenedMs(state.facts, beganAt, now) >= waitMs;
         if ((isDue || get(state.troubles, key) !== undefined) && !due.has(key))
           due.set(key, reportOf(labels, finding));
       }
