@@ -21,6 +21,8 @@ people: [{name: ana, webhook_configs: [{url: '${channel.url}/ana'}]}]
 escalations:
 - {name: ops, steps: [{notify: [ana]}]}
 - {name: can-wait, urgency: low, steps: [{notify: [ana]}]}
+# Until the subscription is saved, a critical alert reaches nobody. On a slow machine, that trouble would page Ana.
+trouble_alerts: false
 `,
       }),
     ]);

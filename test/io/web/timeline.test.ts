@@ -18,7 +18,9 @@ people: [{name: ana, webhook_configs: [{url: '${channel.url}/ana'}]}, {name: ben
 escalations: [{name: ops, steps: [{notify: [ana], wait: 1h}, {notify: [ben], wait: 1h}]}]
 subscriptions: [{name: all, matchers: ['severity="critical"'], escalation: ops}]
 route: {receiver: default, group_by: [alertname], group_wait: 0s, group_interval: 1s}
-receivers: [{name: default}]`,
+receivers: [{name: default}]
+# The alert Typo reaches nobody. On a slow machine, that trouble would page Ana.
+trouble_alerts: false`,
   });
   onTestFinished(async () => {
     await browser.close();
