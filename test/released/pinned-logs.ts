@@ -87,8 +87,10 @@ export function* statesOf(
 export function rootsOf(states: Iterable<State>, fold = TODAY): Roots {
   const [pageHashes, all] = [new fold.PageHashes(), createHash('sha256')];
   let last = '';
+  let hashed: State | undefined;
   for (const state of states) {
-    last = fold.rootOf(state, pageHashes);
+    // An entry that changes nothing leaves the same object.
+    if (state !== hashed) last = fold.rootOf((hashed = state), pageHashes);
     all.update(last);
   }
   return { last, all: all.digest('hex') };

@@ -5,6 +5,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
+import { envOfNode } from '../../support/code-cache.ts';
 import { configuration, play, sendReadings, startSink } from './scenario.ts';
 
 export interface Night {
@@ -52,7 +53,7 @@ export async function startNode(
       ...free,
       ...flags.map((flag) => flag.replace(/^FOLDER(?=\/)/, folder)),
     ],
-    { stdio: ['ignore', 'ignore', 'pipe'] },
+    { env: envOfNode(), stdio: ['ignore', 'ignore', 'pipe'] },
   );
   const ended = new Promise<void>((resolve) => node.once('exit', () => resolve()));
   const log: string[] = [];

@@ -15,6 +15,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { onTestFailed, onTestFinished } from 'vitest';
+import { envOfNode } from '../../support/code-cache.ts';
 import { freePort } from '../../support/ports.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '../../..');
@@ -216,6 +217,7 @@ export async function start(options: StartOptions): Promise<Daemon> {
 /** Starts a node with the command line of Alertmanager. */
 export async function startAsAlertmanager(flags: readonly string[]): Promise<Daemon> {
   const child = spawn(process.execPath, [MAIN, 'alertmanager', ...flags], {
+    env: envOfNode(),
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   onTestFinished(() => void child.kill('SIGKILL'));
@@ -259,7 +261,7 @@ export function spawnDaemon(options: StartOptions): ChildProcess {
   const child = spawn(program, rest, {
     cwd: options.cwd,
     stdio: ['ignore', 'pipe', 'pipe'],
-    env: { ...process.env, ...options.env, NODE_OPTIONS: nodeOptions.join(' ').trim() },
+    env: { ...envOfNode(), ...options.env, NODE_OPTIONS: nodeOptions.join(' ').trim() },
   });
   onTestFinished(() => void child.kill('SIGKILL'));
   return child;

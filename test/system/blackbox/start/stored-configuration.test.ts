@@ -6,6 +6,7 @@ import { appendFile, mkdir, readFile, rename, rm, writeFile } from 'node:fs/prom
 import { expect, it, onTestFinished } from 'vitest';
 import { BUILT_IN } from '../../../../src/io/daemon/app/config/built-in.ts';
 import { readConfiguration } from '../../../../src/io/daemon/app/config/configuration.ts';
+import { envOfNode } from '../../../support/code-cache.ts';
 import { freePort } from '../../../support/ports.ts';
 import { inProcess } from '../in-process.ts';
 import {
@@ -39,7 +40,11 @@ async function receiversOf(node: Daemon): Promise<readonly string[]> {
 
 function startWithoutFile(cwd: string, ...flags: readonly string[]): Promise<Daemon> {
   const [program = '', ...args] = [...PROGRAM, 'start', ...FREE, ...flags];
-  const child = spawn(program, args, { cwd, stdio: ['ignore', 'ignore', 'pipe'] });
+  const child = spawn(program, args, {
+    cwd,
+    env: envOfNode(),
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
   onTestFinished(() => void child.kill('SIGKILL'));
   return listening(child, cwd);
 }
