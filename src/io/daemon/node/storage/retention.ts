@@ -133,11 +133,16 @@ export class Retention {
   }
 
   async enforce(): Promise<void> {
-    const ageLimit = await this.#enforceAge();
-    await this.#enforceBytes(ageLimit);
-    await this.#modules.reserve?.restore((lackingBytes, space) =>
-      this.#freeDisk(lackingBytes, space, ageLimit),
-    );
+    // A snapshot store that has met a full disk refuses all writes. The node must still delete its backups and its log.
+    let ageLimit: AgeLimit = { expiredAt: 0, grace: null };
+    try {
+      ageLimit = await this.#enforceAge();
+      await this.#enforceBytes(ageLimit);
+    } finally {
+      await this.#modules.reserve?.restore((lackingBytes, space) =>
+        this.#freeDisk(lackingBytes, space, ageLimit),
+      );
+    }
   }
 
   /** Returns the free space that a compaction of the snapshot store may need. */
@@ -326,13 +331,12 @@ export class Retention {
     });
   }
 
-  /** Drops the snapshots before the one at `index`, then the log before it. */
+  /** Drops the snapshots before the one at `index`, then the log before it. The log goes even if the snapshots cannot. */
   async #beginAt(index: number): Promise<void> {
     const { snapshots } = this.#modules;
     const stock = await snapshots.list();
     const kept = stock.good.map((each) => each.index).filter((each) => each >= index);
-    await snapshots.drop(droppedFrom(stock, kept));
-    await this.#cut(index);
+    await snapshots.drop(droppedFrom(stock, kept)).finally(() => this.#cut(index));
   }
 
   async #cut(index: number): Promise<number> {

@@ -1,7 +1,7 @@
 /** The reserve of the disk, with a real log and snapshot store on a disk whose free space the test computes. */
 
 import { setImmediate } from 'node:timers/promises';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { DAY_MS, MINUTE_MS } from '../../../../../src/io/base/lib/time/durations.ts';
 import { DiskReserve } from '../../../../../src/io/daemon/node/storage/disk-reserve.ts';
 import { Retention } from '../../../../../src/io/daemon/node/storage/retention.ts';
@@ -22,7 +22,8 @@ const ignore = (): void => undefined;
 async function nodeOn(totalBytes: number, freeBytes: number) {
   const clock = new HandClock(10 * DAY_MS);
   const log = await open(createSimulatedDisk());
-  const snapshots = await openSimulated(new SimulatedDatabase());
+  const database = new SimulatedDatabase();
+  const snapshots = await openSimulated(database);
   for (let day = 1; day <= 10; day++) {
     await log.append({ entries: [entry(day, 1, DAY_BYTES)] });
     await snapshots.save(INITIAL_STATE, { ...META, index: day, at: day * DAY_MS });
@@ -46,7 +47,7 @@ async function nodeOn(totalBytes: number, freeBytes: number) {
     dataDisk,
     logBytes: () => log.bytes,
     compactionBytes: () => 0,
-    onLack: () => void (enforcing = retention.enforce()),
+    onLack: () => void (enforcing = retention.enforce()).catch(ignore),
   });
   const retention = new Retention(
     { snapshotEntries: 1, retentionBytes: 20e9, retentionMs: 14 * DAY_MS },
@@ -73,7 +74,7 @@ async function nodeOn(totalBytes: number, freeBytes: number) {
   await pass(0);
   const days = () => log.lastIndex - log.firstIndex + 1;
   const trouble = () => reserve.troubles('n1')[0];
-  return { days, free, leaveFree, pass, reserve, trouble, world };
+  return { database, days, free, leaveFree, pass, reserve, trouble, world };
 }
 
 test.each([
@@ -100,6 +101,21 @@ describe('on a disk that the node itself fills,', () => {
     await node.pass(1_000);
     expect([node.days(), node.world.backups]).toEqual([9, 1]);
     expect(await node.free()).toBeGreaterThan(225_000);
+  });
+
+  test('older backups and the oldest log go, even if the snapshot store takes no more writes', async () => {
+    const node = await nodeOn(1.5e6, 400_000);
+    vi.spyOn(node.database, 'batch').mockRejectedValue(new Error('No space left on device'));
+    await node.leaveFree(1_000);
+    // After these days, the first snapshots are also too old.
+    await expect(node.pass(7 * DAY_MS)).rejects.toThrow('No space left');
+    const days = node.days();
+    expect(days).toBeLessThan(10);
+
+    await node.leaveFree(1_000);
+    await expect(node.pass(10_000)).rejects.toThrow('No space left');
+    expect(node.world.backups).toBe(1);
+    expect(node.days()).toBeLessThan(days);
   });
 
   test('the trouble outlasts a deletion, and ends after a day without one', async () => {
