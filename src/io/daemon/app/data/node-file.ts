@@ -134,7 +134,8 @@ export class NodeFile {
   change(changes: Partial<NodeFacts>): Promise<void> {
     this.#facts = { ...this.#facts, ...changes };
     const { directory, copies } = this.#paths;
-    this.#writing = this.#writing.then(async () => {
+    // Each write has all facts, so it may follow a write that has failed.
+    this.#writing = Promise.allSettled([this.#writing]).then(async () => {
       await write(directory, this.#facts);
       await write(copies, this.#facts);
     });
