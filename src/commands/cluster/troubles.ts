@@ -52,7 +52,7 @@ export const reportTroublesSchema = record(
   {
     /** Why the reporter's other troubles end, if nobody has seen them recover. */
     endCause: oneOf(['expired', 'check changed']),
-    /** The checks whose past has changed. `key` is a hash of the name and the patterns of a check. */
+    /** The checks whose past has changed. `key` is a hash of a check's name, patterns and expressions. */
     checks: list(record({ key: text(16), past: oneOf(CHECK_PASTS) }), CHECK_PASTS_MAX),
   },
 );

@@ -54,6 +54,13 @@ test('a check that gets readings, but has no value, is reported', async () => {
   ]);
 });
 
+test('a check that has worked is reported if an edit leaves it without a value', async () => {
+  const watch = await withCheck(`series: requests, ${AVERAGE}`);
+  await watch.pass(HOUR);
+  await watch.load(check("series: requests, value: '1 / (series - 1)'"));
+  expect(await passes(watch, 15 * MINUTE)).toEqual([expect.stringMatching(/cannot compute/)]);
+});
+
 test('a ratio is not reported while its service is idle, but when an input stops', async () => {
   const watch = await withCheck("series: {used: used, size: size}, value: 'used / size'");
   let size = 1;

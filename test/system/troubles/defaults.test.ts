@@ -237,6 +237,18 @@ describe('Graphite', () => {
     ]);
   });
 
+  test('fails, and a check that also reads its series fires for another reason: a page', async () => {
+    const inputs = 'series: {up: graphite.up, cpu: servers.a.cpu}, when: "max(up, 1h) == 1"';
+    const { answer, watch } = await polled(
+      `checks: [{name: Cpu, ${inputs}, value: cpu, above: 0}]`,
+    );
+    await watch.pass(5 * MINUTE);
+    answer('answered 502');
+    expect(await passes(watch, 14 * MINUTE)).toContainEqual(
+      expect.stringMatching(/^ana page.*monitor graphite/),
+    );
+  });
+
   test('is closed by hand: it is silent until it has worked again', async () => {
     const { answer, watch } = await polled('');
     await watch.pass(2 * MINUTE);

@@ -36,7 +36,7 @@ const KIND = 'blind-check';
 
 /** What the leader knows of all checks with one name. */
 interface Known {
-  /** A hash of the name and the patterns. After an edit of the patterns, the past of the check says nothing. */
+  /** A hash of the name, the patterns and the expressions. After an edit of them, the past of the check says nothing. */
   readonly key: string;
   readonly past: CheckPast;
   /** Since when the check has had a value and readings without a pause. Null if it lacks them now. */
@@ -68,8 +68,10 @@ export class CheckWatch {
     if (now - (this.#recordedAt ??= now) < RECORD_EVERY_MS) return [];
     this.#recordedAt = now;
     const pasts = new Map<string, CheckPast>();
-    for (const [key, { kind }] of entries(state.heardSources))
-      yield void (kind === 'check' && pasts.set(key, 'none'));
+    for (const [key, { kind }] of entries(state.heardSources)) {
+      yield;
+      if (kind === 'check') pasts.set(key, 'none');
+    }
     for (const { key, past } of this.#known.values()) {
       yield;
       if (past === recordedPast(state, key)) pasts.delete(key);
@@ -129,7 +131,8 @@ export class CheckWatch {
     works: boolean,
   ): Known {
     const patterns = checks.flatMap((each) => inputsOf(each).map(({ pattern }) => pattern));
-    const key = fingerprint([name, patterns.join()]);
+    const formulas = checks.map(({ check }) => ('when' in check ? [check.value, check.when] : []));
+    const key = fingerprint([name, JSON.stringify([patterns, formulas])]);
     const last = this.#known.get(name);
     const { past, worksSince } =
       last?.key === key ? last : { past: recordedPast(state, key), worksSince: null };

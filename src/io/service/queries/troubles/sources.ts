@@ -132,7 +132,7 @@ function isPrometheusReported(scene: Scene, lastAt: number): boolean {
 }
 
 /**
- * Whether a check that is about this series of the monitor has a pending or firing alert. A pattern such as `*.*` matches the
+ * Whether a check that is only about this series of the monitor has a pending or firing alert. A pattern such as `*.*` matches the
  * series only by chance.
  */
 function isWatched(
@@ -145,7 +145,7 @@ function isWatched(
     (each) =>
       alertTally.has(each.id) &&
       !('glob' in each && each.check.condition.kind === 'missing') &&
-      inputsOf(each).some(({ pattern }) => pattern.includes(`.${series}`)),
+      inputsOf(each).every(({ pattern }) => pattern.includes(`.${series}`)),
   );
 }
 
@@ -168,7 +168,7 @@ export function* failingMonitors(scene: Scene): Interruptible<readonly Finding[]
     const hasOwnAlert = isWatched(scene, monitor, 'up');
     const problem = `The monitor ${name} fails: ${sentence(reason)}`;
     const consequence = !isSourceMonitor(monitor)
-      ? 'No check watches this monitor, so no other alert says so.'
+      ? 'No check on this monitor has an alert.'
       : `The ${type === 'graphite' ? 'checks' : 'rules'} that need its data cannot fire.`;
     const remedy = 'Repair its target, or correct the monitor.';
     const isEarly = listenedMs(state.facts, failingSince ?? 0, now) < LOST_AFTER_MS;
