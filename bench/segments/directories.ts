@@ -28,7 +28,7 @@ export async function directoriesIn(
   { hours, ...values }: ValueOptions & { readonly hours: number },
 ): Promise<Directories> {
   const quick = await made(path.join(folder, 'quick'), async (directory) => {
-    const endsAt = Date.now() - (Date.now() % MINUTE_MS);
+    const endsAt = Math.floor(Date.now() / MINUTE_MS) * MINUTE_MS;
     const times = { beginsAt: endsAt - hours * HOUR_MS, endsAt, busyFrom: endsAt };
     await writeOrdinaryLoad({ directory, ...times, ...values, segmentBytesMax: SEGMENT_BYTES });
   });

@@ -4,7 +4,7 @@ import type { MockAccount, MockOverride } from '../opsgenie/description.ts';
 import { exampleAccount, named, NONE, rotation, schedule, user } from '../opsgenie/example.ts';
 
 export const HOUR_MS = 3_600_000;
-export const THIS_HOUR = Date.now() - (Date.now() % HOUR_MS);
+export const THIS_HOUR = Math.floor(Date.now() / HOUR_MS) * HOUR_MS;
 export const inHours = (hours: number): string =>
   new Date(THIS_HOUR + hours * HOUR_MS).toISOString();
 
