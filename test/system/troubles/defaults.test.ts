@@ -117,6 +117,8 @@ describe('Prometheus', () => {
 
   test.each([
     ['alertname="Watchdog"', 0],
+    ['alertname=~"Watchdog|DeadMansSwitch"', 0],
+    ['alertname=~".+"', 1],
     ['cluster="eu"', 1],
     ['severity!="critical"', 1],
   ])(

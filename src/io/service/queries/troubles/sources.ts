@@ -5,7 +5,7 @@ import { timeText } from '#base/lib/time/time-text.ts';
 import { LOST_SOURCE } from '#commands/cluster/troubles.ts';
 import type { Monitor } from '#commands/config/config.ts';
 import { CARBON } from '#commands/input/observe.ts';
-import { fingerprint } from '#commands/labels.ts';
+import { fingerprint, labelValue } from '#commands/labels.ts';
 import { checksByName, checksWatching, inputsOf } from '#fold/sources/conditions/check-census.ts';
 import {
   HEARD_EVERY_MS,
@@ -95,17 +95,20 @@ function hasOwnWatcher({ config }: Scene, { labels }: HeardWatchdog): boolean {
   const routing = routingOf(config);
   return routesOf(routing, labels, null).some(
     (node) =>
-      asksForName(node) &&
+      asksForName(node, labelValue(labels, 'alertname')) &&
       node.route.receiver !== config.route.receiver &&
       integrationsOf(routing, node.route.receiver).length > 0,
   );
 }
 
-/** Whether the route, or a route above it, takes alerts by their `alertname`. */
-function asksForName({ parent, route }: RouteNode): boolean {
+/** Whether a matcher of the route, or of a route above it, spells out this `alertname`. */
+function asksForName({ parent, route }: RouteNode, alertName: string): boolean {
   return (
-    route.matchers.some(({ name, op }) => name === 'alertname' && op.startsWith('=')) ||
-    (parent !== null && asksForName(parent))
+    route.matchers.some(
+      ({ name, op, value }) =>
+        name === 'alertname' && op.startsWith('=') && value.includes(alertName),
+    ) ||
+    (parent !== null && asksForName(parent, alertName))
   );
 }
 
