@@ -7,7 +7,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { kill, launch, until } from './process.ts';
 
-export const MAIN = path.resolve(process.cwd(), 'dist/io/cli/main.js');
+export const MAIN = path.resolve(process.cwd(), 'dist/io/bundle/main.js');
 
 interface Addresses {
   readonly http: string;
