@@ -56,7 +56,7 @@ async function compareWithRelease(): Promise<void> {
     const ratio = theirs === null ? '' : (ours[key] / theirs[key]).toFixed(2);
     printRow(what, ours[key].toFixed(digits), theirs?.[key].toFixed(digits) ?? '', ratio);
   };
-  printRow(`THE ORDINARY LOAD, NODE.JS ${process.versions.node}`, 'MEASURED', RELEASE, 'RATIO');
+  printRow('THE ORDINARY LOAD', 'MEASURED', RELEASE, 'RATIO');
   row('cores, all members together', 'cores', 3);
   row('syncs a second, each member', 'syncsPerSecond', 1);
   row('GB written a day, each member', 'gbWrittenPerDay', 1);

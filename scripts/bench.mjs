@@ -36,8 +36,8 @@ const words = process.argv.slice(2);
 const firstFlag = words.findIndex((word) => word.startsWith('--'));
 const names = firstFlag < 0 ? words : words.slice(0, firstFlag);
 const flags = words.slice(names.length);
-// The ordinary load comes first. `targets` only runs other benchmarks.
-const all = new Set(['footprint', ...known.filter((name) => name !== 'targets')]);
+// The whole job comes first. `targets` only runs other benchmarks.
+const all = new Set(['whole-job', ...known.filter((name) => name !== 'targets')]);
 const wanted = names.length > 0 ? names : [...all];
 const unknown = wanted.find((name) => !known.includes(name));
 if (unknown !== undefined) {
@@ -48,6 +48,7 @@ for (const sentence of await ensureBenchTools()) process.stderr.write(`${sentenc
 rmSync(results, { force: true });
 for (const [place, name] of wanted.entries()) {
   process.stderr.write(`\n[${place + 1}/${wanted.length}] ${name}\n`);
+  process.stdout.write(`${name}, on Node.js ${process.versions.node}\n`);
   await measure(name);
 }
 
@@ -64,7 +65,11 @@ function measure(name) {
   });
   createInterface({ input: child.stdout }).on('line', (line) => {
     process.stdout.write(`${line}\n`);
-    if (line.startsWith('{')) appendFileSync(results, `${line}\n`);
+    if (!line.startsWith('{')) return;
+    appendFileSync(
+      results,
+      `${JSON.stringify({ ...JSON.parse(line), node: process.versions.node })}\n`,
+    );
   });
   return new Promise((resolve) => {
     child.on('close', (code) => {

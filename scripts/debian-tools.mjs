@@ -216,6 +216,7 @@ const benchTools = [
     shows: 'alerts accepted a second',
   },
   { program: 'etcd', packages: ['etcd-server'], shows: 'puts a second on three disks' },
+  { program: 'vmalert', packages: ['victoria-metrics'], shows: 'the cost of the whole job' },
   {
     program: 'syncobj_admin',
     packages: ['python3-pysyncobj'],

@@ -12,7 +12,7 @@ import { BUNDLED_MAIN } from '../cluster/program.ts';
 import type { Receiver } from '../storm/receiver.ts';
 import { stallsSince, type Stalls } from '../storm/stalls.ts';
 import { meanResidentMb, WARM_UP_MS } from './cost.ts';
-import { configFor, OrdinaryLoad } from './load.ts';
+import { configFor, OrdinaryLoad, toMembers } from './load.ts';
 
 /** The time alone is split into this many periods, so that growth shows. */
 const PERIODS = 8;
@@ -61,7 +61,7 @@ function underLoad<T>(
     const cluster = await Cluster.start(folder, configFor(receiver), nodeFlags, 3, BUNDLED_MAIN);
     const leader = await cluster.leader();
     const member = cluster.members.find((each) => each !== leader) as Member;
-    const load = await OrdinaryLoad.start([member], receiver);
+    const load = await OrdinaryLoad.start(toMembers([member]), receiver);
     const loseMajority = async (): Promise<number> => {
       let deadAt = 0;
       await load.loseMajority(async () => {

@@ -6,7 +6,7 @@ import type { Member } from '../cluster/members.ts';
 import { cpuSeconds, pause, percentile } from '../cluster/process.ts';
 import { writtenBytes } from '../soak/usage.ts';
 import type { Receiver } from '../storm/receiver.ts';
-import { OrdinaryLoad, READINGS_PER_SECOND } from './load.ts';
+import { OrdinaryLoad, READINGS_PER_SECOND, toMembers } from './load.ts';
 
 /** `cores` is the sum of all members. The next three figures are from the member that needed the most. */
 export interface Cost {
@@ -35,7 +35,7 @@ export async function costOfLoad(
   receiver: Receiver,
   measureMs: number,
 ): Promise<Cost> {
-  const load = await OrdinaryLoad.start(members, receiver);
+  const load = await OrdinaryLoad.start(toMembers(members), receiver);
   try {
     await pause(WARM_UP_MS);
     load.latenciesMs.length = 0;
@@ -73,7 +73,7 @@ async function countersOf(member: Member): Promise<Counters> {
 }
 
 export async function meanResidentMb(
-  members: readonly Member[],
+  members: readonly Pick<Member, 'child'>[],
   ms: number,
 ): Promise<readonly number[]> {
   const samples = Math.round(ms / SECOND_MS);
@@ -86,6 +86,6 @@ export async function meanResidentMb(
   return sums.map((kib) => (kib * 1_024) / samples / 1e6);
 }
 
-function residentKib({ child }: Member): number {
+function residentKib({ child }: Pick<Member, 'child'>): number {
   return Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${child.pid}/status`, 'utf8'))?.[1]);
 }

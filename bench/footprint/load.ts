@@ -1,14 +1,14 @@
 /**
- * Sends the ordinary load in real time. 2,000 hosts each write 15 readings every 10 seconds, over a connection of their
- * own. The hosts are spread evenly over time and over the members. The timestamps have a second of jitter, and one
- * point in a hundred is lost. Prometheus repeats 200 alerts once a minute.
+ * Sends the ordinary load in real time. 2,000 hosts each write 15 readings every 10 seconds. The hosts are spread evenly
+ * over time and over the connections. The timestamps have a second of jitter, and one point in a hundred is lost.
+ * Prometheus repeats 200 alerts once a minute.
  */
 
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { MINUTE_MS, SECOND_MS } from '../../src/io/base/lib/time/durations.ts';
 import type { Member } from '../cluster/members.ts';
-import { pause, until } from '../cluster/process.ts';
+import { pause } from '../cluster/process.ts';
 import type { Receiver } from '../storm/receiver.ts';
 import { isLost, jitterSeconds } from './jitter.ts';
 import { CollectdValues, type ValueOptions } from './values.ts';
@@ -62,25 +62,59 @@ export class HostValues {
   }
 }
 
+/** The system that gets the load. */
+export interface Destination {
+  /** The address of each connection. The hosts take the connections in turn. */
+  readonly carbon: readonly string[];
+  /** Each of these servers gets all pushed alerts. */
+  readonly urls: readonly string[];
+  /** The name of a host's series. `metric` is one of {@link METRICS}. */
+  seriesName(host: number, metric: string): string;
+  /** The name must contain `probes.` and the probe's number. */
+  probeName(probe: number): string;
+  /** How many readings the system has taken so far. It rejects if the system has dropped any. */
+  readings(): Promise<number>;
+}
+
+/** Spreads the load over the members of a cluster of Tocsin. By default, each host has its own connection. */
+export function toMembers(members: readonly Member[], connections = HOSTS): Destination {
+  const memberOf = (connection: number): Member => members[connection % members.length] as Member;
+  return {
+    carbon: Array.from({ length: connections }, (_, i) => memberOf(i).addresses.carbon),
+    urls: members.map(({ url }) => url),
+    seriesName: (host, metric) => `hosts.host-${host}.${metric}`,
+    probeName: (probe) => `probes.${probe}`,
+    async readings() {
+      const dropped = await Promise.all(
+        members.map((member) => member.metric('tocsin_observations_dropped_total')),
+      );
+      if (dropped.some((count) => count > 0)) throw new Error('a member has dropped readings');
+      const applied = members.map((member) => member.metric('tocsin_observations_applied_total'));
+      return Math.min(...(await Promise.all(applied)));
+    },
+  };
+}
+
 export class OrdinaryLoad {
   /** For each probe, the milliseconds from its reading to its webhook. */
   readonly latenciesMs: number[] = [];
-  readonly #members: readonly Member[];
+  readonly #to: Destination;
   readonly #sockets: Socket[] = [];
   readonly #values = new HostValues();
   /** When the first round after the past rounds is due, by the wall clock and by `performance.now()`. */
   readonly #began = { at: Date.now(), atMs: performance.now() };
   #isStopped = false;
+  #probes = 0;
   #hasMajority = true;
   #sent = 0;
 
-  private constructor(members: readonly Member[]) {
-    this.#members = members;
+  private constructor(to: Destination) {
+    this.#to = to;
   }
 
   /** Resolves when the windows are full, and the load runs. */
-  static async start(members: readonly Member[], receiver: Receiver): Promise<OrdinaryLoad> {
-    const load = new OrdinaryLoad(members);
+  static async start(to: Destination, receiver: Receiver): Promise<OrdinaryLoad> {
+    const load = new OrdinaryLoad(to);
     await load.#connect();
     await load.#fillWindows();
     // The hosts catch up on the time that the filling took. A gap would make every window irregular for five minutes.
@@ -103,14 +137,18 @@ export class OrdinaryLoad {
     await this.#connect();
   }
 
+  /** How many series have been sent in breach so far. Each of them should page. */
+  get probes(): number {
+    return this.#probes;
+  }
+
   stop(): void {
     this.#isStopped = true;
     for (const socket of this.#sockets) socket.destroy();
   }
 
   async #connect(): Promise<void> {
-    for (let host = 0; host < HOSTS; host++) {
-      const { carbon } = (this.#members[host % this.#members.length] as Member).addresses;
+    for (const carbon of this.#to.carbon) {
       const socket = connect({ host: '127.0.0.1', port: Number(carbon.split(':')[1]) });
       this.#sockets.push(socket.setNoDelay());
       socket.on('close', () => {
@@ -122,17 +160,10 @@ export class OrdinaryLoad {
   }
 
   async #fillWindows(): Promise<void> {
-    const [member] = this.#members as [Member];
-    const applied = (): Promise<number> => member.metric('tocsin_observations_applied_total');
-    const dropped = (): Promise<number> => member.metric('tocsin_observations_dropped_total');
-    const before = await applied();
+    const before = await this.#to.readings();
     for (let round = 0; round < PAST_ROUNDS; round++) {
       for (let host = 0; host < HOSTS; host++) this.#write(host, round);
-      await until(
-        async () => (await applied()) >= before + this.#sent || (await dropped()) > 0,
-        100,
-      );
-      if ((await dropped()) > 0) throw new Error(`${member.name} has dropped readings`);
+      while ((await this.#to.readings()) < before + this.#sent) await pause(100);
     }
   }
 
@@ -143,10 +174,10 @@ export class OrdinaryLoad {
     let lines = '';
     for (const [i, value] of this.#values.next(host, round).entries()) {
       if (isLost(host * METRICS.length + i, round)) continue;
-      lines += `hosts.host-${host}.${METRICS[i]} ${value} ${seconds}\n`;
+      lines += `${this.#to.seriesName(host, METRICS[i] as string)} ${value} ${seconds}\n`;
       this.#sent++;
     }
-    this.#sockets[host]?.write(lines);
+    this.#sockets[host % this.#to.carbon.length]?.write(lines);
   }
 
   async #pushAlerts(): Promise<void> {
@@ -157,7 +188,7 @@ export class OrdinaryLoad {
       endsAt,
     }));
     const request = { method: 'POST', headers: { 'content-type': 'application/json' } };
-    for (const { url } of this.#members) {
+    for (const url of this.#to.urls) {
       const answer = await fetch(`${url}/api/v2/alerts`, {
         ...request,
         body: JSON.stringify(alerts),
@@ -175,7 +206,8 @@ export class OrdinaryLoad {
     };
     void this.#repeat(PROBE_EVERY_MS, (probe) => {
       sentAtMs[probe] = performance.now();
-      this.#sockets[probe % HOSTS]?.write(`probes.${probe} 99 -1\n`);
+      this.#probes++;
+      this.#sockets[probe % this.#to.carbon.length]?.write(`${this.#to.probeName(probe)} 99 -1\n`);
     });
   }
 
