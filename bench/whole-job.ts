@@ -75,10 +75,8 @@ async function measurePair(folder: string): Promise<Pair> {
     children: members.map(({ child }) => child),
     destination: toMembers(members, connections),
   };
-  const sides = await Promise.all([
-    startLoad(node, ourHook),
-    startLoad(await startPeer(folder, peerHook.url, connections), peerHook),
-  ]);
+  const rival = await startPeer(folder, peerHook.url, connections);
+  const sides = await Promise.all([startLoad(node, ourHook), startLoad(rival, peerHook)]);
   try {
     await pause(WARM_UP_MS);
     const [ours, peer] = await Promise.all([costOf(sides[0]), costOf(sides[1])]);

@@ -1,5 +1,5 @@
 /**
- * Keeps the heap of a calm node small.
+ * Keeps the memory of a calm node small.
  *
  * Under any steady load, V8 doubles the young generation again and again, up to 32 or 64 MiB, and does not shrink it while
  * that load lasts. A large heap saves processor time only in a storm. So the heap may grow freely only while the process
@@ -10,6 +10,7 @@ import { performance } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 import type { Clock } from '#base/ports/system.ts';
 import type { Heap } from './heap.ts';
+import { tuneMalloc } from './malloc.ts';
 
 const MIB = 1024 * 1024;
 const CHECK_EVERY_MS = 2_000;
@@ -17,8 +18,10 @@ const CHECK_EVERY_MS = 2_000;
 const BUSY_SHARE = 0.5;
 /** The process is calm after this many checks in which it was not busy, because a storm comes in waves. */
 const CALM_AFTER_CHECKS = 10;
-/** Unless the process is busy, the young generation stops growing at the first size. Beyond the second, it is shrunk. */
-const YOUNG_BYTES = { enough: 8 * MIB, max: 16 * MIB } as const;
+/** The C heap is trimmed once in that many checks, at this check. By then, the collection that shrinks V8's heap has ended. */
+const TRIM_AFTER_CHECKS = 2;
+/** Unless the process is busy, the young generation does not double once it has this size. */
+const YOUNG_ENOUGH_BYTES = 4 * MIB;
 /** Under a lower memory limit the young generation never grows, because V8 may not know the limit. */
 const YOUNG_GROWS_FROM_BYTES = 1024 * MIB;
 
@@ -35,11 +38,12 @@ export function keepCalmHeapSmall(
   { clock, heap, workedMs = workMeter() }: CalmHeapModules,
 ): () => void {
   const mayGrow = (limitBytes ?? Infinity) >= YOUNG_GROWS_FROM_BYTES;
+  const trimMalloc = tuneMalloc();
   let calmChecks = 0;
   let factor = 1;
   let cancel: () => void;
   const adapt = (): void => {
-    const isWanted = calmChecks === 0 || youngBytes() < YOUNG_BYTES.enough;
+    const isWanted = calmChecks === 0 || youngBytes() < YOUNG_ENOUGH_BYTES;
     const wanted = mayGrow && isWanted ? 2 : 1;
     if (wanted !== factor) setFlagsFromString(`--semi-space-growth-factor=${(factor = wanted)}`);
     cancel = clock.after(CHECK_EVERY_MS, check);
@@ -47,7 +51,8 @@ export function keepCalmHeapSmall(
   const check = (): void => {
     calmChecks = workedMs() > BUSY_SHARE * CHECK_EVERY_MS ? 0 : calmChecks + 1;
     heap.setCalm(calmChecks >= CALM_AFTER_CHECKS);
-    if (calmChecks === CALM_AFTER_CHECKS && youngBytes() > YOUNG_BYTES.max) heap.shrink();
+    if (calmChecks === CALM_AFTER_CHECKS) heap.shrink();
+    if (calmChecks % CALM_AFTER_CHECKS === TRIM_AFTER_CHECKS) trimMalloc();
     adapt();
   };
   adapt();

@@ -57,7 +57,7 @@ const TRIGGER_BYTES = 72 * MIB;
  * those buffers alone use it up, so full collections would run back to back. V8 still collects halfway to its limit,
  * and when the process is idle.
  */
-const GROWING = { liveBytesMax: 192 * MIB, busy: 250, calm: 75 };
+const GROWING = { liveBytesMax: 192 * MIB, busy: 250, calm: 25 };
 
 /** The heap's share of the memory limit applies only if it is at most this fraction of V8's own limit. */
 const SHARE_OF_V8_MAX = 0.9;
