@@ -21,6 +21,7 @@ import { freezeStates } from '../src/projections/fold/state/transaction.ts';
 import { cachedInstallation, copyInstallation } from './aged/cache.ts';
 import { readAgedFlags, refuse } from './aged/flags.ts';
 import { inScratch, percentile } from './cluster/process.ts';
+import { REGRESSION_MAX } from './cluster/program.ts';
 import { onThisMachine } from './cluster/yardstick.ts';
 import { comparedWithRelease } from './history/against-release.ts';
 import { costsOf } from './history/costs.ts';
@@ -30,7 +31,6 @@ import { runTool, type ToolFigures } from './record/tool.ts';
 
 const BASELINE_SECONDS_MAX = 10;
 /** A question must keep 0.8 of the speed that it has in the last release. */
-const RELEASE_RATIO_MAX = 1 / 0.8;
 const INCIDENT_RATIO_MAX = 1;
 const READINGS_FACTOR = 20;
 const READINGS_RATIO_MAX = 2;
@@ -91,7 +91,7 @@ async function measureAgainstRelease(): Promise<void> {
   const compared = await comparedWithRelease(await installationWith({}), rounds);
   const row = table('processor seconds, relative to the last release');
   for (const { ours, theirs, what } of compared)
-    row(`${what}: ${ours.toFixed(2)} to ${theirs.toFixed(2)}`, ours / theirs, RELEASE_RATIO_MAX);
+    row(`${what}: ${ours.toFixed(2)} to ${theirs.toFixed(2)}`, ours / theirs, REGRESSION_MAX);
 }
 
 async function measureIncident(): Promise<void> {

@@ -15,8 +15,9 @@ import * as example from '../test/io/tools/importer/opsgenie/example.ts';
 import { opsgenieMock } from '../test/io/tools/importer/opsgenie/mock.ts';
 import { virtualAccess } from '../test/io/tools/importer/support/read-from.ts';
 import { serveVendor } from '../test/io/tools/importer/support/vendor-server.ts';
-import { Cluster, MAIN } from './cluster/members.ts';
+import { Cluster } from './cluster/members.ts';
 import { inScratch, progress } from './cluster/process.ts';
+import { BUNDLED_MAIN } from './cluster/program.ts';
 
 const WHOLE = { people: 2_000, schedules: 300 };
 const TENTH = { people: 200, schedules: 30 };
@@ -107,7 +108,7 @@ function scheduleOf(name: string, members: readonly string[], position: number):
 /** Runs the program, and returns its seconds. Rejects unless the exit code is 0, as when a schedule does not verify. */
 async function secondsOf(...words: readonly string[]): Promise<number> {
   const begunAt = performance.now();
-  await promisify(execFile)(process.execPath, [MAIN, ...words], { maxBuffer: Infinity });
+  await promisify(execFile)(process.execPath, [BUNDLED_MAIN, ...words], { maxBuffer: Infinity });
   return (performance.now() - begunAt) / 1_000;
 }
 

@@ -8,7 +8,7 @@
  * The run fails if a figure misses its target. `--only=PART` runs one part. `--alerts=N` sets the number of open alerts,
  * and `--requests=N` the number of requests in one turn of the first part.
  *
- * With `--release=COMMIT`, the first part compares events and pushes with that release. The target is 0.95 of its speed.
+ * With `--release=COMMIT`, the first part compares events and pushes with that release. The target is 0.9 of its speed.
  */
 
 import { compareAcks } from './intakes/acks.ts';

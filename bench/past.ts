@@ -11,14 +11,13 @@ import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildFromGit, LAST_RELEASE } from '../test/released/from-git.ts';
 import { inScratch, percentile, progress } from './cluster/process.ts';
-import { BUNDLED_MAIN } from './cluster/program.ts';
+import { BUNDLED_MAIN, REGRESSION_MAX } from './cluster/program.ts';
 import { LATE_AT, ONE_SERIES, writeOrdinaryHour } from './past/ordinary-hour.ts';
 import { floodSeconds } from './past/punctual-flood.ts';
 import { run, type Run } from './replay/timed-run.ts';
 
 interface Row {
   readonly what: string;
-  readonly target: number;
   readonly measure: (main: string, hour: string) => Promise<Run> | Run;
 }
 
@@ -28,27 +27,23 @@ const PAIRS = Number(values.pairs ?? 3);
 
 const ALERT_FILTER = ['--alert', `series=${ONE_SERIES}`];
 const ROWS: readonly Row[] = [
-  { what: 'replay --no-prove', target: 1.2, measure: command('replay', '--no-prove') },
+  { what: 'replay --no-prove', measure: command('replay', '--no-prove') },
   {
     what: 'replay --no-prove of one alert',
-    target: 1.2,
     measure: command('replay', '--no-prove', ...ALERT_FILTER),
   },
-  { what: 'replay --prove', target: 1.2, measure: command('replay', '--prove') },
-  { what: 'verify', target: 1.2, measure: command('verify') },
+  { what: 'replay --prove', measure: command('replay', '--prove') },
+  { what: 'verify', measure: command('verify') },
   {
     what: 'explain of a resolved alert',
-    target: 1.2,
     measure: command('explain', ONE_SERIES, '--to', new Date(LATE_AT).toISOString()),
   },
   {
     what: 'tune with three values',
-    target: 1.1,
     measure: command('tune', '--check', 'HighLoad', '--above', '88,93,98'),
   },
   {
     what: 'a node under punctual readings',
-    target: 1.2,
     measure: async (main) => ({ seconds: await floodSeconds(main), answer: '' }),
   },
 ];
@@ -81,7 +76,8 @@ function command(name: string, ...args: readonly string[]): Row['measure'] {
 }
 
 async function compare(row: Row, theirMain: string, hour: string): Promise<void> {
-  const { target, what } = row;
+  const { what } = row;
+  const target = REGRESSION_MAX;
   const pairs: (readonly [ours: Run, theirs: Run])[] = [];
   for (let i = 0; i < PAIRS; i++) {
     const theirs = (): ReturnType<Row['measure']> => row.measure(theirMain, hour);

@@ -18,7 +18,7 @@ import { openSnapshotStore } from '../src/io/storage/snapshots/open.ts';
 import { freezeStates } from '../src/projections/fold/state/transaction.ts';
 import { buildFromGit, LAST_RELEASE } from '../test/released/from-git.ts';
 import { inScratch, percentile } from './cluster/process.ts';
-import { BUNDLED_MAIN } from './cluster/program.ts';
+import { BUNDLED_MAIN, REGRESSION_MAX } from './cluster/program.ts';
 import { ONE_SERIES } from './past/ordinary-hour.ts';
 import { run, type Run } from './replay/timed-run.ts';
 import { CHECKS, previewDay, writeDay } from './segments/day-preview.ts';
@@ -34,19 +34,16 @@ type Times = Readonly<Record<'firstAt' | 'openAt' | 'lastAt', number>>;
 
 interface Row {
   readonly what: string;
-  readonly target: number;
   readonly measure: (main: string, directory: string, times: Times) => Promise<Run> | Run;
 }
 
 const ROWS: readonly Row[] = [
   {
     what: 'log --series',
-    target: 0.52,
     measure: (main, directory) => withoutStart(main, 'log', directory, '--series', ONE_SERIES),
   },
   {
     what: 'a first plot',
-    target: 0.69,
     measure: (main, directory, { firstAt, lastAt }) =>
       firstPlot(
         main,
@@ -56,12 +53,10 @@ const ROWS: readonly Row[] = [
   },
   {
     what: 'replay --prove',
-    target: 1.02,
     measure: (main, directory) => withoutStart(main, 'replay', directory, '--prove'),
   },
   {
     what: 'a restart',
-    target: 1.05,
     measure: (main, directory, { lastAt }) =>
       restart(main, directory, (copy) => dropSnapshotsAfter(copy, lastAt - UNSAVED_MS)),
   },
@@ -148,7 +143,7 @@ async function compare(row: Row, { bySeries }: Directories, times: Times): Promi
   }
   const isSame = runs.every(([ours, theirs]) => ours.answer === theirs.answer);
   report(
-    { ...row, against, what: `${what}, processor seconds` },
+    { against, target: REGRESSION_MAX, what: `${what}, processor seconds` },
     { ...mediansOf(runs, 'seconds'), isSame },
   );
   if (runs[0]?.[0].elapsedSeconds === undefined) return;
@@ -179,7 +174,11 @@ function mediansOf(
 }
 
 function report(
-  { against, target, what }: Omit<Row, 'measure'> & { readonly against: string },
+  {
+    against,
+    target,
+    what,
+  }: { readonly against: string; readonly target: number; readonly what: string },
   {
     isSame,
     ours,

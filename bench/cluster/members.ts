@@ -6,8 +6,7 @@ import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { kill, launch, until } from './process.ts';
-
-export const MAIN = path.resolve(process.cwd(), 'dist/io/bundle/main.js');
+import { BUNDLED_MAIN } from './program.ts';
 
 interface Addresses {
   readonly http: string;
@@ -72,7 +71,7 @@ export interface NodeFiles {
 
 /** Starts a node and waits for its `listening` line. Without addresses it takes free ports. */
 export async function startNode(
-  { folder, config, flags: shared = [], nodeFlags = [], main = MAIN }: NodeFiles,
+  { folder, config, flags: shared = [], nodeFlags = [], main = BUNDLED_MAIN }: NodeFiles,
   name: string,
   flags: readonly string[],
   at: Addresses = { http: '127.0.0.1:0', peer: '127.0.0.1:0', carbon: '127.0.0.1:0' },
@@ -116,7 +115,7 @@ export class Cluster {
     configuration: string,
     nodeFlags: readonly string[] = [],
     size: 1 | 3 = 3,
-    main = MAIN,
+    main = BUNDLED_MAIN,
   ): Promise<Cluster> {
     const config = path.join(folder, 'tocsin.yml');
     await writeFile(config, configuration);

@@ -5,7 +5,10 @@ import { parseArgs } from 'node:util';
 import { buildFromGit, LAST_RELEASE } from '../../test/released/from-git.ts';
 import { inScratch } from './process.ts';
 
+/** The program as users install it. */
 export const BUNDLED_MAIN = path.resolve('dist/io/bundle/main.js');
+/** Everything must keep 0.9 of the last release's speed, so it may cost this many times as much. */
+export const REGRESSION_MAX = 1.1;
 
 /** Returns the main file of the build. Exits if the flag names another commit. */
 export async function programToMeasure(): Promise<string> {

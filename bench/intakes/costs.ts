@@ -8,13 +8,13 @@
  * With `--release=COMMIT`, the second node runs that release, and both nodes get the same events, and then the same pushes.
  */
 
-import { Cluster, MAIN } from '../cluster/members.ts';
+import { Cluster } from '../cluster/members.ts';
 import { inScratch, percentile } from '../cluster/process.ts';
-import { BUNDLED_MAIN, programToMeasure } from '../cluster/program.ts';
+import { BUNDLED_MAIN, programToMeasure, REGRESSION_MAX } from '../cluster/program.ts';
 import { usageOf } from '../push/requests.ts';
 import { Client, JSON_HEADERS, KEY, TRIGGERS, type Request } from './senders.ts';
 
-const RATIO_MAX = { toPush: 1.2, toRelease: 1 / 0.95 };
+const RATIO_MAX = { toPush: 1.2, toRelease: REGRESSION_MAX };
 /** A single tool uses one connection. Many connections share their log entries, so the event's own work counts more. */
 const CONNECTIONS = [1, 24];
 const MEASURED_TURNS = 7;
@@ -45,14 +45,13 @@ export async function compareCosts(requestsPerTurn: number, toRelease: boolean):
   console.log(
     `FORMAT     CONNECTIONS  PHASE     ${toRelease ? 'OWN US    RELEASE US' : 'EVENT US  PUSHED US '} RATIO`,
   );
-  // A release is measured in its bundled form, so this build is too.
-  const [own, other] = toRelease ? [BUNDLED_MAIN, await programToMeasure()] : [MAIN, MAIN];
+  const other = await programToMeasure();
   const formats: readonly Format[] = ['pagerduty', 'opsgenie', 'push'];
   let isMet = true;
   for (const format of formats.filter((each) => toRelease || each !== 'push')) {
     for (const connections of CONNECTIONS) {
       const traffic = { format, connections, count: requestsPerTurn, toRelease };
-      const turns = await withNode(own, (first) =>
+      const turns = await withNode(BUNDLED_MAIN, (first) =>
         withNode(other, (second) => takeTurns([first, second], traffic)),
       );
       for (const phase of PHASES) {

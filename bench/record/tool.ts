@@ -2,8 +2,8 @@
 
 import { once } from 'node:events';
 import type { Readable } from 'node:stream';
-import { fileURLToPath } from 'node:url';
 import { cpuSeconds as cpuSecondsOf, launch } from '../cluster/process.ts';
+import { BUNDLED_MAIN } from '../cluster/program.ts';
 
 export interface ToolFigures {
   readonly args: string;
@@ -21,7 +21,6 @@ export interface ToolFigures {
   readonly said: string;
 }
 
-const PROGRAM = fileURLToPath(new URL('../../src/io/cli/main.js', import.meta.url));
 const USAGE = new URL('usage.js', import.meta.url).href;
 
 export async function runTool(
@@ -29,7 +28,7 @@ export async function runTool(
   onOutput?: (bytes: Buffer) => void,
 ): Promise<ToolFigures> {
   const began = performance.now();
-  const child = launch(process.execPath, ['--import', USAGE, PROGRAM, ...args], {
+  const child = launch(process.execPath, ['--import', USAGE, BUNDLED_MAIN, ...args], {
     stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
   });
   let [firstLineSeconds, firstLineCpuSeconds, outputBytes, said, used] = [

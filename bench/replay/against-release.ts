@@ -3,14 +3,13 @@
  * processor time of a whole process. The run fails if the two builds print different answers.
  */
 
-import path from 'node:path';
 import { READINGS_BETWEEN_MAX } from '../../src/io/daemon/node/storage/thinning.ts';
 import { buildFromGit, LAST_RELEASE } from '../../test/released/from-git.ts';
 import { inScratch } from '../cluster/process.ts';
+import { BUNDLED_MAIN, REGRESSION_MAX } from '../cluster/program.ts';
 import { minuteText, READINGS_PER_MINUTE, writeBusyLog } from './busy-log.ts';
 import { run, type Run } from './timed-run.ts';
 
-const MAIN = path.resolve('dist/io/bundle/main.js');
 /** The minutes between two snapshots after thinning. */
 const GAP = Math.floor(READINGS_BETWEEN_MAX / READINGS_PER_MINUTE);
 /** The log for the replay has this many of those gaps, which are at least 20 minutes. */
@@ -19,17 +18,17 @@ const GAPS = Math.ceil(20 / GAP);
 export function compareReplays(): Promise<void> {
   return withBusyLog(1 + GAPS * GAP, (folder, released) => {
     const replay = ['replay', folder, '--to', minuteText(20)];
-    report('replay of 20 minutes', 1.02, run(MAIN, replay), run(released, replay));
+    report('replay of 20 minutes', run(BUNDLED_MAIN, replay), run(released, replay));
     // The slowest state is the state just before a snapshot.
     const show = ['snapshot', 'show', folder, minuteText(0.99 + GAPS * GAP), '--table', 'alerts'];
-    report('slowest past state', 0.84, run(MAIN, show), run(released, show));
+    report('slowest past state', run(BUNDLED_MAIN, show), run(released, show));
   });
 }
 
 export function compareTune(): Promise<void> {
   return withBusyLog(1 + 2 * GAP, (folder, released) => {
     const tune = ['tune', folder, '--check', 'Check0', '--above', '70,110'];
-    report('tune of one check among 30', 0.84, run(MAIN, tune), run(released, tune));
+    report('tune of one check among 30', run(BUNDLED_MAIN, tune), run(released, tune));
   });
 }
 
@@ -52,10 +51,13 @@ async function withBusyLog(
   });
 }
 
-function report(what: string, target: number, ours: Run, theirs: Run): void {
-  const ratio = theirs.seconds / ours.seconds;
+function report(what: string, ours: Run, theirs: Run): void {
+  const ratio = ours.seconds / theirs.seconds;
+  const target = REGRESSION_MAX;
   const times = `${ours.seconds.toFixed(1)} s, in ${LAST_RELEASE} ${theirs.seconds.toFixed(1)} s`;
-  console.log(`${what}: ${times}: ${ratio.toFixed(2)} times as fast (target: ${target})`);
+  console.log(
+    `${what}: ${times}: ${ratio.toFixed(2)} times the processor time (target: ≤ ${target})`,
+  );
   console.log(JSON.stringify({ bench: 'folds', what, seconds: ours.seconds, ratio, target }));
   if (ours.answer === theirs.answer) return;
   console.log(`the answers differ:\n${ours.answer}\n${theirs.answer}`);
