@@ -16,6 +16,8 @@ export interface ChannelTraits {
   readonly isPersonal?: true;
   /** Set if each message rings a phone, so that a person's pages are bundled in a storm. */
   readonly isBundled?: true;
+  /** Set if a message is meant to wake somebody, also if it goes to a receiver that is not a person. */
+  readonly isPager?: true;
   /** Set if the service keeps one incident for each group key. */
   readonly keepsIncidents?: true;
   /** The settings that select the phone, mailbox, room or service. Each key includes its `_file` variant. */
@@ -69,6 +71,7 @@ const CHANNEL_TRAITS = {
   },
   ntfy: {
     title: 'ntfy',
+    isPager: true,
     isTocsinOnly: true,
     isPersonal: true,
     isBundled: true,
@@ -93,6 +96,7 @@ const CHANNEL_TRAITS = {
   },
   twilio: {
     title: 'Twilio',
+    isPager: true,
     formTitle: 'SMS or call (Twilio)',
     isTocsinOnly: true,
     isPersonal: true,
@@ -118,6 +122,7 @@ const CHANNEL_TRAITS = {
   },
   pagerduty: {
     title: 'PagerDuty',
+    isPager: true,
     keepsIncidents: true,
     destinationKeys: ['url', 'routing_key', 'service_key'],
     rateLimitKeys: ['routing_key', 'routing_key_file', 'service_key', 'service_key_file'],
@@ -132,6 +137,7 @@ const CHANNEL_TRAITS = {
   },
   pushover: {
     title: 'Pushover',
+    isPager: true,
     isPersonal: true,
     isBundled: true,
     destinationKeys: ['user_key', 'device'],
@@ -144,6 +150,7 @@ const CHANNEL_TRAITS = {
   },
   opsgenie: {
     title: 'Opsgenie',
+    isPager: true,
     keepsIncidents: true,
     destinationKeys: ['api_url', 'api_key', 'responders'],
     rateLimitKeys: ['api_key', 'api_key_file'],
@@ -151,6 +158,7 @@ const CHANNEL_TRAITS = {
   },
   incidentio: {
     title: 'incident.io',
+    isPager: true,
     keepsIncidents: true,
     destinationKeys: ['url'],
     redactedSettings: (to) => ({ url: REDACTED_URL + to, alert_source_token: 'redacted' }),
@@ -178,6 +186,7 @@ const CHANNEL_TRAITS = {
   },
   victorops: {
     title: 'VictorOps',
+    isPager: true,
     keepsIncidents: true,
     destinationKeys: ['api_url', 'api_key', 'routing_key'],
     redactedSettings: (to) => ({ api_key: 'redacted', routing_key: to }),

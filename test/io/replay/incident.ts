@@ -4,6 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import type { Command } from 'commander';
+import { CHANNEL_TYPES } from '../../../src/commands/config/channel-traits.ts';
 import type { Config } from '../../../src/commands/config/config.ts';
 import type { CommandIo } from '../../../src/io/cli/shared/command-io.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
@@ -38,7 +39,7 @@ export function configOf(source: string): Config {
 
 /** A scenario whose log has the text of its configuration, as the log of a node does. */
 export function scenarioWith(source = FILE, reducers = REDUCERS_MAX): Scenario {
-  const scenario = new Scenario({ config: null, reducers, integrationTypes: ['webhook', 'ntfy'] });
+  const scenario = new Scenario({ config: null, reducers, integrationTypes: CHANNEL_TYPES });
   return scenario.append({
     kind: 'config',
     origin: 'tocsin.yml',

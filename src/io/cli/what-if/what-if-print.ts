@@ -205,7 +205,7 @@ function reasonText({ reason, through, unrecovered }: Side): string {
 }
 
 function verdict(
-  { deferred, lost, outcomes, pages, receivers }: WhatIfDocument,
+  { deferred, lost, lostIncidents, outcomes, pages, receivers }: WhatIfDocument,
   { isKnown, overdue }: Shown,
 ): string {
   const sum = (side: 'a' | 'b'): number => receivers.reduce((total, each) => total + each[side], 0);
@@ -221,7 +221,7 @@ function verdict(
     ...(lost.length === 0
       ? []
       : [
-          `${counted(lost.length, 'notification of A is', 'notifications of A are')} about alerts of which B notifies nobody`,
+          `${counted(lost.length, 'notification of A is', 'notifications of A are')} about alerts ${lostIncidents.some((each) => each.isStillNotified) ? 'for which B wakes nobody' : 'of which B notifies nobody'}`,
         ]),
     ...deferred.map(deferredText),
     ...(outcomes.modelled === 0 ? [] : [`${triesText(outcomes.modelled)} modelled`]),

@@ -34,7 +34,7 @@ export interface About {
 
 export function documentOf(
   run: WhatIf,
-  { differences, lost, paged, receivers }: Differences,
+  { differences, lost, lostIncidents, paged, receivers }: Differences,
   about: About,
 ): WhatIfDocument {
   const { assumed, build, clusterId, directory, model, modelled, node, tz, unknown, wanted } =
@@ -83,6 +83,7 @@ export function documentOf(
       integration: message.integration,
       firing: namesIn(message, 'firing'),
     })),
+    lostIncidents: lostIncidents.map((each) => ({ ...each, at: timeText(each.at) })),
     reactions: run.reactionsTo(
       differences.flatMap(({ a, what }) => (what === 'only A' && a !== null ? [a.endedAt] : [])),
     ),

@@ -180,7 +180,27 @@ export const whatIfSchema = z.object({
   ),
   lost: z
     .array(z.object({ at: time, integration: z.string(), firing: z.array(z.string()) }))
-    .describe('Notifications of A about alerts without any notification in B.'),
+    .describe(
+      'Notifications of A about lost alerts. An alert is lost if B notifies nobody of it, or if it woke somebody in A and wakes nobody in B.',
+    ),
+  lostIncidents: z
+    .array(
+      z.object({
+        at: time.describe('When A first sent a notification that B lacks.'),
+        group: z.string(),
+        alerts: names.describe('The names of the first lost alerts.'),
+        alertCount: z.number(),
+        receivers: names.describe('The people and receivers who lose the alerts.'),
+        hasWoken: z.boolean().describe('Whether A paged a person or a paging service.'),
+        isStillNotified: z
+          .boolean()
+          .describe('Whether B still sends a notification that wakes nobody, such as to a chat.'),
+      }),
+    )
+    .default([])
+    .describe(
+      'The lost alerts, in time order. Alerts that fired together in one group are one incident.',
+    ),
   reactions: z
     .number()
     .describe('Requests of users within five minutes after a notification that only A has.'),

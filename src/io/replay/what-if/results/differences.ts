@@ -4,22 +4,17 @@
  *
  * Two messages are the same if one integration gets the same content while the alerts fire on both sides. Repeats are
  * paired only with repeats. A second pass pairs messages that merely share an alert, so that a message with one more
- * alert counts as one difference and not two.
+ * alert counts as one difference and not two. A quiet message is never the same as a page.
  */
 
 import { counted } from '#base/lib/text/counted.ts';
+import { isQuiet } from '#fold/alerting/on-call/urgency.ts';
 import { blockerText, STAGES, waitsUntil, type Blocker } from '#service/queries/why-not/blocker.ts';
 import { noticeText } from '#views/shift-notice-text.ts';
 import { contentKey, overlaps, type Span } from '../../messages/message.ts';
-import {
-  byKey,
-  firstFrom,
-  pairMessages,
-  type Pair,
-  type PairingRules,
-} from '../../messages/pairing.ts';
-import type { Episode } from './episodes.ts';
-import { isTo, nameOf, type WhatIfMessage } from './messages.ts';
+import { byKey, pairMessages, type Pair, type PairingRules } from '../../messages/pairing.ts';
+import { lossesOf, type Losses } from './losses.ts';
+import { isTo, nameOf, wasSent, type WhatIfMessage } from './messages.ts';
 import { isPage, type Sides } from './people.ts';
 
 export type DifferenceKind =
@@ -63,7 +58,7 @@ export interface ReceiverCounts {
   laterB: number;
 }
 
-export interface Differences {
+export interface Differences extends Losses {
   readonly receivers: readonly ReceiverCounts[];
   /** The messages that notified a person of a firing alert. */
   readonly paged: Sides<readonly WhatIfMessage[]>;
@@ -75,12 +70,10 @@ export interface Differences {
    * never.
    */
   readonly overdue: readonly MessageDifference[];
-  /** Whether an overdue message is about an alert of which B has notified nobody so far. */
+  /** Whether an overdue message is about an alert that is lost unless B still sends that message. */
   readonly mayLose: boolean;
   /** The differences in time order. */
   readonly differences: readonly MessageDifference[];
-  /** The messages of A about alerts of which B notifies nobody. */
-  readonly lost: readonly WhatIfMessage[];
 }
 
 export interface DifferenceScope {
@@ -112,8 +105,9 @@ function pairingRules(toleranceMs: number): PairingRules<WhatIfMessage> {
     ],
     timeOf: gotAt,
     canPair: (a, b) =>
-      a.episodes.length + b.episodes.length === 0 ||
-      a.episodes.some((one) => b.episodes.some((other) => overlaps(one, other, toleranceMs))),
+      isQuiet(a) === isQuiet(b) &&
+      (a.episodes.length + b.episodes.length === 0 ||
+        a.episodes.some((one) => b.episodes.some((other) => overlaps(one, other, toleranceMs)))),
     prefer: 'nearest',
   };
 }
@@ -160,15 +154,23 @@ export function differencesOf(
     }
     if (count.a + count.b + count.onlyA + count.onlyB > 0) counts.set(name, count);
   }
+  differences.sort((one, other) => one.at - other.at);
+  // Also check messages that have a counterpart, because the counterpart may lack one of the alerts.
+  const lossesAmong = (some: readonly MessageDifference[]): Losses =>
+    lossesOf(
+      some.flatMap((each) => each.a ?? []),
+      b,
+      scope.alerts,
+    );
   return {
     receivers: [...counts.values()],
     paged,
     same,
     undecided,
     overdue,
-    mayLose: lostOf(overdue, b, scope).length > 0,
-    differences: differences.sort((one, other) => one.at - other.at),
-    lost: lostOf(differences, b, scope),
+    mayLose: lossesAmong(overdue).lost.length > 0,
+    differences,
+    ...lossesAmong(differences),
   };
 }
 
@@ -233,11 +235,6 @@ function gotAt({ decidedAt, result, endedAt }: WhatIfMessage): number {
   return result === 'delivered' ? endedAt : decidedAt;
 }
 
-/** Returns whether a message was delivered, or was accepted by a service that has not reported the final result. */
-function wasSent(message: WhatIfMessage | null): boolean {
-  return message?.result === 'delivered' || message?.result === 'unconfirmed';
-}
-
 function differenceOf(pair: MessagePair, toleranceMs: number): MessageDifference | null {
   const { a, b } = pair;
   const [isInA, isInB] = [wasSent(a), wasSent(b)];
@@ -283,43 +280,4 @@ function becauseOf(a: WhatIfMessage | null, b: WhatIfMessage | null): readonly B
     const sides = message === a ? { a: null, b: text } : { a: text, b: null };
     return [{ stage: STAGES[blocker.kind].whatIf, ...sides }];
   });
-}
-
-/** Returns the messages of A about an episode of an alert of which B notifies nobody. */
-function lostOf(
-  differences: readonly MessageDifference[],
-  b: readonly WhatIfMessage[],
-  { alerts }: DifferenceScope,
-): readonly WhatIfMessage[] {
-  // Also check messages that have a counterpart, because the counterpart may lack one of the alerts.
-  const delivered = differences.flatMap(({ a }) => (a?.result === 'delivered' ? [a] : []));
-  if (delivered.length === 0) return [];
-  const notified = notifiedEpisodes(b);
-  return delivered.filter(({ firing, firingEpisodes }) =>
-    firing.some((fingerprint, i) => {
-      if (alerts?.has(fingerprint) === false) return false;
-      const episode = firingEpisodes[i] as Episode;
-      const others = notified.get(fingerprint) ?? [];
-      const other = others[firstFrom(others, episode.from, ({ to }) => to)];
-      return other === undefined || !overlaps(episode, other);
-    }),
-  );
-}
-
-/** Returns the episodes of which some receiver was notified, by fingerprint and in time order. */
-function notifiedEpisodes(
-  messages: readonly WhatIfMessage[],
-): ReadonlyMap<string, readonly Episode[]> {
-  const all = new Map<string, Episode[]>();
-  for (const { result, firing, firingEpisodes } of messages) {
-    if (result !== 'delivered') continue;
-    for (const [i, fingerprint] of firing.entries()) {
-      const episode = firingEpisodes[i] as Episode;
-      const known = all.get(fingerprint);
-      if (known === undefined) all.set(fingerprint, [episode]);
-      else if (known.at(-1) !== episode) known.push(episode);
-    }
-  }
-  for (const episodes of all.values()) episodes.sort((one, other) => one.from - other.from);
-  return all;
 }

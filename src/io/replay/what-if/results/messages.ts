@@ -15,6 +15,7 @@ import type { Notification, NotifiedAlert, State } from '#state/state.ts';
 import { entries } from '#state/store/table.ts';
 import type { Transition } from '#state/transitions.ts';
 import { Deliveries, WAITING, type Delivery } from '../../messages/deliveries.ts';
+import { loudnessOf, type Loudness } from '../../messages/loudness.ts';
 import type { Episode, Episodes } from './episodes.ts';
 
 export interface WhatIfMessage extends Delivery {
@@ -23,6 +24,8 @@ export interface WhatIfMessage extends Delivery {
   readonly reason: Notification['reason'];
   /** The escalation step, fallback or digest of the message's first decision. */
   readonly onCall?: Notification['onCall'];
+  /** Whether the message is meant to wake somebody. */
+  readonly loudness: Loudness;
   /** The key of the group, as receivers see it. */
   readonly group: string;
   /** The alerts in the message's latest decision. */
@@ -54,6 +57,11 @@ export interface WhatIfMessage extends Delivery {
 /** Returns whether one of the message's alerts was already firing when the what-if began. */
 export function isCarried({ episodes }: WhatIfMessage): boolean {
   return episodes.some((episode) => episode.isCarried);
+}
+
+/** Returns whether a message was delivered, or was accepted by a service that has not reported the final result. */
+export function wasSent(message: WhatIfMessage | null): boolean {
+  return message?.result === 'delivered' || message?.result === 'unconfirmed';
 }
 
 /** Returns whether the message goes to the receiver or integration called `name`. */
@@ -208,6 +216,7 @@ export class Messages {
       group: row.groupText,
       reason: row.reason,
       onCall: row.onCall,
+      loudness: loudnessOf(row, state),
       decidedAt,
       index,
       ...content,

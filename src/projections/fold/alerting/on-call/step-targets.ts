@@ -144,7 +144,10 @@ export function reachableIn(
   });
 }
 
-function namesPeople(config: Config, { notify }: EscalationPolicy['steps'][number]): boolean {
+export function namesPeople(
+  config: Config,
+  { notify }: EscalationPolicy['steps'][number],
+): boolean {
   return notify.some((name) => directoryOf(config).schedules.has(name) || isPersonIn(config, name));
 }
 

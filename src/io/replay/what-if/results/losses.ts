@@ -1,0 +1,129 @@
+/**
+ * Finds the alerts that a change loses. An episode of an alert is lost if B sends no message about it that is as loud as a
+ * message of A. So an alert that paged somebody is lost even if a chat still hears of it.
+ */
+
+import { addToList } from '#state/store/collections.ts';
+import { LOUDNESS } from '../../messages/loudness.ts';
+import { overlaps } from '../../messages/message.ts';
+import { firstFrom } from '../../messages/pairing.ts';
+import type { Episode } from './episodes.ts';
+import { nameOf, wasSent, type WhatIfMessage } from './messages.ts';
+
+/** The lost alerts that fired together in one group. */
+export interface LostIncident {
+  /** When A first sent a message that B lacks, in epoch milliseconds. */
+  readonly at: number;
+  readonly group: string;
+  /** The names of the first {@link ALERTS_NAMED} lost alerts. */
+  readonly alerts: string[];
+  alertCount: number;
+  /** The people and receivers who lose the alerts. */
+  readonly receivers: string[];
+  /** Whether A paged a person or a paging service. */
+  hasWoken: boolean;
+  /** Whether B still sends a less loud message about one of the alerts, such as to a chat. */
+  isStillNotified: boolean;
+}
+
+export interface Losses {
+  /** The messages of A about lost alerts, in time order. */
+  readonly lost: readonly WhatIfMessage[];
+  /** The lost alerts, in time order. */
+  readonly lostIncidents: readonly LostIncident[];
+}
+
+const ALERTS_NAMED = 20;
+
+/** One lost episode of an alert. */
+interface LostAlert {
+  readonly fingerprint: string;
+  readonly episode: Episode;
+  readonly isStillNotified: boolean;
+  /** The messages of A that are louder than all messages of B about the episode, in time order. */
+  readonly messages: WhatIfMessage[];
+}
+
+/**
+ * `a` has the messages of A that differ in B, in time order, and `b` has all messages of B. If `selected` is given, only
+ * the alerts with these fingerprints count.
+ */
+export function lossesOf(
+  a: readonly WhatIfMessage[],
+  b: readonly WhatIfMessage[],
+  selected: ReadonlyMap<string, unknown> | undefined,
+): Losses {
+  const loudnessInB = loudestAmong(a.length === 0 ? [] : b);
+  const lost = new Set<WhatIfMessage>();
+  const alerts = new Map<Episode, LostAlert>();
+  for (const message of a.filter(wasSent)) {
+    for (const [i, fingerprint] of message.firing.entries()) {
+      if (selected?.has(fingerprint) === false) continue;
+      const episode = message.firingEpisodes[i] as Episode;
+      const inB = loudnessInB(fingerprint, episode);
+      if (inB >= message.loudness) continue;
+      lost.add(message);
+      const alert = { fingerprint, episode, isStillNotified: inB > 0, messages: [] };
+      alerts.getOrInsert(episode, alert).messages.push(message);
+    }
+  }
+  return { lost: [...lost], lostIncidents: incidentsOf(alerts.values()) };
+}
+
+/** Returns a function that gives the loudness of the loudest message about an alert during an episode, or 0 if none was sent. */
+function loudestAmong(
+  messages: readonly WhatIfMessage[],
+): (fingerprint: string, during: Episode) => number {
+  const loudest = new Map<Episode, number>();
+  const episodesOf = new Map<string, Episode[]>();
+  for (const { firing, firingEpisodes, loudness } of messages.filter(wasSent)) {
+    for (const [i, fingerprint] of firing.entries()) {
+      const episode = firingEpisodes[i] as Episode;
+      if (!loudest.has(episode)) addToList(episodesOf, fingerprint, episode);
+      loudest.set(episode, Math.max(loudest.get(episode) ?? 0, loudness));
+    }
+  }
+  for (const episodes of episodesOf.values()) episodes.sort((one, other) => one.from - other.from);
+  return (fingerprint, during) => {
+    const episodes = episodesOf.get(fingerprint) ?? [];
+    let found = 0;
+    for (let i = firstFrom(episodes, during.from, ({ to }) => to); ; i++) {
+      const episode = episodes[i];
+      if (episode === undefined || !overlaps(during, episode)) return found;
+      found = Math.max(found, loudest.get(episode) ?? 0);
+    }
+  };
+}
+
+/** An alert can be in several groups. It counts once, in the group of its loudest lost message. */
+function incidentsOf(alerts: Iterable<LostAlert>): readonly LostIncident[] {
+  const incidents: LostIncident[] = [];
+  /** The latest incident of each group, and when the last of its alerts ends. */
+  const latest = new Map<string, { readonly incident: LostIncident; readonly endsAt: number }>();
+  for (const { episode, fingerprint, isStillNotified, messages } of alerts) {
+    const loudest = messages.reduce((one, other) => (other.loudness > one.loudness ? other : one));
+    const { endedAt: at, group } = loudest;
+    const before = latest.get(group);
+    const continued = before !== undefined && episode.from <= before.endsAt ? before : undefined;
+    const incident = continued?.incident ?? {
+      at,
+      group,
+      alerts: [],
+      alertCount: 0,
+      receivers: [],
+      hasWoken: false,
+      isStillNotified: false,
+    };
+    if (continued === undefined) incidents.push(incident);
+    latest.set(group, { incident, endsAt: Math.max(continued?.endsAt ?? 0, episode.to) });
+    if (incident.alertCount++ < ALERTS_NAMED) {
+      const alert = loudest.alerts.find((each) => each.fingerprint === fingerprint);
+      if (alert !== undefined) incident.alerts.push(nameOf(alert.labels, alert.annotations));
+    }
+    for (const { receiver } of messages)
+      if (!incident.receivers.includes(receiver)) incident.receivers.push(receiver);
+    incident.hasWoken ||= loudest.loudness === LOUDNESS.wakes;
+    incident.isStillNotified ||= isStillNotified;
+  }
+  return incidents.sort((one, other) => one.at - other.at);
+}
