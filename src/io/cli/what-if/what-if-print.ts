@@ -307,7 +307,7 @@ export function unknownOf(
   }
   if (b?.escalations !== undefined) {
     sentences.push(
-      'B has the recorded acknowledgements at their recorded times: people might have reacted differently to other notifications',
+      'in B, people answer as quickly after their page as they did in A; nobody answers an alert that only B has, unless it shares a page with an answered alert',
     );
   }
   if (receivers.assumed > 0) {

@@ -18,6 +18,7 @@ import { warmUpOf } from '#replay/what-if/warm-up.ts';
 import {
   AFTER_MS,
   WhatIf,
+  withEarlyAnswers,
   type WhatIfModules,
   type WhatIfOptions,
 } from '#replay/what-if/what-if.ts';
@@ -34,7 +35,11 @@ export interface Span {
   readonly end: number;
 }
 
-export interface WhatIfRun extends Span, Pick<WhatIfModules, 'onBegin' | 'onTransitions'> {
+export interface WhatIfRun
+  extends
+    Span,
+    Pick<WhatIfModules, 'onBegin' | 'onTransitions'>,
+    Pick<WhatIfOptions, 'knownAnswers'> {
   readonly wanted: readonly RequestedChange[];
   /** How receivers respond in the simulation. By default they respond as recorded. */
   readonly outcomes?: Pick<WhatIfQuery, 'model' | 'outages'>;
@@ -65,15 +70,18 @@ export async function whatIfOver(recording: Recording, options: WhatIfRun): Prom
   const warmUpMs = options.warmUpMs ?? (await warmUpOf(recording, start, wanted));
   const folded = { from: start - warmUpMs, to: end + AFTER_MS };
   const quiet = await finder?.find(folded, wanted, (index) => onProgress(index, 'scanning'));
-  return prepareWhatIf(recording, { ...options, warmUpMs, quiet })();
+  return withEarlyAnswers((knownAnswers) =>
+    prepareWhatIf(recording, { ...options, warmUpMs, quiet, knownAnswers })(),
+  );
 }
 
 /** What differs between what-ifs that share the fold of the record. */
-type Variant = Pick<WhatIfRun, 'wanted' | 'onBegin' | 'onTransitions'>;
+type Variant = Pick<WhatIfRun, 'wanted' | 'knownAnswers' | 'onBegin' | 'onTransitions'>;
 
 /**
  * Yields the result of a what-if for each variant, in order, and folds the record only once. If a variant is refused, the
- * results of the earlier variants are yielded before the error is thrown.
+ * results of the earlier variants are yielded before the error is thrown. The caller must run a variant again if its
+ * result has `missedAnswers`.
  */
 export async function* whatIfsOver(
   recording: Recording,

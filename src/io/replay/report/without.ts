@@ -15,7 +15,7 @@ import { ChangeRefused, type RequestedChange } from '../what-if/changes.ts';
 import { RecordedReceivers } from '../what-if/receivers.ts';
 import { deferredSentence, lacksMemory } from '../what-if/results/deferrals.ts';
 import { TooManyMessages } from '../what-if/results/messages.ts';
-import { WhatIf } from '../what-if/what-if.ts';
+import { WhatIf, withEarlyAnswers } from '../what-if/what-if.ts';
 import type { ReportData } from './report-data.ts';
 
 export interface WithoutOptions {
@@ -112,14 +112,15 @@ async function answerTo(about: Query, { facts, options, recording }: Context): P
   const { clock } = recording;
   const [from, to] = [clock.logTimeOf(facts.beganAt), clock.logTimeOf(facts.endedAt)];
   const range = { from, to, warmUpMs: 0, toleranceMs: TOLERANCE_MS };
-  const receivers = new RecordedReceivers();
-  const run = new WhatIf(
-    recording,
-    { wanted: [wanted], ...range, integrationTypes, onProgress },
-    { localTimeIn: clock.calendar(localTimeIn), receivers },
-  );
   try {
-    const { receivers: counts } = await run.run();
+    const { counts, run } = await withEarlyAnswers(async (knownAnswers) => {
+      const whatIf = new WhatIf(
+        recording,
+        { wanted: [wanted], ...range, integrationTypes, knownAnswers, onProgress },
+        { localTimeIn: clock.calendar(localTimeIn), receivers: new RecordedReceivers() },
+      );
+      return { run: whatIf, counts: (await whatIf.run()).receivers };
+    });
     if (run.fault !== null) return { ...about, ...nothing, problem: run.fault };
     const deferred = run.deferred.find(lacksMemory);
     if (deferred !== undefined) {

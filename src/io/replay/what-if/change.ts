@@ -31,6 +31,14 @@ export interface Sides {
   readonly b: State;
 }
 
+/** Recorded input that the second fold gets at another time than the record. */
+export interface DelayedInput {
+  /** When the next input is due, in epoch milliseconds; Infinity if none is. Any entry of either fold may change it. */
+  readonly nextAt: number;
+  /** Removes the input that is due at `nextAt`, and returns its commands. `a` and `b` are the states of both folds. */
+  takeNext(a: State, b: State): readonly Command[];
+}
+
 export interface Change {
   /** The entries that only the second fold has, in time order. */
   readonly additions: readonly Addition[];

@@ -20,7 +20,7 @@ import { deferredSentence } from './results/deferrals.ts';
 import type { Differences } from './results/differences.ts';
 import type { WhatIfMessage } from './results/messages.ts';
 import { rulesNamed } from './rule-edits.ts';
-import type { WhatIf, WhatIfModules } from './what-if.ts';
+import type { WhatIf, WhatIfModules, WhatIfOptions } from './what-if.ts';
 
 /** A setting that can be tuned. */
 export interface Knob {
@@ -50,7 +50,8 @@ export interface TuneQuery {
 }
 
 /** One what-if of `tocsin tune`. */
-export interface Trial extends Pick<WhatIfModules, 'onBegin' | 'onTransitions'> {
+export interface Trial
+  extends Pick<WhatIfModules, 'onBegin' | 'onTransitions'>, Pick<WhatIfOptions, 'knownAnswers'> {
   /** The change, such as `checks.Latency.for=5s`, or null for no change. */
   readonly setting: string | null;
 }
@@ -120,11 +121,15 @@ export async function tryValues(
     }
   };
 
+  /** The answers for the second run of each value that needs one. */
+  const knownAnswers = new Map<string | null, Trial['knownAnswers']>();
+
   /** Returns the what-if for `value`. Null means no change. */
   const trialOf = (value: string | null): Trial & { readonly counts: CheckCounts } => {
     const counts = new CheckCounts(check, start);
     return {
       counts,
+      knownAnswers: knownAnswers.get(value),
       setting: value === null ? null : `${path}=${value}`,
       onBegin: (state) => {
         counts.begin(state);
@@ -191,14 +196,19 @@ export async function tryValues(
   while (lastRun === undefined || rows.length < all.length) {
     const [first, pathOfTrials] = [rows.length, path];
     const trials = all.slice(first, first + TRIALS_AT_ONCE_MAX).map(trialOf);
+    let position = first;
     for await (const result of runWhatIfs(trials)) {
       lastRun = result.run;
+      const value = all[position] ?? null;
+      const { counts } = trials[position - first] as (typeof trials)[number];
       if (!hasAnswer(lastRun)) {
         seriesLeftOut = Math.max(seriesLeftOut, lastRun.seriesLeftOut);
         return { lastRun, rows: [], waiting, seriesLeftOut };
       }
-      const { counts } = trials[rows.length - first] as (typeof trials)[number];
-      await addRow(all[rows.length] ?? null, counts, result);
+      // The rows are added in order. So if a value needs a second run, the later values run again with it.
+      if (lastRun.missedAnswers !== undefined) knownAnswers.set(value, lastRun.missedAnswers);
+      else if (position === rows.length) await addRow(value, counts, result);
+      position++;
       // If `likelyConfig` has misled, the values are tried again with the right path.
       if (path !== pathOfTrials) break;
     }

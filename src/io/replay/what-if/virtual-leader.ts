@@ -91,6 +91,8 @@ export interface VirtualLeaderModules {
    * is called again whenever the leader could act. By default nothing is left to the caller.
    */
   readonly leaves?: (due: Due) => boolean;
+  /** Returns a time at which `advanceTo` stops early. It is called again after each entry of the leader. */
+  readonly stopsAt?: () => number;
 }
 
 const ENTRIES_MAX = 1_000_000;
@@ -186,16 +188,19 @@ export class VirtualLeader {
   }
 
   /**
-   * Appends everything that falls due before `until` (epoch milliseconds). Call it before you append an entry of your
+   * Appends everything that falls due before `latest` (epoch milliseconds). Call it before you append an entry of your
    * own, with that entry's time. Throws {@link EntryLimitReached}.
    */
-  advanceTo(until: number): void {
+  advanceTo(latest: number): void {
+    const end = (): number => Math.min(latest, this.#modules.stopsAt?.() ?? Infinity);
+    let until = end();
     const { entriesMax = ENTRIES_MAX } = this.#options;
     let [count, instant, atInstant] = [0, -1, 0];
     this.#noteEntries();
     for (let at = this.#nextAt(until); at < until; at = this.#nextAt(until)) {
       this.#now = at;
       if (!this.#act(at, until)) continue;
+      until = end();
       atInstant = at === instant ? atInstant + 1 : 1;
       instant = at;
       if (++count >= entriesMax || atInstant >= ENTRIES_PER_INSTANT_MAX) {

@@ -36,6 +36,7 @@ import {
   type WhatIfMessage,
   type Owed,
 } from './results/messages.ts';
+import type { EarlyAnswers, TimedAnswer } from './second-fold/answers.ts';
 import { unrecordedRules } from './second-fold/evaluations.ts';
 import { ineffectiveSettings } from './second-fold/intakes.ts';
 import { SecondFold, type FirstDifference, type OwnEntry } from './second-fold/second-fold.ts';
@@ -57,6 +58,8 @@ export interface WhatIfOptions {
   readonly alertFilter?: AlertFilter | undefined;
   /** The series that both sides leave out. By default, they fold all series. */
   readonly quiet?: QuietSeries | null | undefined;
+  /** For a second run, the {@link WhatIf.missedAnswers} of the first run. */
+  readonly knownAnswers?: readonly TimedAnswer[] | undefined;
   readonly onProgress: (index: number) => void;
 }
 
@@ -138,6 +141,7 @@ export class WhatIf {
   /** The position of this what-if among the what-ifs that share the fold of A. Only the first runs the extra proof. */
   readonly #position: number;
   readonly #hashes = new PageHashes();
+  readonly #earlyAnswers: EarlyAnswers = { all: [], hasMissed: false };
   readonly #a: Side;
   readonly #b: Side;
   #second: SecondFold | null = null;
@@ -180,6 +184,16 @@ export class WhatIf {
   /** The messages of both sides, in the order of their decisions. */
   get messages(): { readonly a: readonly WhatIfMessage[]; readonly b: readonly WhatIfMessage[] } {
     return { a: this.#a.messages.all, b: this.#b.messages.all };
+  }
+
+  /**
+   * Defined if B has notified somebody after an acknowledgement was due there, because the record has that acknowledgement
+   * only later. The what-if must then run a second time, with this list as `knownAnswers`.
+   */
+  get missedAnswers(): readonly TimedAnswer[] | undefined {
+    const { all, hasMissed } = this.#earlyAnswers;
+    const isFirstRun = this.#options.knownAnswers === undefined;
+    return hasMissed && isFirstRun && this.fault === null ? all : undefined;
   }
 
   /** The state of B after the last entry; null if it is unknown. */
@@ -253,7 +267,7 @@ export class WhatIf {
   }
 
   #begin({ at, index, state }: LogPosition & { readonly state: KeptState }): SecondFold {
-    const { integrationTypes, wanted } = this.#options;
+    const { integrationTypes, knownAnswers, wanted } = this.#options;
     const { localTimeIn, receivers } = this.#modules;
     this.#last = { at, index };
     this.#options.alertFilter?.begin(state);
@@ -264,10 +278,11 @@ export class WhatIf {
     const change = changeOf(wanted, { at, index, state });
     const second = new SecondFold(
       { at, index, state },
-      { integrationTypes, change },
+      { integrationTypes, change, knownAnswers },
       {
         localTimeIn,
         receivers,
+        earlyAnswers: this.#earlyAnswers,
         onEntry: (entry) => this.#ownEntry(entry),
         onChange: () => {
           this.#isChanged = true;
@@ -411,4 +426,12 @@ export class WhatIf {
         this.fault ??= `without a change the state of B differs from the snapshot at ${next.index}`;
     }
   }
+}
+
+/** Runs a what-if, and runs it a second time if it has {@link WhatIf.missedAnswers}. `runOnce` must construct a new what-if. */
+export async function withEarlyAnswers<Result extends { readonly run: WhatIf }>(
+  runOnce: (knownAnswers: WhatIfOptions['knownAnswers']) => Promise<Result>,
+): Promise<Result> {
+  const first = await runOnce(undefined);
+  return first.run.missedAnswers === undefined ? first : runOnce(first.run.missedAnswers);
 }

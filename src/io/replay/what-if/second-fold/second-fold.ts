@@ -20,10 +20,10 @@ import { get } from '#state/store/table.ts';
 import { nextTimer } from '#state/store/timers.ts';
 import type { Transition } from '#state/transitions.ts';
 import type { Folded } from '../../recording/fold.ts';
-import type { Addition, Change, LogPosition } from '../change.ts';
+import type { Addition, Change, DelayedInput, LogPosition } from '../change.ts';
 import type { Outcomes } from '../outcome-models.ts';
 import { VirtualLeader, type Due } from '../virtual-leader.ts';
-import { ackInB, escalateInB } from './acks.ts';
+import { Answers, type EarlyAnswers, type TimedAnswer } from './answers.ts';
 import { decisionOutcomesOf, sameTimerIn, type DecisionOutcome } from './decision-outcomes.ts';
 import { digestOutcomeOf } from './digests.ts';
 import { evaluationInB } from './evaluations.ts';
@@ -37,6 +37,8 @@ export interface SecondFoldOptions {
   /** The integration types that can be sent. */
   readonly integrationTypes: ReadonlySet<string>;
   readonly change: Change;
+  /** The early answers that a first run of the same what-if has found. */
+  readonly knownAnswers?: readonly TimedAnswer[] | undefined;
 }
 
 /** How the receivers of B answer. */
@@ -62,6 +64,8 @@ export interface OwnEntry {
 export interface SecondFoldModules {
   readonly localTimeIn: LocalTimeIn;
   readonly receivers: ReceiversOfB;
+  /** Collects the answers that were due in B before their recorded times. */
+  readonly earlyAnswers?: EarlyAnswers;
   /** Called with every entry of B, after it took effect. */
   readonly onEntry: (entry: OwnEntry) => void;
   /** Called whenever the requested change replaces a recorded command or adds a command. */
@@ -80,6 +84,7 @@ interface RecordedEntry {
   readonly index: number;
   /** The state of A after the entry. */
   readonly after: State;
+  readonly transitions: readonly Transition[];
   readonly outcomes: ReadonlyMap<Flush, DecisionOutcome>;
   /** Collects the integrations whose recorded digests are kept in B. */
   readonly keptDigests: string[];
@@ -104,6 +109,8 @@ export class SecondFold {
   readonly #modules: SecondFoldModules;
   readonly #series = new SeriesNames();
   readonly #ids = new NotificationIds();
+  readonly #answers: Answers;
+  readonly #delayed: readonly DelayedInput[];
   #additions: readonly Addition[];
   #projection: Projection;
   #leader: VirtualLeader;
@@ -124,6 +131,9 @@ export class SecondFold {
     this.#options = options;
     this.#modules = modules;
     this.#additions = options.change.additions;
+    const known = options.knownAnswers?.filter((answer) => answer.at >= at) ?? [];
+    this.#answers = new Answers(known, modules.earlyAnswers ?? { all: [], hasMissed: false });
+    this.#delayed = [this.#answers];
     this.#projection = new Projection(state);
     this.#a = state;
     this.#index = index;
@@ -135,6 +145,11 @@ export class SecondFold {
 
   get state(): State {
     return this.#projection.state;
+  }
+
+  /** When B gets its next delayed input, such as a person's answer to a later page; Infinity if none is planned. */
+  get nextInputAt(): number {
+    return this.#delayed.reduce((first, { nextAt }) => Math.min(first, nextAt), Infinity);
   }
 
   /** Like {@link state}, but no later entry changes the result. */
@@ -169,7 +184,7 @@ export class SecondFold {
     if (first?.kind === 'lead') this.#leader.stop();
     const outcomes = this.#decisionOutcomesOf(batch, index);
     const keptDigests: string[] = [];
-    const commands = this.#translate(batch, { outcomes, index, after, keptDigests });
+    const commands = this.#translate(batch, { outcomes, index, after, transitions, keptDigests });
     this.#fold({ index, at: batch.at }, true, () => {
       const own = this.#projection.apply(index, { at: batch.at, commands });
       this.#options.change.verify?.(own, transitions, batch.at);
@@ -187,6 +202,7 @@ export class SecondFold {
         this.#separate(transition.id);
     }
     this.#a = after;
+    this.#answers.takeA(batch.at, transitions);
     if (commands.some(({ kind }) => kind === 'observe')) this.#leader.noteReadings();
     if (first?.kind === 'lead') {
       this.#underWay = 0;
@@ -211,7 +227,13 @@ export class SecondFold {
     };
     return new VirtualLeader(
       { node: NODE, integrationTypes: this.#options.integrationTypes, commitMs: COMMIT_MS },
-      { log, localTimeIn, outcomes: receivers.outcomes, leaves: (due) => this.#isRecorded(due) },
+      {
+        log,
+        localTimeIn,
+        outcomes: receivers.outcomes,
+        leaves: (due) => this.#isRecorded(due),
+        stopsAt: () => this.nextInputAt,
+      },
     );
   }
 
@@ -229,7 +251,19 @@ export class SecondFold {
     }
   }
 
+  /** Appends the entries of B's leader and the delayed inputs that are due before `until`. */
   #advance(until: number): void {
+    for (;;) {
+      this.#lead(until);
+      const at = this.nextInputAt;
+      if (at >= until) return;
+      const commands =
+        this.#delayed.find(({ nextAt }) => nextAt === at)?.takeNext(this.#a, this.state) ?? [];
+      if (commands.length > 0) this.#append(at, commands);
+    }
+  }
+
+  #lead(until: number): void {
     const { attemptTimers, flushTimers, foldTimers, reviewTimers, scheduleTimers } = this.state;
     const isIdle =
       this.#underWay === 0 &&
@@ -269,6 +303,7 @@ export class SecondFold {
       this.#ownEntries = 0;
     }
     const { state: after } = this;
+    this.#answers.takeB(at, transitions);
     this.#modules.onEntry({ index, at, before, after, transitions, isRecorded });
   }
 
@@ -309,7 +344,7 @@ export class SecondFold {
   #insteadOf(
     command: Command,
     position: LogPosition,
-    { after, keptDigests, outcomes }: RecordedEntry,
+    { after, keptDigests, outcomes, transitions }: RecordedEntry,
   ): Command | null {
     const sides = { a: this.#a, b: this.#projection };
     const states = { a: this.#a, b: this.state };
@@ -325,13 +360,17 @@ export class SecondFold {
       case 'scheduleReview':
         return reviewInB(command, states, this.#modules.localTimeIn);
       case 'ack':
-        return ackInB(withAlertsInB(command, states), { after, b: this.state });
       case 'unack':
-      case 'note':
-        return withAlertsInB(command, states);
       case 'escalate':
       case 'reassign':
-        return escalateInB(withAlertsInB(command, states), states);
+        return this.#answers.instead(
+          command,
+          position.at,
+          { before: this.#a, after, b: this.state },
+          transitions,
+        );
+      case 'note':
+        return withAlertsInB(command, states);
       case 'intake':
         return requestInB(command, states);
       case 'closePage': {
