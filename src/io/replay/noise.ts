@@ -147,7 +147,7 @@ export class Noise {
     this.#isOfTeam = isOfTeam;
   }
 
-  /** The rows of the answer, with the most firings first. */
+  /** The rows of the answer, with the most pages first. Rows with equally many pages are ranked by notifications, and then by firings. */
   get rows(): readonly NoiseRow[] {
     const rows = [...this.#rows.values()].map(({ durations, people, row, untilAck }) => ({
       ...row,
@@ -158,7 +158,13 @@ export class Noise {
     const isOfPeople = this.#hasPeople && this.#dimensions.includes('person');
     return rows
       .filter(({ by }) => !isOfPeople || by['person'] !== '')
-      .sort((a, b) => b.firings - a.firings || b.notified - a.notified || compareDimensions(a, b));
+      .sort(
+        (a, b) =>
+          (b.pages ?? 0) - (a.pages ?? 0) ||
+          b.notified - a.notified ||
+          b.firings - a.firings ||
+          compareDimensions(a, b),
+      );
   }
 
   /**

@@ -59,6 +59,8 @@ export function noiseCommand(io: CommandIo): Command {
 
 const HELP = `${POINT_HELP}
 
+The rows with the most pages come first, and then the rows with the most notifications.
+
 Some of the columns:
   LASTED     the median time for which the alerts fired
   FLAPS      firings that began soon after the same alert resolved
