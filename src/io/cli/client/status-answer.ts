@@ -28,6 +28,7 @@ const nodeSchema = nodeStatusSchema
     tables: true,
     active: true,
     deliveries: true,
+    configFile: true,
     failedReloads: true,
     upgrade: true,
     attention: true,

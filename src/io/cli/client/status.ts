@@ -221,6 +221,7 @@ async function attentionLines(
     ...connectionLines(seen),
     ...announcementLines(seen),
     ...answers.toSorted(byName).flatMap(reloadLines),
+    ...answers.toSorted(byName).flatMap(configFileLines),
   ];
 }
 
@@ -323,6 +324,15 @@ function reloadLines({ failedReloads, name }: NodeAnswer): readonly string[] {
       : []),
     '',
   ]);
+}
+
+function configFileLines({ configFile, name }: NodeAnswer): readonly string[] {
+  if (configFile === undefined) return [];
+  const text =
+    configFile === 'differs'
+      ? 'differs from the applied configuration (hint: `tocsin reload` on this member applies the file; if the file is outdated, copy the current file there)'
+      : 'cannot be read, so a reload would fail (hint: `tocsin check config FILE` on this member says why)';
+  return [`${name}: the configuration file on disk ${text}`, ''];
 }
 
 function failedLines(

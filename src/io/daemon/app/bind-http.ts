@@ -29,7 +29,13 @@ import { accessWarnings } from '../http/accounts/warnings.ts';
 import { isFlagMissing, watchMissingFlag } from '../http/auth/missing-flag.ts';
 import { RefusedSenders } from '../http/auth/refused-senders.ts';
 import { OPEN } from '../http/auth/web-settings.ts';
-import { clientTime, type FailedReload, type HttpModules, type Reloaded } from '../http/modules.ts';
+import {
+  clientTime,
+  type FailedReload,
+  type FileDifference,
+  type HttpModules,
+  type Reloaded,
+} from '../http/modules.ts';
 import { createHttpServer, type HttpServer } from '../http/server.ts';
 import type { Metrics } from '../metrics/metrics.ts';
 import { readWebApp } from '../ui/web-files.ts';
@@ -74,6 +80,7 @@ export interface HttpPortModules extends KeptHistory {
   readonly definitions: Definitions;
   readonly monitors: () => readonly MonitorReport[];
   readonly reload: (actor: Actor) => Promise<Reloaded>;
+  readonly fileDifference: () => Promise<FileDifference | undefined>;
   readonly failedReloads: () => readonly FailedReload[];
   readonly notifiers: Notifiers['byType'];
   /** Returns the base URL for links in notifications, used if the configuration sets none. */
@@ -264,6 +271,7 @@ async function listen(
       historyReach: modules.historyReach,
       backupKey,
       reload,
+      fileDifference: modules.fileDifference,
       failedReloads: modules.failedReloads,
       troubles: modules.troubles,
       refusedSenders: modules.refusedSenders,

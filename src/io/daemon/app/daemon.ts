@@ -465,6 +465,7 @@ class Daemon {
       ...stored,
       monitors: () => this.#monitorReports(),
       reload: (actor) => this.#reload(node, config, actor),
+      fileDifference: () => config.differenceTo(node.view().state),
       failedReloads: () =>
         [config, this.#web, this.#peerPort?.secretFile].flatMap((file) => file?.failedReload ?? []),
       notifiers: this.#notifiers.byType,

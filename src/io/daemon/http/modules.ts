@@ -119,6 +119,8 @@ export interface HttpModules {
   readonly reload: (actor: Actor) => Promise<Reloaded>;
   /** Returns one item for each file whose last reload on this node failed, with the configuration file first. */
   readonly failedReloads: () => readonly FailedReload[];
+  /** Compares this node's configuration file with the applied configuration. Absent for a past state. */
+  readonly fileDifference?: () => Promise<FileDifference | undefined>;
   /** Returns the troubles of this node from all sources. */
   readonly troubles: () => readonly Trouble[];
   /** The table that all addresses of `--http` share. Absent for a past state. */
@@ -213,3 +215,6 @@ export function localTimeOf({
   const { offsetMs } = node.time();
   return (at, zone) => localTimeIn(at + offsetMs, zone);
 }
+
+/** How the configuration file on disk differs from the applied configuration. */
+export type FileDifference = 'differs' | 'unreadable';

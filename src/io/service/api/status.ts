@@ -464,6 +464,12 @@ export const nodeStatusSchema = z.lazy(() =>
       .object({ name: z.string(), of: stringList })
       .optional()
       .describe('`shard` of the configuration; absent without it.'),
+    configFile: z
+      .enum(['differs', 'unreadable'])
+      .optional()
+      .describe(
+        'Present if the configuration file on the disk of this node is not the applied configuration. Comments and layout are no difference.',
+      ),
     failedReloads: z
       .array(failedReloadSchema)
       .describe(

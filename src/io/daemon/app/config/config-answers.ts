@@ -1,9 +1,12 @@
 /** Answers the requests that the configuration thread receives. */
 
+import { hash } from 'node:crypto';
 import type { WrittenDefinitions } from '#base/ports/definitions.ts';
 import type { GlobalSettings } from '#base/schema/global.ts';
 import { alertmanagerConfig } from '#config/alertmanager-text.ts';
 import { writtenDefinitions } from '#config/definitions/written.ts';
+import { jsonOf, plainOf } from '#config/files/json.ts';
+import { parseYaml } from '#config/files/yaml.ts';
 import { globalIn } from '#config/read.ts';
 import { redactSecrets } from '#config/redact.ts';
 import type { Environment } from '#config/secrets-of-environment.ts';
@@ -26,6 +29,8 @@ export interface Answers {
   readonly definitions: WrittenDefinitions;
   readonly global: GlobalSettings;
   readonly secrets: FileSecrets | null;
+  /** A hash of the text without its comments, layout and order of keys. Null if the text is not valid YAML. */
+  readonly settingsHash: string | null;
 }
 
 export interface Subjects {
@@ -35,6 +40,7 @@ export interface Subjects {
   readonly definitions: string;
   readonly global: { readonly source: string; readonly environment: Environment };
   readonly secrets: Subjects['global'];
+  readonly settingsHash: string;
 }
 
 export type ConfigRequest = {
@@ -58,6 +64,11 @@ export async function answerTo({ about, kind }: ConfigRequest): Promise<ConfigAn
         return { value: globalIn(about.source, about.environment) };
       case 'secrets':
         return { value: secretsOfFile(about.source, about.environment) };
+      case 'settingsHash': {
+        const { faults, misreadings, root } = parseYaml(about);
+        const isValid = faults.length + misreadings.length === 0;
+        return { value: isValid ? hash('sha256', jsonOf(plainOf(root))) : null };
+      }
       case 'alertmanager':
         return { value: alertmanagerConfig(about) };
     }

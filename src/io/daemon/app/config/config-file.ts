@@ -32,7 +32,7 @@ import type { State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { get } from '#state/store/table.ts';
 import { replacementWarnings } from '#views/replacement-warnings.ts';
-import type { FailedReload, Reloaded } from '../../http/modules.ts';
+import type { FailedReload, FileDifference, Reloaded } from '../../http/modules.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import type { NodeConfiguration } from '../../node/options.ts';
 import type { NodeFile } from '../data/node-file.ts';
@@ -49,6 +49,7 @@ import {
   type ReadConfiguration,
   type ReadDetails,
 } from './configuration.ts';
+import { FileOnDisk } from './file-on-disk.ts';
 import { refusalOfGlobal, refusalOfMasks } from './file-refusals.ts';
 import { refusalOfLostRules, refusalOfLostTemplates } from './lost-files.ts';
 import { movedTopicWarnings } from './moved-topics.ts';
@@ -94,6 +95,7 @@ interface Outcome {
 export class ConfigFile implements NodeConfiguration {
   readonly #options: ConfigurationOptions;
   readonly #modules: ConfigFileModules;
+  readonly #onDisk: FileOnDisk;
   /** The content of the file as read at startup, or as last applied by a reload. Null until the file is valid. */
   #command: ApplyConfig | null = null;
   /** True until the file read at startup is accepted, or is replaced by a reload. */
@@ -113,6 +115,7 @@ export class ConfigFile implements NodeConfiguration {
   private constructor(options: ConfigurationOptions, modules: ConfigFileModules) {
     this.#options = options;
     this.#modules = modules;
+    this.#onDisk = new FileOnDisk(options.file, modules.clock, modules.thread);
   }
 
   /** Reads the file at startup. At a first start, rejects with a StartupError if the file is invalid. */
@@ -157,6 +160,13 @@ export class ConfigFile implements NodeConfiguration {
   /** The latest failed reload, or null if a later reload has succeeded. */
   get failedReload(): FailedReload | null {
     return this.#failedReload;
+  }
+
+  /** Compares the file on disk with the applied configuration. Undefined if they agree, or if this node uses no file. */
+  async differenceTo(state: State): Promise<FileDifference | undefined> {
+    if (state.config === null || this.#options.file === BUILT_IN || this.#keepsStored(state))
+      return undefined;
+    return this.#onDisk.differenceTo(state.config.command.source);
   }
 
   /**

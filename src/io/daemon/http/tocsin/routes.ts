@@ -124,13 +124,23 @@ export function tocsinRoutes(
       ? await c.get('work').steps(attention(modules.node.view().state, modules, unknownKeys))
       : undefined;
     const disk = await diskOf(options.dataDirectory);
+    // While the node replays its log, its state may still have an earlier configuration.
+    const configFile = status.ready ? await modules.fileDifference?.() : undefined;
     const warnings = accessWarnings(
       modules.node.view().state,
       webSettings(),
       clientTime(modules.node),
     );
     const ofAccess = access !== null && warnings.length > 0 && { accessWarnings: warnings };
-    return c.json({ ...status, failedReloads, ...ofAccess, active, attention: needs, disk });
+    return c.json({
+      ...status,
+      configFile,
+      failedReloads,
+      ...ofAccess,
+      active,
+      attention: needs,
+      disk,
+    });
   });
   const config = configText(modules.redactConfig);
   serve(API.administration.config, async (c) => c.json(await configJson(modules, config)));

@@ -1,0 +1,43 @@
+/** Whether the configuration file on disk differs from the applied configuration. */
+
+import { rm, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { expect, test } from 'vitest';
+import { ConfigThread } from '../../../../src/io/daemon/app/config/config-thread.ts';
+import { FileOnDisk } from '../../../../src/io/daemon/app/config/file-on-disk.ts';
+import { temporaryFolder } from '../../cli/recording.ts';
+
+const APPLIED = 'route: {receiver: team, group_wait: 5s}\nreceivers: [{name: team}]\n';
+
+async function onDisk(text: string) {
+  const file = path.join(await temporaryFolder(), 'tocsin.yml');
+  await writeFile(file, text);
+  const time = { ms: 0 };
+  const clock = { now: () => time.ms, monotonicMs: () => time.ms, after: () => () => undefined };
+  return { file, time, disk: new FileOnDisk(file, clock, new ConfigThread(null, clock)) };
+}
+
+test.for([
+  ['the same text', APPLIED, undefined],
+  [
+    'a reformatted file',
+    '# Ours.\nreceivers:\n  - name: "team"\nroute:\n  group_wait: 5s\n  receiver: team\n',
+    undefined,
+  ],
+  ['an edit', APPLIED.replace('5s', '6s'), 'differs'],
+  ['a syntax error', `${APPLIED}]`, 'differs'],
+  ['an empty file', '', 'differs'],
+] as const)('%s', async ([, text, difference]) => {
+  expect(await (await onDisk(text)).disk.differenceTo(APPLIED)).toBe(difference);
+});
+
+test('the file is read again after a second, or at once after a reload', async () => {
+  const { disk, file, time } = await onDisk(APPLIED);
+  expect(await disk.differenceTo(APPLIED)).toBeUndefined();
+  expect(await disk.differenceTo(APPLIED.replace('5s', '6s'))).toBe('differs');
+  expect(await disk.differenceTo(APPLIED)).toBeUndefined();
+  await rm(file);
+  expect(await disk.differenceTo(APPLIED)).toBeUndefined();
+  time.ms += 1_000;
+  expect(await disk.differenceTo(APPLIED)).toBe('unreadable');
+});
