@@ -31,7 +31,8 @@ async function node(): Promise<Daemon> {
 /** What the command prints; it must exit with 0. */
 async function said(daemon: Daemon, ...args: readonly string[]): Promise<string> {
   const { code, stderr, stdout } = await inProcess(...args, '--url', daemon.url(''));
-  expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+  const allowed = args[0] === 'silence' && args[1] === 'add' ? /^note: .*\n$/ : /^$/;
+  expect({ code, stderr }).toEqual({ code: 0, stderr: expect.stringMatching(allowed) });
   return stdout;
 }
 
@@ -69,6 +70,33 @@ it('an alert is pushed, silenced for a while, and notified again', async () => {
   await expect.poll(() => said(daemon, 'silence', 'ls', '--quiet')).toBe('');
   expect(await said(daemon, 'silence', 'ls', '--quiet', '--expired')).toBe(`${id}\n`);
   expect(await said(daemon, 'alert', 'ls', 'Down')).toContain('h1');
+});
+
+it('silence add says how many alerts it mutes, and status that the file has been edited', async () => {
+  const folder = await scratch();
+  const config = await configFile(folder, CONFIG);
+  const daemon = await start({ config, dataDir: `${folder}/data` });
+  const run = (...args: readonly string[]) => inProcess(...args, '--url', daemon.url(''));
+  expect((await run('silence', 'add', 'host=db9')).stderr).toContain('no alert fires now');
+  for (const host of ['db1', 'db2']) await said(daemon, 'alert', 'add', 'Down', `host=${host}`);
+  for (const [args, note] of [
+    [['hots=db2'], 'the silence mutes 0 of 2 firing alerts (hint: '],
+    [['host=db2'], 'the silence mutes 1 of 2 firing alerts\n'],
+    [['Down', '--start', '+1h'], 'starts later; now it would mute 2 of 2 firing alerts\n'],
+  ] as const) {
+    expect(await run('silence', 'add', ...args)).toEqual({
+      code: 0,
+      stdout: expect.stringMatching(/^[\da-f-]{36}\n$/),
+      stderr: expect.stringContaining(note),
+    });
+  }
+
+  const status = async () => Object.values(await run('status')).join();
+  expect(await status()).not.toContain('file on disk');
+  await writeFile(config, CONFIG.replace('5s', '6s'));
+  await expect.poll(status, { timeout: 10_000 }).toContain('file on disk differs');
+  await run('reload');
+  expect(await status()).not.toContain('file on disk');
 });
 
 it('silences are exported to another cluster and to amtool, and are imported only once', async ({

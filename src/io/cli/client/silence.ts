@@ -10,11 +10,13 @@ import { Command, Option } from 'commander';
 import { z } from 'zod';
 import { EXIT, type ExitCode } from '#base/exit.ts';
 import { authorText } from '#base/lib/text/author-text.ts';
+import { counted } from '#base/lib/text/counted.ts';
 import { HOUR_MS } from '#base/lib/time/durations.ts';
 import { matcherText, type Matcher } from '#commands/matchers.ts';
 import type { PostedSilence, SilenceAnswer } from '#service/api/alertmanager.ts';
 import { API_V2 } from '#service/api/api-v2.ts';
 import { importSchema } from '#service/api/import.ts';
+import { SILENCE_OPERATIONS } from '#service/api/silences.ts';
 import { ask, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { CLIENT_EXIT_CODES, nodeSubcommands } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
@@ -26,6 +28,7 @@ import {
   matchersArgument,
   type LabelPairs,
 } from '../shared/label-arguments.ts';
+import { withAnswer } from '../shared/node-operations.ts';
 import { Output } from '../shared/render-output.ts';
 import { listLines, outputOption, type Column, type Format } from '../shared/render-table.ts';
 import {
@@ -203,7 +206,38 @@ async function addSilence(
     comment,
     annotations: Object.fromEntries(annotation),
   };
-  return forEachId([''], io, () => post(body, flags, io));
+  const exit = await forEachId([''], io, () => post(body, flags, io));
+  if (exit !== EXIT.ok) return exit;
+  const startsLater = Date.parse(startsAt) > Date.now();
+  await new Output(io.stderr).lines(await mutedNotes(matchers, startsLater, flags));
+  return exit;
+}
+
+const PREVIEW = withAnswer(
+  SILENCE_OPERATIONS.preview,
+  z.object({ firing: z.number(), matching: z.number() }),
+);
+
+/** Says how many firing alerts a new silence mutes. Says nothing if the server does not tell, as an Alertmanager does not. */
+async function mutedNotes(
+  matchers: readonly Matcher[],
+  startsLater: boolean,
+  flags: NodeFlags,
+): Promise<readonly string[]> {
+  const asked = await ask(PREVIEW, { query: filterQuery(matchers) }, flags);
+  if (!asked.ok) return [];
+  const { firing, matching } = asked.value;
+  if (firing === 0) return ['note: no alert fires now, so the silence mutes nothing yet'];
+  const share = `${matching} of ${counted(firing, 'firing alert')}`;
+  const hint =
+    matching === 0
+      ? ' (hint: if you expected more, compare its matchers with the labels in tocsin alert ls)'
+      : '';
+  return [
+    startsLater
+      ? `note: the silence starts later; now it would mute ${share}`
+      : `note: the silence mutes ${share}${hint}`,
+  ];
 }
 
 async function updateSilence(
