@@ -40,7 +40,7 @@ export const NODE_FLAGS: Readonly<Record<string, readonly string[]>> = {
     '--text',
     '--verbose',
   ],
-  tune: [...RANGE, ...OUTPUT, ...KNOBS, '--check', '--level', '--all-series'],
+  tune: [...RANGE, ...OUTPUT, ...KNOBS, '--check', '--level', '--current-for', '--all-series'],
   explain: [...RANGE, ...OUTPUT, '--receiver', '--why-not', '--full', '--verbose'],
   incidents: [
     ...RANGE,

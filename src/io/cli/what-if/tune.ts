@@ -3,20 +3,20 @@
  * of a check or of the root route. It runs one what-if for each value; replay/what-if/tune.ts has the analysis.
  */
 
-import { Command, Option } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import { EXIT, type ExitCode } from '#base/exit.ts';
-import { durationText } from '#base/lib/time/durations.ts';
+import { durationText, parseDuration } from '#base/lib/time/durations.ts';
 import { spanText } from '#base/lib/time/time-text.ts';
 import type { Condition } from '#commands/config/config.ts';
 import { STALE_AFTER_MS } from '#commands/config/expression-checks.ts';
 import { missingMsOf } from '#replay/checks/breach-words.ts';
 import type { Recording } from '#replay/recording/recording.ts';
-import { snapshotTables } from '#replay/recording/state-at.ts';
 import type { WrittenRange } from '#replay/recording/written-range.ts';
 import { ChangeRefused, type RequestedChange } from '#replay/what-if/changes.ts';
 import { QuietSeriesFinder } from '#replay/what-if/quiet-series/quiet-series.ts';
 import { rulesNamed } from '#replay/what-if/rule-edits.ts';
-import { tryValues, type Knob, type TuneCallbacks } from '#replay/what-if/tune.ts';
+import { tryValues, type Knob, type Trial, type TuneCallbacks } from '#replay/what-if/tune.ts';
+import { findTunedName } from '#replay/what-if/tuned-name.ts';
 import { AFTER_MS } from '#replay/what-if/what-if.ts';
 import { allChecks, isPlain, levelsOf, type AnyCheck } from '#views/conditions/check-of-alert.ts';
 import {
@@ -131,6 +131,7 @@ const VALUES_MAX = 20;
 interface Flags extends RangeFlags {
   readonly check: string;
   readonly level?: string;
+  readonly currentFor?: number;
   readonly allSeries?: true;
   readonly output: Format;
 }
@@ -140,9 +141,14 @@ export function tuneCommand(io: CommandIo): Command {
     .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
     .requiredOption(
       '--check <name>',
-      'name of the check, heartbeat, intake or Prometheus rule whose alerts are counted',
+      'name of the check, heartbeat, intake, Prometheus rule or pushed alert whose firings are counted',
     )
     .option('--level <name>', 'for a check with levels, the level whose threshold is changed')
+    .option(
+      '--current-for <duration>',
+      'for a pushed alert, the `for` that its rule has now; without it, each value of --for is added to that `for`',
+      parseFor,
+    )
     .addOption(allSeriesOption())
     .addOption(outputOption())
     .addHelpText('after', HELP);
@@ -179,9 +185,20 @@ export function tuneCommand(io: CommandIo): Command {
     }
     const { range, remarks } = rangeOf(flags, command);
     await new Output(io.stderr).lines(remarks);
-    const { allSeries, check, level, output: format } = flags;
-    io.finish(await tune({ ...chosen, ...range, directory, check, level, allSeries, format }, io));
+    const { allSeries, check, currentFor: currentForMs, level, output: format } = flags;
+    io.finish(
+      await tune(
+        { ...chosen, ...range, directory, check, currentForMs, level, allSeries, format },
+        io,
+      ),
+    );
   });
+}
+
+function parseFor(text: string): number {
+  const parsed = parseDuration(text);
+  if (parsed.ok) return parsed.value;
+  throw new InvalidArgumentError(`${parsed.hint}.`);
 }
 
 const HELP = `${POINT_HELP}
@@ -196,6 +213,9 @@ Some of the columns:
 
 A breach that lasted long enough can still end without firing, if its alert was deferred for lack of
 capacity. A note counts such breaches; in JSON they are in endedDeferred.
+
+For an alert that Prometheus pushes, only a longer \`for\` can be tried. Tocsin knows how long each
+firing lasted, but never heard of the breaches that were too short to fire.
 
 ${ON_A_NODE_HELP}
 
@@ -213,12 +233,14 @@ Examples:
   tocsin tune --url http://tocsin-2:9093 --check Latency --for 5s,30s --from -1d
   tocsin tune /var/lib/tocsin --check HighLoad --level warning --above 6,8,10
   tocsin tune /var/lib/tocsin --check HighLoad --for '2 of 3,3 of 5'
+  tocsin tune /var/lib/tocsin --check HighErrorRate --current-for 2m --for 5m,10m
   tocsin tune /var/lib/tocsin --check Latency --group-wait 5s,30s,1m`;
 
 interface TuneArgs extends WrittenRange {
   readonly directory: string;
   readonly check: string;
   readonly level: string | undefined;
+  readonly currentForMs: number | undefined;
   readonly knob: Knob;
   readonly values: readonly string[];
   readonly allSeries: true | undefined;
@@ -231,10 +253,9 @@ function tune(args: TuneArgs, terminals: Terminals): Promise<ExitCode> {
   const stderr = new Output(terminals.stderr);
   return inWhatIf(args.directory, terminals, async (recording) => {
     const span = await spanOf(recording, args, stderr);
-    const manifest = recording.manifests.findLast(({ at }) => at <= span.end) ?? null;
-    const likely = await snapshotTables(recording, manifest, ['config']);
+    const found = await findTunedName(recording, args.check, { from: span.start, to: span.end });
     const { lastRun, rows, seriesLeftOut, waiting } = await tryValues(
-      { ...args, ...span, likelyConfig: likely?.config?.command.config },
+      { ...args, ...span, ...found },
       callbacksOf(recording, args, span, terminals),
     );
     if (lastRun.fault !== null) {
@@ -282,8 +303,9 @@ function callbacksOf(
   };
 }
 
-function changesOf(setting: string | null): readonly RequestedChange[] {
-  const edits = parseSettings(setting === null ? [] : [setting]);
+function changesOf(setting: Trial['setting']): readonly RequestedChange[] {
+  if (typeof setting !== 'string') return setting === null ? [] : [setting];
+  const edits = parseSettings([setting]);
   if (!edits.ok) throw new ChangeRefused(sentenceOf(edits));
   return edits.value.map((each) => each.wanted);
 }

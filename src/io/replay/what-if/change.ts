@@ -46,6 +46,8 @@ export interface Change {
    * Returns what the second fold gets for a recorded command: the same command, another command, or null for nothing.
    */
   readonly instead: (command: Command, position: LogPosition, sides: Sides) => Command | null;
+  /** The input that `instead` has held back, for a later time. */
+  readonly delayed?: DelayedInput | undefined;
   /** Called with the transitions of an entry in both folds. Throws if the second fold could not apply the change. */
   readonly verify?: (b: readonly Transition[], a: readonly Transition[], at: number) => void;
 }

@@ -16,6 +16,7 @@ import { entries } from '#state/store/table.ts';
 import type { Transition } from '#state/transitions.ts';
 import type { Addition, Change, LogPosition } from './change.ts';
 import { defineInB, defineOf, editedDefinitions, type DefinitionEdit } from './definitions.ts';
+import { LaterPushes, type LongerFor } from './later-pushes.ts';
 
 /** A change that the user requests. `kind` appears as the kind of `change` in the JSON document. */
 export type RequestedChange =
@@ -40,6 +41,8 @@ export type RequestedChange =
     }
   /** Leave out the configuration that was applied at `index`. `before` is the configuration that it replaced. */
   | { readonly kind: 'without config'; readonly index: number; readonly before: ApplyConfig | null }
+  /** Let a pushed alert fire only after it has lasted for an extra time. */
+  | LongerFor
   /** Leave out the silence whose id is, or begins with, `id`. */
   | { readonly kind: 'without silence'; readonly id: string }
   | {
@@ -64,6 +67,8 @@ export function requestedChangeText(wanted: RequestedChange): string {
       return `with ${wanted.text}`;
     case 'without config':
       return `without the configuration of entry ${wanted.index}`;
+    case 'longer for':
+      return `with ${wanted.text}`;
     case 'without silence':
       return `without silence ${wanted.id}`;
     case 'with silence': {
@@ -80,6 +85,8 @@ export function changeOf(
 ): Change {
   const configurations = new Configurations(wanted);
   const silences = new Silences(wanted);
+  const longerFor = wanted.find((each) => each.kind === 'longer for');
+  const pushes = longerFor?.extraMs ? new LaterPushes(longerFor) : undefined;
   const additions = [
     ...configurations.atBeginning(begins),
     ...silences.atBeginning(begins),
@@ -93,7 +100,10 @@ export function changeOf(
   return {
     ...(isConfigured && { verify: requireApplied }),
     additions: additions.sort((one, other) => one.at - other.at),
+    delayed: pushes,
     instead: (command, position, sides) => {
+      if (pushes !== undefined && (command.kind === 'alerts' || command.kind === 'refresh'))
+        return pushes.instead(command, position.at, sides);
       if (command.kind === 'define' && isConfigured) return defineInB(command, sides, edits);
       if (command.kind === 'config') return configurations.instead(command, position);
       return silences.isLeftOut(command) ? null : command;

@@ -114,6 +114,8 @@ function targetOf(wanted: RequestedChange): string {
       return wanted.text;
     case 'without config':
       return String(wanted.index);
+    case 'longer for':
+      return wanted.alertname;
     case 'without silence':
       return wanted.id;
     case 'with silence':

@@ -15,11 +15,15 @@ import { compareStrings } from '#state/store/compare-strings.ts';
 import { get } from '#state/store/table.ts';
 import { allChecks, levelsOf } from '#views/conditions/check-of-alert.ts';
 import { ChangeRefused } from './changes.ts';
+import type { LongerFor } from './later-pushes.ts';
 import { CheckCounts } from './results/check-counts.ts';
 import { deferredSentence } from './results/deferrals.ts';
 import type { Differences } from './results/differences.ts';
+import type { Episode } from './results/episodes.ts';
 import type { WhatIfMessage } from './results/messages.ts';
 import { rulesNamed } from './rule-edits.ts';
+import { addedForNote, longerForOf, pushedRowOf } from './tune-pushed.ts';
+import { alertSourcesIn, type TunedName } from './tuned-name.ts';
 import type { WhatIf, WhatIfModules, WhatIfOptions } from './what-if.ts';
 
 /** A setting that can be tuned. */
@@ -36,8 +40,8 @@ export interface Knob {
   readonly isOfLevel?: boolean;
 }
 
-export interface TuneQuery {
-  /** The name of the check, heartbeat, intake or Prometheus rule whose alerts are counted. */
+export interface TuneQuery extends TunedName {
+  /** The name of the check, heartbeat, intake, Prometheus rule or pushed alert whose firings are counted. */
   readonly check: string;
   readonly level: string | undefined;
   readonly knob: Knob;
@@ -45,15 +49,15 @@ export interface TuneQuery {
   /** The range in epoch milliseconds. A bound is infinite where the range is open. */
   readonly start: number;
   readonly end: number;
-  /** A configuration near the end of the range, if one is at hand. It suggests whether `check` is a Prometheus rule. */
-  readonly likelyConfig: Config | undefined;
+  /** For a pushed alert: the `for` that its rule has now, if the user has given it. */
+  readonly currentForMs: number | undefined;
 }
 
 /** One what-if of `tocsin tune`. */
 export interface Trial
   extends Pick<WhatIfModules, 'onBegin' | 'onTransitions'>, Pick<WhatIfOptions, 'knownAnswers'> {
   /** The change, such as `checks.Latency.for=5s`, or null for no change. */
-  readonly setting: string | null;
+  readonly setting: string | LongerFor | null;
 }
 
 interface TrialResult {
@@ -102,7 +106,17 @@ export async function tryValues(
   query: TuneQuery,
   { runWhatIfs, onNotes }: TuneCallbacks,
 ): Promise<TuneResult> {
-  const { check, end, knob, level, start, values } = query;
+  const { check, currentForMs, end, isPushed, knob, level, start, values } = query;
+  const delaysPushes = isPushed && knob.isOfCheck;
+  if (currentForMs !== undefined && !delaysPushes) {
+    throw new ChangeRefused(
+      '--current-for is only for trying --for on a pushed alert (hint: leave out --current-for)',
+    );
+  }
+  const longerFors = new Map(
+    delaysPushes ? values.map((each) => [each, longerForOf(query, each)]) : [],
+  );
+  if (delaysPushes && currentForMs === undefined) await onNotes([addedForNote(check)]);
   let path = pathIn(query.likelyConfig, query);
   const rows: TuneRow[] = [];
   const waiting: string[] = [];
@@ -126,11 +140,11 @@ export async function tryValues(
 
   /** Returns the what-if for `value`. Null means no change. */
   const trialOf = (value: string | null): Trial & { readonly counts: CheckCounts } => {
-    const counts = new CheckCounts(check, start);
+    const counts = new CheckCounts(check, start, isPushed);
     return {
       counts,
       knownAnswers: knownAnswers.get(value),
-      setting: value === null ? null : `${path}=${value}`,
+      setting: value === null ? null : (longerFors.get(value) ?? `${path}=${value}`),
       onBegin: (state) => {
         counts.begin(state);
         if (value !== null) return;
@@ -161,7 +175,10 @@ export async function tryValues(
     const atEnd = run.stateOfB?.config?.command.config;
     const config = countChecksNamed(atEnd, check) > 0 ? atEnd : (lastWithDefinition ?? atEnd);
     const named = countChecksNamed(config, check);
-    if (config === undefined || (named === 0 && rulesNamed(config, check).length === 0)) {
+    if (
+      config === undefined ||
+      (!isPushed && named === 0 && rulesNamed(config, check).length === 0)
+    ) {
       throw new ChangeRefused(`there is no check ${check} at the end of the range`);
     }
     // The first run needs no path, and reveals whether the name belongs to a Prometheus rule.
@@ -179,7 +196,7 @@ export async function tryValues(
       ...endedDeferredNotes(counts),
     ];
     await onNotes(notes.map((note) => `with ${value ?? 'no change'}, ${note}`));
-    rows.push({
+    const row = {
       value: value ?? knob.valueOf(config, check, level),
       isNow: value === null,
       firings: counts.firings,
@@ -188,7 +205,9 @@ export async function tryValues(
       longestMs: counts.longestMs,
       endedDeferred: counts.endedDeferred,
       delayMs: medianDelayMs(messages),
-    });
+    };
+    const extraMs = longerFors.get(value ?? '')?.extraMs ?? 0;
+    rows.push(delaysPushes ? pushedRowOf(row, query, extraMs, recorded.pushedMs) : row);
   };
 
   const all = [null, ...values];
@@ -239,9 +258,7 @@ function hasAnswer(run: WhatIf): boolean {
 /** Counts the checks, heartbeats and intakes named `check`. */
 function countChecksNamed(config: Config | undefined, check: string): number {
   if (config === undefined) return 0;
-  return [...allChecks(config), ...(config.heartbeats ?? []), ...(config.intakes ?? [])].filter(
-    ({ name }) => name === check,
-  ).length;
+  return alertSourcesIn(config).filter(({ name }) => name === check).length;
 }
 
 /**
@@ -301,11 +318,17 @@ function countByReceiver(messages: readonly WhatIfMessage[]): Record<string, num
 
 /** Returns the median time from a breach to the delivery of its first notification, or null if none was delivered. */
 function medianDelayMs(messages: readonly WhatIfMessage[]): number | null {
+  const notified = new Set<Episode>();
   const delays = messages.flatMap(({ decidedAt, endedAt, episodes, reason }) => {
     const episode = episodes.findLast(({ from }) => from <= decidedAt);
-    return reason === 'first notification' && episode !== undefined
-      ? [endedAt - episode.breachedAt]
-      : [];
+    if (episode === undefined) return [];
+    // If a route notifies only through its policy, a step is the first notification.
+    const isFirstStep =
+      reason === 'escalation step' &&
+      !episode.isCarried &&
+      !episodes.some((each) => notified.has(each));
+    for (const each of episodes) notified.add(each);
+    return reason === 'first notification' || isFirstStep ? [endedAt - episode.breachedAt] : [];
   });
   return delays.sort((a, b) => a - b)[delays.length >> 1] ?? null;
 }

@@ -51,6 +51,7 @@ export async function warmUpOf(
   const ofFiles = files.map((command) => applyEdits(command, wanted).config);
   const ofRecord = inForce === null ? [] : editedConfig(inForce, wanted);
   const longest = [
+    ...wanted.map((each) => (each.kind === 'longer for' ? each.extraMs : 0)),
     recorded === null || applied === undefined ? WARM_UP_MS : longestWait(applied),
     ...[...ofFiles, ...(recorded === null ? [] : ofRecord)].map(longestWait),
   ];

@@ -1,6 +1,6 @@
-/** Counts, for the checks of one name in one fold, how often they fired and how often a breach ended without firing. */
+/** Counts, for the checks or pushed alerts of one name in one fold, how often they fired and how often a breach ended without firing. */
 
-import type { Labels } from '#commands/labels.ts';
+import { labelValue, type Labels } from '#commands/labels.ts';
 import type { State } from '#state/state.ts';
 import type { Transition } from '#state/transitions.ts';
 import { pendingChangeOf } from '../../checks/pending-changes.ts';
@@ -8,6 +8,8 @@ import { Breaches } from './breaches.ts';
 
 /** The most alerts whose labels are remembered. With more alerts, `tune` gives only their number of firings. */
 const FIRED_MAX = 10_000;
+/** The most firings of pushed alerts whose durations are kept. */
+const DURATIONS_MAX = 1_000_000;
 
 export class CheckCounts {
   firings = 0;
@@ -19,12 +21,18 @@ export class CheckCounts {
   longestMs = 0;
   /** The number of breaches that lasted for `for`, but ended while their alerts were deferred. */
   endedDeferred = 0;
+  /** The duration of each firing of a pushed alert that has ended, in milliseconds. */
+  readonly pushedMs: number[] = [];
+  /** When each firing pushed alert began, by fingerprint. */
+  readonly #pushedAt = new Map<string, number>();
+  readonly #isPushed: boolean;
   readonly #check: string;
   readonly #from: number;
   readonly #breaches = new Breaches();
 
   /** Counts what happens at or after `from`, in epoch milliseconds. */
-  constructor(check: string, from: number) {
+  constructor(check: string, from: number, isPushed = false) {
+    this.#isPushed = isPushed;
     this.#check = check;
     this.#from = from;
   }
@@ -40,7 +48,9 @@ export class CheckCounts {
     for (const transition of transitions) {
       const waited = this.#breaches.take(at, transition);
       if (at < this.#from) continue;
-      if (transition.kind === 'firing' && transition.check === this.#check) {
+      if (transition.kind === 'resolved') this.#onResolved(at, transition.fingerprint);
+      if (transition.kind === 'firing' && this.#isCounted(transition)) {
+        if (this.#isPushed) this.#pushedAt.set(transition.fingerprint, at);
         this.firings++;
         this.fired?.set(transition.fingerprint, transition.labels);
         if ((this.fired?.size ?? 0) > FIRED_MAX) this.fired = null;
@@ -53,5 +63,16 @@ export class CheckCounts {
         this.endedDeferred++;
       }
     }
+  }
+
+  #isCounted({ check, labels }: Extract<Transition, { kind: 'firing' }>): boolean {
+    return (this.#isPushed ? labelValue(labels, 'alertname') : check) === this.#check;
+  }
+
+  #onResolved(at: number, key: string): void {
+    const pushedAt = this.#pushedAt.get(key);
+    this.#pushedAt.delete(key);
+    if (pushedAt !== undefined && this.pushedMs.length < DURATIONS_MAX)
+      this.pushedMs.push(at - pushedAt);
   }
 }

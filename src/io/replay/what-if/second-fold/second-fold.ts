@@ -133,7 +133,7 @@ export class SecondFold {
     this.#additions = options.change.additions;
     const known = options.knownAnswers?.filter((answer) => answer.at >= at) ?? [];
     this.#answers = new Answers(known, modules.earlyAnswers ?? { all: [], hasMissed: false });
-    this.#delayed = [this.#answers];
+    this.#delayed = [options.change.delayed ?? [], this.#answers].flat();
     this.#projection = new Projection(state);
     this.#a = state;
     this.#index = index;
