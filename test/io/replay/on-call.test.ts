@@ -363,12 +363,12 @@ describe('a what-if', () => {
     );
   });
 
-  test('keeps the acknowledgements under another policy', async () => {
+  test('lets people answer after their pages under another policy', async () => {
     const folder = await recorded(NIGHT, [8]);
     const steps = 'escalations.operations.steps.0.wait';
     expect((await whatIf(folder, '--set', `${steps}=15m`)).paged).toEqual([
       'anabel 4 4',
-      'benedict 1 0',
+      'benedict 1 1',
     ]);
     expect((await whatIf(folder, '--set', `${steps}=1m`)).paged).toEqual([
       'anabel 4 4',
