@@ -44,7 +44,9 @@ export async function findTunedName(
   const names = new Set<string>();
   let likelyConfig: Config | undefined;
   let isPushed = false;
-  const onName = (other: string): void => void (names.size < NAMES_MAX && names.add(other));
+  const onName = (other: string): void => {
+    if (names.size < NAMES_MAX) names.add(other);
+  };
   const onPush = (labels: Labels): void => {
     onName(labelValue(labels, 'alertname'));
     isPushed ||= labelValue(labels, 'alertname') === name;
