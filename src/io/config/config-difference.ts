@@ -7,6 +7,7 @@
 
 import { asObject } from '#base/schema/fields.ts';
 import { isFields, Scalar, type Fields, type Value } from '#base/schema/tree.ts';
+import { parseYaml } from './files/yaml.ts';
 
 /** Identifies a list item by its key. `at` is the index at which the item is inserted if it is new. */
 interface Item {
@@ -24,6 +25,12 @@ export interface Difference {
   /** The value in the first file, and in the second file. Undefined if that file does not have it. */
   readonly before: Value | undefined;
   readonly after: Value | undefined;
+}
+
+/** Parses the text of a configuration that is known to be valid. */
+export function sectionsOf(source: string): Fields {
+  const { root } = parseYaml(source, { ignoresLater: () => true });
+  return isFields(root) ? root : {};
 }
 
 export function differencesBetween(before: Fields, after: Fields): readonly Difference[] {

@@ -7,11 +7,15 @@
 import { Command } from 'commander';
 import { EXIT, type ExitCode } from '#base/exit.ts';
 import { bad, good, type Parsed } from '#base/lib/parsed.ts';
-import { isFields, type Fields } from '#base/schema/tree.ts';
+import type { Fields } from '#base/schema/tree.ts';
 import type { ApplyConfig } from '#commands/config/config.ts';
-import { differencesBetween, withDifferences, type Difference } from '#config/config-difference.ts';
+import {
+  differencesBetween,
+  sectionsOf,
+  withDifferences,
+  type Difference,
+} from '#config/config-difference.ts';
 import { readConfigFile } from '#config/files/file.ts';
-import { parseYaml } from '#config/files/yaml.ts';
 import { problemText } from '#config/problems.ts';
 import { readConfig } from '#config/read.ts';
 import { redactSecrets, SECRET } from '#config/redact.ts';
@@ -183,11 +187,6 @@ async function read(file: string): Promise<ReadFile> {
   const { source } = config.command;
   const sections = sectionsOf(source);
   return { file, source, sections, command: { kind: 'config', ...config.command } };
-}
-
-function sectionsOf(source: string): Fields {
-  const { root } = parseYaml(source, { ignoresLater: () => true });
-  return isFields(root) ? root : {};
 }
 
 /**

@@ -8,7 +8,6 @@
  * If the file is invalid at startup, the node keeps the stored configuration, as after a refused reload.
  */
 
-import { detailOf } from '#base/lib/text/form-messages.ts';
 import { runInTurns } from '#base/lib/turns.ts';
 import type { AppliedEntry, NodeHandle } from '#base/ports/node.ts';
 import type { Clock, Logger } from '#base/ports/system.ts';
@@ -18,20 +17,10 @@ import type { ApplyConfig, Config, MetricPrefix } from '#commands/config/config.
 import { jsonOf } from '#config/files/json.ts';
 import { problemText } from '#config/problems.ts';
 import { ruleFilePaths } from '#config/rule-files/rule-files.ts';
-import { REPLACED_NAMED_MAX } from '#fold/admin/definitions/claims.ts';
-import { storedIn } from '#fold/alerting/on-call/schedules/overrides.ts';
 import { encodeConfig, keepEncoded } from '#log/codec.ts';
-import { removedPeopleWarnings } from '#service/queries/accounts.ts';
-import { lostCoverWarnings, shiftWhileAwayWarnings } from '#service/queries/on-call/absences.ts';
-import { lostPolicyWarnings } from '#service/queries/on-call/lost-policies.ts';
-import { movedShiftWarnings } from '#service/queries/on-call/moved-shifts.ts';
-import { movedStepWarnings } from '#service/queries/on-call/moved-steps.ts';
-import { newOwnBackupWarnings } from '#service/queries/on-call/own-backups.ts';
-import { quietedAlertWarnings } from '#service/queries/on-call/quieted-alerts.ts';
 import type { State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { get } from '#state/store/table.ts';
-import { replacementWarnings } from '#views/replacement-warnings.ts';
 import type { FailedReload, FileDifference, Reloaded } from '../../http/modules.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import type { NodeConfiguration } from '../../node/options.ts';
@@ -50,11 +39,8 @@ import {
   type ReadDetails,
 } from './configuration.ts';
 import { FileOnDisk } from './file-on-disk.ts';
-import { refusalOfGlobal, refusalOfMasks } from './file-refusals.ts';
-import { refusalOfLostRules, refusalOfLostTemplates } from './lost-files.ts';
-import { movedTopicWarnings } from './moved-topics.ts';
-import { strandedOverrideWarnings } from './stranded-overrides.ts';
-import { storedTokenTeamWarnings } from './token-teams.ts';
+import { refusalOfDetails, refusalOfGlobal } from './file-refusals.ts';
+import { onCallWarningsOf, takeOverWarnings } from './reload-warnings.ts';
 import { versionRefusal } from './versioned-settings.ts';
 
 export interface ConfigFileModules {
@@ -203,10 +189,7 @@ export class ConfigFile implements NodeConfiguration {
     const own = this.#command;
     const isOwnApplied = own !== null && state.config?.command.source === own.source;
     const before = isOwnApplied ? this.#details.get(own.config) : undefined;
-    const refusal =
-      refusalOfMasks(details, state) ??
-      refusalOfLostTemplates(command, details, state) ??
-      (yield* refusalOfLostRules(command, details, state));
+    const refusal = yield* refusalOfDetails(command, details, state);
     if (refusal !== null || (before && jsonOf(before.global) === jsonOf(details.global)))
       return refusal;
     return yield* refusalOfGlobal(command, details, state, this.#options.classicNames);
@@ -312,13 +295,7 @@ export class ConfigFile implements NodeConfiguration {
       batch.at + node.time().offsetMs,
     );
     if (!batch.commands.some(({ kind }) => kind === 'config')) return;
-    const replaced = transitions.flatMap((each) =>
-      each.kind === 'definition' && each.isReplaced ? { kind: each.of, name: each.name } : [],
-    );
-    const warnings = [
-      ...replacementWarnings(replaced.slice(0, REPLACED_NAMED_MAX), replaced.length),
-      ...strandedOverrideWarnings(state, batch.at),
-    ];
+    const warnings = takeOverWarnings(transitions, state, batch.at);
     this.#warn(warnings);
     // The fold may have ignored the file: a change of a definition that was committed first can make the file invalid.
     const [message] = transitions.flatMap((each) =>
@@ -337,50 +314,10 @@ export class ConfigFile implements NodeConfiguration {
     after: State,
     now: number,
   ): Promise<readonly string[]> {
-    if (before === undefined || before.config === null || after.config === null) return [];
-    const { clock } = this.#modules;
-    const [from, to] = [before.config.command.config, after.config.command.config];
-    const lost = await runInTurns(clock, quietedAlertWarnings(before, after));
-    const moved =
-      from.schedules === undefined
-        ? []
-        : await runInTurns(clock, movedShiftWarnings(from, to, now));
-    const ownBackups = await runInTurns(clock, newOwnBackupWarnings(from, to, now));
-    const stored = storedIn(after);
-    const absent = [
-      ...(await runInTurns(clock, lostCoverWarnings(to, stored, now))),
-      ...(await runInTurns(
-        clock,
-        shiftWhileAwayWarnings({ before: from, after: to }, stored, to.schedules ?? [], now),
-      )),
-    ];
-    const steps = await runInTurns(clock, movedStepWarnings(before, after, now));
-    const unrouted = await runInTurns(clock, lostPolicyWarnings(before, after));
-    const { source } = after.config.command;
-    const global =
-      source === before.config.command.source
-        ? null
-        : await this.globalOf(source).catch(() => null);
-    const topics =
-      global === null ? [] : await runInTurns(clock, movedTopicWarnings(before, after, global));
-    // A change through the API may be a rename, which ends no account. Its own answer has these warnings.
-    const credentials =
-      after.config.index === before.config.index
-        ? []
-        : [
-            ...(await runInTurns(clock, removedPeopleWarnings(before, after, now))),
-            ...(await runInTurns(clock, storedTokenTeamWarnings(before, after, now))),
-          ];
-    const warnings = [
-      ...credentials,
-      ...lost,
-      ...unrouted,
-      ...absent,
-      ...moved,
-      ...ownBackups,
-      ...steps,
-      ...topics,
-    ].map(detailOf);
+    const warnings = await onCallWarningsOf(before, after, now, {
+      clock: this.#modules.clock,
+      globalOf: (source) => this.globalOf(source),
+    });
     this.#warn(warnings);
     return warnings;
   }

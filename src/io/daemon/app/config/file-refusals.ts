@@ -13,13 +13,27 @@ import type { State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { get } from '#state/store/table.ts';
 import type { ReadDetails } from './configuration.ts';
+import { refusalOfLostRules, refusalOfLostTemplates } from './lost-files.ts';
+
+/** Returns a refusal if the file would lose a secret of the API, a template or a rule by mistake. Otherwise null. */
+export function* refusalOfDetails(
+  file: ApplyConfig,
+  details: ReadDetails,
+  state: State,
+): Interruptible<string | null> {
+  return (
+    refusalOfMasks(details, state) ??
+    refusalOfLostTemplates(file, details, state) ??
+    (yield* refusalOfLostRules(file, details, state))
+  );
+}
 
 /**
  * Refuses a file in which the placeholder `<secret>` would replace a real secret of an API definition. An export
  * contains that placeholder, and the API's definition is dropped once the file defines the same name. Returns null if
  * there is no such case.
  */
-export function refusalOfMasks({ masked }: ReadDetails, state: State): string | null {
+function refusalOfMasks({ masked }: ReadDetails, state: State): string | null {
   const lines = masked.flatMap(({ kind, name, problem }) => {
     if (get(state.definitions, definitionKey(kind, name)) === undefined) return [];
     const message = `${problem.message}, and would replace the secret of the ${singular(kind)} ${JSON.stringify(name)} of the API`;
