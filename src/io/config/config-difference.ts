@@ -106,7 +106,7 @@ function byKey(items: readonly Value[]): ReadonlyMap<string, Value> | null {
 const MATCHERS = ['match', 'match_re', 'matchers'] as const;
 
 /** Returns the key that identifies a list item: its name, or the matchers of a route, which has no name. */
-function keyOf(item: Value): string {
+export function keyOf(item: Value): string {
   const name = nameOf(item);
   if (name !== null || !isFields(item)) return name ?? textOf(item);
   return MATCHERS.flatMap((key) => (item[key] === undefined ? [] : [textsIn(item[key])])).join(' ');
@@ -122,14 +122,19 @@ function textsIn(value: Value): string {
 }
 
 function nameOf(item: Value | undefined): string | null {
-  const name = isFields(item) ? item['name'] : undefined;
+  const name: unknown = isFields(item) ? item['name'] : undefined;
+  if (typeof name === 'string') return name;
   return name instanceof Scalar ? name.text : null;
 }
 
-/** Returns a string for comparing values: equal values give equal strings. */
-function textOf(value: Value | undefined): string {
+/** Returns a string for comparing values. Quotation marks and the order of keys make no difference. */
+export function textOf(value: unknown): string {
   if (value === undefined) return '';
-  return JSON.stringify(value);
+  if (value instanceof Scalar) return JSON.stringify(value.text);
+  if (Array.isArray(value)) return `[${value.map(textOf).join()}]`;
+  if (!isFields(value)) return JSON.stringify(value);
+  const keys = Object.keys(value).sort();
+  return `{${keys.map((key) => `${JSON.stringify(key)}:${textOf(value[key])}`).join()}}`;
 }
 
 /** Returns `before` with the given differences applied. */

@@ -18,6 +18,7 @@ import { lacksMemory } from '#replay/what-if/results/deferrals.ts';
 import { isTo } from '#replay/what-if/results/messages.ts';
 import { AFTER_MS, type WhatIf } from '#replay/what-if/what-if.ts';
 import type { WhatIfDocument } from '#service/api/what-if.ts';
+import { MISFIT } from '#tools/plan/file-edits.ts';
 import { clockOf, type ZoneFlag } from '../history/range-options.ts';
 import { receiverProblem } from '../history/receiver-names.ts';
 import { Progress } from '../history/replay-progress.ts';
@@ -52,10 +53,9 @@ const TOLERANCE_MS = 1_000;
 export function replayWhatIf(args: WhatIfArgs, terminals: Terminals): Promise<ExitCode> {
   const stderr = new Output(terminals.stderr);
   return inWhatIf(args.directory, terminals, async (recording) => {
-    const query = orUsageError(
-      await queryOf(recording, args.flags, clockOf(args.flags), terminals.files),
-    );
     const span = await spanOf(recording, args, stderr);
+    const context = { clock: clockOf(args.flags), end: span.end, files: terminals.files };
+    const query = orUsageError(await queryOf(recording, args.flags, context));
     return runAndPrint(recording, { ...args, query, ...span }, terminals);
   });
 }
@@ -131,7 +131,11 @@ async function runAndPrint(
     outages: query.outages,
     modelled: receivers.modelled,
     assumed: receivers.assumed,
-    unknown: [...unknownOf(run, receivers, args), ...undecidedOf(differences)],
+    unknown: [
+      ...unknownOf(run, receivers, args),
+      ...undecidedOf(differences),
+      ...(query.fileEdits?.hasMisfit ? [MISFIT] : []),
+    ],
   });
   for (const { receiver } of query.outages) {
     const isNotified = [...run.messages.a, ...run.messages.b].some((each) => isTo(each, receiver));

@@ -19,6 +19,7 @@ import type { OutcomeModel } from '#replay/what-if/receivers.ts';
 import { fileCommandOf } from '#state/config/lists.ts';
 import { entries } from '#state/store/table.ts';
 import { PageHashes } from '#storage/snapshots/root.ts';
+import { FileEdits } from '#tools/plan/file-edits.ts';
 import { durationFlag } from '../shared/flag-values.ts';
 import type { Format } from '../shared/render-table.ts';
 import { parseSettings, parseWithout, type WantedEdit } from './what-if-edits.ts';
@@ -56,7 +57,7 @@ export function whatIfOptions(): readonly Option[] {
   return [
     new Option(
       '--config <file[@point]>',
-      'simulate this configuration file, optionally only from a point on, and compare it with what happened',
+      'simulate the edits in this configuration file; with a point, simulate a reload of the whole file at that point',
     ),
     new Option(
       '--set <path=value>',
@@ -109,28 +110,36 @@ export function hasChange(flags: WhatIfFlags): boolean {
 export interface WhatIfQuery {
   readonly wanted: readonly RequestedChange[];
   readonly edits: readonly WantedEdit[];
+  /** The edits of `--config FILE`. Absent if the file replaces the recorded files as a whole. */
+  readonly fileEdits?: FileEdits | undefined;
   readonly model: OutcomeModel;
   readonly outages: readonly Outage[];
 }
 
 /**
  * Resolves the flags against the recording. For example, points become times, and `config:N` becomes an entry. `files`
- * replaces the disk.
+ * replaces the disk. `end` is the end of the range, in epoch milliseconds.
  */
 export async function queryOf(
   recording: Recording,
   flags: WhatIfFlags,
-  clock: Clock,
-  files?: ConfigFiles,
+  {
+    clock,
+    end,
+    files,
+  }: { readonly clock: Clock; readonly end: number; readonly files?: ConfigFiles | undefined },
 ): Promise<Parsed<WhatIfQuery>> {
   const wanted: RequestedChange[] = [];
   const settings = parseSettings(flags.set ?? []);
   if (!settings.ok) return settings;
   const edits = [...settings.value];
+  let fileEdits: FileEdits | undefined;
   if (flags.config !== undefined) {
     const file = await fileOf(recording, flags.config, clock, files);
     if (!file.ok) return file;
-    wanted.push(file.value);
+    const base = file.value.from === null ? await fileInForce(recording, end) : null;
+    if (base !== null) fileEdits = new FileEdits(base, file.value.command);
+    wanted.push({ ...file.value, ...(fileEdits && { withEdits: fileEdits.applyTo }) });
   }
   for (const text of flags.without ?? []) {
     const isEdit = !/^(config|silence):/.test(text);
@@ -149,6 +158,7 @@ export async function queryOf(
   return good({
     wanted: [...wanted, ...edits.map((each) => each.wanted)],
     edits,
+    fileEdits,
     ...outcomes.value,
   });
 }
@@ -171,7 +181,7 @@ async function fileOf(
   text: string,
   clock: Clock,
   files: ConfigFiles | undefined,
-): Promise<Parsed<RequestedChange>> {
+): Promise<Parsed<Extract<RequestedChange, { readonly kind: 'config' }>>> {
   const [file, point] = fileAndPoint(text, files ?? DISK);
   const read = await readConfigFile({ file, isSimulated: true }, '--config', files);
   if (!read.ok) return bad(read.problems.map(problemText).join('\n'));
@@ -179,6 +189,17 @@ async function fileOf(
   if (!from.ok) return from;
   const command: ApplyConfig = { kind: 'config', ...read.command };
   return good({ kind: 'config', command, from: from.value, text: file });
+}
+
+/** Returns the configuration file that was in force at a time. Returns null if the log does not have its text. */
+async function fileInForce(recording: Recording, at: number): Promise<ApplyConfig | null> {
+  let last: Revision | undefined;
+  for await (const revision of revisionsOf(recording, { damages: [] })) {
+    if (revision.at > at) break;
+    last = revision;
+  }
+  const original = last && (await originalOf(recording, last));
+  return original && original.file.command.source !== '' ? fileCommandOf(original.file) : null;
 }
 
 /** Resolves `--without config:N` or `--without silence:ID` against the recording. */

@@ -10,10 +10,11 @@ import type { Command } from '#commands/command.ts';
 import type { ApplyConfig } from '#commands/config/config.ts';
 import { matcherText, type Matcher } from '#commands/matchers.ts';
 import { silenceStatus } from '#fold/alerting/muting/silences.ts';
-import { fileCommandOf } from '#state/config/lists.ts';
+import { fileCommandOf, isInFile } from '#state/config/lists.ts';
 import type { State } from '#state/state.ts';
 import { entries } from '#state/store/table.ts';
 import type { Transition } from '#state/transitions.ts';
+import { definitionIn, type Put } from '../recording/definitions.ts';
 import type { Addition, Change, LogPosition } from './change.ts';
 import { defineInB, defineOf, editedDefinitions, type DefinitionEdit } from './definitions.ts';
 import { LaterPushes, type LongerFor } from './later-pushes.ts';
@@ -22,12 +23,13 @@ import { LaterPushes, type LongerFor } from './later-pushes.ts';
 export type RequestedChange =
   /**
    * Use this configuration in place of all recorded configurations, or only from the time `from` on (epoch
-   * milliseconds).
+   * milliseconds). With `withEdits`, each recorded configuration stays, and gets only the edits that led to this one.
    */
   | {
       readonly kind: 'config';
       readonly command: ApplyConfig;
       readonly from: number | null;
+      readonly withEdits?: (recorded: ApplyConfig) => ApplyConfig;
       readonly text: string;
     }
   /**
@@ -37,6 +39,16 @@ export type RequestedChange =
       readonly kind: 'edit';
       readonly edit: (command: ApplyConfig) => ApplyConfig;
       readonly editDefinition?: DefinitionEdit;
+      readonly text: string;
+    }
+  /**
+   * Create those of these definitions that do not exist when B begins. If B begins without a configuration, they are
+   * created at the time `from`.
+   */
+  | {
+      readonly kind: 'definitions';
+      readonly puts: readonly Put[];
+      readonly from: number;
       readonly text: string;
     }
   /** Leave out the configuration that was applied at `index`. `before` is the configuration that it replaced. */
@@ -64,6 +76,7 @@ export function requestedChangeText(wanted: RequestedChange): string {
         ? `under ${wanted.text}`
         : `under ${wanted.text} from ${timeText(wanted.from)} on`;
     case 'edit':
+    case 'definitions':
       return `with ${wanted.text}`;
     case 'without config':
       return `without the configuration of entry ${wanted.index}`;
@@ -94,7 +107,7 @@ export function changeOf(
     ...silences.later(begins.at),
   ];
   const isConfigured = wanted.some(({ kind }) =>
-    ['config', 'edit', 'without config'].includes(kind),
+    ['config', 'edit', 'definitions', 'without config'].includes(kind),
   );
   const edits = definitionEdits(wanted);
   return {
@@ -137,11 +150,28 @@ class Configurations {
 
   /** Returns the entry that changes the configuration in force when B begins, if a change is needed. */
   atBeginning({ at, state }: LogPosition & { readonly state: State }): readonly Addition[] {
-    if (state.config === null) return [];
+    const created = this.#wanted.filter((each) => each.kind === 'definitions');
+    if (state.config === null) {
+      return created
+        .filter(({ puts }) => puts.length > 0)
+        .map(({ from, puts }) => ({
+          at: from,
+          commands: [defineOf(puts)],
+          keepsTicks: false,
+          isSetup: true,
+        }));
+    }
     const { index } = state.config;
     const recorded = fileCommandOf(state.config);
     const own = this.instead(recorded, { at, index }) ?? this.#before(index) ?? recorded;
-    const changes = editedDefinitions(state, own, definitionEdits(this.#wanted));
+    const changes = [
+      ...created.flatMap(({ puts }) =>
+        puts.filter(
+          (put) => definitionIn(state, put) === null && !isInFile(own.config, put.kind, put.name),
+        ),
+      ),
+      ...editedDefinitions(state, own, definitionEdits(this.#wanted)),
+    ];
     // Delete the definitions that are left out before applying the file, so that they cannot conflict with it.
     const [gone, kept] = [true, false].map((isGone) =>
       changes.filter(({ definition }) => (definition === null) === isGone),
@@ -173,6 +203,7 @@ class Configurations {
         if (each.from <= at) return null;
         continue;
       }
+      if (each.withEdits !== undefined) return this.#applyEdits(each.withEdits(command));
       if (this.#hasFile) return null;
       this.#hasFile = true;
       return this.#applyEdits(each.command);

@@ -111,6 +111,7 @@ function targetOf(wanted: RequestedChange): string {
   switch (wanted.kind) {
     case 'config':
     case 'edit':
+    case 'definitions':
       return wanted.text;
     case 'without config':
       return String(wanted.index);

@@ -68,7 +68,10 @@ export async function warmUpOf(
 function editedConfig(state: State, wanted: readonly RequestedChange[]): readonly Config[] {
   if (state.config === null) return [];
   const file = applyEdits(fileCommandOf(state.config), wanted);
-  const changes = editedDefinitions(state, file, definitionEdits(wanted));
+  const changes = [
+    ...wanted.flatMap((each) => (each.kind === 'definitions' ? each.puts : [])),
+    ...editedDefinitions(state, file, definitionEdits(wanted)),
+  ];
   return [withLists(file.config, changedLists(file.config, changes))];
 }
 
