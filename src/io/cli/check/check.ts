@@ -7,6 +7,7 @@
 
 import { Command } from 'commander';
 import { EXIT, type ExitCode } from '#base/exit.ts';
+import { counted } from '#base/lib/text/counted.ts';
 import { readConfigFile } from '#config/files/file.ts';
 import { problemText } from '#config/problems.ts';
 import type { ReadConfig } from '#config/read.ts';
@@ -28,6 +29,7 @@ interface Flags {
   readonly classicNames: boolean;
   readonly configExpandEnv: boolean;
   readonly shardingConfig?: string;
+  readonly strict?: true;
 }
 
 export function checkCommand(io: CommandIo): Command {
@@ -35,6 +37,7 @@ export function checkCommand(io: CommandIo): Command {
     .description('validate a configuration file and report all problems')
     .argument('<file>', 'configuration file, in the format of Tocsin or of Alertmanager')
     .addOption(outputOption(CHECK_FORMATS))
+    .option('--strict', 'also exit with 1 if the file has a warning')
     .addOption(classicNamesOption())
     .addOption(
       toggleOption(
@@ -73,7 +76,7 @@ IT).
 
 Exit codes:
   0  the file is valid, although it may have warnings
-  1  the file is invalid
+  1  the file is invalid, or --strict has found a warning
   2  invalid command line
 
 Examples:
@@ -83,7 +86,7 @@ Examples:
 /** Checks one file, and returns the exit code. */
 export async function checkConfig(
   file: string,
-  { output, classicNames, configExpandEnv, shardingConfig }: Flags,
+  { output, classicNames, configExpandEnv, shardingConfig, strict }: Flags,
   { stdout, stderr }: Terminals,
 ): Promise<ExitCode> {
   const read = await readConfigFile({
@@ -94,24 +97,29 @@ export async function checkConfig(
     now: Date.now(),
     environment: configExpandEnv ? process.env : null,
   });
+  const isGood = read.ok && (strict !== true || read.warnings.length === 0);
   if (output === 'json')
     await new Output(stdout).lines([
-      JSON.stringify({ schema: 'tocsin.check/1', ...jsonOf(file, read) }, null, 2),
+      JSON.stringify({ schema: 'tocsin.check/1', ...jsonOf(file, read), ok: isGood }, null, 2),
     ]);
-  else await printProblems(file, read, { stdout, stderr });
-  return read.ok ? EXIT.ok : EXIT.refused;
+  else await printProblems(file, read, isGood, { stdout, stderr });
+  return isGood ? EXIT.ok : EXIT.refused;
 }
 
 async function printProblems(
   file: string,
   read: ReadConfig,
+  isGood: boolean,
   { stdout, stderr }: Terminals,
 ): Promise<void> {
   const found = read.ok
     ? read.warnings.map((warning) => `warning: ${problemText(warning)}`)
     : read.problems.map((problem) => `error: ${problemText(problem)}`);
   await new Output(stderr).lines(found);
-  if (read.ok) await new Output(stdout).lines([`${file} is good: ${read.summary}`]);
+  if (!read.ok) return;
+  const warned = counted(read.warnings.length, 'warning');
+  if (isGood) await new Output(stdout).lines([`${file} is good: ${read.summary}`]);
+  else await new Output(stderr).lines([`error: ${file} has ${warned}, and --strict allows none`]);
 }
 
 function jsonOf(file: string, read: ReadConfig): object {
