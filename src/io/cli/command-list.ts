@@ -94,6 +94,11 @@ export const COMMANDS: Readonly<Record<string, ListedCommand>> = {
     description: 'show the checks; validate a configuration, its routes, shards and receivers',
     load: async (io) => (await import('./check/check.ts')).checkCommand(io),
   },
+  plan: {
+    group: 'configure',
+    description: 'show what a changed file would do, and who would be paged, before you apply it',
+    load: async (io) => (await import('./what-if/plan.ts')).planCommand(io),
+  },
   reload: {
     group: 'configure',
     description: 'make a running node read its configuration again, and show any problems',

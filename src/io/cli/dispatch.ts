@@ -47,7 +47,15 @@ const COMMANDS_WITH_POINTS: ReadonlySet<string> = new Set(['config', 'snapshot']
  * The commands outside the group `history` that can take long. They and that group show a progress bar, so they must ask
  * no question on the terminal, and print only through `Output`.
  */
-const LONG_COMMANDS = ['backup', 'restore', 'snapshot', 'verify', 'oncall who', 'oncall shifts'];
+const LONG_COMMANDS = [
+  'plan',
+  'backup',
+  'restore',
+  'snapshot',
+  'verify',
+  'oncall who',
+  'oncall shifts',
+];
 
 const program = new Command('tocsin')
   .description('An event-sourced, fault-tolerant alerter.')

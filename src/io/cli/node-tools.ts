@@ -38,6 +38,7 @@ export interface ToolNode {
   readonly closedTables?: Terminals['closedTables'];
   /** The files that the client has sent. Only the route for what-ifs sets this, after it has checked the scope. */
   readonly files?: Terminals['files'];
+  readonly baseFiles?: Terminals['files'];
   /** Whether the client has the scope `admin`, which `log` needs. */
   readonly isAdmin?: boolean | undefined;
   /** Why the node has failed to catch up with the leader. Undefined if it has caught up, or was not asked to. */
@@ -58,12 +59,12 @@ export async function runWhatIf(body: Uint8Array, node: ToolNode): Promise<Respo
     const [issue] = parsed.error.issues;
     return refuse(`${issue?.path.join('.') || 'the body'}: ${issue?.message}`);
   }
-  const { args, config = { files: [], patterns: [], keyHashes: {} } } = parsed.data;
-  if (!isWhatIfCall(args)) return refuse('args: begin with what-if or tune');
-  const filesProblem = whyFilesAreTooLarge(config);
+  const { args, base, config = { files: [], patterns: [], keyHashes: {} } } = parsed.data;
+  if (!isWhatIfCall(args)) return refuse('args: begin with plan, what-if or tune');
+  const filesProblem = whyFilesAreTooLarge(config) ?? (base ? whyFilesAreTooLarge(base) : null);
   if (filesProblem !== null) return refuse(filesProblem);
   const { filesOf } = await import('#config/files/sent-files.ts');
-  return runTool(args, { ...node, files: filesOf(config) });
+  return runTool(args, { ...node, files: filesOf(config), baseFiles: base && filesOf(base) });
 }
 
 /**
@@ -121,6 +122,7 @@ export function runTool([name = '', ...args]: readonly string[], node: ToolNode)
     closedTables,
     askedUrl: node.askedUrl,
     files: node.files,
+    baseFiles: node.baseFiles,
     stdout: Object.assign(
       stream((out) => ({ out })),
       { columns: node.columns },

@@ -230,6 +230,8 @@ function readSections(
   return { config: whole, routeLabels: placedLabels(tree, whole.route) };
 }
 
+export const EXPAND_HINT = 'write the value, or start with --config-expand-env';
+
 /**
  * Warns of values that Alertmanager accepts but that are probably mistakes: empty list items, a doubtful `location`,
  * and `${NAME}` in a URL or a secret that was not expanded. `canFill` is true if `--config-expand-env` would expand the
@@ -248,9 +250,7 @@ export function warnOfOddValues(reader: Reader, value: Value, path: Path, canFil
     const keys = path.filter((step) => typeof step === 'string');
     const fillable = canFill && isSecret(keys);
     if (!fillable && !/(^|_)url$/.test(keys.at(-1) ?? '')) return;
-    const hint = fillable
-      ? 'write the value, or start with --config-expand-env'
-      : 'write the value';
+    const hint = fillable ? EXPAND_HINT : 'write the value';
     reader.warning(path, 'variables such as ${NAME} are not expanded here', hint);
   } else if (isFields(value)) {
     for (const [key, inner] of Object.entries(value)) {

@@ -138,7 +138,7 @@ async function refuseFile(problems: readonly string[], { stderr }: Terminals): P
   return EXIT.refused;
 }
 
-function problemsOfNames(items: readonly FileItem[]): readonly string[] {
+export function problemsOfNames(items: readonly FileItem[]): readonly string[] {
   const seen = new Set<string>();
   return items.flatMap((item) => {
     if (!isAddressable(item.name)) return item.located(`name: ${unaddressable(item.name)}`);
@@ -165,7 +165,7 @@ async function askStored(
   return { ok: true, value: stored };
 }
 
-function inOrder(items: readonly FileItem[]): readonly FileItem[] {
+export function inOrder(items: readonly FileItem[]): readonly FileItem[] {
   const byKey = new Map(items.map((item) => [definitionKey(item.kind, item.name), item]));
   // A time interval without a team refers to nothing, so it can go first.
   const ordered = new Set<FileItem>(

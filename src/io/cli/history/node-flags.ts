@@ -1,6 +1,6 @@
 /**
- * The history tools that a node runs for a client, and the flags that the node accepts for each tool. Only the
- * configuration of a what-if is a file, and the client sends that file. So a client cannot read files on the node's machine.
+ * The history tools that a node runs for a client, and the flags that the node accepts for each tool. Only a
+ * what-if and a plan name files, and the client sends these files. So a client cannot read files on the node's machine.
  */
 
 const PERIOD = ['--from', '--since', '--to', '--until', '--tz'];
@@ -40,6 +40,7 @@ export const NODE_FLAGS: Readonly<Record<string, readonly string[]>> = {
     '--text',
     '--verbose',
   ],
+  plan: [...PERIOD, ...OUTPUT, '--base', '--strict', '--all-series', '--verbose'],
   tune: [...RANGE, ...OUTPUT, ...KNOBS, '--check', '--level', '--current-for', '--all-series'],
   explain: [...RANGE, ...OUTPUT, '--receiver', '--why-not', '--full', '--verbose'],
   incidents: [
@@ -74,7 +75,7 @@ export const NODE_FLAGS: Readonly<Record<string, readonly string[]>> = {
 
 /** Whether a command line, which begins with the name of a tool, runs a what-if. A node needs the scope `what-if` for it. */
 export function isWhatIfCall([tool]: readonly string[]): boolean {
-  return tool === 'what-if' || tool === 'tune';
+  return tool === 'plan' || tool === 'what-if' || tool === 'tune';
 }
 
 /**

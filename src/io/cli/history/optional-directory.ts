@@ -84,6 +84,7 @@ function hasDirectory(tool: Command, command: Command, flags: readonly WrittenFl
   const [first] = args;
   if (first === undefined) return false;
   if (args.length >= registeredArguments.length) return true;
+  if (registeredArguments[1]?.name() === 'file') return existsSync(path.join(first, 'log'));
   // In `explain DIRECTORY`, the user has forgotten the alert, and Commander says so.
   if (registeredArguments[1]?.required === true) {
     return /^[./]/.test(first) || existsSync(path.join(first, 'log'));

@@ -30,6 +30,8 @@ export interface Terminals {
   readonly checkpoint?: Checkpoint | undefined;
   /** The files that the client of that node has sent. The tool reads these files in place of the disk. */
   readonly files?: ConfigFiles | undefined;
+  /** Like `files`, for `--base` of `tocsin plan`. */
+  readonly baseFiles?: ConfigFiles | undefined;
   /** The address at which the client of that node has reached it. */
   readonly askedUrl?: string | undefined;
   /** The tables of the state that the client of that node may not read. */

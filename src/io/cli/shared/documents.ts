@@ -24,6 +24,7 @@ import {
 } from '#service/api/people/accounts.ts';
 import { ownOverviewSchema } from '#service/api/people/me.ts';
 import { signedInUserSchema } from '#service/api/people/sessions.ts';
+import { planSchema } from '#service/api/plan.ts';
 import { previewSchema } from '#service/api/preview.ts';
 import { receiverTestedSchema } from '#service/api/receivers.ts';
 import { definitionChangeSchema, reportSchema } from '#service/api/report.ts';
@@ -201,6 +202,7 @@ export const DOCUMENTS: Readonly<Record<string, z.ZodType>> = {
   commands: commandsSchema,
   readings: readingsSchema,
   incident: incidentDocumentSchema,
+  plan: planSchema,
   report: reportSchema,
   review: reviewSchema,
   whatif: whatIfSchema,

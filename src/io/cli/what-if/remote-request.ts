@@ -2,27 +2,55 @@
 
 import { bad, good, type Parsed } from '#base/lib/parsed.ts';
 import { DISK } from '#config/files/file.ts';
-import { packConfig } from '#config/files/sent-files.ts';
+import { packConfig, type SentFiles } from '#config/files/sent-files.ts';
 import { problemText } from '#config/problems.ts';
 import { WHAT_IF_BYTES_MAX } from '#service/api/what-if-request.ts';
 import { fileAndPoint } from './what-if-options.ts';
 
-/** Returns the body for a command line that begins with the name of the tool. An invalid file is not sent. */
+/** Returns the body for a command line that begins with the name of the tool. */
 export async function whatIfRequest(args: readonly string[]): Promise<Parsed<object>> {
-  const value = args
-    .flatMap((arg, i) => {
-      const [flag, given = args[i + 1]] = /^--config(?:=(.*))?$/s.exec(arg) ?? [];
-      return flag === undefined ? [] : (given ?? []);
-    })
-    .at(-1);
-  if (value === undefined) return good({ args });
-  const [file] = fileAndPoint(value, DISK);
-  const packed = await packConfig(file, '--config');
-  if (!packed.ok) return bad(packed.problems.map(problemText).join('\n'));
-  const body = { args, config: packed.sent };
+  const isPlan = args[0] === 'plan';
+  const names = isPlan
+    ? { config: argumentOfPlan(args), base: valueOf('--base', args) }
+    : { config: valueOf('--config', args) };
+  const body: Record<string, unknown> = { args };
+  for (const [key, name] of Object.entries(names)) {
+    if (name === undefined) continue;
+    const packed = await (isPlan
+      ? packForPlan(name, key === 'base' ? '--base' : 'tocsin plan')
+      : packForWhatIf(name));
+    if (!packed.ok) return packed;
+    body[key] = packed.value;
+  }
   if (Buffer.byteLength(JSON.stringify(body)) <= WHAT_IF_BYTES_MAX) return good(body);
   return bad(
-    `${file} with its templates and rule files exceeds the ${WHAT_IF_BYTES_MAX} bytes that a member accepts`,
+    `${names.config} with its templates and rule files exceeds the ${WHAT_IF_BYTES_MAX} bytes that a member accepts`,
     'run the command on a data directory',
+  );
+}
+
+/** An invalid file is not sent. */
+async function packForWhatIf(value: string): Promise<Parsed<SentFiles>> {
+  const { problems, sent } = await packConfig(fileAndPoint(value, DISK)[0], '--config');
+  return problems.length === 0 ? good(sent) : bad(problems.map(problemText).join('\n'));
+}
+
+/** A file that is no valid configuration is sent too: it may hold definitions, and a plan reports a refusal in its own format. */
+export async function packForPlan(file: string, flag: string): Promise<Parsed<SentFiles>> {
+  const { problems, sent } = await packConfig(file, flag);
+  return sent.files.length > 0 ? good(sent) : bad(problems.map(problemText).join('\n'));
+}
+
+/** Returns the last value of a flag. */
+function valueOf(flag: string, args: readonly string[]): string | undefined {
+  const i = args.findLastIndex((arg) => arg === flag || arg.startsWith(`${flag}=`));
+  return args[i] === flag ? args[i + 1] : args[i]?.slice(flag.length + 1);
+}
+
+/** Returns the first word that is neither a flag of `tocsin plan` nor the value of such a flag. */
+function argumentOfPlan(args: readonly string[]): string | undefined {
+  const takesValue = /^(?:-o|--(?:output|base|from|since|to|until|tz))$/;
+  return args.find(
+    (arg, i) => i > 0 && !arg.startsWith('-') && !takesValue.test(args[i - 1] ?? ''),
   );
 }

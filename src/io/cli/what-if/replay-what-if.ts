@@ -40,6 +40,7 @@ import {
   inWhatIf,
   orUsageError,
   type Span,
+  type WhatIfResult,
 } from './what-if-run.ts';
 
 export interface WhatIfArgs extends WrittenRange {
@@ -48,7 +49,7 @@ export interface WhatIfArgs extends WrittenRange {
 }
 
 /** The default of `--tolerance` in a what-if. Notifications that are closer in time than this count as simultaneous. */
-const TOLERANCE_MS = 1_000;
+export const TOLERANCE_MS = 1_000;
 
 export function replayWhatIf(args: WhatIfArgs, terminals: Terminals): Promise<ExitCode> {
   const stderr = new Output(terminals.stderr);
@@ -60,7 +61,34 @@ export function replayWhatIf(args: WhatIfArgs, terminals: Terminals): Promise<Ex
   });
 }
 
-function inWallTime(whole: WhatIfDocument, { clock }: Recording): WhatIfDocument {
+interface About extends Span, Pick<WhatIfQuery, 'fileEdits' | 'model' | 'outages' | 'wanted'> {
+  readonly directory: string;
+  readonly zone: string | null;
+}
+
+/** Returns the document of a what-if, with the times of the wall clock. */
+export function documentIn(
+  { clock, clusterId }: Recording,
+  result: WhatIfResult,
+  about: About,
+): WhatIfDocument {
+  const { differences, receivers, run } = result;
+  const whole = documentOf(run, differences, {
+    ...about,
+    build: VERSION,
+    node: process.version,
+    tz: about.zone,
+    clusterId,
+    from: about.start,
+    to: about.end,
+    modelled: receivers.modelled,
+    assumed: receivers.assumed,
+    unknown: [
+      ...unknownOf(run, receivers, about),
+      ...undecidedOf(differences),
+      ...(about.fileEdits?.hasMisfit ? [MISFIT] : []),
+    ],
+  });
   const { change, pages, unknown } = clock.inWallTime(whole);
   return {
     ...clock.inWallTime(whole),
@@ -79,7 +107,7 @@ async function runAndPrint(
   const stderr = new Output(terminals.stderr);
   const progress = new Progress(terminals.stderr, recording, { kind: 'time', at: end + AFTER_MS });
   const alertFilter = flags.alert === undefined ? undefined : new AlertFilter(flags.alert);
-  const { differences, receivers, run } = await whatIfOver(recording, {
+  const result = await whatIfOver(recording, {
     wanted: query.wanted,
     outcomes: query,
     start,
@@ -93,6 +121,7 @@ async function runAndPrint(
     onProgress: (index, pass) => progress.at(index, pass),
   });
   progress.clear();
+  const { differences, run } = result;
   if (run.fault !== null) {
     await stderr.lines([
       `error: the proof failed, so there is no answer: ${run.fault}`,
@@ -118,31 +147,15 @@ async function runAndPrint(
     const message = `--config begins after the end of the ${end < endedAt ? 'range' : 'log'}`;
     return stderr.fail(EXIT.usage, `${message} (hint: name a point up to ${timeText(last)})`);
   }
-  const whole = documentOf(run, differences, {
-    build: VERSION,
-    node: process.version,
-    tz: zone,
-    directory: args.directory,
-    clusterId: recording.clusterId,
-    from: start,
-    to: end,
-    wanted: query.wanted,
-    model: query.model,
-    outages: query.outages,
-    modelled: receivers.modelled,
-    assumed: receivers.assumed,
-    unknown: [
-      ...unknownOf(run, receivers, args),
-      ...undecidedOf(differences),
-      ...(query.fileEdits?.hasMisfit ? [MISFIT] : []),
-    ],
-  });
   for (const { receiver } of query.outages) {
     const isNotified = [...run.messages.a, ...run.messages.b].some((each) => isTo(each, receiver));
     const problem = receiverProblem(receiver, [run.replay.state, run.stateOfB]);
     if (!isNotified && problem !== null) return stderr.fail(EXIT.usage, problem);
   }
-  const document = filterByText(inWallTime(whole, recording), flags.text);
+  const document = filterByText(
+    documentIn(recording, result, { ...args, ...query, zone }),
+    flags.text,
+  );
   const { receiver } = flags;
   if (receiver !== undefined && document.receivers.length === 0) {
     const problem = receiverProblem(receiver, [run.replay.state, run.stateOfB]);

@@ -246,10 +246,11 @@ export function undecidedOf({ undecided }: Differences): readonly string[] {
 
 /** Returns a sentence for each thing that the log cannot tell and that affects this what-if. */
 export function unknownOf(
-  { carried, deferred, ineffectiveSettings, replay, stateOfB, unrecordedRules }: WhatIf,
+  run: WhatIf,
   receivers: RecordedReceivers,
   { end, start: from }: Span,
 ): readonly string[] {
+  const { carried, deferred, replay, stateOfB } = run;
   // Skip the time before the cluster's first entry, because it has no entries to name.
   const parts = replay.unknownOfAll.filter(({ to }) => to !== 0);
   const sentences = parts.map((each) => {
@@ -283,6 +284,35 @@ export function unknownOf(
     );
   }
   sentences.push(...deferred.map(deferredSentence));
+  sentences.push(...unrecordedOf(run));
+  const b = stateOfB?.config?.command.config;
+  if ((b?.timeIntervals.length ?? 0) > 0) {
+    sentences.push(`time intervals use the time zone data of Node.js ${process.version}`);
+  }
+  if (b?.escalations !== undefined) {
+    sentences.push(
+      'in B, people answer as quickly after their page as they did in A; nobody answers an alert that only B has, unless it shares a page with an answered alert',
+    );
+  }
+  if (receivers.assumed > 0) {
+    const isWhole = replay.tally.firstIndex === 1 && parts.length === 0 && end === Infinity;
+    const untried = isWhole ? 'never tried' : 'not tried in the replayed part of the log';
+    sentences.push(
+      `${triesText(receivers.assumed)} to a channel that was ${untried}, and counted as delivered`,
+    );
+  }
+  if (stateOfB === null) sentences.push('the state is not known anywhere in the range');
+  return sentences;
+}
+
+/** Returns a sentence for each part of the change for which the log has no data. */
+export function unrecordedOf({
+  ineffectiveSettings,
+  replay,
+  stateOfB,
+  unrecordedRules,
+}: WhatIf): readonly string[] {
+  const sentences: string[] = [];
   const [a, b] = [replay.state?.config?.command.config, stateOfB?.config?.command.config];
   const polled = new Set(a?.monitors.map(({ name }) => name));
   const others = (b?.monitors ?? []).filter(({ name }) => !polled.has(name));
@@ -302,21 +332,5 @@ export function unknownOf(
         'interval, limit or external labels B takes the recorded results; a new rule, or one with other labels, has none',
     );
   }
-  if ((b?.timeIntervals.length ?? 0) > 0) {
-    sentences.push(`time intervals use the time zone data of Node.js ${process.version}`);
-  }
-  if (b?.escalations !== undefined) {
-    sentences.push(
-      'in B, people answer as quickly after their page as they did in A; nobody answers an alert that only B has, unless it shares a page with an answered alert',
-    );
-  }
-  if (receivers.assumed > 0) {
-    const isWhole = replay.tally.firstIndex === 1 && parts.length === 0 && end === Infinity;
-    const untried = isWhole ? 'never tried' : 'not tried in the replayed part of the log';
-    sentences.push(
-      `${triesText(receivers.assumed)} to a channel that was ${untried}, and counted as delivered`,
-    );
-  }
-  if (stateOfB === null) sentences.push('the state is not known anywhere in the range');
   return sentences;
 }

@@ -16,9 +16,12 @@ export interface SentFiles {
   readonly keyHashes: Readonly<Record<string, string>>;
 }
 
-export type Packed =
-  | { readonly ok: true; readonly sent: SentFiles }
-  | { readonly ok: false; readonly problems: readonly Problem[] };
+export interface Packed {
+  /** The files that could be read, even if the configuration is not valid. */
+  readonly sent: SentFiles;
+  /** Empty if the configuration is valid. */
+  readonly problems: readonly Problem[];
+}
 
 /** Reads a configuration from the disk, and returns what it has read. `flag` is the flag that named the file. */
 export async function packConfig(file: string, flag: string): Promise<Packed> {
@@ -27,7 +30,8 @@ export async function packConfig(file: string, flag: string): Promise<Packed> {
     ...DISK,
     readText: async (path, ...rest) => {
       const read = await DISK.readText(path, ...rest);
-      const text = read.ok ? read.value : read.lossy;
+      // Only a template may have bytes that are not UTF-8.
+      const text = read.ok ? read.value : rest[0] === 'templates' ? read.lossy : undefined;
       if (text !== undefined) texts.set(path, text);
       return read;
     },
@@ -38,15 +42,18 @@ export async function packConfig(file: string, flag: string): Promise<Packed> {
     },
   };
   const read = await readConfigFile({ file, isSimulated: true }, flag, files);
-  if (!read.ok) return read;
-  const hashOf = ({ kind, position }: KeyFile): string =>
-    read.command.config[kind]?.[position]?.keyHash ?? '';
+  const hashes = !read.ok
+    ? []
+    : read.keyFiles.map(
+        ({ kind, path, position }) =>
+          [path, read.command.config[kind]?.[position]?.keyHash ?? ''] as const,
+      );
   const sent = {
     files: Array.from(texts, ([path, text]) => ({ path, text })),
     patterns: Array.from(matches, ([pattern, paths]) => ({ pattern, paths })),
-    keyHashes: Object.fromEntries(read.keyFiles.map((each) => [each.path, hashOf(each)])),
+    keyHashes: Object.fromEntries(hashes),
   };
-  return { ok: true, sent };
+  return { sent, problems: read.ok ? [] : read.problems };
 }
 
 /** Returns the files of a client. Any other path does not exist there. */

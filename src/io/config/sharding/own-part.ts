@@ -37,6 +37,9 @@ export type Division =
     }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
+/** The text that the log stores for a part begins like this. */
+export const PART_HEADING = '# The part of the shared configuration file';
+
 export const KEEP_CHECKS = 'keep_checks';
 /** The sections that a shard takes from its sharding file. */
 const OWN_SECTIONS = ['shard', 'route', 'receivers', 'global', 'delivery_failures'];
@@ -117,7 +120,7 @@ export function readOwnPart(
   const [owner, part] = isShard(own)
     ? ['this shard', shardPart(checks.filter(({ whyKept }) => whyKept === null))]
     : ['the notifying cluster', notifierPart(shared, checks)];
-  const heading = `# The part of the shared configuration file that ${owner} applies.\n`;
+  const heading = `${PART_HEADING} that ${owner} applies.\n`;
   const read = readConfig(heading + yamlText(part), options);
   if (read.ok) return { ...validated, command: read.command, summary: read.summary };
   const problems = read.problems.map((problem) => {

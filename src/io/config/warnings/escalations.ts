@@ -156,7 +156,7 @@ function warnOfUnreachable(
  * Returns all values that satisfy a matcher such as `a="x"` or `a=~"x|y"`. Returns undefined for any other form of
  * matcher.
  */
-function listedValues({ op, value }: Matcher): readonly string[] | undefined {
+export function listedValues({ op, value }: Matcher): readonly string[] | undefined {
   if (op === '=') return [value];
   return op === '=~' && /^[\w|-]{1,256}$/.test(value) ? value.split('|') : undefined;
 }

@@ -293,7 +293,7 @@ export const HISTORY_OPERATIONS = {
     hasLargeBody: true,
     catchUp: 'by-route',
     summary:
-      'The output of `tocsin what-if` or `tocsin tune` on the data of this node. It changes nothing.',
+      'The output of `tocsin plan`, `tocsin what-if` or `tocsin tune` on the data of this node. It changes nothing.',
     parameters: [
       ...TOOL_PARAMETERS,
       inQuery(

@@ -1,4 +1,4 @@
-/** The request with which a client asks a member to run `tocsin what-if` or `tocsin tune` on the member's log. */
+/** The request with which a client asks a member to run `tocsin plan`, `tocsin what-if` or `tocsin tune` on the member's log. */
 
 import { z } from 'zod';
 
@@ -31,11 +31,16 @@ const sentConfigSchema = z
         'The SHA-256 of the key in each `key_file` that the client has, by a path such as `intakes[0].key_file`.',
       ),
   })
-  .describe('The files for `--config`. The member reads no file of its own in their place.');
+  .describe(
+    'The files for `--config`, or for the argument of `plan`. The member reads no file of its own in their place.',
+  );
 
 export const whatIfRequestSchema = z.strictObject({
   args: z
     .array(z.string())
-    .describe('The command line without a data directory. It begins with `what-if` or `tune`.'),
+    .describe(
+      'The command line without a data directory. It begins with `plan`, `what-if` or `tune`.',
+    ),
   config: sentConfigSchema.optional(),
+  base: sentConfigSchema.optional().describe('The files for `--base` of `plan`, in the same form.'),
 });

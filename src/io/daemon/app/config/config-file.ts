@@ -192,7 +192,7 @@ export class ConfigFile implements NodeConfiguration {
     const refusal = yield* refusalOfDetails(command, details, state);
     if (refusal !== null || (before && jsonOf(before.global) === jsonOf(details.global)))
       return refusal;
-    return yield* refusalOfGlobal(command, details, state, this.#options.classicNames);
+    return yield* refusalOfGlobal(command, details, state, this.#options);
   }
 
   #keep({ config, source }: ApplyConfig, details: ReadDetails): void {

@@ -92,8 +92,8 @@ export interface DefinitionsModules {
   readonly classicNames: boolean;
   /** Returns the `global` section of the configuration text `source`. Rejects if this member cannot read it. */
   readonly globalOf: (source: string) => Promise<GlobalSettings>;
-  /** Returns the web configuration of this node, which has the users that people name, and the teams of tokens. */
-  readonly webSettings: () => WebSettings;
+  /** Returns the web configuration of this node, which has the users that people name, and the teams of tokens. A plan has none. */
+  readonly webSettings?: () => WebSettings;
 }
 
 type Refused = Extract<DefinitionsChanged, { readonly ok: false }>;
@@ -203,21 +203,26 @@ export class DefinitionChanges implements Definitions {
     if (!prepared.ok) return prepared;
     const { changes } = prepared;
     const { at, offsetMs } = node.time();
-    const now = at + offsetMs;
+    const [now, web] = [at + offsetMs, this.#modules.webSettings?.()];
+    const models = changes.map(({ definition }) => definition?.model);
     const warnings = [
       ...(await runInTurns(clock, deletedCoverWarnings(before, changes, now))),
       ...(await scheduleWarnings(before, changes, now, clock)),
       ...(await runInTurns(clock, invitationWarnings(before, changes, now))),
       ...(await runInTurns(clock, otherTeamWarnings(before, changes))),
       ...prepared.warnings,
-      ...teamGroupWarnings(
-        changes.flatMap(({ definition }) => definition?.model.teams ?? []),
-        this.#modules.webSettings(),
-      ),
-      ...loginWarnings(
-        changes.map(({ definition }) => definition?.model.receivers),
-        this.#modules.webSettings(),
-      ),
+      ...(web
+        ? teamGroupWarnings(
+            models.flatMap((model) => model?.teams ?? []),
+            web,
+          )
+        : []),
+      ...(web
+        ? loginWarnings(
+            models.map((model) => model?.receivers),
+            web,
+          )
+        : []),
     ];
     const [[first], { config }] = [wanted, configOf(before).command];
     const done = {
@@ -276,13 +281,13 @@ export class DefinitionChanges implements Definitions {
     changes: readonly DefinitionChange[],
     now: number,
   ): Promise<readonly Warning[]> {
-    const { clock } = this.#modules;
+    const [{ clock }, web] = [this.#modules, this.#modules.webSettings?.()];
     const lost = await runInTurns(clock, quietedAlertWarnings(before, state));
     const moved = await runInTurns(clock, movedStepWarnings(before, state, now));
     const unrouted = await runInTurns(clock, lostPolicyWarnings(before, state));
     const returned = await runInTurns(clock, returnedAlertWarnings(before, state));
     const ofTokens = [
-      ...tokenTeamWarnings(changes, this.#modules.webSettings()),
+      ...(web ? tokenTeamWarnings(changes, web) : []),
       ...(await runInTurns(clock, storedTokenTeamWarnings(before, state, now))),
     ];
     const ofAccounts = changes.some(isPlainDeletionOfPerson)

@@ -44,13 +44,13 @@ function refusalOfMasks({ masked }: ReadDetails, state: State): string | null {
 
 /**
  * Returns a refusal that names the first receiver or person of the API that needs a `global` setting which the file no longer has.
- * Returns null if there is none.
+ * Returns null if there is none. The reason may quote a secret, so without `showsReason` only the keys are named.
  */
 export function* refusalOfGlobal(
   file: ApplyConfig,
   { global }: ReadDetails,
   state: State,
-  classicNames: boolean,
+  { classicNames = false, showsReason = true },
 ): Interruptible<string | null> {
   const config = state.config?.command.config;
   if (config?.defined === undefined) return null;
@@ -61,7 +61,10 @@ export function* refusalOfGlobal(
     if (row === undefined || isInFile(file.config, kind, name)) continue;
     const read = readDefinition(kind, name, row.text, { applied, classicNames, global });
     if (read.ok) continue;
-    return `with this configuration the ${singular(kind)} ${JSON.stringify(name)} of the API is not valid: ${read.message}; first change or delete that definition`;
+    const reason = showsReason
+      ? read.message
+      : `see its keys ${read.problems.map(({ path }) => path).join(', ')}`;
+    return `with this configuration the ${singular(kind)} ${JSON.stringify(name)} of the API is not valid: ${reason}; first change or delete that definition`;
   }
   return null;
 }

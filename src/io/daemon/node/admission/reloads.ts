@@ -89,6 +89,18 @@ export function* isHarmless(
   return isSmall(growth) && tooManyGroups(change) === null;
 }
 
+/** Returns why a configuration would be refused no matter how empty the heaps are, or null. */
+export function* refusalWithoutMemory(
+  command: ApplyConfig,
+  state: State,
+  now: number,
+): Interruptible<string | null> {
+  const clash = yield* clashOf(command, state, undefined, now);
+  if (clash !== null) return clash;
+  const growth = yield* growthOf(command, state);
+  return tooManyGroups({ subject: 'configuration', limits: command.limits, state, growth });
+}
+
 /** Returns why a configuration file conflicts with the definitions of the API, or null if it does not. */
 function* clashOf(
   command: ApplyConfig,
