@@ -115,6 +115,7 @@ export function keyOf(item: Value): string {
 function textsIn(value: Value): string {
   if (value === null) return '';
   if (value instanceof Scalar) return value.text;
+  if (typeof value !== 'object') return String(value);
   if (isList(value)) return value.map(textsIn).join(', ');
   return Object.entries(value)
     .map(([key, item]) => `${key}=${textsIn(item)}`)

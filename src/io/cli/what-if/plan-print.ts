@@ -229,7 +229,7 @@ function historySections(
     ]);
   const listed = new Set(ofPeople.map(([name]) => name));
   const ofOthers = receivers
-    .filter((each) => each.onlyA + each.onlyB + each.earlierB + each.laterB > 0)
+    .filter(({ a, b, earlierB, laterB }) => a !== b || earlierB + laterB > 0)
     .filter(({ name }) => !listed.has(name.slice(0, name.lastIndexOf('/'))))
     .sort((one, other) => size(other) - size(one))
     .map(({ a, b, earlierB, laterB, name }) => [
@@ -240,6 +240,8 @@ function historySections(
     ]);
   const title = `${range}, ${counted(differences, 'notification')} would have differed`;
   const others = { rows: ofOthers, columns: ['Channel', 'Notifications', 'Earlier', 'Later'] };
+  if (ofPeople.length + ofOthers.length === 0)
+    return [{ title: `${title}, but everybody would have got as many, and as early`, rows: [] }];
   if (ofPeople.length === 0) return [{ title, ...others }];
   return [
     { title, rows: ofPeople, columns: ['Person', 'Pages by day', 'Pages at night'] },
@@ -257,6 +259,6 @@ function incidentText({
   const names = [...new Set(alerts)];
   const what = listText(names.slice(0, NAMES_MAX), names.length + alertCount - alerts.length);
   const who = listText(receivers.slice(0, NAMES_MAX), receivers.length);
-  if (hasWoken) return `${what} paged ${who}, and would have woken nobody`;
+  if (hasWoken) return `${what} reached ${who}, and would have woken nobody`;
   return `${what} reached ${who}, and would have reached ${isStillNotified ? 'only channels that wake nobody' : 'nobody'}`;
 }

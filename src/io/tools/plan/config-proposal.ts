@@ -4,7 +4,7 @@ import { listText } from '#base/lib/text/message-words.ts';
 import type { ApplyConfig } from '#commands/config/config.ts';
 import { readConfigFile, type ConfigFiles } from '#config/files/file.ts';
 import { problemText } from '#config/problems.ts';
-import { EXPAND_HINT, readConfig, type ReadConfig } from '#config/read.ts';
+import { EXPAND_HINT, readConfig, type ReadConfig, type ReadConfigOptions } from '#config/read.ts';
 import { withRuleGroupsOf } from '#config/rule-files/rule-files.ts';
 import { warnOfGaps } from '#config/schedule-gaps.ts';
 import { PART_HEADING } from '#config/sharding/own-part.ts';
@@ -46,11 +46,7 @@ export async function proposeConfig(
   const read = await readConfigFile({ ...options, file: given.file }, 'tocsin plan', given.files);
   if (!read.ok) return { ...NO_PROPOSAL, refusals: read.problems.map(problemText) };
   const running = await readRecorded(inForce, now);
-  const ofBase =
-    givenBase &&
-    (await readConfigFile({ ...options, file: givenBase.file }, '--base', givenBase.files));
-  if (ofBase?.ok === false)
-    throw new ChangeRefused(`--base is not valid:\n${ofBase.problems.map(problemText).join('\n')}`);
+  const ofBase = givenBase && (await readBase(givenBase, options));
   const recorded = running === null ? inForce : withFilesOf(running, inForce);
   const base = ofBase === undefined ? recorded : withFilesOf(ofBase, inForce);
   const edited = withKeysOf({ kind: 'config', ...read.command }, inForce);
@@ -97,6 +93,19 @@ const SHARDED =
   'this cluster runs with --sharding-config, which tocsin plan does not support (hint: use tocsin what-if --set)';
 const BASE_DIFFERS =
   'the file of --base differs from the configuration in force, and this plan does not judge these differences';
+
+/** A base from `git show` may lie in a folder without its rule files. Then only its own text is read. */
+async function readBase(
+  { file, files }: GivenFile,
+  options: Omit<ReadConfigOptions, 'file'>,
+): Promise<Valid> {
+  const whole = await readConfigFile({ ...options, file }, '--base', files);
+  if (whole.ok) return whole;
+  const text = await files.readText(file, '--base');
+  const alone = text.ok ? readConfig(text.value, { ...options, file }) : whole;
+  if (alone.ok) return alone;
+  throw new ChangeRefused(`--base is not valid:\n${alone.problems.map(problemText).join('\n')}`);
+}
 
 /**
  * Reads the text of the configuration in force in the same way as the proposed file: without variables and files of

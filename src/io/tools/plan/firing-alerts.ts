@@ -1,10 +1,10 @@
 /** Tells what a proposal does to the alerts that fire now. */
 
+import { alertTitle } from '#base/lib/text/alert-title.ts';
 import { localTimeIn } from '#base/lib/time/zone.ts';
 import { labelPairs } from '#commands/labels.ts';
 import { Suppressions } from '#decisions/suppressors/suppressions.ts';
 import { LOUDNESS } from '#replay/messages/loudness.ts';
-import { nameOf } from '#replay/what-if/results/messages.ts';
 import type { PlanDocument } from '#service/api/plan.ts';
 import { configOf, routesOfAlert, routingOf } from '#state/match/routing.ts';
 import type { Alert, State } from '#state/state.ts';
@@ -12,11 +12,12 @@ import { compareStrings } from '#state/store/compare-strings.ts';
 import { runToCompletion } from '#state/store/interruptible.ts';
 import { entries, get } from '#state/store/table.ts';
 import type { Present } from './proposal.ts';
-import { reachOf, type Reach } from './reach.ts';
+import { changeText, reachOf, reachText, type Reach } from './reach.ts';
 
 type Firing = NonNullable<PlanDocument['firing']>;
 
 const LISTED_MAX = 1_000;
+const MUTED: Reach = { names: [], loudness: 0 };
 
 /**
  * A new threshold applies only from the next reading on, so the state `after` the proposal does not show its effect.
@@ -31,7 +32,7 @@ export function firingAlertsOf(
   const changed: Firing['changed'][number][] = [];
   const add = ({ annotations, labels }: Alert, effect: string, isLost = false): void => {
     changed.push({
-      alert: nameOf(labels, annotations),
+      alert: alertTitle(labels, Object.fromEntries(labelPairs(annotations))),
       labels: Object.fromEntries(labelPairs(labels)),
       effect,
       isLost,
@@ -53,8 +54,9 @@ export function firingAlertsOf(
     }
     const is = reachAfter(key, get(after.alerts, key) as Alert);
     const isLost = wakes && is.loudness < LOUDNESS.wakes;
-    if (is.text !== was.text || isLost)
-      add(alert, `would go to ${is.text}; now it goes to ${was.text}`, isLost);
+    const change =
+      is === MUTED && was !== MUTED ? 'would be inhibited or silenced' : changeText(was, is);
+    if (change !== null) add(alert, change, isLost);
     else if (key !== fingerprint) add(alert, 'would go on with other labels');
     else if (replayed !== null && !fires(replayed, key))
       add(alert, 'would not be firing with these edits');
@@ -64,7 +66,7 @@ export function firingAlertsOf(
     ...firingIn(after),
   ])) {
     if (!successors.has(fingerprint))
-      add(alert, `would begin to fire, and go to ${reachAfter(fingerprint, alert).text}`);
+      add(alert, `would begin to fire, and go to ${reachText(reachAfter(fingerprint, alert))}`);
   }
   changed.sort(
     (one, other) =>
@@ -93,6 +95,6 @@ function reachIn(state: State, now: number): (fingerprint: string, alert: Alert)
   const suppressions = runToCompletion(Suppressions.at({ state, now, localTimeIn }));
   return (fingerprint, alert) =>
     suppressions.inAllOf(fingerprint, alert.labels, []).length > 0
-      ? { text: 'nobody, because it is muted', loudness: 0 }
+      ? MUTED
       : reachOf(state, routesOfAlert(routing, alert));
 }

@@ -14,7 +14,6 @@ import {
   seriesCountOf,
   unmatchedInputs,
 } from '#fold/sources/conditions/check-census.ts';
-import { LOUDNESS } from '#replay/messages/loudness.ts';
 import { nearestSeries } from '#service/queries/checks/series-search.ts';
 import { matches } from '#state/match/matching.ts';
 import { allRoutes, configOf, routesOf, routingOf } from '#state/match/routing.ts';
@@ -23,7 +22,7 @@ import { isSameData } from '#state/store/collections.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { entries } from '#state/store/table.ts';
 import { allChecks, capturesOf, levelsOf } from '#views/conditions/check-of-alert.ts';
-import { reachOf, type Reach } from './reach.ts';
+import { changeText, reachOf, type Reach } from './reach.ts';
 
 /** The most patterns for which a similar series is searched. */
 const SEARCHES_MAX = 10;
@@ -117,11 +116,7 @@ function* quieterSources(before: State, after: State): Interruptible<readonly st
   return [...(yield* loudestIn(after))].flatMap(([title, is]) => {
     const was = former.get(title) ?? is;
     if (is.loudness >= was.loudness) return [];
-    const verb =
-      is.loudness > 0 && was.loudness === LOUDNESS.wakes
-        ? 'would no longer page: they would go'
-        : 'would go';
-    return `the alerts of ${title} ${verb} to ${is.text}; now they go to ${was.text}`;
+    return `the alerts of ${title} ${changeText(was, is)}`;
   });
 }
 

@@ -7,8 +7,8 @@ import { configOf, integrationsOf, routingOf, type RouteNode } from '#state/matc
 import type { Notification, State } from '#state/state.ts';
 
 export interface Reach {
-  /** The receivers and policies, such as `chat and the policy urgent`, or `nobody`. */
-  readonly text: string;
+  /** The receivers and policies, such as `chat` and `the policy urgent`, sorted. */
+  readonly names: readonly string[];
   /** The highest {@link LOUDNESS} among them, or 0 for nobody. */
   readonly loudness: number;
 }
@@ -28,9 +28,24 @@ export function reachOf(state: State, routes: readonly RouteNode[]): Reach {
       loudnessByName.set(`the quiet policy ${policy.name}`, LOUDNESS.informs);
     else loudnessByName.set(`the policy ${policy.name}`, LOUDNESS.wakes);
   }
-  const names = [...loudnessByName.keys()].sort();
   return {
-    text: names.join(' and ') || 'nobody',
+    names: [...loudnessByName.keys()].sort(),
     loudness: Math.max(0, ...loudnessByName.values()),
   };
+}
+
+export function reachText({ names }: Pick<Reach, 'names'>): string {
+  return names.join(' and ') || 'nobody';
+}
+
+/** Words how a reach changes, such as `would go to chat in place of pager`. Returns null if it stays the same. */
+export function changeText(was: Reach, is: Reach): string | null {
+  const only = (one: Reach, other: Reach): string =>
+    one.names.filter((name) => !other.names.includes(name)).join(' and ');
+  const [lost, gained] = [only(was, is), only(is, was)];
+  if (lost !== '' && gained !== '') return `would go to ${gained} in place of ${lost}`;
+  if (lost !== '')
+    return `would no longer go to ${lost}, ${is.names.length === 0 ? 'and reach nobody' : `but only to ${reachText(is)}`}`;
+  if (gained !== '') return `would ${was.names.length === 0 ? '' : 'also '}go to ${gained}`;
+  return is.loudness < was.loudness ? `would go to quieter channels of ${reachText(is)}` : null;
 }
