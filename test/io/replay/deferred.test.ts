@@ -142,7 +142,7 @@ describe('a what-if', () => {
   test('says how many alerts only B defers, and that a leader may have granted more capacity', async () => {
     const folder = await quiet(100, 10);
     const { lines, talk } = await ask(whatIfCommand, folder, ...LOWER);
-    expect(lines.at(-1)).toContain('2 in B; 2 would differ; only B defers 3 alerts (memory)');
+    expect(lines[0]).toContain('2 in B; 2 would differ; only B defers 3 alerts (memory)');
     expect(talk).toMatch(/note: only B defers 3 alerts \(memory\).* may have granted more/);
     const json = await ask(whatIfCommand, folder, ...LOWER, '-o', 'json');
     const text = json.lines.join('').replaceAll(' | ', '');
@@ -155,7 +155,7 @@ describe('a what-if', () => {
 
   test('does not say that nothing would differ where B has no memory for any alert', async () => {
     const { code, lines } = await ask(whatIfCommand, await quiet(100, 0), ...LOWER);
-    expect(lines.at(-1)).toContain('whether anything would differ is not known');
+    expect(lines[0]).toContain('whether anything would differ is not known');
     expect(code).toBe(3);
   });
 
@@ -168,7 +168,7 @@ describe('a what-if', () => {
   test('does not count what the record deferred as well', async () => {
     const folder = await recorded(storm());
     const { code, lines, talk } = await ask(whatIfCommand, folder, '--set', 'checks.Hi.above=6');
-    expect(lines.at(-1)).toBe('notifications: 3 in A, 3 in B; nothing would differ');
+    expect(lines[0]).toBe('notifications: 3 in A, 3 in B; nothing would differ');
     expect(talk).not.toContain('defers');
     expect(code).toBe(0);
   });

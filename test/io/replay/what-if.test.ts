@@ -33,6 +33,8 @@ describe('another configuration', () => {
     );
 
     expect(lines).toEqual([
+      'notifications: 2 in A, 2 in B; 2 would differ; 2 attempts are modelled',
+      '',
       'RECEIVER | A | B | ONLY-A | ONLY-B | EARLIER-B | LATER-B',
       'web-pager/webhook[0] | 2 | 2 | - | - | - | 2',
       '',
@@ -42,8 +44,6 @@ describe('another configuration', () => {
         ' | 5s later; only in A: HighCpu{series="servers.b.cpu", team="web"} resolved; B: HighCpu servers.a.cpu waits for the next tick of its group at 01:20',
       '05:15 | later B | web-pager/webhook[0] | HighCpu servers.a.cpu resolved' +
         ' | 5s later; B: HighCpu servers.a.cpu waits for the next tick of its group at 05:20',
-      '',
-      'notifications: 2 in A, 2 in B; 2 would differ; 2 attempts are modelled',
     ]);
     expect(talk).toContain('B is A with checks.HighCpu.for=15s');
     expect(talk).toContain('without the change, B matches 1 of 1 recorded snapshot');
@@ -58,7 +58,7 @@ describe('another configuration', () => {
       await file('same.yml', FILE),
     );
 
-    expect(lines.at(-1)).toBe('notifications: 2 in A, 2 in B; nothing would differ');
+    expect(lines[0]).toBe('notifications: 2 in A, 2 in B; nothing would differ');
     expect(code).toBe(0);
   });
 
@@ -75,7 +75,7 @@ describe('another configuration', () => {
       await file('front.yml', front),
     );
 
-    expect(lines.at(-1)).toBe('notifications: 2 in A, 2 in B; nothing would differ');
+    expect(lines[0]).toBe('notifications: 2 in A, 2 in B; nothing would differ');
     expect(code).toBe(0);
   });
 
@@ -189,9 +189,7 @@ describe('receivers', () => {
       '--fail-if-lost',
     );
 
-    expect(lines.at(-1)).toContain(
-      '1 notification of A is about alerts of which B notifies nobody',
-    );
+    expect(lines[0]).toContain('1 notification of A is about alerts of which B notifies nobody');
     expect(code).toBe(1);
   });
 });
@@ -215,7 +213,7 @@ describe('a part of the log', () => {
 
     const { lines, talk } = await ask(whatIfCommand, short, '--set', 'checks.HighCpu.for=15s');
 
-    expect(lines.at(-1)).toContain('1 would differ');
+    expect(lines[0]).toContain('1 would differ');
     expect(talk).toContain('1 notification at the end of the log is not compared');
   });
 
@@ -230,7 +228,7 @@ describe('a part of the log', () => {
       ...range,
     );
 
-    expect(lines.at(-1)).toBe('notifications: 1 in A, 1 in B; nothing would differ');
+    expect(lines[0]).toBe('notifications: 1 in A, 1 in B; nothing would differ');
     expect(talk).toContain(
       '1 notification of A is about alerts that were already firing when B began',
     );
@@ -252,7 +250,7 @@ describe('a part of the log', () => {
 
     const { code, lines } = await ask(whatIfCommand, cut, '--without', 'silence:s-1', ...range);
 
-    expect(lines.at(-1)).toContain('notifications: 1 in A');
+    expect(lines[0]).toContain('notifications: 1 in A');
     expect([0, 1]).toContain(code);
   });
 });
@@ -293,9 +291,7 @@ describe.for(['checks.HighCpu.for=1h', 'route.group_wait=1h'])(
     test('an alert that ended meanwhile is lost', async () => {
       const { code, lines } = await ask(whatIfCommand, folder, '--set', set, '--fail-if-lost');
 
-      expect(lines.at(-1)).toContain(
-        '1 notification of A is about alerts of which B notifies nobody',
-      );
+      expect(lines[0]).toContain('1 notification of A is about alerts of which B notifies nobody');
       expect(code).toBe(1);
     });
 
@@ -304,7 +300,7 @@ describe.for(['checks.HighCpu.for=1h', 'route.group_wait=1h'])(
 
       const { code, lines } = await ask(whatIfCommand, firing, '--set', set, ...flags);
 
-      expect(lines.at(-1)).toBe(
+      expect(lines[0]).toBe(
         'notifications: 1 in A, 0 in B; 1 would come later on one side, or never',
       );
       expect(code).toBe(3);
@@ -318,7 +314,7 @@ test('an alert is lost also where the rest of its group is notified', async () =
 
   const { code, lines } = await ask(whatIfCommand, await recorded(scenario.at('3:00')), ...flags);
 
-  expect(lines.at(-1)).toContain('1 notification of A is about alerts of which B notifies nobody');
+  expect(lines[0]).toContain('1 notification of A is about alerts of which B notifies nobody');
   expect(code).toBe(1);
 });
 
@@ -340,7 +336,7 @@ test('the warm-up covers a `for` that --set makes longer', async () => {
 
   const { code, lines } = await ask(whatIfCommand, await recorded(scenario, [firing]), ...flags);
 
-  expect(lines.at(-1)).toContain(' 0 in B');
+  expect(lines[0]).toContain(' 0 in B');
   expect(code).toBe(1);
 });
 
@@ -355,9 +351,7 @@ test.for([1, 40])(
 
     const { code, lines } = await ask(whatIfCommand, await recorded(scenario.at('9:00')), ...flags);
 
-    expect(lines.at(-1)).toContain(
-      '1 notification of A is about alerts of which B notifies nobody',
-    );
+    expect(lines[0]).toContain('1 notification of A is about alerts of which B notifies nobody');
     expect(code).toBe(1);
   },
 );
@@ -393,7 +387,7 @@ test('the table has the times of --tz', async () => {
 
   const { lines, talk } = await ask(whatIfCommand, folder, ...flags);
 
-  expect(lines[4]).toMatch(/^2026-01-05T01:01:15.000\+01:00 .* at 2026-01-05T01:01:20.000\+01:00$/);
+  expect(lines[6]).toMatch(/^2026-01-05T01:01:15.000\+01:00 .* at 2026-01-05T01:01:20.000\+01:00$/);
   expect(talk).toMatch(/^with the change: first difference at entry \d+, \S+\+01:00/m);
 });
 
@@ -418,5 +412,5 @@ test('a notification that is never sent has a reason', async () => {
 
   const { lines } = await ask(whatIfCommand, await recorded(scenario), '--outcomes', down);
 
-  expect(lines[4]).toMatch(/never sent B .*B: not delivered by the end, after \d+ attempts$/);
+  expect(lines[6]).toMatch(/never sent B .*B: not delivered by the end, after \d+ attempts$/);
 });

@@ -42,6 +42,7 @@ Exit codes:
 
 Examples:
   tocsin reload
+  tocsin plan tocsin.yml && tocsin reload
   tocsin check config tocsin.yml && tocsin reload --url http://10.0.0.7:9093`;
 
 async function reload(flags: NodeFlags, io: Terminals): Promise<ExitCode> {

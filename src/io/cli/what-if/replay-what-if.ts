@@ -168,10 +168,10 @@ async function runAndPrint(
   }
   const overdue = differences.overdue.length;
   if (flags.verbose ?? !isKnown) await stderr.lines(recording.remarks);
-  await stderr.lines(proofLines(document).map((line) => inZone(line, zone)));
   await new Output(terminals.stdout).lines(
     reportLines(document, { format, zone, width: terminals.stdout.columns, overdue, isKnown }),
   );
+  await stderr.lines(proofLines(document).map((line) => inZone(line, zone)));
   await stderr.lines(run.replay.damages.map((damage) => `damaged: ${damage}`));
   await stderr.lines(document.unknown.map((each) => `note: ${inZone(each, zone)}`));
   const isStrict = flags.failIfLost !== true;

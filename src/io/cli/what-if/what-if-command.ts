@@ -45,7 +45,8 @@ const NO_CHANGE =
 const HELP = `${POINT_HELP}
 
 The command compares what happened (A) with a simulation of what would have happened (B), and prints
-each notification that would differ, with the reason. Nothing is sent.
+each notification that would differ, with the reason. Nothing is sent. To check a new file before
+you apply it, use tocsin plan.
 
 ${ON_A_NODE_HELP}
 The file of --config is sent with its templates and rule files. Its files of secrets need not exist.

@@ -1,6 +1,6 @@
 /**
- * Formats the result of a what-if: its proof, one line for each receiver, and one line for each message that would
- * differ. A is the recorded history, and B is the simulated one.
+ * Formats the result of a what-if: its verdict, one line for each person and receiver, one line for each message that would
+ * differ, and its proof. A is the recorded history, and B is the simulated one.
  */
 
 import { counted, withCommas } from '#base/lib/text/counted.ts';
@@ -87,12 +87,12 @@ export function reportLines(document: WhatIfDocument, shown: Shown): readonly st
       const width = format === 'table' ? shown.width : undefined;
       const table = terminalLines(differenceColumns(zone), document.pages, width);
       return [
+        verdict(document, shown),
+        ...(document.people === undefined ? [] : ['', ...tableLines(PEOPLE, document.people)]),
         ...(document.receivers.length === 0
           ? []
-          : [...tableLines(RECEIVERS, document.receivers), '']),
-        ...(document.people === undefined ? [] : [...tableLines(PEOPLE, document.people), '']),
-        ...(document.pages.length === 0 ? [] : [...table, '']),
-        verdict(document, shown),
+          : ['', ...tableLines(RECEIVERS, document.receivers)]),
+        ...(document.pages.length === 0 ? [] : ['', ...table]),
       ];
     }
   }
