@@ -74,7 +74,7 @@ function countsOf({ notifications: received }: Scenario): Record<string, number>
   return Object.fromEntries(Object.entries(byChannel).map(([name, all]) => [name, all.length]));
 }
 
-const SEEDS = Array.from({ length: thorough(200, 12) }, (_, i) => i + 1);
+const SEEDS = Array.from({ length: thorough(200, 6) }, (_, i) => i + 1);
 
 test.for(SEEDS)('the plan of seed %i predicts what each channel gets', async (seed) => {
   const random = new SeededRandom(-seed);

@@ -141,7 +141,7 @@ test('the route for readers runs no what-if, and the route for what-ifs runs not
   expect(lanes).toEqual(['whatIf', 'tool']);
 });
 
-test.for(['what-if', 'tune', 'incidents', 'review', 'noise', 'explain'])(
+test.for(['plan', 'what-if', 'tune', 'incidents', 'review', 'noise', 'explain'])(
   'a member accepts every flag of %s',
   async (name) => {
     const { options } = await COMMANDS[name].load({}, () => undefined);

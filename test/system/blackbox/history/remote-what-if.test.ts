@@ -1,4 +1,4 @@
-/** `what-if` and `tune` with `--url`, on a running cluster, with the token of a CI job. */
+/** `plan`, `what-if` and `tune` with `--url`, on a running cluster, with the token of a CI job. */
 
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
@@ -53,6 +53,9 @@ it('a token with the scope what-if gets the answer of the data directory, and a 
     [0, 'what-if', '--set', 'checks.Hot.above=91'],
     [2, 'what-if', '--set', 'route.receiver=nobody'],
     [2, 'what-if', '--config', `${folder}/missing.yml`],
+    [1, 'plan', changed],
+    [0, 'plan', config, '--base', changed, '-o', 'md'],
+    [2, 'plan', `${folder}/missing.yml`],
     [0, 'tune', '--check', 'Hot', '--above', '80,99'],
   ] as const) {
     const remote = await ask('what-if', tool, ...flags);
@@ -62,6 +65,7 @@ it('a token with the scope what-if gets the answer of the data directory, and a 
     code: 1,
     stderr: expect.stringContaining('scope what-if is required'),
   });
+  expect((await ask('read', 'plan', config)).stderr).toContain('scope what-if is required');
   expect((await ask('what-if', 'what-if', '--sett', 'a=b')).code).toBe(2);
   expect((await ask('what-if', 'replay')).stdout).toContain('Hot');
   expect(inbox.notifications).toHaveLength(1);

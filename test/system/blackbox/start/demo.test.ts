@@ -123,10 +123,10 @@ const shapeOf = (line: string) =>
   line.replaceAll(/\d+(\.\d+)?|(?<= )-(?= |$)/g, '0').replaceAll(/ +/g, ' ');
 
 /** The commands of the README, each with the lines that the README shows of its output. */
-const USES = [...README.matchAll(/^\$ (.*?)\n(.*?)\n(?=```|\$ )/gms)].map(
+const USES = [...README.matchAll(/^\$ (.*)\n((?:(?!```|\$ ).*\n)*)/gm)].map(
   ([, line = '', shown = '']) => ({
     line,
-    shown: shown.split('\n').filter((each) => each !== '  …'),
+    shown: shown.split('\n').filter((each) => each !== '  …' && each !== ''),
   }),
 );
 
@@ -135,10 +135,9 @@ async function expectAsShown(
   { line, shown }: (typeof USES)[number],
   flags: string,
 ) {
-  const { code, text } = await run(folder, line + flags);
-  // Like `diff`, a what-if exits with 1 if it finds a difference.
+  const { code, text } = await run(folder, line.replace(/ \||$/, `${flags}$&`));
   expect({ code, lines: text.split('\n').map(shapeOf) }).toEqual({
-    code: line.includes('what-if') ? 1 : 0,
+    code: line.includes('tocsin plan') ? 1 : 0,
     lines: expect.arrayContaining(shown.map(shapeOf)),
   });
 }
@@ -146,7 +145,7 @@ async function expectAsShown(
 it('the demo, the file and the chaos run of the README work', { timeout: 300_000 }, async () => {
   const folder = await scratch();
   const names = USES.map(({ line }) => line.split(' ')[2]);
-  expect(names).toEqual(['explain', 'chaos', 'what-if', 'snapshot']);
+  expect(names).toEqual(['explain', 'chaos', 'definition', 'plan', 'snapshot']);
 
   const demo = await startDemo(folder, []);
   expect(demo.printed.text).toContain('tocsin demo --sample');
