@@ -237,7 +237,7 @@ test('a review comment has at most 40 lines, and keeps the texts of users as tex
   expect(whole.lines.length).toBeGreaterThan(150);
   const html = marked.parse(comment.text);
   const tags = new Set(Array.from(html.matchAll(/<(\w+)/g), ([, tag]) => tag));
-  expect([...tags].sort().join(' ')).toBe('code h3 h4 li table tbody td th thead tr ul');
+  expect(tags).toEqual(new Set('code h3 h4 li table tbody td th thead tr ul'.split(' ')));
   expect(html).toContain(
     '&lt;img src=x&gt; [a](<code>http://x.test</code>) **b** | <code>@all</code>',
   );

@@ -10,6 +10,7 @@ import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { exportCommand } from '../../../src/io/cli/history/export.ts';
 import { replayCommand } from '../../../src/io/cli/history/replay.ts';
 import { snapshotCommand } from '../../../src/io/cli/snapshot/snapshot.ts';
+import { planCommand } from '../../../src/io/cli/what-if/plan.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
 import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { readConfigFile } from '../../../src/io/config/files/file.ts';
@@ -69,6 +70,14 @@ beforeEach(async () => {
     if (minute === 1) snapshotAt = scenario.log.length;
   }
   folder = await recorded(scenario, [snapshotAt]);
+});
+
+test('a plan is incomplete for a rule with other labels, and fails for a rule that would not have fired', async () => {
+  const plan = async (rules: string) =>
+    (await ask(planCommand, folder, await configWith(rules))).code;
+
+  expect(await plan(RULES.replace('severity: page', 'severity: page, team: db'))).toBe(3);
+  expect(await plan(RULES.replace('for: 2m', 'for: 1h'))).toBe(1);
 });
 
 test('replay and explain show what was pending, and when the rule failed', async () => {

@@ -87,7 +87,17 @@ export async function replayOf(
     model: 'recorded',
     outages: [],
   } as const;
-  const { lostIncidents, pages, people = [], receivers } = documentIn(recording, result, about);
+  const {
+    lostIncidents: all,
+    pages,
+    people = [],
+    receivers,
+  } = documentIn(recording, result, about);
+  // B has no results for some edited Prometheus rules. Their alerts are then not known, rather than lost.
+  const isUnknown = (alert: string): boolean => run.unrecordedRules.has(alert.split(' ')[0] ?? '');
+  const lostIncidents = all.filter(
+    ({ alertCount, alerts }) => alertCount > alerts.length || !alerts.every(isUnknown),
+  );
   const first = Math.min(
     last,
     isYoung ? present.configuredAt : Math.max(asked, run.replay.knownAt),
