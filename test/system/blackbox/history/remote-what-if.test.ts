@@ -28,6 +28,11 @@ async function notified(inbox: Receiver, url: string, headers = {}): Promise<voi
   });
 }
 
+/** On a member, the range of a plan ends now. In a data directory, it ends with the last entry. */
+function withoutEnd<Answer extends { readonly stdout: string }>(answer: Answer): Answer {
+  return { ...answer, stdout: answer.stdout.replace(/ to [\d-]+ [\d:]+Z,/, ',') };
+}
+
 it('a token with the scope what-if gets the answer of the data directory, and a token with read does not', async () => {
   const [folder, inbox] = [await scratch(), await Receiver.listen()];
   const tokens = ['what-if', 'read', 'admin'].map((name) => {
@@ -59,7 +64,8 @@ it('a token with the scope what-if gets the answer of the data directory, and a 
     [0, 'tune', '--check', 'Hot', '--above', '80,99'],
   ] as const) {
     const remote = await ask('what-if', tool, ...flags);
-    expect(remote).toEqual({ ...(await inProcess(tool, dataDir, ...flags)), code });
+    const local = await inProcess(tool, dataDir, ...flags);
+    expect(withoutEnd(remote)).toEqual({ ...withoutEnd(local), code });
   }
   expect(await ask('read', 'what-if', '--set', 'checks.Hot.above=91')).toMatchObject({
     code: 1,
