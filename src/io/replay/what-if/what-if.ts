@@ -263,6 +263,7 @@ export class WhatIf {
       toleranceMs,
       receiver,
       alerts: alertFilter?.alerts,
+      relabelled: this.#second?.relabelled.inB,
     });
   }
 

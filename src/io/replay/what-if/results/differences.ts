@@ -13,7 +13,7 @@ import { blockerText, STAGES, waitsUntil, type Blocker } from '#service/queries/
 import { noticeText } from '#views/shift-notice-text.ts';
 import { contentKey, overlaps, type Span } from '../../messages/message.ts';
 import { byKey, pairMessages, type Pair, type PairingRules } from '../../messages/pairing.ts';
-import { lossesOf, type Losses } from './losses.ts';
+import { lossesOf, type Losses, type LossScope } from './losses.ts';
 import { isTo, nameOf, wasSent, type WhatIfMessage } from './messages.ts';
 import { isPage, type Sides } from './people.ts';
 
@@ -76,7 +76,7 @@ export interface Differences extends Losses {
   readonly differences: readonly MessageDifference[];
 }
 
-export interface DifferenceScope {
+export interface DifferenceScope extends LossScope {
   /** The time of the last entry. A message that one side has not sent by then may still follow. */
   readonly endsAt: number;
   readonly range: Span;
@@ -84,8 +84,6 @@ export interface DifferenceScope {
   readonly toleranceMs: number;
   /** If set, only the messages to this receiver or integration count. */
   readonly receiver?: string | undefined;
-  /** If set, only the messages about these alerts count. The keys are fingerprints. */
-  readonly alerts?: ReadonlyMap<string, unknown> | undefined;
 }
 
 type MessagePair = Pair<WhatIfMessage>;
@@ -160,7 +158,7 @@ export function differencesOf(
     lossesOf(
       some.flatMap((each) => each.a ?? []),
       b,
-      scope.alerts,
+      scope,
     );
   return {
     receivers: [...counts.values()],

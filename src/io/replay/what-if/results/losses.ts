@@ -33,6 +33,13 @@ export interface Losses {
   readonly lostIncidents: readonly LostIncident[];
 }
 
+export interface LossScope {
+  /** If set, only the messages about these alerts count. The keys are fingerprints. */
+  readonly alerts?: ReadonlyMap<string, unknown> | undefined;
+  /** For each alert that B has under other labels, its fingerprint there. */
+  readonly relabelled?: ReadonlyMap<string, string> | undefined;
+}
+
 const ALERTS_NAMED = 20;
 
 /** One lost episode of an alert. */
@@ -45,13 +52,12 @@ interface LostAlert {
 }
 
 /**
- * `a` has the messages of A that differ in B, in time order, and `b` has all messages of B. If `selected` is given, only
- * the alerts with these fingerprints count.
+ * `a` has the messages of A that differ in B, in time order, and `b` has all messages of B.
  */
 export function lossesOf(
   a: readonly WhatIfMessage[],
   b: readonly WhatIfMessage[],
-  selected: ReadonlyMap<string, unknown> | undefined,
+  { alerts: selected, relabelled }: LossScope,
 ): Losses {
   const loudnessInB = loudestAmong(a.length === 0 ? [] : b);
   const lost = new Set<WhatIfMessage>();
@@ -60,7 +66,8 @@ export function lossesOf(
     for (const [i, fingerprint] of message.firing.entries()) {
       if (selected?.has(fingerprint) === false) continue;
       const episode = message.firingEpisodes[i] as Episode;
-      const inB = loudnessInB(fingerprint, episode);
+      const otherKey = relabelled?.get(fingerprint) ?? fingerprint;
+      const inB = Math.max(loudnessInB(fingerprint, episode), loudnessInB(otherKey, episode));
       if (inB >= message.loudness) continue;
       lost.add(message);
       const alert = { fingerprint, episode, isStillNotified: inB > 0, messages: [] };

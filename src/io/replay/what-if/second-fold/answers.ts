@@ -63,11 +63,17 @@ export class Answers implements DelayedInput {
   /** The answers that B will get, by their time. */
   readonly #due = new Map<number, TimedAnswer[]>();
   readonly #early: EarlyAnswers;
+  readonly #relabelled: ReadonlyMap<string, string>;
   #moved = 0;
   nextAt = Infinity;
 
   /** `known` has the early answers of a first run. This run adds its own early answers to `early`. */
-  constructor(known: readonly TimedAnswer[], early: EarlyAnswers) {
+  constructor(
+    known: readonly TimedAnswer[],
+    early: EarlyAnswers,
+    relabelled: ReadonlyMap<string, string>,
+  ) {
+    this.#relabelled = relabelled;
     this.#early = early;
     for (const answer of known) this.#schedule(answer);
   }
@@ -106,6 +112,7 @@ export class Answers implements DelayedInput {
     transitions: readonly Transition[],
   ): AnswerCommand {
     const { after, b, before: a } = sides;
+    const states = { a, b, relabelled: this.#relabelled };
     const isOfPerson = command.actor?.kind !== 'node' && command.actor?.kind !== 'intake';
     const isCopy = transitions.some((each) => each.kind === 'ignored' && each.command === 'answer');
     const isAnswered = (key: string): boolean => !isUnanswered(after, key);
@@ -118,11 +125,11 @@ export class Answers implements DelayedInput {
         command.kind === 'ack' &&
         coveredPages.getOrInsertComputed(prompts.lastPage, (page) => page.every(isAnswered));
       const dueAfter = timingOf(prompts, 'author' in command ? command.author : '', at);
-      return !this.#move({ command, key: alertInB(key, { a, b }), coversPage, dueAfter }, at, b);
+      return !this.#move({ command, key: alertInB(key, states), coversPage, dueAfter }, at, b);
     };
     const alerts = isOfPerson && !isCopy ? command.alerts.filter(stays) : command.alerts;
     const rest = alerts.length === command.alerts.length ? command : { ...command, alerts };
-    const own = withAlertsInB(rest, { a, b });
+    const own = withAlertsInB(rest, states);
     if (own.kind === 'unack') return own;
     return own.kind === 'ack' ? ackInB(own, sides) : escalateInB(own, { a, b });
   }

@@ -17,6 +17,8 @@ import { get } from '#state/store/table.ts';
 interface States {
   readonly a: State;
   readonly b: State;
+  /** See relabelled.ts. */
+  readonly relabelled?: ReadonlyMap<string, string>;
 }
 
 /** Returns the intake of B that gets the events of the recorded intake `name`, or undefined if B has none. */
@@ -36,7 +38,7 @@ export function requestInB(command: IntakeRequest, states: States): IntakeReques
 
 /**
  * Returns the fingerprint in B of the alert that has the fingerprint `key` in the record. The two differ if an intake
- * has another name in B, or if an earlier trigger has opened the alert there.
+ * has another name in B, if an earlier trigger has opened the alert there, or if its check has other labels there.
  */
 export function alertInB(key: string, states: States): string {
   const alert = get(states.a.alerts, key);
@@ -44,7 +46,8 @@ export function alertInB(key: string, states: States): string {
   const intake = origin && intakeInB(origin.check, states);
   const row =
     intake && get(states.b.intakeAlerts, openAlertKey(intake.name, origin.intakeId ?? ''));
-  return row === undefined ? key : fingerprint(row.labels);
+  if (row !== undefined) return fingerprint(row.labels);
+  return get(states.b.alerts, key)?.resolved === false ? key : (states.relabelled?.get(key) ?? key);
 }
 
 /** Returns the command with the fingerprints that its alerts have in B. Returns the same object if none differs. */

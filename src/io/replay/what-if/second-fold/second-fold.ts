@@ -29,6 +29,7 @@ import { digestOutcomeOf } from './digests.ts';
 import { evaluationInB } from './evaluations.ts';
 import { alertInB, requestInB, withAlertsInB } from './intakes.ts';
 import { NotificationIds } from './notification-ids.ts';
+import { Relabelled } from './relabelled.ts';
 import { reviewInB } from './reviews.ts';
 import { SeriesNames } from './series-names.ts';
 import { withTicksOf } from './ticks.ts';
@@ -109,6 +110,7 @@ export class SecondFold {
   readonly #modules: SecondFoldModules;
   readonly #series = new SeriesNames();
   readonly #ids = new NotificationIds();
+  readonly relabelled = new Relabelled();
   readonly #answers: Answers;
   readonly #delayed: readonly DelayedInput[];
   #additions: readonly Addition[];
@@ -132,7 +134,11 @@ export class SecondFold {
     this.#modules = modules;
     this.#additions = options.change.additions;
     const known = options.knownAnswers?.filter((answer) => answer.at >= at) ?? [];
-    this.#answers = new Answers(known, modules.earlyAnswers ?? { all: [], hasMissed: false });
+    this.#answers = new Answers(
+      known,
+      modules.earlyAnswers ?? { all: [], hasMissed: false },
+      this.relabelled.inB,
+    );
     this.#delayed = [options.change.delayed ?? [], this.#answers].flat();
     this.#projection = new Projection(state);
     this.#a = state;
@@ -202,6 +208,7 @@ export class SecondFold {
         this.#separate(transition.id);
     }
     this.#a = after;
+    this.relabelled.takeA(transitions);
     this.#answers.takeA(batch.at, transitions);
     if (commands.some(({ kind }) => kind === 'observe')) this.#leader.noteReadings();
     if (first?.kind === 'lead') {
@@ -303,6 +310,7 @@ export class SecondFold {
       this.#ownEntries = 0;
     }
     const { state: after } = this;
+    this.relabelled.takeB(transitions, after);
     this.#answers.takeB(at, transitions);
     this.#modules.onEntry({ index, at, before, after, transitions, isRecorded });
   }
@@ -347,7 +355,7 @@ export class SecondFold {
     { after, keptDigests, outcomes, transitions }: RecordedEntry,
   ): Command | null {
     const sides = { a: this.#a, b: this.#projection };
-    const states = { a: this.#a, b: this.state };
+    const states = { a: this.#a, b: this.state, relabelled: this.relabelled.inB };
     switch (command.kind) {
       case 'observe':
         return this.#series.observe(command, sides);

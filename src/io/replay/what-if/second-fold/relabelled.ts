@@ -1,0 +1,76 @@
+/**
+ * Finds the alerts that the second fold (B) has under other labels than the record (A), because an edit has renamed their
+ * check or changed its labels. Two alerts are the same if the same reading of a series fires both at the same time, and
+ * the other side has neither. An alert that already fires when B applies the edit is the same as its successor.
+ */
+
+import { labelValue } from '#commands/labels.ts';
+import type { State } from '#state/state.ts';
+import { get } from '#state/store/table.ts';
+import type { Transition } from '#state/transitions.ts';
+
+/** The most relabelled alerts in one what-if. Further alerts count as lost in A, and as new in B. */
+const RELABELLED_MAX = 1_000_000;
+
+/** The firing alerts of one breach that only one side has so far, by fingerprint. */
+type Unpaired = Readonly<Record<'a' | 'b', Set<string>>>;
+
+export class Relabelled {
+  /** For a fingerprint of A, the fingerprint in B. */
+  readonly inB = new Map<string, string>();
+  readonly #unpaired = new Map<string, Unpaired>();
+  /** The keys of `#unpaired`, by the fingerprints of each side. */
+  readonly #breachOf = { a: new Map<string, string>(), b: new Map<string, string>() };
+  readonly #changed = new Set<string>();
+
+  /** Call this after B has folded the same entry. */
+  takeA(transitions: readonly Transition[]): void {
+    for (const transition of transitions) this.#take('a', transition);
+    for (const breach of this.#changed) {
+      const { a, b } = this.#unpaired.get(breach) ?? {};
+      if (a === undefined || a.size !== b?.size) continue;
+      // Both sides evaluate the instances of a check in the same order.
+      const keysInB = [...b];
+      for (const [i, key] of [...a].entries()) this.#pair(key, keysInB[i] as string);
+    }
+    this.#changed.clear();
+  }
+
+  takeB(transitions: readonly Transition[], after: State): void {
+    for (const transition of transitions) {
+      this.#take('b', transition);
+      if (transition.kind !== 'resolved') continue;
+      const [successor, other] = get(after.alerts, transition.fingerprint)?.replacedBy ?? [];
+      if (successor !== undefined && other === undefined)
+        this.#pair(transition.fingerprint, successor);
+    }
+  }
+
+  #take(side: 'a' | 'b', transition: Transition): void {
+    if (transition.kind === 'resolved') this.#forget(side, transition.fingerprint);
+    if (transition.kind !== 'firing' || transition.check === null) return;
+    const { fingerprint, labels, startsAt, value } = transition;
+    const breach = `${startsAt} ${value} ${labelValue(labels, 'series')}`;
+    const other = side === 'a' ? 'b' : 'a';
+    this.#changed.add(breach);
+    if (this.#breachOf[other].has(fingerprint)) return this.#forget(other, fingerprint);
+    this.#breachOf[side].set(fingerprint, breach);
+    const unpaired = this.#unpaired.getOrInsert(breach, { a: new Set(), b: new Set() });
+    unpaired[side].add(fingerprint);
+  }
+
+  #pair(key: string, keyInB: string): void {
+    if (this.inB.size < RELABELLED_MAX) this.inB.set(key, keyInB);
+    this.#forget('a', key);
+    this.#forget('b', keyInB);
+  }
+
+  #forget(side: 'a' | 'b', fingerprint: string): void {
+    const breach = this.#breachOf[side].get(fingerprint);
+    if (breach === undefined) return;
+    this.#breachOf[side].delete(fingerprint);
+    const unpaired = this.#unpaired.get(breach) as Unpaired;
+    unpaired[side].delete(fingerprint);
+    if (unpaired.a.size + unpaired.b.size === 0) this.#unpaired.delete(breach);
+  }
+}
