@@ -41,12 +41,22 @@ export async function writeOrdinaryHour(directory: string): Promise<void> {
 }
 
 type LoadOptions = ValueOptions &
-  Pick<DataOptions, 'beginsAt' | 'busyFrom' | 'directory' | 'endsAt' | 'segmentBytesMax'>;
+  Pick<DataOptions, 'beginsAt' | 'busyFrom' | 'directory' | 'endsAt' | 'segmentBytesMax'> & {
+    /** The text of the configuration file. The default is the file of the ordinary load. */
+    readonly file?: string;
+    /** Returns the commands of the entry at a time. The default is the readings of {@link senders}. */
+    readonly commandsAt?: (at: number) => readonly Command[];
+  };
 
 export async function writeOrdinaryLoad(options: LoadOptions): Promise<void> {
-  const { beginsAt, endsAt } = options;
+  const {
+    beginsAt,
+    commandsAt,
+    endsAt,
+    file = configFor({ url: 'http://127.0.0.1:1/' }),
+  } = options;
   freezeStates(false);
-  const read = readConfig(configFor({ url: 'http://127.0.0.1:1/' }), { file: 'tocsin.yml' });
+  const read = readConfig(file, { file: 'tocsin.yml' });
   if (!read.ok) throw new Error(JSON.stringify(read.problems));
   const writer = await DataWriter.open({
     ...options,
@@ -66,7 +76,7 @@ export async function writeOrdinaryLoad(options: LoadOptions): Promise<void> {
   const readingsUntil = senders(options);
   for (let at = beginsAt + ENTRY_MS; at < endsAt; at += ENTRY_MS) {
     leader.advanceTo(at);
-    writer.append(at, [readingsUntil(at)]);
+    writer.append(at, commandsAt?.(at) ?? [readingsUntil(at)]);
     if (writer.isFull) await writer.flush();
   }
   await writer.close();
@@ -75,8 +85,11 @@ export async function writeOrdinaryLoad(options: LoadOptions): Promise<void> {
 /** Returns a function that gives the readings that the hosts have sent since its last call. */
 export function senders({
   beginsAt,
+  incidentValue = incidentValueInFirstHour,
   ...valueOptions
-}: ValueOptions & Pick<DataOptions, 'beginsAt'>): (at: number) => Command {
+}: ValueOptions & Pick<DataOptions, 'beginsAt'> & { readonly incidentValue?: IncidentValue }): (
+  at: number,
+) => Command {
   const hostValues = new HostValues(valueOptions);
   const sentAt = (turn: number): number => beginsAt + (turn * INTERVAL_MS) / HOSTS;
   let turn = 0;
@@ -91,7 +104,7 @@ export function senders({
         ids.push(
           isNew ? -names.push(`hosts.host-${host}.${METRICS[i]}`) : host * METRICS.length + i,
         );
-        values.push(isInIncident(host, i, at - beginsAt) ? 99 : value);
+        values.push(incidentValue(host, i, at - beginsAt) ?? value);
         times.push(SECOND_MS * (Math.floor(sentAt(turn) / SECOND_MS) + jitterSeconds(host, round)));
       }
     }
@@ -100,12 +113,15 @@ export function senders({
   };
 }
 
-function isInIncident(host: number, metric: number, elapsedMs: number): boolean {
+/** Returns the value of a series during an incident, and null while the series is healthy. */
+type IncidentValue = (host: number, metric: number, elapsedMs: number) => number | null;
+
+function incidentValueInFirstHour(host: number, metric: number, elapsedMs: number): number | null {
   const incident = host / INCIDENT_EVERY;
-  if (!Number.isInteger(incident)) return false;
+  if (!Number.isInteger(incident)) return null;
   const sinceMs = elapsedMs - (3 + 2 * incident) * MINUTE_MS;
   const name = incident % 2 === 0 ? 'load.1' : 'cpu.1';
-  return METRICS[metric] === name && sinceMs >= 0 && sinceMs < INCIDENT_MS;
+  return METRICS[metric] === name && sinceMs >= 0 && sinceMs < INCIDENT_MS ? 99 : null;
 }
 
 async function keepOneSnapshotOfEachSpan(directory: string): Promise<void> {

@@ -55,7 +55,7 @@ export async function made(
   return directory;
 }
 
-async function copyConverted(
+export async function copyConverted(
   from: string,
   to: string,
   convert: (file: Uint8Array) => Promise<Uint8Array>,
@@ -71,7 +71,7 @@ async function packedThoroughly(file: Uint8Array): Promise<Uint8Array> {
   return Buffer.concat(parts);
 }
 
-async function packedBySeries(file: Uint8Array): Promise<Uint8Array> {
+export async function packedBySeries(file: Uint8Array): Promise<Uint8Array> {
   const result = await repack(file, THOROUGH);
   if (result.outcome !== 'repacked') throw new Error(`not packed: ${JSON.stringify(result)}`);
   return result.bytes;
