@@ -7,7 +7,7 @@ import type { LogEntry } from '../entry.ts';
 
 /**
  * An entry with only the readings that a query has selected, or that damage has spared. The readings keep their order.
- * Such an entry must never be folded.
+ * A node must never fold such an entry.
  */
 export interface PartialEntry extends Batch {
   readonly index: number;

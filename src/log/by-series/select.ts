@@ -7,7 +7,7 @@
  */
 
 import type { Command } from '#commands/command.ts';
-import { timesField, type Observe } from '#commands/input/observe.ts';
+import { timeOrArrival, timesField, type Observe } from '#commands/input/observe.ts';
 import type { LogEntry } from '../entry.ts';
 import { payloadAt } from '../group.ts';
 import { largeArray, unpack, type Codec } from '../packed.ts';
@@ -38,7 +38,15 @@ export interface SeriesSelection {
    * counts it in `skipped`. The ends of a range are never left out, nor are the neighbours of an entry without a time.
    */
   readonly skips?: (index: number, at: number) => boolean;
+  /**
+   * If set, the readings of the whole segment go to this function series by series, and not into the entries. That saves
+   * sorting them. It is called only once all needed blocks have proved intact.
+   */
+  readonly scan?: ScanSeries;
 }
+
+/** The first `count` items of the arrays are valid during the call. A point without a usable time has its time of arrival. */
+type ScanSeries = (id: number, count: number, times: Float64Array, values: Float64Array) => void;
 
 export interface SeriesOfSegment {
   /** The ids in the segment's readings, ascending. Negative ids refer to names, and need not be selected. */
@@ -84,7 +92,16 @@ export async function selectEntries(
   }
   const wantedIds = new Set(await selection.ids({ ids: outline.ids, generations, lastIndex }));
   const namingCuts = selectNames(names, selection, wantedIds);
-  const readings = await readSeries(file, wantedIds, range.readingsMax ?? READINGS_MAX, codec);
+  const wanted = await wantedSeries(file, wantedIds);
+  if (wanted === null) return null;
+  const { scan } = selection;
+  if (scan && unlessMalformed(() => scanSeries(outline, wanted, scan)) === null) return null;
+  const readings = readSeries(
+    outline,
+    scan ? [] : wanted,
+    range.readingsMax ?? READINGS_MAX,
+    codec,
+  );
   if (readings === null) return null;
   const stored = await storedEntries(file, selection, codec);
   if (stored === null) return null;
@@ -121,22 +138,52 @@ interface Readings {
   readonly keys: Float64Array;
 }
 
-async function readSeries(
+/** A series of the segment, and where its readings are. */
+interface StoredSeries {
+  readonly id: number;
+  readonly block: BlockReader;
+  readonly slot: number;
+}
+
+/** Reads the blocks of the wanted series. Returns null if one of them is damaged. */
+async function wantedSeries(
   file: SeriesFile,
   wantedIds: ReadonlySet<number>,
-  readingsMax: number,
-  codec: Codec,
-): Promise<Readings | null> {
-  const { cuts, ids: allIds } = file.outline;
-  const ranks = Array.from(wantedIds, (id) => rankOf(allIds, id)).filter((rank) => rank >= 0);
+): Promise<readonly StoredSeries[] | null> {
+  const { ids } = file.outline;
+  const ranks = Array.from(wantedIds, (id) => rankOf(ids, id)).filter((rank) => rank >= 0);
   const blockOf = (rank: number): number => Math.floor(rank / BLOCK_SERIES);
   const blocks = new Map<number, BlockReader>();
   for await (const [number, block] of file.blocks([...new Set(ranks.map(blockOf))])) {
     if (block === null) return null;
     blocks.set(number, block);
   }
+  return ranks.map((rank) => ({
+    id: ids[rank] as number,
+    block: blocks.get(blockOf(rank)) as BlockReader,
+    slot: rank % BLOCK_SERIES,
+  }));
+}
+
+function scanSeries(outline: Outline, wanted: readonly StoredSeries[], scan: ScanSeries): void {
+  const arrivals = new Float64Array(outline.cuts.length);
+  for (const { at, endCut, firstCut } of outline.entries) arrivals.fill(at ?? 0, firstCut, endCut);
+  for (const { block, id, slot } of wanted) {
+    const { count, cuts, times, values } = block.read(slot, { hasTimes: true });
+    for (let i = 0; i < count; i++)
+      times[i] = timeOrArrival(times[i] as number, arrivals[cuts[i] as number] as number);
+    scan(id, count, times, values);
+  }
+}
+
+function readSeries(
+  { cuts }: Outline,
+  wanted: readonly StoredSeries[],
+  readingsMax: number,
+  codec: Codec,
+): Readings | null {
   let total = 0;
-  for (const rank of ranks) total += blocks.get(blockOf(rank))?.counts[rank % BLOCK_SERIES] ?? 0;
+  for (const { block, slot } of wanted) total += block.counts[slot] ?? 0;
   if (total > Math.min(readingsMax, readingsUpTo(cuts))) return null;
   const floats = (): Float64Array => largeArray(Float64Array, total, codec);
   const [values, times, keys] = [floats(), floats(), floats()];
@@ -146,16 +193,15 @@ async function readSeries(
   if (hasAll) keys.fill(-1);
   return unlessMalformed(() => {
     let at = 0;
-    for (const rank of ranks) {
-      const block = blocks.get(blockOf(rank)) as BlockReader;
-      const series = block.read(rank % BLOCK_SERIES, { hasTimes: true });
+    for (const { block, id, slot } of wanted) {
+      const series = block.read(slot, { hasTimes: true });
       for (let i = 0; i < series.count; i++, at++) {
         const { readingsBefore } = cuts[series.cuts[i] as number] as Cut;
         const reading = readingsBefore + (series.positions[i] as number);
         if (hasAll && keys[reading] !== -1)
           throw new MalformedPart('two readings have one position');
         keys[hasAll ? reading : at] = reading * total + at;
-        ids[at] = allIds[rank] as number;
+        ids[at] = id;
         values[at] = series.values[i] as number;
         times[at] = series.times[i] as number;
       }
