@@ -152,6 +152,12 @@ export class Projection {
     return this.#state as KeptState;
   }
 
+  /** Tells the fold of a what-if that it gets only some readings of these series. Returns this projection. */
+  withPartialSeries(isPartialSeries: SeriesIndex['isPartialSeries']): this {
+    this.#series.isPartialSeries = isPartialSeries;
+    return this;
+  }
+
   /** Returns the id of a series, or -1 if the series is unknown. */
   seriesId(name: string): number {
     return this.#series.ids.get(name) ?? -1;

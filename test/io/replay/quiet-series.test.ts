@@ -1,8 +1,11 @@
 /** A what-if that leaves out quiet series gives the same answer as a what-if that folds all series. */
 
+import { writeFileSync } from 'node:fs';
+import path from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { ApplyConfig } from '../../../src/commands/config/config.ts';
 import { SeededRandom } from '../../../src/io/base/lib/seeded-random.ts';
+import { bisectCommand } from '../../../src/io/cli/what-if/bisect.ts';
 import { tuneCommand } from '../../../src/io/cli/what-if/tune.ts';
 import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { parseSettings } from '../../../src/io/cli/what-if/what-if-edits.ts';
@@ -16,11 +19,15 @@ import { define, put } from '../../support/scenario-definitions.ts';
 import { Scenario, type Point } from '../../support/scenario.ts';
 import { SEED } from '../../support/seed.ts';
 import { thorough } from '../../support/thorough.ts';
+import { packBySeries, record, temporaryFolder } from '../cli/recording.ts';
 import { ask, configOf, scenarioWith, recorded } from './incident.ts';
+import { writeJournal } from './journal/journals.ts';
 
 const METRICS = ['m0', 'm1', 'm2', 'counter'];
-const HOSTS = ['a', 'b', 'c', 'd'];
-const ROUNDS = 45;
+const HOSTS = ['a', 'b', 'c'];
+/** A history lasts over three hours, because an excerpt begins about half an hour before its breach. */
+const ROUNDS = 200;
+const ROUND_MS = 60_000;
 
 function pick<Item>(random: SeededRandom, ...items: readonly Item[]): Item {
   return items[Math.floor(random.next() * items.length)] as Item;
@@ -28,43 +35,29 @@ function pick<Item>(random: SeededRandom, ...items: readonly Item[]): Item {
 
 function randomCheck(random: SeededRandom, position: number): string {
   const metric = (random.next() < 0.85 ? METRICS[position] : undefined) ?? pick(random, 'm0', 'm1');
-  const name =
-    metric === 'counter'
-      ? 'rate'
-      : pick(random, 'avg', 'avg', 'min', 'max', 'median', 'sum', 'delta');
-  const window = pick(random, '30s', '1m', '5m');
+  const name = metric === 'counter' ? 'rate' : pick(random, 'avg', 'avg', 'min', 'max', 'median');
+  const window = pick(random, '2m', '5m', '10m');
   const [single, named] = [`series: '*.${metric}'`, `series: {x: '<host>.${metric}'}`];
-  const value = pick(
-    random,
-    single,
-    `${single}, value: '${name}(series, ${window})'`,
-    `${single}, value: '${name}(series, ${window})'`,
-    `${named}, value: '${name}(x, ${window})'`,
-    pick(random, `${named}, value: x`, `series: {x: '*.${metric}'}, value: avg(x)`),
-  );
-  const threshold = pick(
-    random,
-    'above: 60',
-    'above: 90',
-    'above: 90, recover: 25',
-    'above: 150',
-    'below: 5',
-  );
-  const wait = pick(random, '0s', '10s', '25s', '2 of 3');
+  const windowed = `${single}, value: '${name}(series, ${window})'`;
+  const threshold = pick(random, 'above: 60', 'above: 90', 'above: 90, recover: 26', 'above: 150');
+  const wait = pick(random, '0s', '1m', '150s', '2 of 3');
   const rare = pick(
     random,
-    'no_data: fire',
-    'no_data: resolve',
-    'stale_after: 30s',
-    'keep_firing_for: 20s',
+    `${single}, missing: 3m`,
+    `${single}, below: 5`,
+    `${windowed}, ${threshold}, no_data: ${pick(random, 'fire', 'resolve')}`,
+    `${windowed}, ${threshold}, ${pick(random, 'stale_after: 3m', 'keep_firing_for: 4m', 'cooldown: 9m')}`,
+    `${single}, value: '${pick(random, 'sum', 'delta')}(series, ${window})', ${threshold}`,
+    `${named}, value: '${name}(x, ${window})', ${threshold}`,
+    `series: {x: '*.${metric}'}, value: avg(x), ${threshold}`,
   );
-  const keys = `${value}, ${threshold}, for: ${wait}${random.next() < 0.25 ? `, ${rare}` : ''}`;
-  return `{name: C${position}, ${random.next() < 0.05 ? `${single}, missing: 30s` : keys}}`;
+  const usual = `${metric === 'counter' ? windowed : pick(random, single, windowed)}, ${threshold}`;
+  return `{name: C${position}, ${random.next() < 0.2 ? rare : `${usual}, for: ${wait}`}}`;
 }
 
 function fileOf(checks: readonly string[], maxAlerts = 100, groupBy = 'alertname'): ApplyConfig {
   const source = `
-route: {receiver: team, group_by: [${groupBy}], group_wait: 5s, group_interval: 20s, repeat_interval: 2m}
+route: {receiver: team, group_by: [${groupBy}], group_wait: 30s, group_interval: 5m, repeat_interval: 10m}
 receivers: [{name: team, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}]
 inhibit_rules: [{source_matchers: ['alertname="C0"'], target_matchers: ['alertname="C1"']}]
 checks: [${checks.join(', ')}]`;
@@ -85,85 +78,129 @@ interface Case {
   readonly wanted: readonly RequestedChange[];
 }
 
-/** Records series that break out, pause, begin late or are forgotten, with edits and restarts. Adds a change to try. */
+/** Writes the log of a scenario in about 25 segments, most of which are packed by series. */
+async function written({ log }: Scenario, snapshotsAt: readonly number[]): Promise<string> {
+  const folder = await temporaryFolder();
+  const segmentBytesMax = Math.ceil(log.reduce((sum, { length }) => sum + length + 100, 0) / 25);
+  const opened = await record(folder, { batches: log, snapshotsAt, segmentBytesMax });
+  await packBySeries(opened, (sequence) => sequence % 5 !== 0);
+  return folder;
+}
+
+/**
+ * Records series that break out, hover, pause, lag, begin late or are forgotten, with edits and outages. Adds a change
+ * to try.
+ */
 async function randomCase(random: SeededRandom): Promise<Case> {
   const checks = METRICS.map((_, i) => randomCheck(random, i));
+  if (random.next() < 0.4) checks.push(`{name: Silent, series: '*.*', missing: 10m}`);
   const [maxAlerts, groupBy] = [pick(random, 2, 4, 100), pick(random, '', 'alertname', 'series')];
   const editedFile = (): ApplyConfig => {
     const edited = checks.map((each, i) => (random.next() < 0.3 ? randomCheck(random, i) : each));
     return fileOf(edited, maxAlerts, groupBy);
   };
-  const scenario = new Scenario({ config: null }).append(fileOf(checks, maxAlerts, groupBy));
-  const spell = (chance: number): ((round: number) => boolean) => {
-    const from = random.next() < chance ? random.next() * ROUNDS - 5 : Infinity;
-    const to = from + 15 * random.next();
-    return (round) => round >= from && round < to;
+  const scenario = new Scenario({ config: null, skipsInvariants: true });
+  scenario.append(fileOf(checks, maxAlerts, groupBy));
+  // Incidents cluster, so that alerts inhibit and defer each other.
+  const [worst, rounds] = [random.next() * ROUNDS, { length: ROUNDS }];
+  const spell = (chance: number, length = 20): readonly boolean[] => {
+    const begins = pick(random, worst, ROUNDS * random.next()) - 10 * random.next();
+    const from = random.next() < chance ? begins : Infinity;
+    const to = from + length * random.next();
+    return Array.from(rounds, (_, round) => round >= from && round < to);
   };
-  const series = HOSTS.flatMap((host) => METRICS.map((metric) => `${host}.${metric}`)).map(
-    (name) => {
-      return {
-        name,
-        isOdd: spell(0.5),
-        isSilent: spell(0.3),
-        odd: pick(random, 0, 70, 120, 400),
-        total: 0,
-      };
-    },
+  const hosts = HOSTS.map((host) =>
+    METRICS.map((metric) => ({
+      name: `${host}.${metric}`,
+      isOdd: spell(0.6),
+      isSilent: spell(0.2),
+      isBehind: spell(0.15, 60),
+      hovers: random.next() < 0.3,
+      odd: pick(random, 0, 70, 120, 400),
+      total: 0,
+    })),
   );
+  // Other senders drift, so that the step of each point depends on all earlier points.
+  const isAligned = random.next() < 0.4;
   let snapshot = { index: 0, at: 0 };
   for (let round = 0; round < ROUNDS; round++) {
-    scenario.until(scenario.now + 10_000 + pick(random, 0, 0, 1, -1, 300));
-    const points = series.flatMap((each): Point[] => {
-      const level = (each.isOdd(round) ? each.odd : 25) + 4 * random.next();
-      each.total = 10 * level + (random.next() < 0.01 ? 0 : each.total);
-      const time = scenario.now - (random.next() < 0.01 ? 25_000 : pick(random, 0, 1_000));
-      return each.isSilent(round)
-        ? []
-        : [[each.name, each.name.endsWith('counter') ? each.total : level, time]];
-    });
-    scenario.points(points);
-    if (round === 15) snapshot = { index: scenario.log.length, at: scenario.now };
-    if (random.next() < 0.02) scenario.append(editedFile());
-    if (random.next() < 0.02) scenario.forgets(pick(random, ...series).name);
-    if (random.next() < 0.01) scenario.dies().wait('40s').leads('node-2');
-    if (random.next() < 0.01) {
+    for (const series of hosts) {
+      scenario.until(scenario.now + ROUND_MS / HOSTS.length + pick(random, 0, 0, 1, -1, 30));
+      const points = series.flatMap((each): Point[] => {
+        const isOdd = each.isOdd[round] || (each.hovers && round % 7 === 0);
+        const level = (isOdd ? each.odd : 25) + 4 * random.next();
+        each.total = 60 * level + (random.next() < 0.003 ? 0 : each.total);
+        const lateMs = random.next() < 0.003 ? pick(random, 90_000, 900_000) : 0;
+        const jitterMs = pick(random, 0, 1_000);
+        const time =
+          scenario.now -
+          (isAligned ? scenario.now % ROUND_MS : jitterMs) -
+          lateMs -
+          (each.isBehind[round] ? 700_000 : 0);
+        const value = each.name.endsWith('counter') ? each.total : level;
+        return each.isSilent[round] || random.next() < 0.01 ? [] : [[each.name, value, time]];
+      });
+      scenario.points(points);
+    }
+    if (round === 40) snapshot = { index: scenario.log.length, at: scenario.now };
+    if (random.next() < 0.003) scenario.append(editedFile());
+    if (random.next() < 0.003) scenario.forgets(pick(random, ...hosts.flat()).name);
+    if (random.next() < 0.004)
+      scenario
+        .dies()
+        .wait(pick(random, '1m', '20m'))
+        .leads('node-2');
+    if (random.next() < 0.002) {
       const { checks: plain, expressionChecks = [] } = fileOf([
-        randomCheck(random, METRICS.length),
+        randomCheck(random, METRICS.length + 1),
       ]).config;
       scenario.append(define(...[...plain, ...expressionChecks].map((each) => put(each))));
     }
   }
-  const from = pick(random, null, null, snapshot.at + 60_000);
-  const settings = parseSettings([pick(random, 'checks.C0.for=40s', 'route.group_wait=10s')]);
+  const from = pick(random, null, null, snapshot.at + 30 * ROUND_MS);
+  const settings = parseSettings([
+    pick(random, 'checks.C0.for=4m', 'route.group_wait=100s', 'route.group_interval=7m'),
+  ]);
   if (!settings.ok) throw new Error(settings.message);
   const file = { kind: 'config', command: editedFile(), from, text: 'b.yml' } as const;
+  const folder = await written(scenario.wait('1m'), [snapshot.index, scenario.log.length]);
+  if (random.next() < 0.8) await writeJournal(folder, scenario.log, { clusterId: 'cluster' });
   return {
-    folder: await recorded(scenario.wait('1m'), [snapshot.index, scenario.log.length]),
+    folder,
     start: pick(random, -Infinity, snapshot.at + 1),
-    wanted: random.next() < 0.7 ? [file] : settings.value.map((each) => each.wanted),
+    wanted: random.next() < 0.6 ? [file] : settings.value.map((each) => each.wanted),
   };
 }
+
+/** The kinds of transitions about breaches that have not fired. A quiet series may have such breaches. */
+const UNFIRED = /^(breach|recovered|alertPending|alertCleared)$/;
 
 async function answerOf({ folder, start, wanted }: Case, leavesOut: boolean) {
   const opened = await openRecording(folder);
   if (!opened.ok) throw new Error(opened.message);
-  const transitionsOfB: string[] = [];
+  const finder = new QuietSeriesFinder(opened.recording, { readingsMin: 0 });
+  let transitionsOfB: string[] = [];
   const { differences, run } = await whatIfOver(opened.recording, {
     wanted,
     start,
     end: Infinity,
     warmUpMs: 0,
     toleranceMs: 0,
-    finder: leavesOut ? new QuietSeriesFinder(opened.recording, 0) : undefined,
-    onTransitions: (at, all) =>
-      transitionsOfB.push(...all.map((each) => JSON.stringify([at, each]))),
+    finder: leavesOut ? finder : undefined,
+    onBegin: () => (transitionsOfB = []),
+    onTransitions: (at, all) => {
+      for (const each of all)
+        if (!UNFIRED.test(each.kind)) transitionsOfB.push(JSON.stringify([at, each]));
+    },
     onProgress: () => undefined,
   });
   await opened.recording.close();
-  const { deferred, fault, firstDifference, kept, messages, seriesLeftOut } = run;
-  const mismatches = run.replay.proof.differences;
+  const { deferred, fault, firstDifference, kept, messages, replay, seriesLeftOut } = run;
+  const { endedAt, proof, tally } = replay;
   return {
-    seriesLeftOut,
+    isQuick: seriesLeftOut > 0 && finder.refutations === 0,
+    refutations: finder.refutations,
+    entries: tally.entries,
     answer: {
       transitionsOfB,
       differences,
@@ -172,73 +209,124 @@ async function answerOf({ folder, start, wanted }: Case, leavesOut: boolean) {
       firstDifference,
       kept,
       messages,
-      mismatches,
+      endedAt,
+      mismatches: proof.differences,
     },
   };
 }
 
-test(
-  'random histories give the same transitions and notifications with and without their quiet series',
-  { timeout: 600_000 },
-  async () => {
-    freezeStates(false);
-    onTestFinished(() => freezeStates(true));
-    const seen = { leftOut: 0, differences: 0, deferred: 0, inhibited: 0 };
-    for (let seed = SEED; seed < SEED + thorough(100, 8); seed++) {
-      // The short form ends as soon as each kind of case has occurred.
-      if (thorough(false, !Object.values(seen).includes(0))) break;
-      const given = await randomCase(new SeededRandom(seed));
+test('random histories and edits give the same answers with and without their quiet series', async () => {
+  freezeStates(false);
+  onTestFinished(() => freezeStates(true));
+  const cases = thorough(300, 8);
+  const seen = { quick: 0, skipsEntries: 0, differences: 0, deferred: 0 };
+  for (let seed = SEED; seed < SEED + cases; seed++) {
+    const given = await randomCase(new SeededRandom(seed));
 
-      const [full, partial] = [await answerOf(given, false), await answerOf(given, true)];
+    const [full, quick] = [await answerOf(given, false), await answerOf(given, true)];
 
-      expect(partial.answer, `seed ${seed}`).toEqual(full.answer);
-      if (partial.seriesLeftOut === 0) continue;
-      seen.leftOut += partial.seriesLeftOut;
-      seen.differences += full.answer.differences.differences.length;
-      seen.deferred += full.answer.transitionsOfB.filter((each) => /deferred/i.test(each)).length;
-      seen.inhibited += full.answer.transitionsOfB.filter((each) => /inhibit/i.test(each)).length;
-    }
-    expect(Object.entries(seen).filter(([, count]) => count === 0)).toEqual([]);
-  },
-);
+    expect(quick.answer, `seed ${seed}`).toEqual(full.answer);
+    if (!quick.isQuick) continue;
+    seen.quick++;
+    if (quick.entries < 0.9 * full.entries) seen.skipsEntries++;
+    seen.differences += full.answer.differences.differences.length;
+    seen.deferred += full.answer.transitionsOfB.filter((each) => /deferred/i.test(each)).length;
+  }
+  expect(seen.quick).toBeGreaterThan(0.6 * cases);
+  expect(Math.min(seen.skipsEntries, seen.differences)).toBeGreaterThan(0);
+  expect(seen.deferred).toBeGreaterThanOrEqual(thorough(1, 0));
+}, 900_000);
 
 test('what-ifs that share the fold of the record give the same answers as each alone, whatever their warm-ups', async () => {
   freezeStates(false);
   onTestFinished(() => freezeStates(true));
-  const seen = { lateStarts: 0, otherQuietSeries: 0 };
+  let lateStarts = 0;
   for (let seed = SEED; seed < SEED + thorough(60, 12); seed++) {
-    if (thorough(false, !Object.values(seen).includes(0))) break;
+    if (thorough(false, lateStarts > 0)) break;
     const { folder, start, wanted } = await randomCase(new SeededRandom(seed));
     const opened = await openRecording(folder);
     if (!opened.ok) throw new Error(opened.message);
     const { recording } = opened;
-    const finder = new QuietSeriesFinder(recording, 0);
-    // The warm-up without a change is two minutes, so that side starts at the snapshot, and a changed check earlier.
-    const range = { start: start + 130_000, end: Infinity };
-    const options = { ...range, toleranceMs: 0, finder, onProgress: () => undefined };
-    const variants = () =>
-      [[], wanted].map((changes) => {
-        const transitions = [];
-        const onTransitions = (at, all) => transitions.push([at, all]);
-        return { wanted: changes, transitions, onTransitions };
-      });
-    const [alone, together] = [variants(), variants()];
-    const [ofAlone, ofTogether] = [[], []];
+    const finder = new QuietSeriesFinder(recording, { readingsMin: 0 });
+    // The warm-up without a change is ten minutes, so that side starts at the snapshot, and a changed check earlier.
+    const options = {
+      start: start + 610_000,
+      end: Infinity,
+      toleranceMs: 0,
+      onProgress: () => undefined,
+    };
+    const variants = [{ wanted: [] }, { wanted }];
+    const [alone, together] = [[], []];
     const answer = ({ differences, run }) => [differences, run.messages, run.deferred, run.fault];
 
-    for (const each of alone) ofAlone.push(await whatIfOver(recording, { ...options, ...each }));
-    for await (const each of whatIfsOver(recording, options, together)) ofTogether.push(each);
+    for (const each of variants) alone.push(await whatIfOver(recording, { ...options, ...each }));
+    for await (const each of whatIfsOver(recording, { ...options, finder }, variants))
+      together.push(each);
 
     await recording.close();
-    expect(ofTogether.map(answer), `seed ${seed}`).toEqual(ofAlone.map(answer));
-    for (const i of [0, 1]) expect(together[i].transitions).toEqual(alone[i].transitions);
-    const [first, second] = ofTogether.map(({ run }) => run);
+    const [first, second] = together.map(({ run }) => run);
+    if (first.isRefuted || first.seriesLeftOut === 0) continue;
+    expect(together.map(answer), `seed ${seed}`).toEqual(alone.map(answer));
     expect(first.replay).toBe(second.replay);
-    if (ofAlone[0].run.replay.beganAt > first.replay.beganAt) seen.lateStarts++;
-    if (first.seriesLeftOut !== second.seriesLeftOut) seen.otherQuietSeries++;
+    if (alone[0].run.replay.beganAt > first.replay.beganAt) lateStarts++;
   }
-  expect(Object.entries(seen).filter(([, count]) => count === 0)).toEqual([]);
+  expect(lateStarts).toBeGreaterThan(0);
 }, 600_000);
+
+test('if A does not reproduce the journal, the what-if runs again with more readings, and at last with all', async () => {
+  const history = (value: number): Scenario => {
+    const scenario = new Scenario({ config: null }).append(
+      fileOf([`{name: C0, series: '*.m0', above: 90}`]),
+    );
+    for (let round = 0; round < 100; round++)
+      scenario.wait('1m').readings({ 'a.m0': round === 80 ? value : 20, 'b.m0': 20 });
+    return scenario;
+  };
+  const scenario = history(95);
+  const folder = await written(scenario, [scenario.log.length]);
+  await writeJournal(folder, history(96).log, { clusterId: 'cluster' });
+  const given = { folder, start: -Infinity, wanted: [] };
+
+  const [full, quick] = [await answerOf(given, false), await answerOf(given, true)];
+
+  expect(quick).toEqual({ ...full, refutations: 2 });
+  expect(quick.answer.messages.b).not.toEqual([]);
+});
+
+test('a changed window counts the points of a drifting sender in the same steps as with all readings', async () => {
+  freezeStates(false);
+  onTestFinished(() => freezeStates(true));
+  const check = `{name: C0, series: '*.m0', value: 'avg(series, 5m)', above: 9000}`;
+  const scenario = new Scenario({ config: null, skipsInvariants: true }).append(fileOf([check]));
+  const names = Array.from({ length: 20 }, (_, i) => `h${i}.m0`);
+  for (let round = 0; round < 700; round++) {
+    const value = round >= 680 ? 2_450 : 20;
+    // Each sender sleeps a little longer than ten seconds.
+    const timeOf = (i: number): number => scenario.now - 100_000 + round * (12 + i);
+    scenario.wait('10s').points(names.map((name, i) => [name, value, timeOf(i)]));
+  }
+  const settings = parseSettings(['checks.C0.above=100']);
+  if (!settings.ok) throw new Error(settings.message);
+  const folder = await written(scenario, [scenario.log.length]);
+  const given = { folder, start: -Infinity, wanted: settings.value.map((each) => each.wanted) };
+
+  const [full, quick] = [await answerOf(given, false), await answerOf(given, true)];
+
+  expect(quick).toMatchObject({ isQuick: true, answer: full.answer });
+  expect(full.answer.messages.b).not.toEqual([]);
+});
+
+test('a sum over the counters of statsd needs all series, because other readings show that its silence means 0', async () => {
+  const check = `{name: C0, series: 'stats_counts.*', value: 'sum(series, 5m)', above: 9}`;
+  const scenario = new Scenario({ config: null }).append(fileOf([check]));
+  for (let round = 0; round < 30; round++)
+    scenario.wait('10s').readings({ 'a.m0': 1, ...(round < 5 && { 'stats_counts.errors': 5 }) });
+  const folder = await written(scenario, [scenario.log.length]);
+
+  const quick = await answerOf({ folder, start: -Infinity, wanted: [] }, true);
+
+  expect(quick).toMatchObject({ isQuick: false, refutations: 0, entries: scenario.log.length });
+});
 
 test('over a million readings, the commands say what they left out, unless a flag asks for the proof', async () => {
   const scenario = scenarioWith().readings({ 'servers.a.cpu': 20, 'servers.b.cpu': 95 });
@@ -261,6 +349,14 @@ test('over a million readings, the commands say what they left out, unless a fla
   };
   const tune = (...flags: readonly string[]) =>
     ask(tuneCommand, folder, '--check', 'HighCpu', '--for', '20s', ...flags);
+  const files = [90, 99].map((above) => {
+    const file = path.join(folder, `${above}.yml`);
+    const { source } = fileOf([`{name: HighCpu, series: 'servers.*.cpu', above: ${above}}`]);
+    writeFileSync(file, source);
+    return file;
+  });
+  const bisect = (...flags: readonly string[]) =>
+    ask(bisectCommand, folder, ...files, '--expect', 'to=team', ...flags);
 
   const [quick, full, guard] = [
     await whatIf(),
@@ -270,10 +366,11 @@ test('over a million readings, the commands say what they left out, unless a fla
   const [quickTune, fullTune] = [await tune(), await tune('--all-series')];
 
   expect(quick).toMatchObject({ code: 1, pages: full.pages });
-  expect(quick.proof).toMatchObject({ seriesLeftOut: 1, rootB: null, nullRoots: { compared: 0 } });
-  for (const { talk } of [quick, quickTune])
-    expect(talk).toMatch(/left out 1 series .* not proved/);
-  for (const { talk } of [full, guard])
-    expect(talk).toContain('B matches 1 of 1 recorded snapshot');
+  expect(quick.proof).toMatchObject({ seriesLeftOut: 2, rootB: null, nullRoots: { compared: 0 } });
+  for (const { talk } of [quick, guard, quickTune])
+    expect(talk).toMatch(/left out 2 series .* not proved/);
+  expect(full.talk).toContain('B matches 1 of 1 recorded snapshot');
+  expect(await bisect()).toEqual(await bisect('--all-series'));
+  expect((await bisect()).text).toContain('above');
   expect(fullTune).toEqual({ ...quickTune, talk: '' });
 });

@@ -23,6 +23,7 @@ import type { Recording } from '#replay/recording/recording.ts';
 import type { WrittenRange } from '#replay/recording/written-range.ts';
 import { parseStrictly } from '#replay/timeline/alert-filter.ts';
 import { findCausingEdits, type Expected } from '#replay/what-if/bisect/search.ts';
+import { QuietSeriesFinder } from '#replay/what-if/quiet-series/quiet-series.ts';
 import { AFTER_MS, type WhatIf } from '#replay/what-if/what-if.ts';
 import {
   POINT_HELP,
@@ -38,6 +39,7 @@ import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { truncateToWidth } from '../shared/render-width.ts';
 import { withFilesOf } from './what-if-edits.ts';
+import { allSeriesOption } from './what-if-options.ts';
 import {
   coverageExitOf,
   PARTLY_UNKNOWN,
@@ -50,6 +52,7 @@ import {
 
 interface Flags extends RangeFlags {
   readonly expect: string;
+  readonly allSeries?: true;
 }
 
 export function bisectCommand(io: CommandIo): Command {
@@ -61,6 +64,7 @@ export function bisectCommand(io: CommandIo): Command {
       '--expect <notification>',
       "the notification to look for, by receiver and labels, such as 'to=db-pager alertname=DiskLow'",
     )
+    .addOption(allSeriesOption())
     .addHelpText('after', HELP);
   for (const option of rangeOptions()) command.addOption(option);
   return command.action(async (directory: string, a: string, b: string, flags: Flags) => {
@@ -74,6 +78,7 @@ export function bisectCommand(io: CommandIo): Command {
       a,
       b,
       expected: expected.value,
+      allSeries: flags.allSeries,
       text: flags.expect.replace(/^\s*page\s+/, ''),
     };
     io.finish(await bisect(args, io));
@@ -116,6 +121,7 @@ interface BisectArgs extends WrittenRange {
   readonly a: string;
   readonly b: string;
   readonly expected: Expected;
+  readonly allSeries: true | undefined;
   readonly text: string;
 }
 
@@ -124,7 +130,9 @@ function bisect(args: BisectArgs, terminals: Terminals): Promise<ExitCode> {
   return inWhatIf(args.directory, terminals, async (recording) => {
     const span = await spanOf(recording, args, stderr);
     const known: ExitCode[] = [];
-    const { isOpen, lines } = await bisectLines(recording, { ...args, ...span, known }, terminals);
+    const finder = args.allSeries ? undefined : new QuietSeriesFinder(recording);
+    const search = { ...args, ...span, known, finder };
+    const { isOpen, lines } = await bisectLines(recording, search, terminals);
     await new Output(terminals.stdout).lines(lines);
     if (worstOf(known) !== EXIT.ok) await stderr.lines([PARTLY_UNKNOWN]);
     if (isOpen) await stderr.lines([`unknown: with one file, ${STILL_WAITS}`]);
@@ -135,6 +143,7 @@ function bisect(args: BisectArgs, terminals: Terminals): Promise<ExitCode> {
 interface Search extends BisectArgs, Span {
   /** Collects an exit code from each what-if. It is `ok` if that what-if knew the whole range. */
   readonly known: ExitCode[];
+  readonly finder: QuietSeriesFinder | undefined;
 }
 
 async function bisectLines(
@@ -208,7 +217,7 @@ function withSome(
 async function runWith(
   recording: Recording,
   command: ApplyConfig,
-  { end, known, start }: Search,
+  { end, finder, known, start }: Search,
   { stderr }: Terminals,
 ): Promise<WhatIf> {
   const progress = new Progress(stderr, recording, { kind: 'time', at: end + AFTER_MS });
@@ -217,7 +226,9 @@ async function runWith(
     start,
     end,
     toleranceMs: 0,
-    onProgress: (index) => progress.at(index, `run ${known.length + 1}`),
+    finder,
+    onProgress: (index, pass) =>
+      progress.at(index, `run ${known.length + 1}${pass ? `, ${pass}` : ''}`),
   });
   progress.clear();
   if (run.fault !== null) {

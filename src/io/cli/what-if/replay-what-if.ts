@@ -117,7 +117,7 @@ async function runAndPrint(
     includesAllTypes: flags.senders === 'all',
     receiver: flags.receiver,
     alertFilter,
-    finder: (flags.failIfLost ?? flags.allSeries) ? undefined : new QuietSeriesFinder(recording),
+    finder: flags.allSeries ? undefined : new QuietSeriesFinder(recording),
     onProgress: (index, pass) => progress.at(index, pass),
   });
   progress.clear();

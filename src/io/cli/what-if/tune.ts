@@ -282,11 +282,11 @@ function tune(args: TuneArgs, terminals: Terminals): Promise<ExitCode> {
 
 function callbacksOf(
   recording: Recording,
-  { allSeries }: TuneArgs,
+  { allSeries, check }: TuneArgs,
   span: Span,
   { stderr }: Terminals,
 ): TuneCallbacks {
-  const finder = allSeries ? undefined : new QuietSeriesFinder(recording);
+  const finder = allSeries ? undefined : new QuietSeriesFinder(recording, { countedCheck: check });
   const diagnostics = new Output(stderr);
   return {
     runWhatIfs: async function* (trials) {

@@ -45,7 +45,7 @@ export function proofLines({ change, proof }: WhatIfDocument): readonly string[]
 /** Says what a what-if has not proved, because it has left out that many quiet series. */
 export function leftOutText(series: number): string {
   return (
-    `left out ${withCommas(series)} series that cannot affect an alert, ` +
+    `left out ${withCommas(series)} series while they cannot affect an alert, ` +
     'so it is not proved that the states match the recorded snapshots (--all-series proves it)'
   );
 }

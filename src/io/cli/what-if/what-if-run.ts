@@ -9,7 +9,7 @@ import { touches } from '#replay/recording/unknown.ts';
 import { clampNotes, rangeIn, type WrittenRange } from '#replay/recording/written-range.ts';
 import type { AlertFilter } from '#replay/timeline/alert-filter.ts';
 import { ChangeRefused, type RequestedChange } from '#replay/what-if/changes.ts';
-import type { QuietSeries, QuietSeriesFinder } from '#replay/what-if/quiet-series/quiet-series.ts';
+import type { QuietSeriesFinder } from '#replay/what-if/quiet-series/quiet-series.ts';
 import { IdealReceivers, RecordedReceivers } from '#replay/what-if/receivers.ts';
 import type { Differences } from '#replay/what-if/results/differences.ts';
 import { TooManyMessages } from '#replay/what-if/results/messages.ts';
@@ -55,7 +55,7 @@ export interface WhatIfRun
   readonly alertFilter?: AlertFilter | undefined;
   /** If this is set, the what-if may leave out quiet series. It is then much faster, but compares no root hashes. */
   readonly finder?: QuietSeriesFinder | undefined;
-  /** `pass` is set during the scan for quiet series, which precedes the fold. */
+  /** `pass` is set during the search for quiet series, which precedes the fold. */
   readonly onProgress: (index: number, pass?: string) => void;
 }
 
@@ -69,10 +69,13 @@ export async function whatIfOver(recording: Recording, options: WhatIfRun): Prom
   const { end, finder, onProgress, start, wanted } = options;
   const warmUpMs = options.warmUpMs ?? (await warmUpOf(recording, start, wanted));
   const folded = { from: start - warmUpMs, to: end + AFTER_MS };
-  const quiet = await finder?.find(folded, wanted, (index) => onProgress(index, 'scanning'));
-  return withEarlyAnswers((knownAnswers) =>
-    prepareWhatIf(recording, { ...options, warmUpMs, quiet, knownAnswers })(),
-  );
+  for (;;) {
+    const quiet = await finder?.find(folded, [wanted], onProgress);
+    const result = await withEarlyAnswers((knownAnswers) =>
+      prepareWhatIf(recording, { ...options, warmUpMs, quiet, knownAnswers })(),
+    );
+    if (!result.run.isRefuted) return result;
+  }
 }
 
 /** What differs between what-ifs that share the fold of the record. */
@@ -81,7 +84,7 @@ type Variant = Pick<WhatIfRun, 'wanted' | 'knownAnswers' | 'onBegin' | 'onTransi
 /**
  * Yields the result of a what-if for each variant, in order, and folds the record only once. If a variant is refused, the
  * results of the earlier variants are yielded before the error is thrown. The caller must run a variant again if its
- * result has `missedAnswers`.
+ * result has `missedAnswers`, or if it `isRefuted`.
  */
 export async function* whatIfsOver(
   recording: Recording,
@@ -100,12 +103,12 @@ export async function* whatIfsOver(
   }
   const longestMs = Math.max(0, ...accepted.map(({ warmUpMs }) => warmUpMs));
   const folded = { from: start - longestMs, to: end + AFTER_MS };
-  const quiet: (QuietSeries | null | undefined)[] = [];
-  for (const { wanted } of accepted)
-    quiet.push(await finder?.find(folded, wanted, (index) => onProgress(index, 'scanning')));
-  const shared = new SharedReplay(recording, { ...folded, quiet, onProgress });
-  const runs = accepted.map((each, i) =>
-    prepareWhatIf(recording, { ...options, ...each, quiet: quiet[i], shared }),
+  const changes = accepted.map(({ wanted }) => wanted);
+  const quiet = changes.length === 0 ? null : await finder?.find(folded, changes, onProgress);
+  const isShared = accepted.length > 1;
+  const shared = new SharedReplay(recording, { ...folded, quiet, isShared, onProgress });
+  const runs = accepted.map((each) =>
+    prepareWhatIf(recording, { ...options, ...each, quiet, shared }),
   );
   for (const run of runs) yield await run();
   if (refusal !== undefined) throw refusal;

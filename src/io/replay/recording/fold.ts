@@ -8,8 +8,9 @@
 
 import { readingsIn, type Batch } from '#commands/command.ts';
 import { Projection } from '#fold/projection.ts';
+import type { SelectedEntry } from '#log/by-series/select.ts';
 import { decodeBatch } from '#log/codec.ts';
-import type { LogEntry } from '#log/entry.ts';
+import type { LogItem, LogRange } from '#log/read-log.ts';
 import { INITIAL_STATE } from '#state/initial.ts';
 import type { KeptState, State } from '#state/state.ts';
 import type { Transition } from '#state/transitions.ts';
@@ -41,16 +42,27 @@ export interface Tally {
   lastAt: number;
 }
 
+/** A log from which a what-if has left out readings and entries that cannot affect its alerts. */
+export interface PartialLog {
+  /** Entries may be missing before each partial entry. They would have had no effect. */
+  read(range: LogRange): AsyncGenerator<LogItem | PartialItem, void, undefined>;
+  /** Whether readings of this series may have been left out. */
+  readonly isPartialSeries: (name: string) => boolean;
+}
+
+export interface PartialItem {
+  readonly kind: 'partial';
+  readonly entry: SelectedEntry;
+}
+
 export interface FoldOptions {
-  /** Returns what is folded in place of a recorded batch. `state` is the state before the batch. */
-  readonly filter?: ((batch: Batch, state: State) => Batch) | undefined;
+  /** The log that is folded in place of the recorded log. No state is then compared with a snapshot. */
+  readonly partialLog?: PartialLog | undefined;
   /** Called before an entry with commands is folded. `keep` returns the state before that entry, as {@link Fold.keep} does. */
   readonly beforeEntry?: (index: number, at: number, keep: () => KeptState | null) => void;
 }
 
 export class Fold {
-  /** Whether the filter has changed a batch. The state can then no longer be compared with a snapshot. */
-  #isPartial = false;
   readonly tally: Tally = {
     entries: 0,
     readings: 0,
@@ -61,11 +73,12 @@ export class Fold {
   };
   /** The index of the last entry that was folded. */
   #index = 0;
-  #projection: Projection | null = new Projection(INITIAL_STATE);
+  #projection: Projection | null = null;
   readonly #options: FoldOptions;
 
   constructor(options: FoldOptions = {}) {
     this.#options = options;
+    this.resumeFrom(0, INITIAL_STATE);
   }
 
   /** The state after the last entry, or null if it is unknown. */
@@ -86,17 +99,14 @@ export class Fold {
   /** Continues from the state of a snapshot. */
   resumeFrom(index: number, state: KeptState): void {
     this.#index = index;
-    this.#projection = new Projection(state);
+    this.#projection = new Projection(state).withPartialSeries(
+      this.#options.partialLog?.isPartialSeries,
+    );
   }
 
   /** Like {@link state}, but no later entry changes the result. */
   keep(): KeptState | null {
     return this.#projection?.keep() ?? null;
-  }
-
-  /** Returns the state to compare with a snapshot, or null if it is unknown or partial. */
-  stateToProve(): KeptState | null {
-    return this.#isPartial ? null : this.keep();
   }
 
   /** Marks the state as unknown, because the entries up to `index` are missing. */
@@ -109,7 +119,9 @@ export class Fold {
    * Folds the next entry. Returns null if the entry holds no commands. Throws MalformedCommand if it cannot be decoded,
    * and passes on errors of the reducers. After an error the state is unknown.
    */
-  entry({ index, term, type, data }: LogEntry): Folded | null {
+  entry(entry: SelectedEntry): Folded | null {
+    const { index } = entry;
+    const { term, type } = 'data' in entry ? entry : { term: 0, type: COMMANDS };
     this.#index = index;
     this.#count(index);
     if (type !== COMMANDS) {
@@ -120,14 +132,12 @@ export class Fold {
     const before = this.state;
     const projection = this.#projection;
     this.#projection = null;
-    const batch = decodeBatch(data);
+    const batch = 'data' in entry ? decodeBatch(entry.data) : entry;
     this.#options.beforeEntry?.(index, batch.at, () => projection?.keep() ?? null);
     if (this.tally.firstAt === 0) this.tally.firstAt = batch.at;
     this.tally.lastAt = batch.at;
     this.tally.readings += readingsIn(batch.commands);
-    const kept = before === null ? batch : (this.#options.filter?.(batch, before) ?? batch);
-    this.#isPartial ||= kept !== batch;
-    const applied = projection?.applyExpanding(index, kept) ?? { batch, transitions: NONE };
+    const applied = projection?.applyExpanding(index, batch) ?? { batch, transitions: NONE };
     this.#projection = projection;
     return { index, term, ...applied, before, after: this.state };
   }

@@ -7,6 +7,7 @@
  */
 
 import type { Labels } from '#commands/labels.ts';
+import type { SelectedEntry } from '#log/by-series/select.ts';
 import type { LogEntry } from '#log/entry.ts';
 import type { LogItem } from '#log/read-log.ts';
 import { INITIAL_STATE } from '#state/initial.ts';
@@ -17,7 +18,7 @@ import type { AlertFilter } from '../timeline/alert-filter.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import { Timeline } from '../timeline/timeline.ts';
 import { gapEventOf, isUnknownPart } from '../timeline/unknown-events.ts';
-import { Fold, type Folded, type FoldOptions, type Tally } from './fold.ts';
+import { Fold, type Folded, type FoldOptions, type PartialItem, type Tally } from './fold.ts';
 import { isAfter, isBefore, type Range } from './point.ts';
 import { Proof } from './proof.ts';
 import { RecordedLookup } from './recorded-lookup.ts';
@@ -101,7 +102,7 @@ export class Replay {
   constructor(recording: Recording, options: ReplayOptions) {
     this.#recording = recording;
     this.#fold = new Fold({
-      filter: options.filter,
+      partialLog: options.partialLog,
       beforeEntry: (index, at, keep) => {
         const { to } = options.range;
         if (this.#endOfRange === undefined && to !== null && isBefore(to, index, at))
@@ -205,7 +206,7 @@ export class Replay {
     return state === null ? null : rootOf(state, this.#hashes);
   }
 
-  /** The log's hash chain at the last entry, in hex; null before the first entry. */
+  /** The log's hash chain at the last entry, in hex; null before the first entry, and after a partial entry. */
   get chain(): string | null {
     return this.#chain === null ? null : Buffer.from(this.#chain).toString('hex');
   }
@@ -228,7 +229,7 @@ export class Replay {
       from: Math.max(1, this.#fold.nextIndex - 1),
       ...(to?.kind === 'index' ? { to: to.index } : {}),
     };
-    for await (const item of this.#recording.read(range)) {
+    for await (const item of (this.#options.partialLog ?? this.#recording).read(range)) {
       if (this.#isOver()) break;
       yield* this.#filter(await this.#eventsOf(item));
     }
@@ -345,10 +346,14 @@ export class Replay {
     return verdict !== 'no';
   }
 
-  async #eventsOf(item: LogItem): Promise<readonly TimelineEvent[]> {
+  async #eventsOf(item: LogItem | PartialItem): Promise<readonly TimelineEvent[]> {
     switch (item.kind) {
       case 'entry':
         return this.#entry(item.entry, item.chain);
+      case 'partial':
+        this.#chain = null;
+        this.#options.onProgress(item.entry.index);
+        return this.#foldEntry(item.entry);
       case 'damage': {
         const { file, offset, what } = item.damage;
         const position = { index: item.damage.index, at: this.tally.lastAt };
@@ -375,13 +380,13 @@ export class Replay {
     const events = isFolded ? NONE : await this.#foldEntry(entry);
     if (isInRange(this.#options.range, index, this.tally.lastAt)) this.entriesInRange++;
     if (index >= this.proof.nextIndex) {
-      await this.proof.check(index, isFolded ? null : this.#fold.stateToProve(), chain);
+      await this.proof.check(index, isFolded ? null : this.keep(), chain);
     }
     const after = index === this.#ahead?.manifest.index ? this.#resume(this.#ahead) : NONE;
     return before === NONE && after === NONE ? events : [...before, ...events, ...after];
   }
 
-  async #foldEntry(entry: LogEntry): Promise<readonly TimelineEvent[]> {
+  async #foldEntry(entry: SelectedEntry): Promise<readonly TimelineEvent[]> {
     let folded: Folded | null;
     try {
       folded = this.#fold.entry(entry);
@@ -417,7 +422,10 @@ export class Replay {
     return this.#options.alertFilter === null && from !== null && isAfter(from, index, batch.at);
   }
 
-  async #onUnreadable({ index }: LogEntry, problem: string): Promise<readonly TimelineEvent[]> {
+  async #onUnreadable(
+    { index }: SelectedEntry,
+    problem: string,
+  ): Promise<readonly TimelineEvent[]> {
     this.unreadable.push(`entry ${index} cannot be folded: ${problem}`);
     this.#invalidate(index);
     await this.#lookAhead(index + 1);

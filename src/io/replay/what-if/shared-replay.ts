@@ -1,30 +1,37 @@
 /**
  * Folds the record (A) once for one or several what-ifs of the same range.
  *
- * Each what-if gets the entries that a replay of its own would give it: it starts at the snapshot before its own warm-up,
- * and sees no readings of its own quiet series. The replay leaves out only the series that are quiet for all what-ifs.
+ * Each what-if starts at the snapshot before its own warm-up, as it would with a replay of its own. The replay leaves out
+ * only the readings that none of the what-ifs needs.
  */
 
 import type { KeptState } from '#state/state.ts';
+import { nextTimer } from '#state/store/timers.ts';
+import type { StateView } from '#views/sources/source.ts';
 import type { Folded } from '../recording/fold.ts';
 import type { ManifestHead, Recording } from '../recording/recording.ts';
 import { Replay, type Follower } from '../recording/run.ts';
 import type { LogPosition } from './change.ts';
-import { filterOfAll, type QuietSeries } from './quiet-series/quiet-series.ts';
+import { QuickLog } from './quiet-series/quick-log.ts';
+import type { QuietSeries } from './quiet-series/quiet-series.ts';
+import type { SecondFold } from './second-fold/second-fold.ts';
 
 export interface SharedReplayOptions {
   /** The times between which the log is folded, in epoch milliseconds. A bound is infinite where the range is open. */
   readonly from: number;
   readonly to: number;
-  /** The quiet series of each what-if. Null or undefined stands for a what-if that folds all series. */
-  readonly quiet: readonly (QuietSeries | null | undefined)[];
+  /** What is quiet in all what-ifs. By default, they fold all series. */
+  readonly quiet?: QuietSeries | null | undefined;
+  /** Whether more than one what-if will join. */
+  readonly isShared?: boolean;
   readonly onProgress: (index: number) => void;
 }
 
 export interface SharedFollower extends Follower {
   /** The time at which the warm-up of the what-if begins. */
   readonly from: number;
-  readonly quiet: QuietSeries | null | undefined;
+  /** Returns B, and the copy of B without the change while that copy runs. */
+  readonly folds: () => readonly SecondFold[];
   readonly hasFault: () => boolean;
 }
 
@@ -36,6 +43,8 @@ interface Joined {
 
 export class SharedReplay {
   readonly replay: Replay;
+  /** Undefined if all series are folded. */
+  readonly quickLog: QuickLog | undefined;
   readonly #recording: Recording;
   readonly #isShared: boolean;
   /** The followers that are still being folded. */
@@ -46,9 +55,12 @@ export class SharedReplay {
   #start: KeptState | null = null;
   #folded: Promise<void> | undefined;
 
-  constructor(recording: Recording, { from, onProgress, quiet, to }: SharedReplayOptions) {
+  constructor(recording: Recording, options: SharedReplayOptions) {
+    const { from, isShared = false, onProgress, quiet, to } = options;
     this.#recording = recording;
-    this.#isShared = quiet.length > 1;
+    this.#isShared = isShared;
+    const sides = { views: () => this.#views(), idleUntil: () => this.#idleUntil() };
+    this.quickLog = quiet ? new QuickLog(recording, quiet, sides) : undefined;
     this.replay = new Replay(recording, {
       range: {
         from: from === -Infinity ? null : { kind: 'time', at: from },
@@ -56,13 +68,16 @@ export class SharedReplay {
       },
       follower: {
         begin: (start) => this.#forEach((joined) => begin(joined, start)),
-        entry: (folded) => this.#forEach((joined) => this.#entry(joined, folded)),
+        entry: (folded) => {
+          this.quickLog?.check(folded);
+          this.#forEach((joined) => this.#entry(joined, folded));
+        },
       },
       beforeEntry: (index, _, keep) => {
         const isDue = this.#joined.some(({ waitsFor }) => (waitsFor?.index ?? Infinity) < index);
         this.#start = isDue ? keep() : null;
       },
-      filter: filterOfAll(quiet),
+      partialLog: this.quickLog,
       hasEvents: false,
       alertFilter: null,
       onProgress,
@@ -87,19 +102,37 @@ export class SharedReplay {
   }
 
   async #foldAll(): Promise<void> {
-    const { replay } = this;
+    const { quickLog, replay } = this;
     for await (const _ of replay.events()) if (this.#joined[0]?.follower.hasFault()) break;
+    // Only a fold of all series may report a problem.
+    const hasFault = this.#joined.some(({ follower }) => follower.hasFault());
+    if (hasFault || replay.unreadable.length > 0) quickLog?.refute();
     // The log may end at the snapshot that a follower waits for.
     this.#forEach((joined) => beginAfter(joined, replay.tally.lastIndex, replay.keep()));
   }
 
   #entry(joined: Joined, folded: Folded): void {
-    const { batch, before, index } = folded;
-    beginAfter(joined, index - 1, this.#start);
-    if (joined.waitsFor !== undefined) return;
-    const { entry, quiet } = joined.follower;
-    const kept = this.#isShared && quiet && before !== null ? quiet.filter(batch, before) : batch;
-    entry(kept === batch ? folded : { ...folded, batch: kept });
+    beginAfter(joined, folded.index - 1, this.#start);
+    if (joined.waitsFor === undefined) joined.follower.entry(folded);
+  }
+
+  #views(): readonly StateView[] {
+    const { replay } = this;
+    const a = replay.state && {
+      state: replay.state,
+      seriesId: (name: string) => replay.seriesId(name),
+    };
+    return a === null ? [] : [a, ...this.#joined.flatMap(({ follower }) => follower.folds())];
+  }
+
+  #idleUntil(): number {
+    const { state } = this.replay;
+    let until = state === null ? -Infinity : nextTimer(state.foldTimers);
+    for (const { follower, waitsFor } of this.#joined) {
+      until = Math.min(until, waitsFor?.at ?? Infinity);
+      for (const { idleUntil } of follower.folds()) until = Math.min(until, idleUntil);
+    }
+    return until;
   }
 
   #forEach(call: (joined: Joined) => void): void {

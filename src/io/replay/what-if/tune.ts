@@ -218,6 +218,7 @@ export async function tryValues(
     let position = first;
     for await (const result of runWhatIfs(trials)) {
       lastRun = result.run;
+      if (lastRun.isRefuted) break;
       const value = all[position] ?? null;
       const { counts } = trials[position - first] as (typeof trials)[number];
       if (!hasAnswer(lastRun)) {

@@ -87,7 +87,7 @@ export function canonicalText(check: ExpressionCheck): string {
  * Returns how long a reading can affect the alerts of a check. For `among`, it assumes that readings arrive before they
  * go stale. A written `step` adds the two steps for which a new instance waits, and a step closes up to `delay` late.
  */
-function memoryOf(check: ExpressionCheck): number {
+export function memoryOf(check: ExpressionCheck): number {
   const { among, cooldownMs, forMs, keepFiringMs, staleAfterMs, value, when } = check;
   const spans = [value, when].map((text) => (text === null ? 0 : spanOf(parseExpression(text))));
   const { stepMs = 0, delayMs = 1.5 * stepMs } = check;

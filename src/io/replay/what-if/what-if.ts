@@ -4,7 +4,7 @@
  *
  * Without the change, B must reproduce the recorded states and decisions exactly. Each run checks this against the
  * snapshots that it passes. If the check fails, {@link WhatIf.fault} says why, and no result may be shown. A
- * run that leaves out quiet series can check only the decisions.
+ * run that leaves out quiet series can check only the decisions and the firings.
  */
 
 import type { Batch } from '#commands/command.ts';
@@ -169,12 +169,11 @@ export class WhatIf {
     this.#b = new Side(options, (integration) => modules.receivers.failingUntil(integration));
     const { onProgress, quiet } = options;
     const [from, to] = [options.from - options.warmUpMs, options.to + AFTER_MS];
-    this.#shared =
-      modules.shared ?? new SharedReplay(recording, { from, to, quiet: [quiet], onProgress });
+    this.#shared = modules.shared ?? new SharedReplay(recording, { from, to, quiet, onProgress });
     this.replay = this.#shared.replay;
     this.#position = this.#shared.join({
       from,
-      quiet,
+      folds: () => [this.#second, this.#unchanged].filter((each) => each !== null),
       begin: (start) => void this.#begin(start),
       entry: (folded) => this.#entry(folded),
       hasFault: () => this.fault !== null,
@@ -201,9 +200,14 @@ export class WhatIf {
     return this.#second?.state ?? null;
   }
 
-  /** The number of quiet series whose readings were left out. */
+  /** Whether A has not reproduced the record without the quiet series. The what-if has no result then, and must run again. */
+  get isRefuted(): boolean {
+    return this.#shared.quickLog?.isRefuted === true;
+  }
+
+  /** The number of series whose readings were left out while they were quiet. */
   get seriesLeftOut(): number {
-    return this.#options.quiet?.count ?? 0;
+    return this.#options.quiet?.partial.size ?? 0;
   }
 
   /** The root hash of {@link stateOfB}; null if that state is unknown, or lacks the readings of quiet series. */
@@ -279,7 +283,12 @@ export class WhatIf {
     const change = changeOf(wanted, { at, index, state });
     const second = new SecondFold(
       { at, index, state },
-      { integrationTypes, change, knownAnswers },
+      {
+        integrationTypes,
+        change,
+        knownAnswers,
+        isPartialSeries: this.#shared.quickLog?.isPartialSeries,
+      },
       {
         localTimeIn,
         receivers,
@@ -304,7 +313,11 @@ export class WhatIf {
     const { localTimeIn } = this.#modules;
     return new SecondFold(
       begins,
-      { integrationTypes: this.#options.integrationTypes, change: NO_CHANGE },
+      {
+        integrationTypes: this.#options.integrationTypes,
+        change: NO_CHANGE,
+        isPartialSeries: this.#shared.quickLog?.isPartialSeries,
+      },
       {
         localTimeIn,
         receivers: { keeps: () => true, outcomes: delivering() },
@@ -434,5 +447,6 @@ export async function withEarlyAnswers<Result extends { readonly run: WhatIf }>(
   runOnce: (knownAnswers: WhatIfOptions['knownAnswers']) => Promise<Result>,
 ): Promise<Result> {
   const first = await runOnce(undefined);
-  return first.run.missedAnswers === undefined ? first : runOnce(first.run.missedAnswers);
+  const { isRefuted, missedAnswers } = first.run;
+  return missedAnswers === undefined || isRefuted ? first : runOnce(missedAnswers);
 }

@@ -22,6 +22,8 @@ export interface SeriesIndex {
   readonly steady: SteadySeries;
   /** Present only in the copy of a member that is alone. No log can set it, so it changes no stored fold. */
   readonly alone: LoneGuard | undefined;
+  /** Present only in a what-if that leaves out readings. `missing` checks ignore the silence of the series that it selects. */
+  isPartialSeries?: ((name: string) => boolean) | undefined;
 }
 
 /** Keeps the copy of a member that is alone from firing or resolving an alert because of readings that have not reached that member. */

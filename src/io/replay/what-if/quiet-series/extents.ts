@@ -3,10 +3,16 @@
 import { JITTER_MS, SECOND_MS } from '#fold/sources/steps/intervals.ts';
 
 export interface Extent {
+  readonly count: number;
   readonly min: number;
   readonly max: number;
   /** No `rate` of the series is higher than this. It is Infinity if points were out of order or too close together. */
   readonly rateMax: number;
+  /**
+   * Whether the fold may move a point to remove jitter. Where it moves the point depends on all earlier points, because
+   * each point is due one interval after the point before it.
+   */
+  readonly hasJitter: boolean;
   /** The times of the first and of the last point, in epoch milliseconds. */
   readonly firstTime: number;
   readonly firstValue: number;
@@ -23,7 +29,11 @@ const FIRST_VALUE = 4;
 const LAST_TIME = 5;
 const LAST_VALUE = 6;
 const COUNT = 7;
-const FIELDS = 8;
+const HAS_JITTER = 8;
+const FIELDS = 9;
+
+/** If all gaps of a series are multiples of this, so is its interval. Each point is then either punctual, or far from due. */
+const INTERVAL_UNIT_MS = 5 * SECOND_MS;
 
 /** The extents of series that are numbered from 0. */
 export class Extents {
@@ -45,6 +55,7 @@ export class Extents {
       const gapMs = time - (all[at + LAST_TIME] as number);
       const rate = rateMaxOf(all[at + LAST_VALUE] as number, value, gapMs);
       if (rate > (all[at + RATE_MAX] as number)) all[at + RATE_MAX] = rate;
+      if (isJittered(gapMs)) all[at + HAS_JITTER] = 1;
       if (value < (all[at + MIN] as number)) all[at + MIN] = value;
       if (value > (all[at + MAX] as number)) all[at + MAX] = value;
     }
@@ -58,9 +69,11 @@ export class Extents {
     const field = (offset: number): number => this.#numbers[series * FIELDS + offset] ?? 0;
     if (field(COUNT) === 0) return null;
     return {
+      count: field(COUNT),
       min: field(MIN),
       max: field(MAX),
       rateMax: field(RATE_MAX),
+      hasJitter: field(HAS_JITTER) === 1,
       firstTime: field(FIRST_TIME),
       firstValue: field(FIRST_VALUE),
       lastTime: field(LAST_TIME),
@@ -69,22 +82,18 @@ export class Extents {
   }
 }
 
-/** Returns the extent of the points of `earlier`, followed by the points of `later`. */
-export function joinExtents(earlier: Extent | null, later: Extent): Extent {
-  if (earlier === null) return later;
-  const between = rateMaxOf(
-    earlier.lastValue,
-    later.firstValue,
-    later.firstTime - earlier.lastTime,
-  );
+/** Returns `extent`, widened by the gap between the last point of `earlier` and its own first point. */
+export function withGapAfter(earlier: Extent, extent: Extent): Extent {
+  const gapMs = extent.firstTime - earlier.lastTime;
   return {
-    ...later,
-    min: Math.min(earlier.min, later.min),
-    max: Math.max(earlier.max, later.max),
-    rateMax: Math.max(earlier.rateMax, between, later.rateMax),
-    firstTime: earlier.firstTime,
-    firstValue: earlier.firstValue,
+    ...extent,
+    rateMax: Math.max(extent.rateMax, rateMaxOf(earlier.lastValue, extent.firstValue, gapMs)),
+    hasJitter: extent.hasJitter || isJittered(gapMs),
   };
+}
+
+function isJittered(gapMs: number): boolean {
+  return !Number.isInteger(gapMs / INTERVAL_UNIT_MS);
 }
 
 /** Returns the highest rate that the fold can compute between two points. It may move each point to remove jitter. */

@@ -38,6 +38,8 @@ export interface SecondFoldOptions {
   /** The integration types that can be sent. */
   readonly integrationTypes: ReadonlySet<string>;
   readonly change: Change;
+  /** Whether readings of a series may have been left out. */
+  readonly isPartialSeries?: ((name: string) => boolean) | undefined;
   /** The early answers that a first run of the same what-if has found. */
   readonly knownAnswers?: readonly TimedAnswer[] | undefined;
 }
@@ -140,7 +142,7 @@ export class SecondFold {
       this.relabelled.inB,
     );
     this.#delayed = [options.change.delayed ?? [], this.#answers].flat();
-    this.#projection = new Projection(state);
+    this.#projection = this.#newProjection(state);
     this.#a = state;
     this.#index = index;
     this.#at = at;
@@ -156,6 +158,11 @@ export class SecondFold {
   /** When B gets its next delayed input, such as a person's answer to a later page; Infinity if none is planned. */
   get nextInputAt(): number {
     return this.#delayed.reduce((first, { nextAt }) => Math.min(first, nextAt), Infinity);
+  }
+
+  /** The time before which a recorded entry without commands has no effect in B. */
+  get idleUntil(): number {
+    return Math.min(this.#leaderIdleUntil(), this.nextInputAt, this.#additions[0]?.at ?? Infinity);
   }
 
   /** Like {@link state}, but no later entry changes the result. */
@@ -223,6 +230,10 @@ export class SecondFold {
     this.#advance(until);
   }
 
+  #newProjection(state: KeptState): Projection {
+    return new Projection(state).withPartialSeries(this.#options.isPartialSeries);
+  }
+
   #newLeader(): VirtualLeader {
     const { localTimeIn, receivers } = this.#modules;
     const state = (): State => this.#projection.state;
@@ -254,7 +265,7 @@ export class SecondFold {
       this.#modules.onChange();
       this.#append(next.at, next.commands, next.isSetup);
       if (next.keepsTicks)
-        this.#projection = new Projection(withTicksOf(this.#a, this.keep(), this.#at));
+        this.#projection = this.#newProjection(withTicksOf(this.#a, this.keep(), this.#at));
     }
   }
 
@@ -271,15 +282,19 @@ export class SecondFold {
   }
 
   #lead(until: number): void {
+    if (this.#leaderIdleUntil() < until) this.#leader.advanceTo(until);
+  }
+
+  #leaderIdleUntil(): number {
+    if (this.#underWay !== 0) return -Infinity;
     const { attemptTimers, flushTimers, foldTimers, reviewTimers, scheduleTimers } = this.state;
-    const isIdle =
-      this.#underWay === 0 &&
-      nextTimer(attemptTimers) >= until &&
-      nextTimer(flushTimers) >= until &&
-      nextTimer(foldTimers) >= until &&
-      nextTimer(reviewTimers) >= until &&
-      nextTimer(scheduleTimers) >= until;
-    if (!isIdle) this.#leader.advanceTo(until);
+    return Math.min(
+      nextTimer(attemptTimers),
+      nextTimer(flushTimers),
+      nextTimer(foldTimers),
+      nextTimer(reviewTimers),
+      nextTimer(scheduleTimers),
+    );
   }
 
   /** Appends an entry that only B has. */

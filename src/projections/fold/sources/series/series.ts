@@ -44,7 +44,13 @@ import {
   showsNewBreach,
 } from './point-order.ts';
 import { firstUnrecorded, noteReading, noteReadings } from './read-times.ts';
-import { isFreedSince, seriesGenerationOf, seriesTotal, takeSeriesId } from './series-ids.ts';
+import {
+  isFreedSince,
+  seriesGenerationOf,
+  seriesName,
+  seriesTotal,
+  takeSeriesId,
+} from './series-ids.ts';
 import { decideBy, markUndecided } from './undecided.ts';
 
 /** The key prefix of the timers of `missing` checks. */
@@ -447,6 +453,7 @@ export function missingDue(tx: Transaction, check: number, id: number): void {
   const seen = tx.rowAt('seen', id);
   if (compiled === undefined || seen === undefined) return;
   if (compiled.check.condition.kind !== 'missing') return;
+  if (tx.series.isPartialSeries?.(seriesName(tx, id)) === true) return;
   const watching = watchers(tx, id);
   // The API may have changed the check's pattern since the timer was set, so that it no longer matches this series.
   if (hasRule(tx, 'definitions') && !watching.some((each) => each.id === check)) return;
