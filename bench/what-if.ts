@@ -8,6 +8,9 @@
  *
  * With `--member`, it then runs what-ifs on the members of a real cluster, and measures whether pages are late meanwhile.
  * With `--release`, it then compares the speed of `tocsin tune` with the last release, which takes some minutes.
+ *
+ * `--speed [--only=route,threshold-missing,sample,…]` only compares the speed of what-ifs at the ordinary load with the
+ * last release. Its first run writes the logs into a cache.
  */
 
 import { parseArgs } from 'node:util';
@@ -21,6 +24,7 @@ import { simulate } from '../test/support/simulator/simulation.ts';
 import { CONFIG } from '../test/system/sim/runs.ts';
 import { compareTune } from './replay/against-release.ts';
 import { measureOnMembers } from './replay/on-members.ts';
+import { compareWhatIfs } from './replay/quick-what-if.ts';
 
 const { values } = parseArgs({
   options: {
@@ -29,6 +33,8 @@ const { values } = parseArgs({
     seed: { type: 'string', default: '1' },
     member: { type: 'boolean', default: false },
     release: { type: 'boolean', default: false },
+    speed: { type: 'boolean', default: false },
+    only: { type: 'string' },
   },
 });
 
@@ -36,8 +42,12 @@ const SHADOW_MS = 10 * 60_000;
 const SHADOW_TOLERANCE_MS = 250;
 
 freezeStates(false);
-await nullProofs();
-await shadows();
+if (values.speed) {
+  await compareWhatIfs(values.only?.split(','));
+} else {
+  await nullProofs();
+  await shadows();
+}
 if (values.member) await measureOnMembers();
 if (values.release) await compareTune();
 

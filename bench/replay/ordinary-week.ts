@@ -8,16 +8,28 @@ import path from 'node:path';
 import type { Command } from '../../src/commands/command.ts';
 import { annotationsFrom, fingerprint, labelsFrom } from '../../src/commands/labels.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../src/io/base/lib/time/durations.ts';
-import { HOSTS, METRICS } from '../footprint/load.ts';
+import { openRecording } from '../../src/io/replay/recording/recording.ts';
+import { stateAt } from '../../src/io/replay/recording/state-at.ts';
+import { openSnapshotStore } from '../../src/io/storage/snapshots/open.ts';
+import { EMPTY_CONFIG } from '../../src/raft/confchange.ts';
+import { HOSTS, INTERVAL_MS, METRICS } from '../footprint/load.ts';
 import { ENTRY_MS, senders, writeOrdinaryLoad } from '../past/ordinary-hour.ts';
 import { copyConverted, made, packedBySeries, SEGMENT_BYTES } from '../segments/directories.ts';
 
 export const CACHE = path.resolve('node_modules/.cache/tocsin-what-if');
 export const BEGINS_AT = Date.parse('2026-01-05T00:00:00Z');
+/** The log has a snapshot at this time, when all windows are full. */
+export const SNAPSHOT_AT = BEGINS_AT + 8 * MINUTE_MS;
 
 const INCIDENT_EVERY_MS = (7 * DAY_MS) / 200;
 const INCIDENT_MS = 15 * MINUTE_MS;
 const PUSHED_ALERTS = 200;
+/**
+ * A changed window needs all earlier readings of a series that comes near its threshold. In the middle of a week, 50 of the
+ * incidents of `Load` lie ahead. So this many series have one high reading in the round that begins at `SPIKES_FROM_MS`.
+ */
+const SPIKES = 50;
+const SPIKES_FROM_MS = 110 * MINUTE_MS;
 
 /** `Load` has 2,000 windows, and `OtherLoads` has the other 8,000 windows of the ordinary load. */
 function fileOf(hasMissing: boolean): string {
@@ -58,13 +70,30 @@ export function ordinaryHours(hours: number, hasMissing: boolean): Promise<strin
         commandsAt: (at) => [readingsUntil(at), ...pushesAt(at)],
       });
     });
+    await addSnapshot(directory, SNAPSHOT_AT);
     await copyConverted(directory, packed, packedBySeries);
     await rm(directory, { recursive: true });
   });
 }
 
+async function addSnapshot(directory: string, time: number): Promise<void> {
+  const read = await openRecording(directory);
+  if (!read.ok) throw new Error(read.message);
+  const found = await stateAt(read.recording, { kind: 'time', at: time });
+  const [other] = read.recording.manifests;
+  await read.recording.close();
+  const opened = await openSnapshotStore({ folder: path.join(directory, 'snapshots') });
+  if (!opened.ok || found === null || other === undefined) throw new Error(`no state at ${time}`);
+  const { at, index, replay, state, term } = found;
+  const config = { index: 1, confState: { ...EMPTY_CONFIG, voters: ['bench'] } };
+  await opened.store.save(state, { ...other, index, term, at, chain: replay.chain ?? '', config });
+  await opened.store.close();
+}
+
 /** The incidents are on a window and on a plain check in turn, each on another host. */
 function incidentValue(host: number, metric: number, elapsedMs: number): number | null {
+  const isSpike = elapsedMs >= SPIKES_FROM_MS && elapsedMs < SPIKES_FROM_MS + INTERVAL_MS;
+  if (isSpike && host % (HOSTS / SPIKES) === 0 && METRICS[metric] === 'load.1') return 88;
   const incident = Math.floor(elapsedMs / INCIDENT_EVERY_MS);
   if (host !== (1 + 131 * incident) % HOSTS) return null;
   const isOn = elapsedMs % INCIDENT_EVERY_MS >= INCIDENT_EVERY_MS - INCIDENT_MS;

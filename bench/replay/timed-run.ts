@@ -13,15 +13,19 @@ export interface Run {
   readonly answer: string;
 }
 
-export function run(main: string, args: readonly string[]): Required<Run> {
+/** `codes` are the accepted exit codes. The code 3 says that a notification still waits at the end of the log. */
+export function run(
+  main: string,
+  args: readonly string[],
+  codes: readonly number[] = [0, 3],
+): Required<Run> {
   const beganMs = performance.now();
   const { status, stderr, stdout } = spawnSync(
     process.execPath,
     ['--import', PRINT_TIME, main, ...args],
     { encoding: 'utf8', maxBuffer: Infinity },
   );
-  // The exit code 3 says that a notification still waits at the end of the log.
-  if (status !== 0 && status !== 3) throw new Error(`${args.join(' ')} has failed: ${stderr}`);
+  if (!codes.includes(status ?? -1)) throw new Error(`${args.join(' ')} has failed: ${stderr}`);
   const seconds = Number(stderr.trimEnd().split('\n').at(-1)) / 1e6;
   return { seconds, elapsedSeconds: (performance.now() - beganMs) / 1_000, answer: stdout };
 }
