@@ -4,6 +4,7 @@
  * different notifications.
  */
 
+import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../src/io/base/lib/time/durations.ts';
 import { timeText } from '../../src/io/base/lib/time/time-text.ts';
@@ -39,7 +40,8 @@ interface Measured {
   readonly what: string;
   readonly target: number;
   readonly args: readonly string[];
-  readonly directory: string;
+  /** The command line for the last release, if it differs. The answers are then not compared. */
+  readonly releasedArgs?: readonly string[];
   readonly from: number;
   /** The ends of the shorter range and of the whole range. */
   readonly ends: readonly [number, number];
@@ -63,8 +65,7 @@ export async function compareWhatIfs(only: readonly string[] | undefined): Promi
       compare(released, {
         what,
         target: hasMissing ? 2 * target : target,
-        args,
-        directory,
+        args: [...args, directory],
         ...range,
       });
     }
@@ -73,13 +74,14 @@ export async function compareWhatIfs(only: readonly string[] | undefined): Promi
   const folder = await releasedSample(released);
   const to = (await readInstallation(folder)).ledger.endsAt;
   const range = { from: to - 7 * DAY_MS, ends: [to - 7 * DAY_MS + MINUTE_MS, to] as const };
-  compare(released, {
-    what: 'sample',
-    target: 0.3,
-    args: ROUTE,
-    directory: filesOf(folder).dataDir,
-    ...range,
-  });
+  const { configFile, dataDir } = filesOf(folder);
+  const edited = path.join(folder, 'edited.yml');
+  const source = await readFile(configFile, 'utf8');
+  await writeFile(edited, source.replace(/^route:\n/m, '$&  group_wait: 45s\n'));
+  // The last release has no `plan`, so it runs the what-if of the same edit.
+  const releasedArgs = ['what-if', dataDir, '--set=route.group_wait=45s'];
+  const args = ['plan', dataDir, edited];
+  compare(released, { what: 'sample', target: 0.3, args, releasedArgs, ...range });
 }
 
 /** The last release writes the sample, because it cannot read a log with the newest reducer version. */
@@ -92,14 +94,12 @@ function releasedSample(released: string): Promise<string> {
   });
 }
 
-function compare(released: string, { args, directory, ends, from, target, what }: Measured): void {
+function compare(released: string, measured: Measured): void {
+  const { args, ends, from, releasedArgs, target, what } = measured;
   const [ours, theirs] = [MAIN, released].map((main) => {
+    const words = main === MAIN ? args : (releasedArgs ?? args);
     const [start, whole] = ends.map((end) =>
-      run(
-        main,
-        [...args, directory, `--from=${timeText(from)}`, `--to=${timeText(end)}`],
-        [0, 1, 3],
-      ),
+      run(main, [...words, `--from=${timeText(from)}`, `--to=${timeText(end)}`], [0, 1, 3]),
     );
     const [seconds, startSeconds] = [whole?.seconds ?? NaN, start?.seconds ?? NaN];
     return { seconds: seconds - startSeconds, startSeconds, answer: whole?.answer ?? '' };
@@ -111,8 +111,7 @@ function compare(released: string, { args, directory, ends, from, target, what }
   console.log(
     JSON.stringify({ bench: 'quick-what-if', what, seconds, startSeconds, ratio, target }),
   );
-  // People answer in B in another way than in the last release, and only the sample has answers.
-  if (what === 'sample' || gistOf(ours.answer) === gistOf(theirs.answer)) return;
+  if (releasedArgs !== undefined || gistOf(ours.answer) === gistOf(theirs.answer)) return;
   console.log(`the answers differ:\n${gistOf(ours.answer)}\n${gistOf(theirs.answer)}`);
   process.exitCode = 1;
 }
