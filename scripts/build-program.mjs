@@ -9,6 +9,7 @@
 
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
+import { COMPACT_TEXT } from './bundle-text.mjs';
 import { root } from './prepare.mjs';
 
 const src = path.join(root, 'src');
@@ -36,38 +37,12 @@ const LOADED_ON_USE = [
 ];
 export const UNBUNDLED = [...WITH_OWN_FILES, ...LOADED_ON_USE];
 
-/**
- * V8 keeps the text of every module in memory, at two bytes a character if any character is beyond Latin-1. The minifier
- * escapes all characters beyond ASCII everywhere but in tagged templates, such as html`…`. This plugin escapes the rest.
- */
-const ASCII_ONLY = {
-  name: 'ascii-only',
-  generateBundle(_options, files) {
-    const escape = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
-    for (const file of Object.values(files).filter(({ type }) => type === 'chunk')) {
-      const [raw] = /String\.raw`[^`]*[\u0080-\uffff]/.exec(file.code) ?? [];
-      if (raw) this.error(`${file.fileName}: escaping would change ${raw}; use a plain string`);
-      file.code = file.code.replaceAll(/[\u0080-\uffff]/g, escape);
-    }
-  },
-};
-
 export async function buildProgram() {
   const programs = PROGRAMS.map((name) => [name, path.join(src, `io/cli/${name}.ts`)]);
   const ssr = { noExternal: true, external: UNBUNDLED };
   // Source maps have the comments; those with a licence stay.
   const comments = { legal: true, annotation: false, jsdoc: false };
-  // Short local names keep the package small. Functions keep their names and lines, for stack traces.
-  const minify = {
-    mangle: { toplevel: false, keepNames: { function: true, class: true } },
-    compress: false,
-    codegen: { removeWhitespace: false, asciiOnly: true },
-  };
-  await bundle(programs, path.join(dist, 'io/bundle'), ssr, {
-    comments,
-    minify,
-    plugins: [ASCII_ONLY],
-  });
+  await bundle(programs, path.join(dist, 'io/bundle'), ssr, { comments, plugins: COMPACT_TEXT });
   await bundle(modules(), dist, { external: true }, { preserveModules: true });
 }
 

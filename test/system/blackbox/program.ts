@@ -50,10 +50,10 @@ export async function buildWith(
   for (const file of files.map((name) => path.join(bundle, name))) {
     let code = await readFile(file, 'utf8');
     for (const [name, value] of Object.entries(reducers)) {
-      const line = new RegExp(`^var ${name} = \\d+;$`, 'm');
+      const line = new RegExp(`^var ${name}=\\d+;$`, 'm');
       if (!line.test(code)) continue;
       missing.delete(name);
-      code = code.replace(line, `var ${name} = ${value};`);
+      code = code.replace(line, `var ${name}=${value};`);
       await writeFile(file, code);
     }
   }

@@ -79,7 +79,7 @@ it('init writes a valid file, and the demo notifies', async () => {
 
 it('has every module of the packages that the program loads on use', async () => {
   const bundle = `${opt}/with space/${NAME}/dist/io/bundle`;
-  const imports = String.raw`(^import .* from |import\()"\K[^."][^"]*`;
+  const imports = String.raw`(^import.*from|import\()["\x60]\K[^."\x60][^"\x60]*`;
   const names = new Set((await output('grep', '-rhoP', imports, bundle)).trim().split('\n'));
   expect([...names]).toEqual(expect.arrayContaining(['etcd3', 'level', 'undici']));
   // The AWS client loads its providers only when it needs them.
