@@ -9,6 +9,8 @@
  * - `--failover`: the time from `kill -9` of the leader to the next commit.
  * - `--storm`: the processor time that a new node takes to notify 3,000 groups that fire at once.
  * - `--client`: the processor time of `tocsin alert ls`.
+ * - `--start`: the processor time of a new node until it is ready.
+ * - `--reload`: the processor time that a node takes to reload an edited file with 1,000 receivers.
  *
  * `--pairs=3` runs fewer pairs, and `--against=COMMIT` compares with a commit since the last release.
  */
@@ -20,7 +22,7 @@ import { Cluster } from './cluster/members.ts';
 import { inScratch, percentile } from './cluster/process.ts';
 import { measurePushes } from './cluster/pushes.ts';
 import { measureReadings } from './cluster/readings.ts';
-import { clientCpuMs, stormCpuMs } from './storm/processor-time.ts';
+import { clientCpuMs, reloadCpuMs, startCpuMs, stormCpuMs } from './storm/processor-time.ts';
 
 const RELEASE =
   process.argv.find((arg) => arg.startsWith('--against='))?.slice('--against='.length) ??
@@ -63,6 +65,8 @@ if (released === null) console.log(`skipped: the git history of this checkout la
 else if (process.argv.includes('--failover')) await compareTimes('failover', released, failoverMs);
 else if (process.argv.includes('--storm')) await compareTimes('storm', released, stormCpuMs);
 else if (process.argv.includes('--client')) await compareTimes('client', released, clientCpuMs);
+else if (process.argv.includes('--start')) await compareTimes('start', released, startCpuMs);
+else if (process.argv.includes('--reload')) await compareTimes('reload', released, reloadCpuMs);
 else await compare(released);
 
 /** Measures both builds once for each pair, and yields the pair. The builds take turns at beginning a pair. */

@@ -1,7 +1,12 @@
-/** Measures the processor time of a build in a storm and in a client command, so that `bench release` can compare builds. */
+/**
+ * Measures the processor time of a build in a storm, a client command, a start and a reload, so that `bench release` can
+ * compare builds.
+ */
 
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import path from 'node:path';
 import { promisify } from 'node:util';
 import { Cluster, type Member } from '../cluster/members.ts';
 import { cpuSeconds, inScratch, pause } from '../cluster/process.ts';
@@ -11,6 +16,7 @@ import { notifying } from './rows.ts';
 
 const GROUPS = 3_000;
 const LISTED_ALERTS = 20;
+const RECEIVERS = 1_000;
 /** The kernel counts processor time in ticks of 10 ms, so one measurement runs the command several times. */
 const COMMAND_RUNS = 8;
 const MS_PER_TICK = 10;
@@ -18,6 +24,10 @@ const MS_PER_TICK = 10;
 const GIVE_UP_MS = 60_000;
 /** The wait for a node to finish the work of its start, or to record its last deliveries. */
 const SETTLE_MS = 1_000;
+/** The wait before a reload. A real reload comes long after the start, when the worker threads of the start have ended. */
+const QUIET_MS = 15_000;
+/** The wait for the work that follows a reload, such as recording it in the journal. */
+const AFTER_RELOAD_MS = 3_000;
 
 /** Returns the processor time of all threads of a new node, from the first push until all groups have been notified. */
 export function stormCpuMs(main: string): Promise<number> {
@@ -44,6 +54,47 @@ export function clientCpuMs(main: string): Promise<number> {
   });
 }
 
+/** Returns the processor time of all threads of a new node, from the start of its process until it is ready. */
+export function startCpuMs(main: string): Promise<number> {
+  return withNode(main, async ({ child }) => cpuSeconds(child) * 1_000);
+}
+
+/**
+ * Returns the processor time of all threads of a node for its first reload, including the work that follows the answer.
+ * The node has started with 1,000 receivers, and the edit changes the URL of one receiver.
+ */
+export function reloadCpuMs(main: string): Promise<number> {
+  return withNode(
+    main,
+    async ({ child, url }, receiver, folder) => {
+      await pause(QUIET_MS);
+      const edited = manyReceivers(receiver.url).replace('?team=0', '?team=edited');
+      await writeFile(path.join(folder, 'tocsin.yml'), edited);
+      const before = cpuSeconds(child);
+      const answer = await fetch(`${url}/-/reload`, { method: 'POST' });
+      if (!answer.ok) throw new Error(`the reload failed: ${await answer.text()}`);
+      await pause(AFTER_RELOAD_MS);
+      return (cpuSeconds(child) - before) * 1_000;
+    },
+    manyReceivers,
+  );
+}
+
+/** Returns a configuration in which each of 1,000 teams has a route and a webhook. */
+function manyReceivers(url: string): string {
+  const teams = Array.from({ length: RECEIVERS }, (_, team) => team);
+  return [
+    'route:',
+    '  receiver: team-0',
+    '  routes:',
+    ...teams.map((team) => `    - matchers: [team="${team}"]\n      receiver: team-${team}`),
+    'receivers:',
+    ...teams.map(
+      (team) => `  - name: team-${team}\n    webhook_configs:\n      - url: ${url}?team=${team}`,
+    ),
+  ].join('\n');
+}
+
 /** Pushes one alert for each group, and waits until the receiver has been notified of all groups. */
 async function notifyGroups(url: string, receiver: Receiver, groups: number): Promise<void> {
   const giveUpAt = (await pushAlerts([url], { count: groups, groups })) + GIVE_UP_MS;
@@ -57,13 +108,14 @@ async function notifyGroups(url: string, receiver: Receiver, groups: number): Pr
 
 function withNode(
   main: string,
-  use: (node: Member, receiver: Receiver) => Promise<number>,
+  use: (node: Member, receiver: Receiver, folder: string) => Promise<number>,
+  configurationFor: (receiverUrl: string) => string = notifying,
 ): Promise<number> {
   return inScratch(async (folder) => {
     const receiver = await Receiver.start();
-    const cluster = await Cluster.start(folder, notifying(receiver.url), [], 1, main);
+    const cluster = await Cluster.start(folder, configurationFor(receiver.url), [], 1, main);
     try {
-      return await use(await cluster.leader(), receiver);
+      return await use(await cluster.leader(), receiver, folder);
     } finally {
       await cluster.stop();
       receiver.stop();
