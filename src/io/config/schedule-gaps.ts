@@ -18,10 +18,9 @@ import {
   type Rotation,
 } from '#commands/on-call/schedules.ts';
 import type { LocalTime, LocalTimeIn } from '#fold/alerting/muting/muting.ts';
+import { latestLocalTime, offsetAt } from '#fold/alerting/on-call/schedules/local-times.ts';
 import {
   examineRotations,
-  latestLocalTime,
-  offsetAt,
   peopleOfRotations,
   peopleOfShift,
   shiftNumber,

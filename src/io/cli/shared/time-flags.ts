@@ -9,7 +9,7 @@ import { instantOf, type TimeRole } from '#base/lib/time/time-roles.ts';
 import { timeTextIn } from '#base/lib/time/time-text.ts';
 import { assumptionAbout, localTimeOf, parseTime } from '#base/lib/time/written-time.ts';
 import { localTimeIn, offsetAt, zoneNamed } from '#base/lib/time/zone.ts';
-import { firstInstantAtLocalTime } from '#fold/alerting/on-call/schedules/schedules.ts';
+import { firstInstantAtLocalTime } from '#fold/alerting/on-call/schedules/local-times.ts';
 import { envOption } from './environment.ts';
 
 export interface ZoneFlag {

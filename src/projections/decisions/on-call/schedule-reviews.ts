@@ -19,8 +19,9 @@ import {
 } from '#commands/on-call/schedules.ts';
 import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
 import { directoryOf } from '#fold/alerting/on-call/directory.ts';
+import { offsetAt } from '#fold/alerting/on-call/schedules/local-times.ts';
 import { rosterAtLogTime } from '#fold/alerting/on-call/schedules/on-call-now.ts';
-import { isOverrideInEffect, offsetAt } from '#fold/alerting/on-call/schedules/schedules.ts';
+import { isOverrideInEffect } from '#fold/alerting/on-call/schedules/schedules.ts';
 import {
   partsOf,
   peopleAt,

@@ -18,12 +18,13 @@ import {
 import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
 import { directoryOf } from '#fold/alerting/on-call/directory.ts';
 import { copyOf } from '#fold/alerting/on-call/schedules/former-schedule.ts';
+import { offsetAt } from '#fold/alerting/on-call/schedules/local-times.ts';
 import {
   overridesOf,
   storedIn,
   type StoredOverrides,
 } from '#fold/alerting/on-call/schedules/overrides.ts';
-import { offsetAt, remainingPeople } from '#fold/alerting/on-call/schedules/schedules.ts';
+import { remainingPeople } from '#fold/alerting/on-call/schedules/schedules.ts';
 import {
   partsOf,
   RANGE_DAYS_MAX,

@@ -6,7 +6,7 @@ import { machineZone, machineZoneName } from '../../../../src/io/base/lib/time/m
 import { timeZones } from '../../../../src/io/base/lib/time/template-zones.ts';
 import { forgetZones } from '../../../../src/io/base/lib/time/zone-database.ts';
 import { localTimeIn, offsetAt, zoneNamed } from '../../../../src/io/base/lib/time/zone.ts';
-import { firstInstantAtLocalTime } from '../../../../src/projections/fold/alerting/on-call/schedules/schedules.ts';
+import { firstInstantAtLocalTime } from '../../../../src/projections/fold/alerting/on-call/schedules/local-times.ts';
 import { installZone } from '../../../support/install-zone.ts';
 import { BASE, configOf, problemsOf, warningsOf } from '../../config/reading.ts';
 

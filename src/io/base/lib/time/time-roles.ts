@@ -1,6 +1,6 @@
 /** Completes a time that leaves its day or its direction open, by what the time is for, such as the end of a period. */
 
-import { firstInstantAtLocalTime } from '#fold/alerting/on-call/schedules/schedules.ts';
+import { firstInstantAtLocalTime } from '#fold/alerting/on-call/schedules/local-times.ts';
 import { DAY_MS } from './durations.ts';
 import { isWeekday, localTimeOf, type WrittenTime } from './written-time.ts';
 import { instantsOf, localTimeIn } from './zone.ts';

@@ -6,9 +6,9 @@
  */
 
 import type { LocalInstant } from '#commands/on-call/schedules.ts';
+import { offsetAt } from '#fold/alerting/on-call/schedules/local-times.ts';
 import { coveredOverridesOf } from '#fold/alerting/on-call/schedules/overrides.ts';
 import { periodText } from '#fold/alerting/on-call/schedules/period-text.ts';
-import { offsetAt } from '#fold/alerting/on-call/schedules/schedules.ts';
 import type { Roster } from '#fold/alerting/on-call/schedules/shifts.ts';
 import type { CalendarShift, CalendarShifts } from '#service/queries/on-call/calendar-shifts.ts';
 import type { Override } from '#state/tables/on-call/overrides.ts';

@@ -8,11 +8,11 @@ import { partsOf } from '#base/lib/text/form-messages.ts';
 import { timeText } from '#base/lib/time/time-text.ts';
 import type { Config } from '#commands/config/config.ts';
 import type { Model } from '#commands/config/definitions.ts';
-import { storedIn } from '#fold/alerting/on-call/schedules/overrides.ts';
 import {
   firstInstantAtLocalTime,
   latestLocalTime,
-} from '#fold/alerting/on-call/schedules/schedules.ts';
+} from '#fold/alerting/on-call/schedules/local-times.ts';
+import { storedIn } from '#fold/alerting/on-call/schedules/overrides.ts';
 import { onCallDraftSchema, type OnCallPreview } from '#service/api/forms.ts';
 import { shiftWhileAwayWarnings } from '#service/queries/on-call/absences.ts';
 import { deferNewPeople } from '#service/queries/on-call/deferred-people.ts';

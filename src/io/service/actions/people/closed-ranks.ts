@@ -9,11 +9,8 @@ import {
   type Rotation,
   type Turn,
 } from '#commands/on-call/schedules.ts';
-import {
-  latestLocalTime,
-  peopleOfShift,
-  shiftNumber,
-} from '#fold/alerting/on-call/schedules/schedules.ts';
+import { latestLocalTime } from '#fold/alerting/on-call/schedules/local-times.ts';
+import { peopleOfShift, shiftNumber } from '#fold/alerting/on-call/schedules/schedules.ts';
 
 /** Removes one person from the rotations of a configuration, at the wall-clock time `now`. */
 export class TurnsWithout {

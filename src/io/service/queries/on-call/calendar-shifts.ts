@@ -7,7 +7,7 @@
  */
 
 import { DAY_MS } from '#base/lib/time/durations.ts';
-import { firstInstantAtLocalTime } from '#fold/alerting/on-call/schedules/schedules.ts';
+import { firstInstantAtLocalTime } from '#fold/alerting/on-call/schedules/local-times.ts';
 import {
   isSameShift,
   partsOf,

@@ -9,9 +9,9 @@ import { localTimeIn } from '#base/lib/time/zone.ts';
 import type { FormMessage, Warning } from '#base/ports/forms.ts';
 import type { Config } from '#commands/config/config.ts';
 import { chainsOf, type OnCallSchedule, type Rotation } from '#commands/on-call/schedules.ts';
+import { latestLocalTime } from '#fold/alerting/on-call/schedules/local-times.ts';
 import {
   examineRotations,
-  latestLocalTime,
   peopleOfRotations,
   shiftNumber,
 } from '#fold/alerting/on-call/schedules/schedules.ts';

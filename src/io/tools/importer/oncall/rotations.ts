@@ -6,7 +6,7 @@
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '#base/lib/time/durations.ts';
 import { localTimeIn, offsetAt, zoneNamed } from '#base/lib/time/zone.ts';
 import { TURNS_MAX } from '#commands/on-call/schedules.ts';
-import { firstInstantAtLocalTime } from '#fold/alerting/on-call/schedules/schedules.ts';
+import { firstInstantAtLocalTime } from '#fold/alerting/on-call/schedules/local-times.ts';
 import type { Period, Rotation, Schedule } from '../account.ts';
 import {
   FREQUENCIES_MS,

@@ -15,13 +15,11 @@ import type { Interruptible } from '#state/store/interruptible.ts';
 import type { Override } from '#state/tables/on-call/overrides.ts';
 import type { LocalTimeIn } from '../../muting/muting.ts';
 import { directoryOf } from '../directory.ts';
+import { clockChange, firstInstantAtLocalTime, latestLocalTime } from './local-times.ts';
 import type { StoredOverrides } from './overrides.ts';
 import {
-  clockChange,
   examineRotations,
-  firstInstantAtLocalTime,
   isOverrideInEffect,
-  latestLocalTime,
   peopleOfShift,
   remainingPeople,
   shiftNumber,
