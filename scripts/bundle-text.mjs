@@ -1,7 +1,27 @@
 /**
- * The plugins that make the text of the bundle small. Node.js scans the text of every module that it loads, and keeps
+ * The plugins that make the bundle small and quick to load. Node.js scans the text of every module that it loads, and keeps
  * that text in memory.
  */
+
+const BUILT_IN_IMPORT = /^import (?:([\w$]+),? )?(?:(\{.*\}) )?from ("node:.*");$/gm;
+
+/**
+ * Replaces each import of a module of Node.js with a call of `getBuiltinModule`. An `import` evaluates all lazy exports
+ * of the module. For example, the export `WebSocket` of `node:http` loads the whole of undici.
+ */
+const LAZY_BUILT_INS = {
+  name: 'lazy-built-ins',
+  renderChunk(code) {
+    const replaced = code.replaceAll(BUILT_IN_IMPORT, (_line, whole, names, id) =>
+      [whole, names?.replaceAll(' as ', ': ')]
+        .filter(Boolean)
+        .map((target) => `const ${target} = globalThis.process.getBuiltinModule(${id});`)
+        .join(' '),
+    );
+    // No line has moved, so the source map stays valid.
+    return { code: replaced, map: null };
+  },
+};
 
 /** Removes blanks and shortens the names of variables. Functions and classes keep their names, for stack traces. */
 const MINIFY = {
@@ -59,4 +79,4 @@ const ASCII_ONLY = {
   },
 };
 
-export const COMPACT_TEXT = [MINIFY, BREAK_LINES, ASCII_ONLY];
+export const COMPACT_TEXT = [LAZY_BUILT_INS, MINIFY, BREAK_LINES, ASCII_ONLY];
