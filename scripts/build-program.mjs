@@ -35,7 +35,14 @@ const LOADED_ON_USE = [
   'nodemailer',
   'undici',
 ];
-export const UNBUNDLED = [...WITH_OWN_FILES, ...LOADED_ON_USE];
+/** This one is loaded on use with `require`, which the bundler cannot follow. */
+const REQUIRED_ON_USE = ['string-width'];
+export const UNBUNDLED = [...WITH_OWN_FILES, ...LOADED_ON_USE, ...REQUIRED_ON_USE];
+
+/** To Node.js this package offers CommonJS, from which the bundler cannot remove the unused operators. */
+const ES_MODULES = [
+  { find: /^rxjs$/, replacement: path.join(root, 'node_modules/rxjs/dist/esm/index.js') },
+];
 
 export async function buildProgram() {
   const programs = PROGRAMS.map((name) => [name, path.join(src, `io/cli/${name}.ts`)]);
@@ -60,6 +67,7 @@ async function bundle(inputs, outDir, ssr, output = {}) {
     logLevel: 'warn',
     publicDir: false,
     ssr,
+    resolve: { alias: output.preserveModules ? [] : ES_MODULES },
     build: {
       ssr: true,
       outDir,

@@ -4,7 +4,6 @@ import { writeSync } from 'node:fs';
 import { Command, CommanderError } from 'commander';
 import { EXIT } from '#base/exit.ts';
 import { FULL_VERSION } from '#base/version.ts';
-import { freezeStates } from '#state/transaction.ts';
 import { PRIVATE_UMASK } from '#storage/disk/private-files.ts';
 import { commandList, COMMANDS, GROUPS, helpSection } from './command-list.ts';
 import { suggestionFor, withGuessReplaced, withSubcommand } from './first-guesses.ts';
@@ -18,7 +17,6 @@ import { nameUnknownFlagsFirst, withSubcommands } from './shared/subcommands.ts'
 
 // The files that a node and its tools write contain secrets. A umask also covers the files that LevelDB creates.
 process.umask(PRIVATE_UMASK);
-freezeStates(false);
 forgetEmptyVariables(process.env);
 
 const finish = (code: number): void => {
@@ -57,6 +55,9 @@ const LONG_COMMANDS = [
   'oncall shifts',
 ];
 
+/** These commands only ask a node and fold no log, so they need not load the fold to turn off its freezing of states. */
+const CLIENT_COMMANDS = ['alert', 'page', 'reload', 'silence', 'status'];
+
 const program = new Command('tocsin')
   .description('An event-sourced, fault-tolerant alerter.')
   .version(FULL_VERSION, '-V, --version')
@@ -75,6 +76,8 @@ const suggestion = suggestionFor(args, Object.hasOwn(COMMANDS, called));
 // Only the command that the command line names is loaded, as in `tocsin start` or `tocsin help start`. The other
 // commands are empty placeholders, which suffice for the help and for suggestions after a typo.
 const named = args.find((arg) => Object.hasOwn(COMMANDS, arg));
+if (named !== undefined && !CLIENT_COMMANDS.includes(named))
+  (await import('#state/transaction.ts')).freezeStates(false);
 for (const [name, { description, group }] of Object.entries(COMMANDS)) {
   const loaded = name === named ? await LOADERS[name]?.() : undefined;
   const command = loaded ?? new Command(name).description(description);

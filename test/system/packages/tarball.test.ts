@@ -83,7 +83,7 @@ it('has every module of the packages that the program loads on use', async () =>
   const names = new Set((await output('grep', '-rhoP', imports, bundle)).trim().split('\n'));
   expect([...names]).toEqual(expect.arrayContaining(['etcd3', 'level', 'undici']));
   // The AWS client loads its providers only when it needs them.
-  const script = `for (const name of ${JSON.stringify([...names, 'bcryptjs'])}) await import(name);
+  const script = `for (const name of ${JSON.stringify([...names, 'bcryptjs', 'string-width'])}) await import(name);
     const { globSync } = await import('node:fs');
     for (const file of globSync('node_modules/@{aws-sdk,smithy}/*/dist-cjs/**/index.js')) await import('./' + file);
     new (await import('etcd3')).Etcd3().close();

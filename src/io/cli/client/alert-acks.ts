@@ -19,8 +19,6 @@ import {
   type AckRequest,
   type EscalationAnswer,
 } from '#service/api/acks.ts';
-import { accessSchema, ADMINISTRATION_OPERATIONS } from '#service/api/administration.ts';
-import { onCallSchema, SCHEDULE_OPERATIONS } from '#service/api/schedules.ts';
 import { matchesAll } from '#state/match/matching.ts';
 import { ask, printFailure, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
@@ -113,6 +111,8 @@ async function acknowledge(
  * password of a person's `login`. Returns null if the node keeps `--author`, or if the request fails.
  */
 async function askSignedInName(flags: NodeFlags): Promise<string | null> {
+  const { accessSchema, ADMINISTRATION_OPERATIONS } =
+    await import('#service/api/administration.ts');
   const schema = accessSchema.pick({ actor: true, signedIn: true });
   const asked = await ask(withAnswer(ADMINISTRATION_OPERATIONS.access, schema), {}, flags);
   if (!asked.ok || asked.value.signedIn === undefined) return null;
@@ -121,6 +121,7 @@ async function askSignedInName(flags: NodeFlags): Promise<string | null> {
 
 /** Warns if people are configured and the author is none of them. The change is committed, so a failure is ignored. */
 async function warnOfUnknownAuthor(flags: AckFlags, io: Terminals): Promise<void> {
+  const { onCallSchema, SCHEDULE_OPERATIONS } = await import('#service/api/schedules.ts');
   const schema = onCallSchema.pick({ people: true });
   const asked = await ask(withAnswer(SCHEDULE_OPERATIONS.onCall, schema), {}, flags);
   const people = asked.ok ? asked.value.people : [];

@@ -44,7 +44,6 @@ import {
 import { ackCommands, askAcks } from './alert-acks.ts';
 import { closeCommand } from './alert-close.ts';
 import { noteCommands } from './alert-notes.ts';
-import { listPending } from './alert-pending.ts';
 import { askDetails, keepAlertsOfTeam } from './alert-values.ts';
 import { askStaleness } from './stale-alerts.ts';
 import { checkTeam, teamOption, type TeamFlags } from './team-option.ts';
@@ -92,9 +91,10 @@ export function alertCommand(io: CommandIo): Command {
     .addOption(teamOption('alerts'))
     .addOption(zoneOption())
     .addOption(outputOption())
-    .action(async (matchers: readonly Matcher[], flags: ListFlags) =>
-      io.finish(await (flags.pending ? listPending : listAlerts)(matchers, flags, io)),
-    );
+    .action(async (matchers: readonly Matcher[], flags: ListFlags) => {
+      const run = flags.pending ? (await import('./alert-pending.ts')).listPending : listAlerts;
+      io.finish(await run(matchers, flags, io));
+    });
   const add = new Command('add')
     .description('push an alert, as Prometheus does')
     .argument('<labels...>', 'labels of the alert, such as alertname=Down host=h1', collectLabels)

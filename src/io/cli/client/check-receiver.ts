@@ -8,7 +8,7 @@ import { EXIT, type ExitCode } from '#base/exit.ts';
 import { preciseSpanText } from '#base/lib/time/time-text.ts';
 import { RECEIVER_OPERATIONS, type ReceiverTestAnswer } from '#service/api/receivers.ts';
 import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
-import { nodeOptions } from '../shared/client.ts';
+import { nodeOptions, withWebClient } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { collectPairs, type LabelPairs } from '../shared/label-arguments.ts';
 import { Output } from '../shared/render-output.ts';
@@ -37,8 +37,8 @@ export function checkReceiverCommand(io: CommandIo): Command {
     .addOption(outputOption())
     .addHelpText('after', HELP)
     .action(async (name: string, flags: Flags) => io.finish(await checkReceiver(name, flags, io)));
-  const [url, , web] = nodeOptions();
-  return command.addOption(url).addOption(web);
+  const [url] = nodeOptions();
+  return withWebClient(command.addOption(url));
 }
 
 const HELP = `

@@ -4,7 +4,7 @@ import { Command } from 'commander';
 import { z } from 'zod';
 import { EXIT, type ExitCode } from '#base/exit.ts';
 import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
-import { nodeOptions } from '../shared/client.ts';
+import { nodeOptions, withWebClient } from '../shared/client.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { urlOf } from '../shared/failover.ts';
 import { withTextAnswer } from '../shared/node-operations.ts';
@@ -18,12 +18,12 @@ const RELOAD = withTextAnswer(
 );
 
 export function reloadCommand(io: CommandIo): Command {
-  const [url, timeout, web] = nodeOptions();
-  return new Command('reload')
+  const [url, timeout] = nodeOptions();
+  const command = new Command('reload')
     .addOption(url)
     // The node answers only after it has read and committed the file, which takes long for a large configuration.
-    .addOption(timeout.default(60_000, '1m'))
-    .addOption(web)
+    .addOption(timeout.default(60_000, '1m'));
+  return withWebClient(command)
     .addHelpText('after', HELP)
     .action(async (flags: NodeFlags) => io.finish(await reload(flags, io)));
 }

@@ -4,7 +4,6 @@ import { Option } from 'commander';
 import { z } from 'zod';
 import { EXIT } from '#base/exit.ts';
 import { didYouMean } from '#config/nearest.ts';
-import { operationsOfKind } from '#service/api/definitions.ts';
 import { ask, type NodeFlags, type NodeResponse } from '../shared/ask-node.ts';
 import { withAnswer } from '../shared/node-operations.ts';
 
@@ -18,10 +17,11 @@ export function teamOption(what: string): Option {
 }
 
 /** Returns the names of all teams, or of all people. */
-export function askNames(
+export async function askNames(
   kind: 'people' | 'teams',
   flags: NodeFlags,
 ): Promise<NodeResponse<readonly string[]>> {
+  const { operationsOfKind } = await import('#service/api/definitions.ts');
   const namesSchema = z.array(z.object({ name: z.string() }).transform(({ name }) => name));
   return ask(withAnswer(operationsOfKind(kind).list, namesSchema), {}, flags);
 }

@@ -71,7 +71,7 @@ export async function askTool(
   const { args: rest, own } = withoutOwnFlags(args);
   let node: NodeFlags;
   try {
-    node = readNode(own);
+    node = await readNode(own);
   } catch (error) {
     if (!(error instanceof InvalidArgumentError)) throw error;
     return diagnostics.fail(EXIT.usage, error.message);
@@ -206,7 +206,7 @@ async function printAnswer(
 }
 
 /** Parses the flags that say which node to ask, or their environment variables. */
-function readNode(own: ReadonlyMap<string, string>): NodeFlags {
+function readNode(own: ReadonlyMap<string, string>): Promise<NodeFlags> {
   const command = new Command();
   for (const option of historyNodeOptions()) command.addOption(option);
   const args = OWN_FLAGS.flatMap((flag) => (own.has(flag) ? [`${flag}=${own.get(flag)}`] : []));

@@ -56,7 +56,7 @@ export function verifyCommand(io: CommandIo): Command {
       command.error('error: give either data directories or --url, but not both');
     if (directories.length > 0) return io.finish(await verifyDirectories(directories, flags, io));
     try {
-      return io.finish(await verifyMembers(readNodeFlags(command), flags.output, io));
+      return io.finish(await verifyMembers(await readNodeFlags(command), flags.output, io));
     } catch (error) {
       if (!(error instanceof InvalidArgumentError)) throw error;
       return command.error(`error: ${error.message}`);

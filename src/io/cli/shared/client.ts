@@ -11,7 +11,7 @@ import type { NodeFlags } from './failover.ts';
 import { DELAY_MS_MAX, send, textOf, type HttpAnswer } from './http-request.ts';
 import { TOKEN_EXAMPLE, urlOption, webClientOption, type UrlList } from './node-address.ts';
 import { ACCEPT_CODES, errorIn, type NodeError } from './node-errors.ts';
-import { readWebClient, type WebClient } from './web-client.ts';
+import type { WebClient } from './web-client.ts';
 
 /** For the help of a subcommand that has no exit codes of its own. */
 export const CLIENT_EXIT_CODES = `Exit codes:
@@ -155,24 +155,34 @@ function causeOf(error: Error & { readonly code?: string }): string {
   return error.message || (error.code ?? error.name);
 }
 
-/** Returns the flags `--url`, `--timeout` and `--web-client-config`, which all commands that contact a node share. */
-export function nodeOptions(): readonly [url: Option, timeout: Option, web: Option] {
+/** Returns the flags `--url` and `--timeout`. A command that has them also needs {@link withWebClient}. */
+export function nodeOptions(): readonly [url: Option, timeout: Option] {
   return [
     urlOption().argParser(parseUrl),
     envOption('--timeout <duration>', "how long to wait for the node's answer")
       .default(5_000, '5s')
       .argParser(parseTimeout),
-    webClientOption().argParser(parseWebClient),
   ];
 }
 
-/** Adds the flags of {@link nodeOptions} to `command`, and returns the command. */
-export function withNodeOptions(command: Command): Command {
-  for (const option of nodeOptions()) command.addOption(option);
-  return command;
+/** Adds `--web-client-config` to `command`, and returns the command. The action gets the settings in that file. */
+export function withWebClient(command: Command): Command {
+  return command.addOption(webClientOption()).hook('preAction', async () => {
+    const web = await readWebClientFlag(command).catch(({ message }: Error) =>
+      command.error(`error: ${message}`),
+    );
+    const source = command.getOptionValueSource(WEB_CLIENT);
+    if (source !== undefined) command.setOptionValueWithSource(WEB_CLIENT, web, source);
+  });
 }
 
-/** Returns a function that adds a subcommand to `parent`. Each subcommand gets the flags of {@link nodeOptions}. */
+/** Adds `--url`, `--timeout` and `--web-client-config`, which all commands that contact a node share. Returns the command. */
+export function withNodeOptions(command: Command): Command {
+  for (const option of nodeOptions()) command.addOption(option);
+  return withWebClient(command);
+}
+
+/** Returns a function that adds a subcommand to `parent`. Each subcommand gets the flags of {@link withNodeOptions}. */
 export function nodeSubcommands(parent: Command): (name: string, description: string) => Command {
   return (name, description) => withNodeOptions(parent.command(name).description(description));
 }
@@ -200,24 +210,24 @@ export function parseUrl(text: string): string | UrlList {
  * asks a node, so that an invalid environment variable has no effect on reading a data directory. Throws an
  * InvalidArgumentError that names the invalid flag or variable.
  */
-export function readNodeFlags(command: Command): NodeFlags {
-  const read = <T>(key: string, parse: (text: string) => T): T => {
-    const text = command.getOptionValue(key) as string;
-    try {
-      return parse(text);
-    } catch (error) {
-      const option = command.options.find((each) => each.attributeName() === key);
-      const name = command.getOptionValueSource(key) === 'env' ? option?.envVar : option?.long;
-      const shown = JSON.stringify(key === 'url' ? text.replace(/.*@/s, '…@') : text);
-      throw new InvalidArgumentError(`${name} ${shown}: ${(error as Error).message}`);
-    }
-  };
-  const hasWebClient = command.getOptionValue('webClientConfig') !== undefined;
+export async function readNodeFlags(command: Command): Promise<NodeFlags> {
   return {
-    url: read('url', parseUrl),
-    timeout: read('timeout', parseTimeout),
-    webClientConfig: hasWebClient ? read('webClientConfig', parseWebClient) : undefined,
+    url: readFlag(command, 'url', parseUrl),
+    timeout: readFlag(command, 'timeout', parseTimeout),
+    webClientConfig: await readWebClientFlag(command),
   };
+}
+
+function readFlag<T>(command: Command, key: string, parse: (text: string) => T): T {
+  const text = command.getOptionValue(key) as string;
+  try {
+    return parse(text);
+  } catch (error) {
+    const option = command.options.find((each) => each.attributeName() === key);
+    const name = command.getOptionValueSource(key) === 'env' ? option?.envVar : option?.long;
+    const shown = JSON.stringify(key === 'url' ? text.replace(/.*@/s, '…@') : text);
+    throw new InvalidArgumentError(`${name} ${shown}: ${(error as Error).message}`);
+  }
 }
 
 function parseTimeout(text: string): number {
@@ -226,8 +236,16 @@ function parseTimeout(text: string): number {
   throw new InvalidArgumentError('write for example 5s.');
 }
 
-function parseWebClient(file: string): WebClient {
-  const read = readWebClient(file);
-  if (read.ok) return read.value;
-  throw new InvalidArgumentError(read.message);
+/** The key under which Commander keeps the value of `--web-client-config`. */
+const WEB_CLIENT = 'webClientConfig';
+
+/** Reads the file of `--web-client-config`. Its reader, with the YAML parser, is loaded only if a file is named. */
+async function readWebClientFlag(command: Command): Promise<WebClient | undefined> {
+  if (command.getOptionValue(WEB_CLIENT) === undefined) return undefined;
+  const { readWebClient } = await import('./web-client.ts');
+  return readFlag(command, WEB_CLIENT, (file) => {
+    const read = readWebClient(file);
+    if (read.ok) return read.value;
+    throw new InvalidArgumentError(read.message);
+  });
 }

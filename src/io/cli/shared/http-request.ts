@@ -12,11 +12,10 @@ import type {
   IncomingMessage,
   RequestOptions,
 } from 'node:http';
+import type { ConnectionOptions } from 'node:tls';
 import { fileURLToPath } from 'node:url';
-import { KEY_PROOF_HEADER } from '#base/lib/net/key-proof.ts';
 import { BACKUP_KEY_FILE_HEADER, BACKUP_KEY_HEADER } from '#service/api/backup-key.ts';
-import { DIRECT_HINT, readLocalKey } from './local-key.ts';
-import { connectOptions, type WebClient } from './web-client.ts';
+import type { WebClient } from './web-client.ts';
 
 /** The longest wait for a connection, even if the command waits longer for the answer. */
 const CONNECT_MS = 10_000;
@@ -54,6 +53,8 @@ export async function send(url: string, request: HttpRequest): Promise<HttpAnswe
   const first = await sendOnce(url, request);
   const file = keyFileOf(first);
   if (file === null) return first;
+  const { KEY_PROOF_HEADER } = await import('#base/lib/net/key-proof.ts');
+  const { DIRECT_HINT, readLocalKey } = await import('./local-key.ts');
   const proof = first.headers[KEY_PROOF_HEADER.toLowerCase()];
   const read = await readLocalKey({ file, proof, ...first.server });
   if ('problem' in read) return { ...first, keyProblem: read.problem };
@@ -83,7 +84,7 @@ async function sendOnce(
     : process.getBuiltinModule('node:http');
   const json = body === undefined ? undefined : Buffer.from(JSON.stringify(body));
   const sent = request(url, {
-    ...(await connectOptions(url, web)),
+    ...(isTls && (await tlsOptions(url, web))),
     ...(address !== undefined && resolvingTo(address)),
     method,
     signal,
@@ -126,6 +127,17 @@ async function sendOnce(
     clearTimeout(connecting);
     clearTimeout(waiting);
   }
+}
+
+/** Returns the TLS options for connecting to `url`. If `web` names no CA, the CAs of the machine are trusted. */
+async function tlsOptions(url: string, web: WebClient | undefined): Promise<ConnectionOptions> {
+  const { tlsOptionsFor } = await import('#base/lib/net/trusted-roots.ts');
+  const tls = web?.tls ?? {};
+  // If the key is unusable, pass the settings on unchanged. The request then fails with an error that explains why.
+  return tlsOptionsFor(URL.parse(url)?.hostname ?? '', tls).then(
+    ({ host: _host, ...options }) => options,
+    () => tls,
+  );
 }
 
 function resolvingTo(address: string): Pick<RequestOptions, 'family' | 'lookup'> {

@@ -6,7 +6,8 @@
  * width of each cluster is cached, because `string-width` takes microseconds per call.
  */
 
-import stringWidth from 'string-width';
+import { createRequire } from 'node:module';
+import type stringWidth from 'string-width';
 
 const ASCII = /^[ -~]*$/;
 
@@ -46,7 +47,7 @@ const JOINING =
   /[\p{M}\p{Cf}\p{Emoji_Modifier}\p{Regional_Indicator}\u1100-\u11ff\ua960-\ua97f\ud7b0-\ud7ff]/u;
 /** Splits a string into short pieces for the segmenter, whose running time is quadratic in the length of its input. */
 const PIECE = /[ -~]?[^ -~]+|[ -~]/g;
-const segmenter = new Intl.Segmenter();
+let segmenter: Intl.Segmenter | undefined;
 
 type Split = (piece: string) => Iterable<string>;
 
@@ -63,17 +64,21 @@ function* joinedPartsOf(text: string, split: Split): Generator<string> {
 }
 
 function* clustersOf(piece: string): Generator<string> {
+  segmenter ??= new Intl.Segmenter();
   for (const { segment } of segmenter.segment(piece)) yield segment;
 }
 
 const WIDTHS_KEPT_MAX = 20_000;
 const widths = new Map<string, number>();
+let library: { readonly default: typeof stringWidth } | undefined;
 
 function knownWidth(part: string): number {
   let width = widths.get(part);
   if (width === undefined) {
     if (widths.size >= WIDTHS_KEPT_MAX) widths.clear();
-    width = stringWidth(part);
+    // Loaded on first use, because its Unicode tables take a tenth of the time of a command.
+    library ??= createRequire(import.meta.url)('string-width') as NonNullable<typeof library>;
+    width = library.default(part);
     widths.set(part, width);
   }
   return width;

@@ -8,8 +8,7 @@
 
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { ConnectionOptions } from 'node:tls';
-import { tlsOptionsFor, type TlsSettings } from '#base/lib/net/trusted-roots.ts';
+import type { TlsSettings } from '#base/lib/net/trusted-roots.ts';
 import { secretIn } from '#base/lib/secret-files.ts';
 import { decodeText, textProblemLine } from '#base/lib/text/text.ts';
 import { httpConfig, withFilesIn, type HttpConfig } from '#base/schema/http-config.ts';
@@ -59,20 +58,6 @@ export function readWebClient(file: string): ReadWebClient {
   } catch (error) {
     return { ok: false, message: `${file}: ${(error as Error).message}` };
   }
-}
-
-/** Returns the TLS options for connecting to `url`. If `web` names no CA, the CAs of the machine are trusted. */
-export async function connectOptions(
-  url: string,
-  web: WebClient | undefined,
-): Promise<ConnectionOptions> {
-  if (!/^https:/i.test(url)) return {};
-  const tls = web?.tls ?? {};
-  // If the key is unusable, pass the settings on unchanged. The request then fails with an error that explains why.
-  return tlsOptionsFor(URL.parse(url)?.hostname ?? '', tls).then(
-    ({ host: _host, ...options }) => options,
-    () => tls,
-  );
 }
 
 function clientOf(config: HttpConfig): WebClient {
