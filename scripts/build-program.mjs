@@ -9,6 +9,7 @@
 
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
+import { codeSplitting } from './bundle-chunks.mjs';
 import { COMPACT_TEXT } from './bundle-text.mjs';
 import { root } from './prepare.mjs';
 
@@ -49,7 +50,11 @@ export async function buildProgram() {
   const ssr = { noExternal: true, external: UNBUNDLED };
   // Source maps have the comments; those with a licence stay.
   const comments = { legal: true, annotation: false, jsdoc: false };
-  await bundle(programs, path.join(dist, 'io/bundle'), ssr, { comments, plugins: COMPACT_TEXT });
+  await bundle(programs, path.join(dist, 'io/bundle'), ssr, {
+    comments,
+    codeSplitting: codeSplitting(),
+    plugins: COMPACT_TEXT,
+  });
   await bundle(modules(), dist, { external: true }, { preserveModules: true });
 }
 
@@ -77,6 +82,7 @@ async function bundle(inputs, outDir, ssr, output = {}) {
       sourcemap: true,
       rolldownOptions: {
         input: Object.fromEntries(inputs),
+        preserveEntrySignatures: output.preserveModules ? 'strict' : 'allow-extension',
         // Constants stay where they are declared: tests change some of them, to make other builds.
         optimization: { inlineConst: false },
         // Source maps say where the code comes from.
