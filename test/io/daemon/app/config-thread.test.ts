@@ -53,6 +53,15 @@ describe('a configuration thread', () => {
     expect(await thread.ask('redact', '&a')).toBe('&a1');
   });
 
+  it('is not asked to redact the text that the node has redacted at its start', async () => {
+    const { thread } = open();
+    const source = long('api_key: abcdef');
+    await thread.redactAhead(source);
+    expect((await thread.ask('redact', source)).trim()).toBe('api_key: <secret>');
+    expect(await thread.ask('alertmanager', source)).toBe('api_key: abcdef1');
+    expect(await thread.ask('redact', long('a'))).toBe('a2');
+  });
+
   it('that exits or fails rejects its question, and the next one is answered', async () => {
     const { thread } = open();
     const asked = ['dies', 'fails', 'a'].map((about) => thread.ask('redact', long(about)));

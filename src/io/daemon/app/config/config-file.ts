@@ -134,6 +134,11 @@ export class ConfigFile implements NodeConfiguration {
     return this.#command?.config;
   }
 
+  /** The text from which {@link config} was read. */
+  get source(): string | undefined {
+    return this.#command?.source;
+  }
+
   /** Throws a StartupError if the file is invalid. Call it before creating a cluster, which has nothing stored to keep. */
   requireValid(): void {
     if (this.#command === null) throw new StartupError(this.#failedReload?.problems ?? '');

@@ -22,8 +22,8 @@ export const CONFIG_THREAD_LIMITS = {
   /** The thread is ended after this time without a request. */
   idleMs: 10_000,
   /**
-   * A text with up to this many characters is parsed on the main thread, which takes milliseconds. Otherwise every node
-   * would start the thread to redact its configuration for the journal, and that takes a third of a second of a core.
+   * A text with up to this many characters is parsed on the main thread. That takes milliseconds, whereas the
+   * start of the thread takes a fifth of a second of a core.
    */
   shortTextMax: 4_096,
 } as const;
@@ -41,6 +41,7 @@ export class ConfigThread {
   readonly #waiting: Job[] = [];
   #running: Job | null = null;
   #thread: Worker | null = null;
+  #redactedAhead: { readonly source: string; readonly text: string } | null = null;
   #stopIdling: () => void = () => undefined;
 
   /**
@@ -52,8 +53,19 @@ export class ConfigThread {
     this.#clock = clock;
   }
 
+  /**
+   * Redacts a text on the main thread, and keeps the result for later requests. Call it only at startup, while nothing
+   * else needs the event loop. The journal needs that result at every start, which would otherwise start the thread.
+   */
+  async redactAhead(source: string): Promise<void> {
+    const answer = await answerTo({ kind: 'redact', about: source });
+    if ('value' in answer) this.#redactedAhead = { source, text: answer.value as string };
+  }
+
   /** Sends a request to the thread and returns its answer. Rejects if the thread fails. */
   ask<Kind extends keyof Answers>(kind: Kind, about: Subjects[Kind]): Promise<Answers[Kind]> {
+    if (kind === 'redact' && about === this.#redactedAhead?.source)
+      return Promise.resolve(this.#redactedAhead.text as Answers[Kind]);
     // Share the answer only with a waiting request. The running request may have read the file before it changed.
     const same = this.#waiting.find(
       ({ request }) => request.kind === kind && request.about === about,

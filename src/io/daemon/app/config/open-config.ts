@@ -5,21 +5,22 @@ import { hasNodeData } from '../data/node-file.ts';
 import type { DaemonOptions } from '../options.ts';
 import { BUILT_IN } from './built-in.ts';
 import { ConfigFile, type ConfigFileModules } from './config-file.ts';
+import type { ConfigThread } from './config-thread.ts';
 
 /**
  * Reads the configuration at startup. A first start has no stored configuration to keep, so there an invalid file causes
  * a StartupError, before any data is written.
  */
-export function openConfigFile(
+export async function openConfigFile(
   options: DaemonOptions,
-  modules: ConfigFileModules,
+  modules: ConfigFileModules & { readonly thread: Pick<ConfigThread, 'redactAhead'> },
 ): Promise<ConfigFile> {
   const { classicNames, configFile, dataDirectory, externalUrl, shardingFile } = options;
   // Copy the environment, because it is sent to another thread.
   const environment = options.expandsEnv ? { ...process.env } : null;
   const isImplied = configFile === null || options.isConfigImplied === true;
   const isFirstStart = !hasNodeData(dataDirectory);
-  return ConfigFile.open(
+  const file = await ConfigFile.open(
     {
       file: configFile ?? BUILT_IN,
       isImplied,
@@ -31,6 +32,8 @@ export function openConfigFile(
     modules,
     { isFirstStart },
   );
+  if (file.source !== undefined) await modules.thread.redactAhead(file.source);
+  return file;
 }
 
 export function logSetupAddress(externalUrl: string, logger: Logger): void {
