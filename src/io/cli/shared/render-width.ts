@@ -8,6 +8,7 @@
 
 import { createRequire } from 'node:module';
 import type stringWidth from 'string-width';
+import { onFirstUse } from '#base/lib/on-first-use.ts';
 
 const ASCII = /^[ -~]*$/;
 
@@ -47,7 +48,7 @@ const JOINING =
   /[\p{M}\p{Cf}\p{Emoji_Modifier}\p{Regional_Indicator}\u1100-\u11ff\ua960-\ua97f\ud7b0-\ud7ff]/u;
 /** Splits a string into short pieces for the segmenter, whose running time is quadratic in the length of its input. */
 const PIECE = /[ -~]?[^ -~]+|[ -~]/g;
-let segmenter: Intl.Segmenter | undefined;
+const segmenter = onFirstUse(() => new Intl.Segmenter());
 
 type Split = (piece: string) => Iterable<string>;
 
@@ -64,21 +65,21 @@ function* joinedPartsOf(text: string, split: Split): Generator<string> {
 }
 
 function* clustersOf(piece: string): Generator<string> {
-  segmenter ??= new Intl.Segmenter();
-  for (const { segment } of segmenter.segment(piece)) yield segment;
+  for (const { segment } of segmenter().segment(piece)) yield segment;
 }
 
 const WIDTHS_KEPT_MAX = 20_000;
 const widths = new Map<string, number>();
-let library: { readonly default: typeof stringWidth } | undefined;
+/** Loading the library with its Unicode tables takes a tenth of the time of a command. */
+const library = onFirstUse(
+  () => createRequire(import.meta.url)('string-width') as { readonly default: typeof stringWidth },
+);
 
 function knownWidth(part: string): number {
   let width = widths.get(part);
   if (width === undefined) {
     if (widths.size >= WIDTHS_KEPT_MAX) widths.clear();
-    // Loaded on first use, because its Unicode tables take a tenth of the time of a command.
-    library ??= createRequire(import.meta.url)('string-width') as NonNullable<typeof library>;
-    width = library.default(part);
+    width = library().default(part);
     widths.set(part, width);
   }
   return width;

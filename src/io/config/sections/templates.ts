@@ -10,7 +10,7 @@ import { setImmediate } from 'node:timers/promises';
 import { isFields, Scalar, type Fields, type Path, type Value } from '#base/schema/tree.ts';
 import { annotationErrorOf, firstExcess } from '#base/template/alert-texts.ts';
 import { DEFAULT_TEMPLATES } from '#base/template/default-texts.ts';
-import { DEFAULTS } from '#base/template/defaults.ts';
+import { defaultTemplates } from '#base/template/defaults.ts';
 import { TemplateError } from '#base/template/errors.ts';
 import { positionOf } from '#base/template/parse/ast.ts';
 import { surveyOf, type Survey } from '#base/template/survey.ts';
@@ -103,7 +103,7 @@ export function warnOfRouteLabel(reader: Reader, text: string, path: Path): void
   if (!text.includes('{{')) return;
   try {
     const { calls, definitions } = surveyOf({ name: '', text });
-    const call = calls.find(({ name }) => !definitions.has(name) && !DEFAULTS.has(name));
+    const call = calls.find(({ name }) => !definitions.has(name) && !defaultTemplates().has(name));
     if (call === undefined || !reader.isDefinition) return;
     const message = `calls the template "${call.name}", and is left out: a route of the API cannot use template files`;
     reader.warning(path, message, 'write the text of the template here');

@@ -11,7 +11,7 @@ import type { Delivery } from '#base/ports/notifier.ts';
 import type { Clock } from '#base/ports/system.ts';
 import type { Spend } from '#base/template/alert-texts.ts';
 import { allowanceOf, Budget } from '#base/template/budget.ts';
-import { DEFAULTS } from '#base/template/defaults.ts';
+import { defaultTemplates } from '#base/template/defaults.ts';
 import { TemplateError } from '#base/template/errors.ts';
 import { TEMPLATE_LIMITS } from '#base/template/limits.ts';
 import type { OnCallData } from '#base/template/on-call-data.ts';
@@ -223,7 +223,7 @@ export function notificationTexts(
   let title: string | undefined;
   const replacement = (type: 'text' | 'html', { message }: TemplateError): string => {
     const link = Tocsin?.ackURL === undefined ? '' : ` Acknowledge: ${Tocsin.ackURL}`;
-    title ??= cutText(DEFAULTS.text(SUMMARY, dot(), context), SUMMARY_PART_MAX);
+    title ??= cutText(defaultTemplates().text(SUMMARY, dot(), context), SUMMARY_PART_MAX);
     const text = `${title} (${cutText(message, SUMMARY_PART_MAX)})${link}`;
     return type === 'html' ? escapeHtml(text) : text;
   };
@@ -303,7 +303,7 @@ function withRouteLabels(
   const render = routeLabelRenderer(RouteLabels, dot, (name) => ({
     // A route label defined through the API may use only the default templates. A template file may hold a secret,
     // which an API user must not be able to print.
-    templates: defined.has(name) ? DEFAULTS : templatesOf(templates),
+    templates: defined.has(name) ? defaultTemplates() : templatesOf(templates),
     context: { ...context, allowance: defined.has(name) ? ofDefinition : ofFile },
   }));
   const rendered = Object.keys(RouteLabels).flatMap((name) => {

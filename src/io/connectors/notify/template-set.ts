@@ -6,9 +6,10 @@
  * one in the log.
  */
 
+import { onFirstUse } from '#base/lib/on-first-use.ts';
 import type { Clock } from '#base/ports/system.ts';
 import { DEFAULT_TEMPLATES } from '#base/template/default-texts.ts';
-import { DEFAULTS } from '#base/template/defaults.ts';
+import { defaultTemplates } from '#base/template/defaults.ts';
 import { TemplateError } from '#base/template/errors.ts';
 import { isBlank, type Definition } from '#base/template/parse/ast.ts';
 import { summaryTemplates } from '#base/template/summary-texts.ts';
@@ -49,7 +50,7 @@ export async function prepareTemplates(
 }
 
 export function templatesOf(files: readonly TemplateFile[] | undefined): Templates {
-  if (files === undefined) return DEFAULTS;
+  if (files === undefined) return defaultTemplates();
   const known = byFiles.get(files);
   if (known !== undefined) return known;
   const defaults = DEFAULT_TEMPLATES.map((source) => templatesOfFile(source));
@@ -86,13 +87,9 @@ export function callsOnlyDefault(setting: string, files = NO_FILES): boolean {
   return ![name, ...partsOf(definition)].some((each) => isRedefined(files, each));
 }
 
-let parsedDefaults: Definitions | undefined;
-
-function defaultDefinitions(): Definitions {
-  return (parsedDefaults ??= new Map(
-    DEFAULT_TEMPLATES.flatMap((source) => [...templatesOfFile(source)]),
-  ));
-}
+const defaultDefinitions = onFirstUse(
+  (): Definitions => new Map(DEFAULT_TEMPLATES.flatMap((source) => [...templatesOfFile(source)])),
+);
 
 /** Returns the names of the default templates that a definition calls, directly or not. */
 function partsOf(definition: Definition | undefined): readonly string[] {

@@ -72,7 +72,8 @@ function documentOf(file: WebFile): (c: Context<HttpEnv>) => Response {
 }
 
 /** Responds with a file in the smallest encoding that the client accepts. */
-function sent(c: Context<HttpEnv>, { body, brotli, gzip, type }: WebFile): Response {
+function sent(c: Context<HttpEnv>, file: WebFile): Response {
+  const { brotli, gzip, type } = file;
   const accepted = c.req.header('accept-encoding') ?? '';
   c.header('Content-Type', type);
   c.header('Vary', 'Accept-Encoding');
@@ -84,7 +85,7 @@ function sent(c: Context<HttpEnv>, { body, brotli, gzip, type }: WebFile): Respo
     c.header('Content-Encoding', name);
     return c.body(bytes);
   }
-  return c.body(body);
+  return c.body(file.body);
 }
 
 /** Whether an `Accept-Encoding` header allows `encoding`. A weight of 0, as in `br;q=0`, forbids it. */

@@ -8,6 +8,7 @@ import { readFile as readBytes } from 'node:fs/promises';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { gunzip, gunzipSync } from 'node:zlib';
+import { onFirstUse } from '#base/lib/on-first-use.ts';
 import type { WebApp, WebFile } from '#base/ports/ui.ts';
 
 const TYPES: Readonly<Record<string, string>> = {
@@ -54,14 +55,18 @@ async function readManualFile(folder: string, name: string): Promise<WebFile | n
 }
 
 /**
- * Reads one file in all available encodings. The build keeps most files only in compressed form, so the plain body is
- * decompressed here.
+ * Reads one file in all available encodings. The build keeps most files only in compressed form. Browsers accept that
+ * form, so the plain body is decompressed only when a client needs it.
  */
 function readFile(file: string): WebFile {
   const gzip = existsSync(`${file}.gz`) ? bytesOf(`${file}.gz`) : null;
+  const plain = gzip === null ? bytesOf(file) : null;
+  const body = onFirstUse(() => plain ?? new Uint8Array(gunzipSync(gzip as Uint8Array)));
   return {
     type: TYPES[path.extname(file)] ?? 'application/octet-stream',
-    body: gzip === null ? bytesOf(file) : new Uint8Array(gunzipSync(gzip)),
+    get body() {
+      return body();
+    },
     gzip,
     brotli: existsSync(`${file}.br`) ? bytesOf(`${file}.br`) : null,
   };

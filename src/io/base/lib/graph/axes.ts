@@ -1,5 +1,6 @@
 /** Chooses the ticks of a graph's axes, and their labels. Times are epoch milliseconds. */
 
+import { onFirstUse } from '../on-first-use.ts';
 import { dateText } from '../text/date-text.ts';
 import { roundStep, snapToStep } from './numbers.ts';
 
@@ -26,8 +27,10 @@ function multiples(step: number, [low, high]: Extent): readonly number[] {
   return Array.from({ length }, (_, i) => snapToStep((first + i) * step, step));
 }
 
-const COMPACT = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 14 });
-const EXACT = new Intl.NumberFormat('en', { maximumSignificantDigits: 14 });
+const compactFormat = onFirstUse(
+  () => new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 14 }),
+);
+const exactFormat = onFirstUse(() => new Intl.NumberFormat('en', { maximumSignificantDigits: 14 }));
 
 /** Returns three to eight round values in a range. A label keeps all its digits, so that 99.991 and 99.992 differ. */
 export function valueTicks([low, high]: Extent): readonly Tick[] {
@@ -37,7 +40,7 @@ export function valueTicks([low, high]: Extent): readonly Tick[] {
     value,
     hasExponent && value !== 0
       ? value.toExponential()
-      : (step >= 1_000 ? COMPACT : EXACT).format(value),
+      : (step >= 1_000 ? compactFormat() : exactFormat()).format(value),
   ]);
 }
 

@@ -16,7 +16,9 @@ export function countedWithCommas(
 
 /** Returns the number with commas between thousands: `12,000`. */
 export function withCommas(count: number): string {
-  return count.toLocaleString('en-US');
+  // The first call of `toLocaleString` loads ICU's locale data, which takes 15 ms.
+  if (!Number.isSafeInteger(count)) return count.toLocaleString('en-US');
+  return String(count).replace(/\B(?=(\d{3})+$)/g, ',');
 }
 
 /** Formats a size in decimal units, such as `512 B`, `12.3 kB` or `4.5 MB`. */

@@ -22,7 +22,8 @@ const UTC: MachineZone = { name: 'UTC', rules: null };
 
 export function machineZone(tz: string | undefined = process.env['TZ']): MachineZone {
   const name = tz?.replace(/^:/, '') ?? LOCALTIME;
-  if (isZoneName(name)) return { name, rules: findZone(name)?.rules ?? null };
+  // Looking up the default path as the name of a zone would load ICU's zones in vain.
+  if (name !== LOCALTIME && isZoneName(name)) return { name, rules: findZone(name)?.rules ?? null };
   const rules = name.startsWith('/') ? rulesInFile(name) : null;
   return rules === null ? UTC : { name: name === LOCALTIME ? 'Local' : name, rules };
 }
