@@ -61,6 +61,13 @@ it('a node with an email receiver loads nodemailer before its first mail', async
   expect(await packagesLoadedFor(email)).toEqual(['nodemailer']);
 });
 
+it('a node loads the packages for SNS and for a SOCKS5 proxy before its first notification', async () => {
+  const keys = 'sigv4: {region: eu-west-1, access_key: a, secret_key: b}';
+  const proxy = "http_config: {proxy_url: 'socks5://127.0.0.1:9'}";
+  const sns = `sns_configs: [{api_url: 'http://127.0.0.1:9/', topic_arn: t, ${keys}, ${proxy}}]`;
+  expect(await packagesLoadedFor(sns)).toEqual(['@aws-sdk', '@smithy', 'socks']);
+});
+
 it('alert ls loads none of the large packages', async () => {
   const coverage = await scratch();
   const args = [MAIN, 'alert', 'ls', '--url', 'http://127.0.0.1:1'];

@@ -6,6 +6,13 @@ import { HttpClientError } from './errors.ts';
 /** SOCKS5 gives the length of a user or a password in one byte. */
 const CREDENTIAL_BYTES_MAX = 255;
 
+/** Starts to load the package if these settings, as JSON, may lead through a SOCKS5 proxy. */
+export function preloadSocksFor(settings: string): void {
+  // If the load fails, the attempt to connect reports the error.
+  if (/socks5|"proxy_from_environment":true/i.test(settings))
+    import('socks').catch(() => undefined);
+}
+
 /**
  * Asks the proxy on `socket` to connect to `host`. The proxy resolves the name. To end the wait after a timeout or an
  * abort, destroy the socket.

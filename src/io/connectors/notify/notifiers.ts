@@ -8,6 +8,7 @@
 import { KeptConnections } from '#base/http-client/kept-connections.ts';
 import { endTokenRequests } from '#base/http-client/oauth2.ts';
 import type { ReusableConnection } from '#base/http-client/reusable-connection.ts';
+import { preloadSocksFor } from '#base/http-client/socks.ts';
 import { Canceller } from '#base/lib/cancellation.ts';
 import { runInSlices } from '#base/lib/long-work.ts';
 import type { Interactive } from '#base/ports/answers.ts';
@@ -109,6 +110,8 @@ export function createNotifiers(
       ]),
     ),
     preload: (receivers) => {
+      for (const { integrations } of receivers)
+        for (const { settings } of integrations) preloadSocksFor(settings);
       for (const integration of INTEGRATIONS) {
         if (integration.preload === undefined) continue;
         const isUsed = receivers.some(({ integrations }) =>

@@ -4,9 +4,12 @@ export type Nodemailer = Awaited<ReturnType<typeof importParts>>;
 
 let loading: Promise<Nodemailer> | undefined;
 
-/** Resolves to the parts of nodemailer that Tocsin uses. Only the first call loads them. */
+/** Resolves to the parts of nodemailer that Tocsin uses. A failed load is tried again at the next call. */
 export function loadNodemailer(): Promise<Nodemailer> {
-  return (loading ??= importParts());
+  return (loading ??= importParts().catch((error: unknown) => {
+    loading = undefined;
+    throw error;
+  }));
 }
 
 /** Imports one part after the other, so that the event loop runs between them. */

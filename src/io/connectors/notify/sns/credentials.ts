@@ -1,12 +1,13 @@
 /**
  * Gets the AWS credentials for an SNS receiver: the keys in its settings, or else whatever the providers of the AWS SDK
- * find. If the settings name a role, it is assumed with those credentials. The SDK is loaded on first use.
+ * find. If the settings name a role, it is assumed with those credentials. Only a node with such a receiver loads the SDK.
  *
  * Temporary credentials are cached and renewed shortly before they expire. If the renewal fails, they are used until
  * they expire. Other credentials are fetched for each attempt. `http_config` never applies to requests to the metadata
  * service of the machine or the container.
  */
 
+import { createRequire } from 'node:module';
 import type * as providers from '@aws-sdk/credential-providers';
 import { HttpClientError } from '#base/http-client/errors.ts';
 import { printable } from '#base/http-client/redaction.ts';
@@ -100,6 +101,17 @@ export async function awsLogin(settings: SnsSettings, clock: Clock): Promise<Aws
     },
     forget: () => [ownKey, roleKey].forEach((key) => temporary.forget(key)),
   };
+}
+
+/** Loads the packages that find credentials and sign a request. It sends no request. */
+export async function loadAwsPackages(): Promise<void> {
+  await import('@smithy/core/config');
+  await import('@smithy/core/serde');
+  await import('@smithy/signature-v4');
+  await loadSdk();
+  // The SDK would load this part of itself only when it first assumes a role.
+  const sdkFile = createRequire(import.meta.url).resolve('@aws-sdk/credential-providers');
+  createRequire(sdkFile)('@aws-sdk/nested-clients/sts');
 }
 
 function loadSdk(): Promise<Sdk> {

@@ -12,7 +12,7 @@ import type { Integration } from '../integration.ts';
 import type { NotificationTexts } from '../notification-texts.ts';
 import { readableFrom } from '../readable-message.ts';
 import { withAwsDefaults } from './aws-defaults.ts';
-import { awsLogin, type AwsLogin } from './credentials.ts';
+import { awsLogin, loadAwsPackages, type AwsLogin } from './credentials.ts';
 import { publication } from './publication.ts';
 import { snsSchema, type SnsSettings } from './schema.ts';
 import { signed } from './sigv4.ts';
@@ -58,6 +58,7 @@ const dialogue = httpDialogue<SnsSettings & { readonly login?: AwsLogin }>({
  */
 export const sns: Integration<SnsSettings> = {
   ...dialogue,
+  preload: loadAwsPackages,
   send: async (delivery, given, context, signal) => {
     let settings: SnsSettings;
     let login: AwsLogin;
