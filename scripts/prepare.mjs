@@ -134,6 +134,7 @@ function sourceListing() {
     'scripts/build.mjs',
     'scripts/build-program.mjs',
     'scripts/build-web.mjs',
+    'scripts/bundle-chunks.mjs',
     'scripts/bundle-text.mjs',
     ...filesBelow('scripts/manual'),
   ];
