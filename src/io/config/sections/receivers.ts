@@ -81,6 +81,7 @@ const KNOWN_KEYS = [
 const PERSON_FIELDS = { ...IDENTITY_FIELDS, shift_notice: shiftNoticeField, bundle: maybe(flag) };
 const PERSON_KEYS = KNOWN_KEYS.toSpliced(2, 0, ...Object.keys(PERSON_FIELDS));
 
+const nameField = name(LIMITS.name);
 const afterField = maybe(period);
 const sendAcknowledgedField = maybe(flag);
 
@@ -94,7 +95,7 @@ export function receiverFields(labels: LabelFields, section: 'receivers' | 'peop
     return [type + SUFFIX, maybe(list(each))] as const;
   });
   return fields({
-    name: name(LIMITS.name),
+    name: nameField,
     labels: maybe(labels.labels),
     ...(section === 'people' && PERSON_FIELDS),
     ...Object.fromEntries(integrations),
@@ -178,7 +179,7 @@ function readReceiver(value: Fields, path: Path, context: Context): Receiver {
     if (key === 'after' || key === 'urgency') refusePersonKey(reader, path, key);
     else reader.unknownKey(path, key, known);
   }
-  const receiverName = reader.read(name(LIMITS.name), value['name'], [...path, 'name']) ?? '';
+  const receiverName = reader.read(nameField, value['name'], [...path, 'name']) ?? '';
   const items = SCHEMAS.flatMap((schema) => {
     const key = schema.type + SUFFIX;
     return reader
@@ -223,7 +224,8 @@ function readLabels(
   receiverName: string,
 ): Pick<Receiver, 'labels'> {
   const at = [...path, 'labels'];
-  const pairs = reader.read(maybe(reader.labels.labels), value['labels'], at) ?? [];
+  if ((value['labels'] ?? null) === null) return {};
+  const pairs = reader.read(reader.labels.labels, value['labels'], at) ?? [];
   if (pairs.some(([key, text]) => key === 'name' && text !== receiverName)) {
     const message = `is ignored, because the label name is always "${receiverName}"`;
     reader.warning([...at, 'name'], message, 'remove it');
