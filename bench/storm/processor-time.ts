@@ -3,13 +3,13 @@
  * compare builds.
  */
 
-import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { execFile, type ChildProcess } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { Cluster, type Member } from '../cluster/members.ts';
-import { cpuSeconds, inScratch, pause } from '../cluster/process.ts';
+import { cpuSeconds, inScratch, pause, until } from '../cluster/process.ts';
 import { pushAlerts } from './load.ts';
 import { Receiver } from './receiver.ts';
 import { notifying } from './rows.ts';
@@ -24,10 +24,8 @@ const MS_PER_TICK = 10;
 const GIVE_UP_MS = 60_000;
 /** The wait for a node to finish the work of its start, or to record its last deliveries. */
 const SETTLE_MS = 1_000;
-/** The wait before a reload. A real reload comes long after the start, when the worker threads of the start have ended. */
-const QUIET_MS = 15_000;
-/** The wait for the work that follows a reload, such as recording it in the journal. */
-const AFTER_RELOAD_MS = 3_000;
+/** The wait for the work that follows a start or a reload, such as recording the configuration in the journal. */
+const JOURNAL_MS = 4_000;
 
 /** Returns the processor time of all threads of a new node, from the first push until all groups have been notified. */
 export function stormCpuMs(main: string): Promise<number> {
@@ -67,16 +65,25 @@ export function reloadCpuMs(main: string): Promise<number> {
   return withNode(
     main,
     async ({ child, url }, receiver, folder) => {
-      await pause(QUIET_MS);
+      // A real reload comes long after the start, when the worker threads of the start have ended.
+      await pause(JOURNAL_MS);
+      await until(() => !hasWorkerThread(child), 250);
       const edited = manyReceivers(receiver.url).replace('?team=0', '?team=edited');
       await writeFile(path.join(folder, 'tocsin.yml'), edited);
       const before = cpuSeconds(child);
       const answer = await fetch(`${url}/-/reload`, { method: 'POST' });
       if (!answer.ok) throw new Error(`the reload failed: ${await answer.text()}`);
-      await pause(AFTER_RELOAD_MS);
+      await pause(JOURNAL_MS);
       return (cpuSeconds(child) - before) * 1_000;
     },
     manyReceivers,
+  );
+}
+
+function hasWorkerThread({ pid }: ChildProcess): boolean {
+  const tasks = `/proc/${pid}/task`;
+  return readdirSync(tasks).some(
+    (task) => readFileSync(`${tasks}/${task}/comm`, 'utf8') === 'WorkerThread\n',
   );
 }
 
