@@ -19,6 +19,8 @@ import {
 export const CONFIG_THREAD_LIMITS = {
   /** The heap limit of the thread in megabytes: about twenty times what the largest configuration needs. */
   heapMb: 1_024,
+  /** The limit of its young generation in megabytes. A larger one adds 20 MB to the node's peak, and saves no time. */
+  youngMb: 12,
   /** The thread is ended after this time without a request. */
   idleMs: 10_000,
   /**
@@ -112,7 +114,10 @@ export class ConfigThread {
 
   #start(program: URL): Worker {
     const thread = new Worker(program, {
-      resourceLimits: { maxOldGenerationSizeMb: CONFIG_THREAD_LIMITS.heapMb },
+      resourceLimits: {
+        maxOldGenerationSizeMb: CONFIG_THREAD_LIMITS.heapMb,
+        maxYoungGenerationSizeMb: CONFIG_THREAD_LIMITS.youngMb,
+      },
       // The thread takes no options of the process. V8 still applies `--max-old-space-size` to every thread.
       execArgv: [],
     });
