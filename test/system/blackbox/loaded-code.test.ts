@@ -35,8 +35,8 @@ it('alert ls loads under 600 kB of the bundle, no other package, and neither TLS
   const { bytes, listing, urls } = await loadedIn(coverage);
   expect(urls).toContain('node:http');
   expect(urls.filter((url) => /node_modules|undici|^node:tls$/.test(url))).toEqual([]);
-  expect(bytes, listing).toBeGreaterThan(0);
-  expect(bytes, listing).toBeLessThan(600_000);
+  expect(bytes).toBeGreaterThan(0);
+  expect(bytes, `loaded:\n${listing}`).toBeLessThan(600_000);
 });
 
 it('a node with a long file loads under 4.5 MB of the bundle, and starts no worker thread', async () => {
@@ -49,6 +49,6 @@ it('a node with a long file loads under 4.5 MB of the bundle, and starts no work
   expect(await daemon.kill('SIGTERM')).toBe(0);
   const { bytes, listing, threads } = await loadedIn(coverage);
   expect(threads).toBe(1);
-  expect(bytes, listing).toBeGreaterThan(0);
-  expect(bytes, listing).toBeLessThan(4_500_000);
+  expect(bytes).toBeGreaterThan(0);
+  expect(bytes, `loaded:\n${listing}`).toBeLessThan(4_500_000);
 });
