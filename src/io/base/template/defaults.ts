@@ -1,7 +1,10 @@
-/** The default templates, parsed once. */
+/** The default templates, parsed once, on first use. */
 
-import { onFirstUse } from '../lib/on-first-use.ts';
 import { DEFAULT_TEMPLATES } from './default-texts.ts';
 import { Templates } from './templates.ts';
 
-export const defaultTemplates = onFirstUse(() => Templates.parse(DEFAULT_TEMPLATES));
+let parsed: Templates | undefined;
+
+export function defaultTemplates(): Templates {
+  return (parsed ??= Templates.parse(DEFAULT_TEMPLATES));
+}
