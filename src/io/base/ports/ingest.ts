@@ -49,6 +49,18 @@ export interface Ingest {
    * false if no reading was accepted. A malformed reading does not affect the others.
    */
   offer(readings: Observe, lost: OnReadingsLost): boolean;
+  /** Returns which readings may wait before they are offered. Returns null if none may, because the node is not ready. */
+  waitRule?(): WaitRule | null;
+}
+
+/** Says which readings may wait until a second after the rule was made. */
+export interface WaitRule {
+  /** The log index of the state when the rule was made. `mayWait` always uses the newest state. */
+  readonly index: number;
+  /** False if the node knows of input or entries that the state lacks. They may change the answers. */
+  readonly isCurrent: boolean;
+  /** `id` is negative for a new series. `time` is the timestamp of the reading, or `NO_TIME`. */
+  mayWait(id: number, value: number, time: number): boolean;
 }
 
 /** Readings that were offered and lost. */

@@ -1,13 +1,16 @@
 /**
- * Collects readings into `observe` commands. A command is passed to the node when it is full, or after a delay. The
- * delay is a few milliseconds for a poll, and up to a quarter of a second for a steady stream.
+ * Collects readings into `observe` commands. A command is passed to the node when it is full, or after a delay.
  *
- * Each reading is either offered to the node exactly once or counted as dropped. Adding a reading costs only three
- * array writes.
+ * The readings of a steady stream wait for up to a second, if the node's `WaitRule` says that they can fire or resolve no
+ * alert. Any other reading *hurries* the batch: all its readings are passed on within milliseconds, in their order. A poll
+ * always hurries its batch, and so does the first reading of a stream that was quiet.
+ *
+ * Each reading is either offered to the node exactly once or counted as dropped. In a flood, adding a reading costs only
+ * three array writes.
  */
 
 import { loggedTime, NOW_SECONDS } from '#base/lib/time/point-time.ts';
-import type { Ingest, OnReadingsLost } from '#base/ports/ingest.ts';
+import type { Ingest, OnReadingsLost, WaitRule } from '#base/ports/ingest.ts';
 import type { Clock } from '#base/ports/system.ts';
 import { NO_TIME, timesField, type Observe } from '#commands/input/observe.ts';
 import type { IngestCounters } from './ingest-counters.ts';
@@ -39,7 +42,18 @@ export class ReadingBatch {
   /** The index of each new series name in the command's `names`. A repeated name is listed once. */
   readonly #positions = new Map<string, number>();
   #nameLength = 0;
-  #cancelFlush: (() => void) | null = null;
+  #cancelTimer: (() => void) | null = null;
+  #isHurried = false;
+  /** Whether the latest command filled up within a period. Then no reading is tested, because none would wait long. */
+  #isFlooded = false;
+  /** The node's rule, once a reading has needed it. It is asked for again after each flush and each review. */
+  #rule: WaitRule | null = null;
+  /** The log index of the oldest state by which a waiting reading was last tested. */
+  #testedIndex = -1;
+  /** When the waiting readings must be passed on, in monotonic milliseconds. */
+  #waitsUntilMs = 0;
+  /** When the backlog of hurried commands will be gone, in monotonic milliseconds. See {@link BURST_MS}. */
+  #backlogUntilMs = -Infinity;
   /** When the latest command was passed to the node, in monotonic milliseconds. */
   #flushedAtMs = -Infinity;
   /** The generation of series to which the ids belong. */
@@ -71,7 +85,7 @@ export class ReadingBatch {
     this.#values[this.#count] = value;
     this.#seconds[this.#count] = seconds;
     this.#count++;
-    if (this.#count === 1 && this.#cancelFlush === null) this.#flushSoon();
+    if (!this.#isHurried) this.#schedule(id, value, seconds);
     if (this.#count === this.#ids.length) this.#growOrFlush();
   }
 
@@ -101,11 +115,15 @@ export class ReadingBatch {
 
   /** Offers the collected readings to the node. */
   flush(): void {
-    this.#cancelFlush?.();
-    this.#cancelFlush = null;
+    this.#cancelTimer?.();
+    this.#cancelTimer = null;
+    this.#isHurried = false;
+    this.#rule = null;
     if (this.#count === 0 && this.#positions.size === 0) return;
     const { clock, ingest, ingestCounters } = this.#modules;
-    this.#flushedAtMs = clock.monotonicMs();
+    const nowMs = clock.monotonicMs();
+    this.#isFlooded = this.#count === READINGS_MAX && nowMs - this.#flushedAtMs < PERIOD_MS;
+    this.#flushedAtMs = nowMs;
     const observe = this.#takeAll();
     ingestCounters.receive(observe.ids.length);
     ingest.offer(observe, this.#lose);
@@ -119,7 +137,7 @@ export class ReadingBatch {
     const id = this.#idOf(name);
     if (id < 0) {
       this.#indexOf(name);
-      if (this.#cancelFlush === null) this.#flushSoon();
+      if (!this.#isHurried) this.#hurry();
     }
     return id;
   }
@@ -145,17 +163,70 @@ export class ReadingBatch {
     this.#values.set(values);
   }
 
-  #flushSoon(): void {
-    this.#cancelFlush = this.#modules.clock.after(this.#delayMs(), () => this.flush());
+  /** Sets the timer for a reading that has just been added. */
+  #schedule(id: number, value: number, seconds: number): void {
+    if (this.#isPoll || this.#isFlooded) return this.#hurry();
+    this.#rule ??= this.#modules.ingest.waitRule?.() ?? null;
+    if (this.#rule?.mayWait(id, value, loggedTime(seconds)) !== true) return this.#hurry();
+    if (this.#cancelTimer !== null) return;
+    const nowMs = this.#modules.clock.monotonicMs();
+    if (nowMs - this.#flushedAtMs >= WAIT_MS) return this.#hurry();
+    this.#waitsUntilMs = nowMs + this.#restOf(WAIT_MS);
+    this.#testedIndex = this.#rule.index;
+    this.#waitOn();
   }
 
-  #delayMs(): number {
+  /** Sets the timer to the end of the wait, or to the next review if that comes first. */
+  #waitOn(): void {
+    const leftMs = this.#waitsUntilMs - this.#modules.clock.monotonicMs();
+    const reviewMs = this.#restOf(PERIOD_MS);
+    if (leftMs <= reviewMs) return this.#setTimer(Math.max(0, leftMs), () => this.flush());
+    this.#setTimer(reviewMs, () => (this.#mayAllWait() ? this.#waitOn() : this.flush()));
+  }
+
+  /** Tests the waiting readings again, because a reload or the readings of another member may have changed the state. */
+  #mayAllWait(): boolean {
+    const { ingest } = this.#modules;
+    const rule = (this.#rule = ingest.waitRule?.() ?? null);
+    if (rule?.isCurrent !== true || ingest.seriesGeneration() !== this.#generation) return false;
+    if (rule.index === this.#testedIndex) return true;
+    this.#testedIndex = rule.index;
+    for (let i = 0; i < this.#count; i++) {
+      const time = loggedTime(this.#seconds[i] as number);
+      if (!rule.mayWait(this.#ids[i] as number, this.#values[i] as number, time)) return false;
+    }
+    return true;
+  }
+
+  /** Flushes the whole batch soon. */
+  #hurry(): void {
+    this.#isHurried = true;
+    this.#setTimer(this.#hurriedDelayMs(), () => this.flush());
+  }
+
+  #hurriedDelayMs(): number {
+    if (this.#isPoll) return SHORT_DELAY_MS;
+    const nowMs = this.#modules.clock.monotonicMs();
+    const sinceFlushMs = nowMs - this.#flushedAtMs;
+    const backlogMs = Math.min(Math.max(0, this.#backlogUntilMs - nowMs), BURST_MS + WAIT_MS);
+    this.#backlogUntilMs = nowMs + backlogMs + WAIT_MS;
+    const wasQuiet = this.#cancelTimer === null && sinceFlushMs >= PERIOD_MS;
+    if (!wasQuiet && (backlogMs > BURST_MS || this.#isFlooded)) return this.#restOf(PERIOD_MS);
+    return Math.max(SHORT_DELAY_MS, GAP_MS - sinceFlushMs);
+  }
+
+  /** Returns the time until the wall clock reaches the next multiple of `periodMs`. */
+  #restOf(periodMs: number): number {
     const { clock } = this.#modules;
-    const wasQuiet = clock.monotonicMs() - this.#flushedAtMs >= PERIOD_MS;
-    if (this.#isPoll || wasQuiet) return SHORT_DELAY_MS;
-    const restMs = PERIOD_MS - (clock.now() % PERIOD_MS);
+    const restMs = periodMs - (clock.now() % periodMs);
     // A timer can fire a little early. The period that it has ended must not get a second command.
-    return restMs > SHORT_DELAY_MS ? restMs : PERIOD_MS;
+    const hasEnded = clock.monotonicMs() + restMs - this.#flushedAtMs <= SHORT_DELAY_MS;
+    return hasEnded ? periodMs : restMs;
+  }
+
+  #setTimer(delayMs: number, task: () => void): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = this.#modules.clock.after(delayMs, task);
   }
 
   #indexOf(name: string): number {
@@ -248,14 +319,29 @@ const READINGS_MIN = 32;
  */
 const NAMES_LENGTH_MAX = 1024 * 1024;
 
-/** How long the readings of a poll wait for more readings. So do the first readings of a stream that was quiet. */
+/** How long a hurried batch waits for more readings, such as the rest of a sender's write. */
 const SHORT_DELAY_MS = 5;
 
+/** The least time between a command of a stream and its next hurried command. */
+const GAP_MS = 25;
+
 /**
- * A steady stream makes one command in each period, unless a command fills up sooner. An entry costs every member
- * messages, a sync and a fold, however few readings it has.
+ * The longest wait of readings that may wait. An entry costs every member messages, a sync and a fold, however few readings
+ * it has.
  *
- * Periods end at multiples of this length on the wall clock. So all members pass on their readings at the same moment,
- * and their commands share one entry. The leader waits up to 25 ms for them, which makes 250 ms in all.
+ * Waits end at multiples of this length on the wall clock. So all members pass on their readings at the same moment,
+ * and their commands share one entry. The leader waits up to 25 ms for them, and the whole delay stays below a second.
+ */
+const WAIT_MS = 900;
+
+/**
+ * A stream that is hurried all the time makes one command in each period, unless a command fills up sooner. Waiting readings
+ * are reviewed at the end of each period. Periods end at multiples of their length, as waits do.
  */
 const PERIOD_MS = 225;
+
+/**
+ * Each hurried command adds {@link WAIT_MS} to a backlog, which shrinks as time passes. While the backlog is longer than
+ * this, hurried commands wait for the end of the period. So about ten commands in a row are quick, and then one a second.
+ */
+const BURST_MS = 10_000;

@@ -6,7 +6,7 @@
  */
 
 import type { PagingCopy } from '#base/ports/alone.ts';
-import type { OnReadingsLost, Proposed } from '#base/ports/ingest.ts';
+import type { OnReadingsLost, Proposed, WaitRule } from '#base/ports/ingest.ts';
 import type { MembershipAnswer, MembershipChange } from '#base/ports/membership.ts';
 import type { AppliedListener, LogTime, NodeHandle, KeptView, View } from '#base/ports/node.ts';
 import type { NodeStatus, RefusedPeer } from '#base/ports/status.ts';
@@ -102,6 +102,10 @@ export class NodeProxy implements NodeHandle {
     if (this.#node !== null) return this.#node.offer(readings, lost);
     lost({ code: 'not-leader', count: readings.ids.length, sample: OUTSIDE });
     return false;
+  }
+
+  waitRule(): WaitRule | null {
+    return this.#node?.waitRule?.() ?? null;
   }
 
   shed(count: number): string | null {

@@ -13,7 +13,7 @@
 
 import { lagText } from '#base/lib/text/lag-text.ts';
 import type { PagingCopy } from '#base/ports/alone.ts';
-import type { OnReadingsLost, Proposed } from '#base/ports/ingest.ts';
+import type { OnReadingsLost, Proposed, WaitRule } from '#base/ports/ingest.ts';
 import type { JournalPeers } from '#base/ports/journal-copies.ts';
 import type {
   JoinAnswer,
@@ -35,6 +35,7 @@ import { isShadowCluster, joinProblem } from '#log/cluster-id.ts';
 import { isLaterEpoch } from '#log/epoch.ts';
 import type { NodeId, RaftStatus } from '#raft/types.ts';
 import { hasPending } from '#state/time/gaps.ts';
+import { waitTestOf } from '#views/conditions/waiting-readings.ts';
 import { NOT_STORED } from './alone/lone-pager.ts';
 import { memberStatuses } from './cluster/member-status.ts';
 import { ELECTION_TICKS, HEARTBEAT_TICKS } from './consensus/raft-driver.ts';
@@ -185,6 +186,14 @@ export class Node implements NodeHandle, PeerReceiver {
     if (refusal === null) return this.#parts.admission.admitReadings(readings, lost);
     lost({ code: refusal.code, count: readings.ids.length, sample: refusal.message });
     return false;
+  }
+
+  waitRule(): WaitRule | null {
+    if (!this.ready()) return null;
+    const { machine, proposer } = this.#parts;
+    const index = machine.appliedIndex;
+    const isCurrent = proposer.isIdle && this.#modules.log.lastIndex <= index;
+    return { index, isCurrent, mayWait: waitTestOf(machine, this.time().at) };
   }
 
   shed(count: number): string | null {
