@@ -23,6 +23,7 @@ import { CarbonLines, type CarbonLinesModules, type CarbonLinesOptions } from '.
 import { PrefixCutter } from './metric-prefix.ts';
 import { PickleFrames, PickleWork } from './pickle-frames.ts';
 import { CarbonStream, piecesOf, ReadingTurns, type ReadLines } from './reading-turns.ts';
+import { RestingConnections } from './resting.ts';
 import { SeriesTable } from './series-table.ts';
 import { BACKLOG, closeWhenRead, until, untilNothingArrives } from './stopping.ts';
 
@@ -320,8 +321,9 @@ interface Senders {
 function senders(
   { connectionsMax = CARBON_CONNECTIONS_MAX, idleMs = IDLE_MS }: CarbonOptions,
   { turns }: Readers,
-  { clock, logger }: CarbonModules,
+  { clock, logger, machineClock = clock }: CarbonModules,
 ): Senders {
+  const resting = new RestingConnections(machineClock);
   const connections = new Set<Socket>();
   // The connections that have been idle for `idleMs`, longest idle first.
   const idle = new Set<Socket>();
@@ -354,6 +356,7 @@ function senders(
       idle.delete(socket);
       turns.add(stream, piecesOf(decode(chunk)), read);
     });
+    resting.add(socket);
     // Probe whether the close was clean. Node.js reports a reset that arrives together with data as a normal end, but
     // an empty write then fails. The write also fails if this node has closed first, because the sender may then have
     // closed in the middle of a line.
