@@ -6,7 +6,7 @@
  * that thread a dozen times.
  */
 
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import type { Clock } from '#base/ports/system.ts';
 
 const CHECK_EVERY_MS = 2_000;
@@ -35,7 +35,8 @@ export class Descriptors {
     try {
       // Read the limit each time, because it can be changed for a running process.
       const limit = currentLimit();
-      const open = readdirSync('/proc/self/fd').length;
+      // Since Linux 6.2, the size of the folder is the number of its files. Listing thousands of them takes milliseconds.
+      const open = statSync('/proc/self/fd').size || readdirSync('/proc/self/fd').length;
       this.#free = limit === null ? null : Math.max(0, limit - open);
     } catch (error) {
       this.#free = isExhausted(error) ? 0 : null;

@@ -102,11 +102,16 @@ function hasOtherSources({ config }: State): boolean {
 /** How many alerts are sampled. The table is ordered by hash, so its first alerts are a fair sample. */
 const SAMPLED_MAX = 512;
 
+/** Caches the estimate for each table of alerts, because the leader asks at every tick. */
+const knownExtraRows = new WeakMap<State['alerts'], number>();
+
 /**
  * Estimates how many extra rows of capacity the large alerts of checks use. Their full size shows in the heap only
  * after a snapshot is loaded.
  */
 function extraRowsIn(alerts: State['alerts']): number {
+  const known = knownExtraRows.get(alerts);
+  if (known !== undefined) return known;
   let [sampled, extraRows] = [0, 0];
   for (const directory of Object.values(alerts.directories)) {
     for (const { rows } of Object.values(directory)) {
@@ -115,7 +120,9 @@ function extraRowsIn(alerts: State['alerts']): number {
       for (const alert of rows) if (alert.origin !== null) extraRows += extraRowsOf(alert);
     }
   }
-  return (extraRows * alerts.size) / Math.max(1, sampled);
+  const estimate = (extraRows * alerts.size) / Math.max(1, sampled);
+  knownExtraRows.set(alerts, estimate);
+  return estimate;
 }
 
 /**
