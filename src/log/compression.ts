@@ -1,12 +1,13 @@
 /**
- * Replaces the plain file of a closed segment with its compressed form, and later that file with the form by series.
+ * Replaces the plain file of a closed segment with its compressed form, and either of these files with the form by series.
  *
  * At every moment, at least one file of the segment is complete and durable. A new file is read back and compared
  * before it replaces the old file, so a fault of the compressor or the disk is detected.
  */
 
+import { joined } from './by-series/file.ts';
 import { isSameBytes } from './by-series/numbers.ts';
-import type { SegmentRef } from './closed-segment.ts';
+import type { LoadedSegment, SegmentRef } from './closed-segment.ts';
 import type { LogModules, Repacked } from './disk.ts';
 import { IMAGE_BYTES_MAX, pack, unpacksTo } from './packed.ts';
 import { nameOf, readOrNothing, UNFINISHED, UNREADABLE, withFile } from './segment-file.ts';
@@ -35,25 +36,35 @@ export function forCompression(modules: LogModules, pause?: () => Promise<void>)
   };
 }
 
-/** Writes the compressed file beside the plain file. Returns its size. */
+/** Writes the compressed file beside the plain file. */
 export async function writePacked(
-  { header }: SegmentRef,
+  segment: SegmentRef,
   image: Uint8Array,
   modules: LogModules,
-): Promise<number> {
+): Promise<SegmentRef> {
+  const { header } = segment;
   const isRight = (written: Uint8Array): Promise<boolean> => unpacksTo(written, image, modules);
   const size = await writeChecked(nameOf(header, true), pack(image, modules), isRight, modules);
   await modules.disk.syncDirectory();
-  return size;
+  return { ...segment, packed: true, bytes: size };
 }
 
-/** Computes the form by series of a compressed segment, and writes nothing. */
+/** Computes the form by series of a closed segment, and writes nothing. `load` reads a segment that is still plain. */
 export async function repackedFile(
   segment: SegmentRef | undefined,
-  { disk, repack }: LogModules,
+  modules: LogModules,
+  load: (plain: SegmentRef) => Promise<LoadedSegment>,
 ): Promise<Repacked> {
-  if (repack === undefined || segment?.packed !== true || segment.isBySeries === true)
+  const { disk, repack } = modules;
+  if (repack === undefined || segment === undefined || segment.isBySeries === true)
     return { outcome: 'postponed' };
+  if (!segment.packed) {
+    // The ordinary compression meets the same error later, and reports it.
+    const file = await load(segment)
+      .then(({ image }) => packedInMemory(image, modules))
+      .catch(() => null);
+    return file === null ? { outcome: 'postponed' } : repack(file);
+  }
   const bytes = await withFile(disk, nameOf(segment.header, true), async (file) =>
     readOrNothing(file, 0, Math.min(await file.size(), IMAGE_BYTES_MAX)),
   ).catch((error: unknown) => error as Error);
@@ -64,7 +75,13 @@ export async function repackedFile(
   return bytes.length === 0 ? { outcome: 'damaged', problem: UNREADABLE } : repack(bytes);
 }
 
-/** Replaces the compressed file of a segment. Both files have the same name, so one rename does that. */
+/** Returns the bytes that {@link writePacked} would write, or null if they do not unpack to `image`. */
+async function packedInMemory(image: Uint8Array, modules: LogModules): Promise<Uint8Array | null> {
+  const file = joined(await Array.fromAsync(pack(image, modules)));
+  return (await unpacksTo(file, image, modules)) ? file : null;
+}
+
+/** Writes the form by series of a segment. It has the name of the compressed file, so one rename replaces that file. */
 export async function writeRepacked(
   segment: SegmentRef,
   bytes: Uint8Array,
@@ -72,9 +89,11 @@ export async function writeRepacked(
 ): Promise<SegmentRef> {
   const isRight = (written: Uint8Array): boolean => isSameBytes(written, bytes);
   await writeChecked(nameOf(segment.header, true), [bytes], isRight, modules);
-  // If the rename is not durable, a crash brings back the old file, which is whole too.
-  await modules.disk.syncDirectory().catch(() => undefined);
-  return { ...segment, bytes: bytes.length, isBySeries: true };
+  // If the rename is not durable, a crash brings back the compressed file, which is whole too. But a plain file is
+  // removed next.
+  const synced = modules.disk.syncDirectory();
+  await (segment.packed ? synced.catch(() => undefined) : synced);
+  return { ...segment, packed: true, bytes: bytes.length, isBySeries: true };
 }
 
 /**

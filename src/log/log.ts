@@ -75,10 +75,10 @@ export interface Log {
    */
   compressClosed(pause?: () => Promise<void>): Promise<CompressionReport>;
   /**
-   * Replaces the compressed segment with this sequence number by its form by series, if that is smaller. Earlier
+   * Replaces the closed segment with this sequence number by its form by series, if that is smaller. Earlier
    * releases cannot read that form. Appends, pruning and closing do not wait while the new file is computed.
    */
-  repack(sequence: number): Promise<Repacked>;
+  repack(sequence: number, pause?: () => Promise<void>): Promise<Repacked>;
   /**
    * Durably records that the log again holds everything it has acknowledged. Does nothing if the log is not healing.
    */

@@ -231,15 +231,17 @@ export class SegmentedLog implements Log {
     return report;
   }
 
-  async repack(sequence: number): Promise<Repacked> {
-    const segment = this.#segments.find(({ header }) => header.sequence === sequence);
-    const result = await repackedFile(segment, this.#modules);
+  async repack(sequence: number, pause?: () => Promise<void>): Promise<Repacked> {
+    const segment = this.#segments.slice(0, -1).find(({ header }) => header.sequence === sequence);
+    const modules = forCompression(this.#modules, pause);
+    const result = await repackedFile(segment, modules, (plain) =>
+      this.#takeTurn(() => this.#loadFromDisk(this.#segments.indexOf(plain), modules)),
+    );
     if (segment === undefined || result.outcome !== 'repacked') return result;
     return this.#takeTurn(async () => {
-      // The segment may have been dropped meanwhile. Writing its file then would bring it back.
+      // The segment may have been dropped or compressed meanwhile. Writing its file then would bring it back.
       if (this.#isClosed || !this.#segments.includes(segment)) return { outcome: 'postponed' };
-      const written = await writeRepacked(segment, result.bytes, this.#modules);
-      this.#segments = this.#segments.map((each) => (each === segment ? written : each));
+      await this.#replace(segment, await writeRepacked(segment, result.bytes, this.#modules));
       return result;
     });
   }
@@ -252,10 +254,7 @@ export class SegmentedLog implements Log {
     await this.#upkeep;
     await this.#marking;
     if (this.#failure !== undefined) return;
-    await this.#guard(async () => {
-      await this.#mark.close();
-      await this.#active.close();
-    });
+    await this.#guard(() => this.#mark.close().then(() => this.#active.close()));
   }
 
   #checkOpen(): void {
@@ -449,11 +448,9 @@ export class SegmentedLog implements Log {
   }
 
   async #load(position: number): Promise<LoadedSegment> {
-    const segment = itemAt(this.#segments, position);
-    if (this.#loaded?.header.sequence !== segment.header.sequence) {
-      this.#loaded = await this.#loadFromDisk(position);
-    }
-    return this.#loaded;
+    const { sequence } = itemAt(this.#segments, position).header;
+    if (this.#loaded?.header.sequence === sequence) return this.#loaded;
+    return (this.#loaded = await this.#loadFromDisk(position));
   }
 
   async #loadFromDisk(position: number, modules = this.#modules): Promise<LoadedSegment> {
@@ -480,13 +477,16 @@ export class SegmentedLog implements Log {
     if (position === -1) return undefined;
     const { image } = await this.#loadFromDisk(position, modules);
     if (this.#failure !== undefined) throw this.#failure;
-    const bytes = await writePacked(segment, image, modules);
-    const packed: SegmentRef = { ...segment, packed: true, bytes };
+    return this.#replace(segment, await writePacked(segment, image, modules));
+  }
+
+  /** Lists the new file of a segment, and removes its plain file. Returns the new size, as `#compress` does. */
+  async #replace(segment: SegmentRef, packed: SegmentRef): Promise<number | undefined> {
     const isKept = this.#segments.includes(segment);
     this.#segments = this.#segments.map((each) => (each === segment ? packed : each));
     // If a snapshot replaced the segment meanwhile, remove the new file. The plain file is retired in a later turn.
-    await removeSegments([isKept ? segment : packed], modules);
-    return isKept ? bytes : undefined;
+    if (!segment.packed) await removeSegments([isKept ? segment : packed], this.#modules);
+    return isKept ? packed.bytes : undefined;
   }
 
   async #takeTurn<T>(work: () => Promise<T>): Promise<T> {

@@ -78,7 +78,7 @@ it('the file gets smaller under the same name, and a restart finds the same entr
     await log.repack(9),
   ];
 
-  // Only a compressed segment is packed, and only once.
+  // Only a closed segment is packed, and only once.
   expect(outcomes.map(({ outcome }) => outcome)).toEqual([
     'repacked',
     'postponed',
@@ -188,3 +188,60 @@ it.for([
     expect([undefined, FILES.get(name)]).toContainEqual(disk.files().get(name));
   },
 );
+
+describe('a segment that is still plain', () => {
+  /** A log with two plain closed segments. The disk operation number `step` of what follows meets `fault`. */
+  async function plainLog(step = 0, fault: DiskFault = { kind: 'power-off' }, modules = {}) {
+    const steps: DiskOperation[] = [];
+    let isPacking = false;
+    const disk = createSimulatedDisk({
+      fault: (operation) => (isPacking && steps.push(operation) === step ? fault : undefined),
+    });
+    const first = await open(disk);
+    for (const entry of WRITTEN) await first.append({ entries: [entry] });
+    await first.close();
+    const log = await open(disk, modules);
+    isPacking = true;
+    return { disk, log, steps };
+  }
+
+  it('is packed by series with one new file, and its plain file is removed', async () => {
+    const { disk, log, steps } = await plainLog();
+    const plain = log.segments()[1]?.file;
+
+    expect((await log.repack(2)).outcome).toBe('repacked');
+
+    expect(steps.filter(({ kind }) => kind === 'create')).toHaveLength(1);
+    expect(await disk.list()).not.toContain(plain);
+    expect((await contentOf(log)).map(show)).toEqual(WRITTEN.map(show));
+    const restarted = await expectWholeLog(disk.afterPowerCut({ kind: 'everything' }));
+    expect(restarted.segments()[1]?.isBySeries).toBe(true);
+  });
+
+  it('loses nothing by a power cut or an error at any step, and can be compressed afterwards', async () => {
+    const whole = await plainLog();
+    await whole.log.repack(2);
+    for (let step = 1; step <= whole.steps.length; step++) {
+      const cut = await plainLog(step);
+      void cut.log.repack(2);
+      await cut.disk.whenOff;
+      for (const loss of LOSSES) await expectWholeLog(cut.disk.afterPowerCut(loss));
+
+      const { disk, log } = await plainLog(step, { kind: 'error', code: 'EIO', bytesWritten: 300 });
+      await log.repack(2).catch(() => undefined);
+      await log.compressClosed();
+      expect(log.segments().map(({ compressed }) => compressed)).toEqual([true, true, false]);
+      await expectWholeLog(disk.afterPowerCut({ kind: 'everything' }));
+    }
+  });
+
+  it('can be compressed while its packing is slow', async () => {
+    const { disk, log } = await plainLog(0, undefined, {
+      repack: (file: Uint8Array) => log.compressClosed().then(() => repack(file, BROTLI)),
+    });
+
+    expect((await log.repack(2)).outcome).toBe('postponed');
+
+    await expectWholeLog(disk.afterPowerCut({ kind: 'everything' }));
+  });
+});

@@ -305,7 +305,11 @@ export class Housekeeping {
       if (this.#isFarBehind) this.#take(this.#point());
       this.#isFarBehind = false;
       this.#enforceRetention();
-      this.#compress();
+      // Shutdown does not wait for packing. If it takes until the next round, that round compresses the segment.
+      void this.#repacking
+        .packPlain(this.#pace.begin(COMPRESSION_PAUSES, () => this.#isAwaited()))
+        .catch((error: Error) => this.#tryLater('segment not packed by series', error))
+        .then(() => this.#compress());
       if (!this.#stopped) this.#nextRound(ROUND_MS);
     });
   }

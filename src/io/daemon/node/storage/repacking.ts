@@ -1,10 +1,10 @@
 /**
- * Chooses which compressed segments are packed by series, and when. It works through them in the background, one at a
+ * Chooses which closed segments are packed by series, and when. It works through them in the background, one at a
  * time and newest first, because most queries are about the last days.
  */
 
 import type { Logger } from '#base/ports/system.ts';
-import type { Log } from '#log/log.ts';
+import type { Log, SegmentInfo } from '#log/log.ts';
 
 const MIB = 1024 * 1024;
 /**
@@ -35,45 +35,63 @@ export class Repacking {
     this.#modules = modules;
   }
 
-  /** Packs some segments, unless the last round is still running. Rejects if the disk fails. */
-  async runRound(): Promise<void> {
+  /** Packs some compressed segments, unless packing is still running. Rejects if the disk fails. */
+  runRound(): Promise<void> {
+    return this.#runAlone(() => this.#packNewest());
+  }
+
+  /**
+   * Packs a segment that is still plain, so that its compressed form is never written. It does nothing if several plain
+   * segments wait, because compression frees their space sooner. Rejects if the disk fails.
+   */
+  packPlain(pause: () => Promise<void>): Promise<void> {
+    return this.#runAlone(async () => {
+      const { isAllowed, log } = this.#modules;
+      const [plain, other] = log.segments().filter((each) => each.closed && !each.compressed);
+      if (plain === undefined || other !== undefined || this.#hasWarnedOfMemory) return;
+      if (isAllowed(plain.bytes)) await this.#pack(plain, pause);
+    });
+  }
+
+  async #runAlone(work: () => Promise<void>): Promise<void> {
     if (this.#isRunning) return;
     this.#isRunning = true;
     try {
-      await this.#packNewest();
+      await work();
     } finally {
       this.#isRunning = false;
     }
   }
 
   async #packNewest(): Promise<void> {
-    const { isAllowed, log, logger } = this.#modules;
+    const { isAllowed, log } = this.#modules;
     const waiting = log
       .segments()
       .filter(({ compressed, isBySeries }) => compressed && !isBySeries);
     this.#kept = new Set(waiting.map((it) => it.sequence).filter((it) => this.#kept.has(it)));
     let spentBytes = 0;
-    for (const { bytes, file, sequence } of waiting.toReversed()) {
-      if (spentBytes >= ROUND_BYTES_MAX || !isAllowed(bytes)) return;
-      if (this.#kept.has(sequence)) continue;
-      spentBytes += Math.max(bytes, FILE_BYTES_MIN);
-      const result = await log.repack(sequence);
-      if (result.outcome === 'repacked') {
-        logger.debug('segment packed by series', {
-          file,
-          before: bytes,
-          after: result.bytes.length,
-        });
-      } else if (result.outcome !== 'postponed') this.#kept.add(sequence);
-      if (result.outcome === 'damaged') {
-        logger.error('history damaged', { problem: `log/${file}: ${result.problem}` });
-      } else if (result.outcome === 'failed') {
-        logger.warn('segment not packed by series', { file, problem: result.problem, hint: HINT });
-      } else if ('lackingBytes' in result && !this.#hasWarnedOfMemory) {
-        this.#hasWarnedOfMemory = true;
-        const problem = `packing waits for ${Math.ceil(result.lackingBytes / MIB)} MiB more memory; raise the memory limit`;
-        logger.warn('segment not packed by series', { file, problem, hint: HINT });
-      }
+    for (const segment of waiting.toReversed()) {
+      if (spentBytes >= ROUND_BYTES_MAX || !isAllowed(segment.bytes)) return;
+      if (this.#kept.has(segment.sequence)) continue;
+      spentBytes += Math.max(segment.bytes, FILE_BYTES_MIN);
+      await this.#pack(segment);
+    }
+  }
+
+  async #pack({ bytes, file, sequence }: SegmentInfo, pause?: () => Promise<void>): Promise<void> {
+    const { log, logger } = this.#modules;
+    const result = await log.repack(sequence, pause);
+    if (result.outcome === 'repacked') {
+      logger.debug('segment packed by series', { file, before: bytes, after: result.bytes.length });
+    } else if (result.outcome !== 'postponed') this.#kept.add(sequence);
+    if (result.outcome === 'damaged') {
+      logger.error('history damaged', { problem: `log/${file}: ${result.problem}` });
+    } else if (result.outcome === 'failed') {
+      logger.warn('segment not packed by series', { file, problem: result.problem, hint: HINT });
+    } else if ('lackingBytes' in result && !this.#hasWarnedOfMemory) {
+      this.#hasWarnedOfMemory = true;
+      const problem = `packing waits for ${Math.ceil(result.lackingBytes / MIB)} MiB more memory; raise the memory limit`;
+      logger.warn('segment not packed by series', { file, problem, hint: HINT });
     }
   }
 }

@@ -9,12 +9,16 @@ const FULL_BYTES = 6_000_000;
 
 /** A log of `count` compressed segments and an open segment. `outcomes` has the segments that are not packed. */
 function nodeWith(count: number, outcomes: Readonly<Record<number, Repacked>> = {}) {
-  const node = { isAllowed: true, tried: [] as number[], logged: [] as string[] };
+  const node = { isAllowed: true, plainCount: 0, tried: [] as number[], logged: [] as string[] };
   const bySeries = new Set<number>();
   const segmentOf = (sequence: number): SegmentInfo => {
     const closed = sequence <= count;
     const range = { firstIndex: sequence, lastIndex: sequence, bytes: FULL_BYTES };
-    const form = { closed, compressed: closed, isBySeries: bySeries.has(sequence) };
+    const form = {
+      closed,
+      compressed: sequence <= count - node.plainCount,
+      isBySeries: bySeries.has(sequence),
+    };
     return { file: `${sequence}.logz`, sequence, ...range, ...form };
   };
   const note = (message: string): void => void node.logged.push(message);
@@ -34,7 +38,11 @@ function nodeWith(count: number, outcomes: Readonly<Record<number, Repacked>> = 
     await Promise.all([repacking.runRound(), repacking.runRound()]);
     return node.tried.splice(0);
   };
-  return { node, round };
+  const packPlain = async (): Promise<readonly number[]> => {
+    await repacking.packPlain(async () => undefined);
+    return node.tried.splice(0);
+  };
+  return { node, round, packPlain };
 }
 
 it('each round packs a few segments, newest first, until all are packed', async () => {
@@ -74,4 +82,22 @@ it('a lack of memory is reported once, and the segment is tried again', async ()
 
   expect([await round(), await round()]).toEqual([[1], [1]]);
   expect(node.logged).toEqual(['segment not packed by series']);
+});
+
+it.each([
+  [0, []],
+  [1, [3]],
+  [2, []],
+])('with %d plain segments, %j is packed before it is compressed', async (plainCount, tried) => {
+  const { node, packPlain } = nodeWith(3);
+  node.plainCount = plainCount;
+
+  expect(await packPlain()).toEqual(tried);
+});
+
+it('after a lack of memory, plain segments are compressed first', async () => {
+  const { node, packPlain } = nodeWith(1, { 1: { outcome: 'postponed', lackingBytes: 1 } });
+  node.plainCount = 1;
+
+  expect([await packPlain(), await packPlain()]).toEqual([[1], []]);
 });
