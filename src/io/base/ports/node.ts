@@ -147,6 +147,8 @@ export interface NodeObserver {
    * Called when a limit refused `count` new series, alerts or silences. For `memory`, `count` may be any kind of input.
    */
   refused?(limit: StateLimitName, count: number): void;
+  /** Called when this node has answered the refreshes of `count` alerts from memory. */
+  remembered?(count: number): void;
   /** Called when a decision of this node omitted `count` alerts because of a limit. */
   omitted?(limit: 'group-size', count: number): void;
   /** Called when this node starts to transfer leadership because it is unfit to lead. */

@@ -209,6 +209,7 @@ export function createMetrics(options: MetricsOptions, registry = new Registry()
       countEntry(entry, counts, watched?.isServing() === true ? alertmanager : null);
     },
     refused: (limit, count) => refused.inc({ limit }, count),
+    remembered: (count) => counts.alertsRemembered.inc(count),
     omitted: (limit, count) => omitted.inc({ limit }, count),
     transferring: (reason) => counts.transfers.inc({ reason }),
     snapshotTaken: ({ tookMs }: SnapshotWritten) => counts.snapshot.observe(tookMs / 1000),
@@ -311,6 +312,10 @@ function counters({ integrations, limits }: MetricsOptions, metrics: MetricSet) 
     alertsReceived: metrics.counter(
       'tocsin_alerts_received_total',
       'Valid alerts pushed to this node through API v2.',
+    ),
+    alertsRemembered: metrics.counter(
+      'tocsin_alerts_answered_from_memory_total',
+      'Repeated alerts that this node answered from memory, before their new end was in the log.',
     ),
     alertsInvalid: metrics.counter(
       'tocsin_alerts_invalid_total',

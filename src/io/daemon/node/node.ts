@@ -3,7 +3,8 @@
  * through these stages: propose → persist and replicate → commit → fold → decide.
  *
  * Guarantees:
- * - A proposal is answered only after its entry is durable on a majority and folded on this node.
+ * - A proposal is answered only after its entry is durable on a majority and folded on this node. The exception is a
+ *   refresh of pushed alerts whose loss could do no harm: see proposals/remembered-ends.ts.
  * - Only committed entries are folded.
  * - Only the leader makes decisions.
  *
@@ -125,9 +126,9 @@ export class Node implements NodeHandle, PeerReceiver {
   }
 
   /**
-   * Stops the node. It waits briefly for notifications in progress, transfers leadership, gives up its vote if the
-   * other members need that, stops accepting input, and takes a last snapshot. The caller that opened the log and the
-   * snapshot store must close them. Safe to call twice.
+   * Stops the node. It writes the remembered ends, waits briefly for notifications in progress, transfers leadership,
+   * gives up its vote if the other members need that, stops accepting input, and takes a last snapshot. The caller that
+   * opened the log and the snapshot store must close them. Safe to call twice.
    */
   stop(): Promise<void> {
     return (this.#stopped ??= this.#stop());
@@ -136,6 +137,7 @@ export class Node implements NodeHandle, PeerReceiver {
   async #stop(): Promise<void> {
     if (this.#phase === 'failed') return;
     const recordsWritten = this.#parts.lonePager.stop();
+    this.#parts.rememberedEnds.stop();
     this.#parts.departures.announce();
     this.#parts.decider.stop();
     // Wait for attempts that are still being appended, and send them. Otherwise their outcome would be unknown.
@@ -387,11 +389,11 @@ export class Node implements NodeHandle, PeerReceiver {
     if (logTime.clock.now() > machine.appliedAt) void proposer.proposeOwn([{ kind: 'clock' }]);
   }
 
-  /** Resolves when every proposal is applied or refused, or after {@link DRAIN_MS}. */
+  /** Resolves when every proposal is applied or refused and the remembered ends are written, or after {@link DRAIN_MS}. */
   async #waitUntilIdle(): Promise<void> {
     const { clock } = this.#modules;
     const until = clock.monotonicMs() + DRAIN_MS;
-    while (!this.#parts.proposer.isIdle) {
+    while (!this.#parts.proposer.isIdle || !this.#parts.rememberedEnds.isIdle) {
       if (this.#hasFailed() || clock.monotonicMs() > until) return;
       await new Promise<void>((resolve) => clock.after(5, resolve));
     }
@@ -414,6 +416,7 @@ export class Node implements NodeHandle, PeerReceiver {
     if (this.#hasFailed()) return;
     this.#parts.readIndex.askIfUnknown();
     this.#parts.lonePager.tick();
+    this.#parts.rememberedEnds.tick();
     this.#parts.proposer.tick();
     this.#parts.fitness.tick(lateMs);
     this.#parts.health.tick();

@@ -44,6 +44,7 @@ import type { NodeModules, NodeOptions } from './options.ts';
 import type { ProposalQueue } from './proposals/proposals.ts';
 import type { LeadershipView } from './proposals/proposer-modules.ts';
 import type { Proposer } from './proposals/proposer.ts';
+import type { RememberedEnds } from './proposals/remembered-ends.ts';
 import type { Requests } from './proposals/requests.ts';
 import type { WaitingNames } from './proposals/waiting-names.ts';
 import type { CatchUp } from './storage/catch-up.ts';
@@ -80,6 +81,7 @@ export interface NodeParts {
 
   readonly budget: MemoryBudget;
   readonly waitingNames: WaitingNames;
+  readonly rememberedEnds: RememberedEnds;
   readonly admission: Admission;
   readonly alertCapacity: AlertCapacity;
   readonly seriesExpiry: SeriesExpiry;

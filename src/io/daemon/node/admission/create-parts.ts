@@ -17,7 +17,10 @@ import { SeriesExpiry } from './series-expiry.ts';
 export function createAdmission(
   context: PartsContext,
   earlier: Pick<NodeParts, 'cluster' | 'logTime' | 'machine' | 'proposer' | 'queue'>,
-): Pick<NodeParts, 'budget' | 'waitingNames' | 'admission' | 'alertCapacity' | 'seriesExpiry'> {
+): Pick<
+  NodeParts,
+  'budget' | 'waitingNames' | 'rememberedEnds' | 'admission' | 'alertCapacity' | 'seriesExpiry'
+> {
   const { modules, parts, proposeOwn, state } = context;
   const { cluster, logTime, machine, proposer, queue } = earlier;
   const { clock, logger, observer, vitals } = modules;
@@ -61,9 +64,13 @@ export function createAdmission(
     now: () => ({ at: shared.time().at, offsetMs: logTime.clientOffsetMs() }),
     readIndex: () => parts().readIndex.ask(clock),
     isLeading: () => parts().leadership.isLeading(),
+    isReady: () => parts().leadership.leader !== null && parts().leadership.isReady(),
     clock,
     propose: (commands) => proposer.propose(commands),
+    onRemembered: (count) => observer.remembered?.(count),
   });
+  const rememberedEnds = pushes.remembered;
+  machine.onFolded((entry, after) => rememberedEnds.folded(entry, after));
   const admission = new Admission(shared, {
     isPruning: () => parts().housekeeping.isPruning(),
     isDiskFull: () => parts().housekeeping.reserve.isFull(),
@@ -82,5 +89,5 @@ export function createAdmission(
     now: () => logTime.clock.now(),
     propose: proposeOwn,
   });
-  return { budget, waitingNames, admission, alertCapacity, seriesExpiry };
+  return { budget, waitingNames, rememberedEnds, admission, alertCapacity, seriesExpiry };
 }

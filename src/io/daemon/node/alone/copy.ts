@@ -43,6 +43,8 @@ export interface CopyModules extends Pick<AdmissionContext, 'budget' | 'onRefuse
   readonly queueBytesMax: number;
   /** Returns how far the clients' clock is ahead of log time. */
   readonly clientOffsetMs: () => number;
+  /** Returns the refreshes that the member has answered from memory, and has not written. */
+  readonly rememberedRefreshes: () => Iterable<Command>;
   /** Called after each entry that {@link Copy.append} has folded. */
   readonly onFolded: (applied: Applied) => void;
   /** Called when no further entry waits, or a turn of the queue is over. */
@@ -106,7 +108,7 @@ export class Copy {
    * last had a leader. Resolves to the state before any input.
    */
   async open(name: string, ledAt: number): Promise<State> {
-    const { build, clock, log, onError, time } = this.#modules;
+    const { build, clock, log, onError, rememberedRefreshes, time } = this.#modules;
     const ids = await runInTurns(clock, seriesIdsOf(this.#base.state));
     this.#projection = new Projection(this.#base.state, build, ids, this.guard);
     try {
@@ -115,6 +117,11 @@ export class Copy {
         if (this.#phase === 'dropped') break;
         if (entryTypeOf(entry) === 'command')
           await runInTurns(clock, this.#fold(entry.index, decodeBatch(entry.data)));
+      }
+      // These refreshes do not count as input of the copy. A hand-over of them could undo a resolution that the majority has.
+      for (const refresh of rememberedRefreshes()) {
+        const batch = { at: Math.max(ledAt, this.#at), commands: this.#stamped([refresh]) };
+        await runInTurns(clock, this.#fold(this.#index + 1, batch));
       }
     } catch (error) {
       if (this.#phase !== 'dropped') onError(error);
@@ -156,16 +163,20 @@ export class Copy {
   }
 
   #appendInput(commands: readonly Command[]): Promise<Proposed> {
-    const { clientOffsetMs, queueBytesMax } = this.#modules;
-    const [bytes, offsetMs] = [bytesOf(commands), clientOffsetMs()];
+    const { queueBytesMax } = this.#modules;
+    const bytes = bytesOf(commands);
     const isFull = this.#waitingBytes + bytes > Math.min(WAITING_BYTES_MAX, queueBytesMax);
     if (isFull && this.#waitingBytes > 0) return Promise.resolve(FULL);
-    const stamped = commands.map((each) =>
+    return this.append(this.#stamped(commands), undefined, bytes);
+  }
+
+  #stamped(commands: readonly Command[]): readonly Command[] {
+    const offsetMs = this.#modules.clientOffsetMs();
+    return commands.map((each) =>
       offsetMs !== 0 && (each.kind === 'alerts' || each.kind === 'refresh')
         ? { ...each, offsetMs }
         : each,
     );
-    return this.append(stamped, undefined, bytes);
   }
 
   #foldSoon(): void {

@@ -53,6 +53,7 @@ export function createLonePager(
       hasLeader: () => parts().leadership.leader !== null,
       isReady: () => parts().leadership.isReady(),
       isRemoved: () => isolation.isRemoved(),
+      rememberedRefreshes: () => parts().rememberedEnds.refreshes(),
       waitingCommands: () => requests.waitingCommands(),
       onRefused: (limit, count) => modules.observer.refused?.(limit, count),
       onError: (error) => {

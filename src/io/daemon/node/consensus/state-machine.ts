@@ -7,6 +7,7 @@
 
 import type {
   AppliedTransition,
+  AppliedEntry,
   AppliedListener,
   KeptView,
   NodeObserver,
@@ -50,6 +51,7 @@ export class StateMachine {
   readonly #batches = new WeakMap<Uint8Array, Batch>();
   readonly #texts = new StringInterner();
   readonly #listeners = new Set<AppliedListener>();
+  readonly #entryListeners: ((entry: AppliedEntry, after: State) => void)[] = [];
   /** The transitions since listeners were last called. */
   #transitions: AppliedTransition[] = [];
   #omitted = 0;
@@ -113,6 +115,11 @@ export class StateMachine {
     return () => this.#listeners.delete(listener);
   }
 
+  /** Calls `listener` after each single entry with commands. */
+  onFolded(listener: (entry: AppliedEntry, after: State) => void): void {
+    this.#entryListeners.push(listener);
+  }
+
   notifyListeners(): void {
     const view = this.view();
     const applied = { transitions: this.#transitions, omitted: this.#omitted };
@@ -147,7 +154,9 @@ export class StateMachine {
     this.#appliedAt = batch.at;
     this.#modules.advanceTo(batch.at);
     const [{ index, term }, projection] = [entry, this.#projection];
-    this.#modules.observer.applied({ index, batch, transitions }, before);
+    const entryApplied = { index, batch, transitions };
+    this.#modules.observer.applied(entryApplied, before);
+    for (const listener of this.#entryListeners) listener(entryApplied, projection.state);
     this.#modules.observer.follower?.folded(
       { index, term, batch, transitions, before, after: projection.state },
       (name) => projection.seriesId(name),

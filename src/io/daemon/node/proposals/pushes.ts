@@ -5,14 +5,13 @@
  * Prometheus sends each alert to every member at once. A follower that has noticed this waits for the leader's entry
  * and does not forward its own copy, so one entry serves all members.
  *
- * The state of this member may be stale. So a push is answered with `ok` only from a state that includes either the
+ * A refresh whose loss could do no harm is answered from memory: see remembered-ends.ts. For any other push, the state
+ * of this member may be too stale. So such a push is answered with `ok` only from a state that includes either the
  * commit of its refresh, or everything that was committed when the push arrived. Alerts that are missing from that
  * state are pushed in full first.
  */
 
 import type { Proposed } from '#base/ports/ingest.ts';
-import type { View } from '#base/ports/node.ts';
-import type { Clock } from '#base/ports/system.ts';
 import type { Command } from '#commands/command.ts';
 import type { PushAlerts, PushedAlert, RefreshAlerts } from '#commands/input/alerts.ts';
 import { fingerprint } from '#commands/labels.ts';
@@ -20,20 +19,14 @@ import { isNearEnd } from '#fold/alerting/alerts/pushed-ends.ts';
 import { isRefreshOf, refreshEndOf } from '#fold/alerting/alerts/refreshes.ts';
 import type { Alert } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
-import { COPY_MS, isCopyIn, type PushTime } from './copies.ts';
+import { COPY_MS, isCopyIn } from './copies.ts';
+import { RememberedEnds, type RememberedEndsModules } from './remembered-ends.ts';
 
 /** If the oldest waiting push cannot be answered for this long, all waiting pushes are proposed. */
 const WAIT_MS_MAX = 100;
 
-export interface PushesModules {
-  readonly clock: Pick<Clock, 'after'>;
-  readonly isLeading: () => boolean;
-  readonly view: () => View;
+export interface PushesModules extends RememberedEndsModules {
   readonly onApplied: (listener: () => void) => void;
-  readonly now: () => PushTime;
-  /** Resolves to an index that includes every commit before the call, or to null if no majority confirms one soon. */
-  readonly readIndex: () => Promise<number | null>;
-  readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
 }
 
 interface Push {
@@ -53,6 +46,7 @@ interface WaitingPush {
 }
 
 export class Pushes {
+  readonly remembered: RememberedEnds;
   readonly #modules: PushesModules;
   /** The pushes in order of arrival, beginning with the oldest unanswered push. */
   readonly #recent: Push[] = [];
@@ -66,11 +60,17 @@ export class Pushes {
 
   constructor(modules: PushesModules) {
     this.#modules = modules;
+    this.remembered = new RememberedEnds({ ...modules, propose: (each) => this.#propose(each) });
     modules.onApplied(() => this.#answerWaiting());
   }
 
   async push(command: PushAlerts): Promise<Proposed> {
     const keys = command.alerts.map(({ labels }) => fingerprint(labels));
+    if (this.remembered.remember(command, keys, () => this.#hasOpenPush(keys))) {
+      const { at, index } = this.#modules.view();
+      return { ok: true, index, at };
+    }
+    this.remembered.forget(keys);
     const push: Push = { keys, isAnswered: false };
     this.#recent.push(push);
     // While a proposal is open, an entry is written anyway, and this push can share the next entry.
@@ -84,6 +84,13 @@ export class Pushes {
     push.isAnswered = true;
     while (this.#recent[0]?.isAnswered === true) this.#recent.shift();
     return result;
+  }
+
+  /** Whether an unanswered push has one of these alerts. The state does not show yet what that push changes. */
+  #hasOpenPush(keys: readonly string[]): boolean {
+    if (this.#recent.length === 0) return false;
+    const own = new Set(keys);
+    return this.#recent.some((push) => !push.isAnswered && push.keys.some((key) => own.has(key)));
   }
 
   /** Such a push never waits. If it were committed late, it could resolve an alert that has fired again meanwhile. */

@@ -412,7 +412,7 @@ function expire(tx: Transaction, key: string, alert: Alert, expiresAt: number): 
  * A client cannot renew an alert during a gap in which no node listens. So after a long gap, the alert lasts at least
  * `resolve_timeout` from the end of the gap. After a short gap, its expiry moves by the length of the gap.
  */
-function expiryOf(tx: Transaction, alert: Alert): number {
+export function expiryOf(tx: Pick<Transaction, 'config' | 'facts'>, alert: Alert): number {
   const { gaps, listeningSince } = tx.facts;
   const timeoutMs = resolveTimeoutMs(tx);
   const endsAt = logTimeOf(alert.endsAt, alert);
@@ -433,7 +433,7 @@ export function* postponeAlerts(tx: Transaction, jumpMs: number): Interruptible<
   }
 }
 
-function resolveTimeoutMs(tx: Transaction): number {
+function resolveTimeoutMs(tx: Pick<Transaction, 'config'>): number {
   return tx.config?.command.config.resolveTimeoutMs ?? 5 * 60_000;
 }
 

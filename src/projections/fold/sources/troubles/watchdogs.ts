@@ -23,12 +23,16 @@ const KEY_LENGTH_MAX = 1_024;
 
 type Entry = readonly [key: string, row: HeardWatchdog];
 
+export function isWatchdog(labels: Labels): boolean {
+  return WATCHDOG_NAME.test(labelValue(labels, 'alertname'));
+}
+
 /** Follows the watchdogs that this entry has fired or ended. */
 export function* followWatchdogs(tx: Transaction): Interruptible<void> {
   if (!raisesTroubles(tx)) return;
   for (const each of tx.transitions) {
     if (each.kind !== 'firing' && each.kind !== 'resolved') continue;
-    if (!WATCHDOG_NAME.test(labelValue(each.labels, 'alertname'))) continue;
+    if (!isWatchdog(each.labels)) continue;
     yield;
     if (tx.get('alerts', each.fingerprint)?.origin !== null) continue;
     if (each.kind === 'firing') begin(tx, each.labels);
