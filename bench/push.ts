@@ -1,12 +1,14 @@
 /**
- * Measures alerts that are pushed over API v2 as Prometheus pushes them: each request goes to all three members, and is
- * answered once its entry is on the disks of a majority. Prints tables and JSON lines.
+ * Measures alerts that are pushed over API v2 as Prometheus pushes them: each request goes to all three members.
+ * Prints tables and JSON lines.
  *
  * 1. The processor time of one request, over one connection and over 24, beside three Alertmanagers and a bare loop.
+ *    The last row is one refresh a second, beside three gossiping Alertmanagers.
  * 2. The bytes of log for one alert.
  * 3. With `--stages`: a profile of the leader and of a follower, by stage of the path.
  *
  * `--alone` leaves out Alertmanager. `--short` pushes a quarter of the alerts in parts 2 and 3.
+ * `--only=REGEX` runs only the rows of part 1 whose name matches. A name has the form `refreshed/64/1`.
  */
 
 import { existsSync, readFileSync, rmSync } from 'node:fs';
@@ -20,12 +22,13 @@ import { readLog } from '../src/log/read-log.ts';
 import { Cluster, type Member } from './cluster/members.ts';
 import { cpuSeconds, inScratch, mainThreadMs, pause, until } from './cluster/process.ts';
 import { Pushes } from './cluster/pushes.ts';
-import { compareRequests } from './push/requests.ts';
+import { compareRequests, WRITTEN_AFTER_MS } from './push/requests.ts';
 import { CONFIG, type Server } from './push/servers.ts';
 import { stageShares } from './push/stages.ts';
 
 const isShort = process.argv.includes('--short');
 const isAlone = process.argv.includes('--alone');
+const only = process.argv.find((flag) => flag.startsWith('--only='))?.slice('--only='.length);
 const ALERTS = isShort ? 10_240 : 40_960;
 const REFRESHES = 3;
 const PROFILER_START_MS = 2_000;
@@ -34,8 +37,8 @@ const FRAME_BYTES = 96;
 
 type Phase = 'new' | 'refreshed';
 
-await compareRequests(isAlone);
-await withCluster(3, [], printLogBytes);
+await compareRequests(isAlone, new RegExp(only ?? ''));
+if (only === undefined) await withCluster(3, [], printLogBytes);
 if (process.argv.includes('--stages')) {
   for (const size of [1, 3] as const) await inScratch((folder) => profileStages(folder, size));
 }
@@ -83,7 +86,10 @@ async function eachPhase<Result>(
     new: await use('new', fresh as () => Promise<number>),
     refreshed: await use('refreshed', async () => {
       let count = 0;
-      for (const refresh of refreshes) count += await refresh();
+      for (const refresh of refreshes) {
+        count += await refresh();
+        await pause(WRITTEN_AFTER_MS);
+      }
       return count;
     }),
   };

@@ -10,15 +10,20 @@ export interface Traffic {
   /** Connections to each server, each with one request in flight. */
   readonly connections: number;
   readonly token?: string;
+  /** Each push ends this long after its request was made. Without it, the first push ends in an hour, and each round a minute later. */
+  readonly validMs?: number;
 }
+
+/** Prometheus repeats an alert once a minute, and sets its end four such intervals ahead. */
+export const PROMETHEUS_VALID_MS = 4 * 60_000;
 
 /** Enough to keep a server busy. Prometheus itself uses one connection, and sends at most 256 alerts in a request. */
 const BUSY_TRAFFIC: Traffic = { alertsPerRequest: 64, connections: 24 };
 
 const HEADERS = { 'content-type': 'application/json', 'user-agent': 'Prometheus/3.0.0' };
 
-/** An alert as Prometheus sends it: names in order, ten labels, three annotations, a later end in each round. */
-function alertOf(n: number, round: number): object {
+/** An alert as Prometheus sends it: names in order, ten labels and three annotations. */
+function alertOf(n: number, endsAt: number): object {
   const host = `web-${n}`;
   return {
     annotations: {
@@ -28,7 +33,7 @@ function alertOf(n: number, round: number): object {
       runbook_url: 'https://runbooks.example.com/latency/high',
       summary: `latency of ${host} is high`,
     },
-    endsAt: new Date(startedAt + 3_600_000 + round * 60_000 + (n % 100)).toISOString(),
+    endsAt: new Date(endsAt + (n % 100)).toISOString(),
     startsAt: new Date(startedAt).toISOString(),
     generatorURL:
       'http://prometheus.example.com:9090/graph?g0.expr=histogram_quantile%280.99%2C+' +
@@ -107,7 +112,7 @@ export class Pushes {
   prepare({ count, from, round = 0 }: PushedRange): void {
     const { alertsPerRequest } = this.#traffic;
     for (let n = from; n < from + count; n += alertsPerRequest) {
-      this.#bodies.set(`${round}/${n}`, bodyOf(n, alertsPerRequest, round));
+      this.#bodies.set(`${round}/${n}`, bodyOf(n, round, this.#traffic));
     }
   }
 
@@ -118,7 +123,7 @@ export class Pushes {
     const worker = async (): Promise<void> => {
       while (next < from + count && performance.now() <= untilMs) {
         const key = `${round}/${next}`;
-        const body = this.#bodies.get(key) ?? bodyOf(next, alertsPerRequest, round);
+        const body = this.#bodies.get(key) ?? bodyOf(next, round, this.#traffic);
         this.#bodies.delete(key);
         next += alertsPerRequest;
         await Promise.all(this.#pools.map((pool) => post(pool, body, token)));
@@ -133,8 +138,9 @@ export class Pushes {
   }
 }
 
-function bodyOf(first: number, count: number, round: number): Buffer {
-  const alerts = Array.from({ length: count }, (_, i) => alertOf(first + i, round));
+function bodyOf(first: number, round: number, { alertsPerRequest, validMs }: Traffic): Buffer {
+  const endsAt = validMs === undefined ? startedAt + 3_600_000 + round * 60_000 : Date.now() + validMs;
+  const alerts = Array.from({ length: alertsPerRequest }, (_, i) => alertOf(first + i, endsAt));
   return Buffer.from(JSON.stringify(alerts));
 }
 

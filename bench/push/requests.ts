@@ -7,8 +7,9 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { Cluster } from '../cluster/members.ts';
-import { inScratch, percentile } from '../cluster/process.ts';
-import { Pushes, type Traffic } from '../cluster/pushes.ts';
+import { startAlertmanagers } from '../cluster/peers.ts';
+import { inScratch, pause, percentile } from '../cluster/process.ts';
+import { PROMETHEUS_VALID_MS, Pushes, type PushedRange, type Traffic } from '../cluster/pushes.ts';
 import {
   CONFIG,
   startAlertmanagersApart,
@@ -18,19 +19,24 @@ import {
 } from './servers.ts';
 
 interface Shape extends Traffic {
+  readonly phase: keyof typeof TURNS;
   readonly requestsPerTurn: number;
 }
 
 /** Prometheus uses one connection to each server, and most of its requests are small. */
 const SHAPES: readonly Shape[] = [
-  { alertsPerRequest: 4, connections: 1, requestsPerTurn: 300 },
-  { alertsPerRequest: 64, connections: 1, requestsPerTurn: 72 },
-  { alertsPerRequest: 64, connections: 24, requestsPerTurn: 72 },
+  { phase: 'new', alertsPerRequest: 4, connections: 1, requestsPerTurn: 300 },
+  { phase: 'new', alertsPerRequest: 64, connections: 1, requestsPerTurn: 72 },
+  { phase: 'new', alertsPerRequest: 64, connections: 24, requestsPerTurn: 72 },
+  { phase: 'refreshed', alertsPerRequest: 4, connections: 1, requestsPerTurn: 2_400 },
+  { phase: 'refreshed', alertsPerRequest: 64, connections: 1, requestsPerTurn: 300 },
+  { phase: 'refreshed', alertsPerRequest: 64, connections: 24, requestsPerTurn: 300 },
+  { phase: 'one a second', alertsPerRequest: 4, connections: 1, requestsPerTurn: 20 },
 ];
-const MEASURED_TURNS = 7;
-/** Turns that are not measured, in which V8 compiles and the heaps grow. */
-const WARM_UP_TURNS = 5;
-const PHASES = ['new', 'refreshed'] as const;
+const TURNS = { new: newAlerts, refreshed: refreshes, 'one a second': oneRefreshASecond };
+const MEASURED_TURNS = 5;
+/** The leader writes a refresh that it has answered from memory within this time. */
+export const WRITTEN_AFTER_MS = 11_000;
 
 /** Summed over the three servers. */
 interface Usage {
@@ -48,73 +54,129 @@ interface Contender {
   readonly entries?: () => Promise<number>;
 }
 
-/** Prints a table with a JSON line for each of its rows. */
-export async function compareRequests(isAlone: boolean): Promise<void> {
+interface Client extends Contender {
+  readonly pushes: Pushes;
+}
+
+/** Yields, for each measured turn, what each client's servers have used for one request. */
+type Turns = AsyncGenerator<readonly Usage[]>;
+
+/** Prints a table with a JSON line for each of its rows. `only` selects the shapes whose name matches it. */
+export async function compareRequests(isAlone: boolean, only: RegExp): Promise<void> {
   console.log(
-    'ALERTS CONNECTIONS PHASE      SERVERS       CPU MS  RATIO  ENTRIES  WAKEUPS  READS+WRITES',
+    'ALERTS CONNECTIONS PHASE         SERVERS       CPU MS  RATIO   ENTRIES WAKEUPS READS+WRITES',
   );
-  for (const shape of SHAPES) await inScratch((folder) => compareShape(folder, shape, isAlone));
+  for (const shape of SHAPES) {
+    const name = `${shape.phase}/${shape.alertsPerRequest}/${shape.connections}`;
+    if (only.test(name)) await inScratch((folder) => compareShape(folder, shape, isAlone));
+  }
 }
 
 async function compareShape(folder: string, shape: Shape, isAlone: boolean): Promise<void> {
   const cluster = await Cluster.start(folder, CONFIG);
   const leader = await cluster.leader();
-  const theirs = isAlone ? [] : await startAlertmanagersApart(folder, 3);
-  const bare = shape.connections === 1 ? await startBareLoops(folder) : [];
+  const startTheirs = (): Promise<readonly Server[]> =>
+    shape.phase === 'one a second'
+      ? startAlertmanagers(folder, CONFIG, 3)
+      : startAlertmanagersApart(folder, 3);
+  const theirs = isAlone ? [] : await startTheirs();
+  // The bare loop is the floor of a durable push.
+  const bare = shape.phase === 'new' && shape.connections === 1 ? await startBareLoops(folder) : [];
   const entries = (): Promise<number> => leader.metric('tocsin_raft_commit_index');
   const contenders: readonly Contender[] = [
     { name: 'tocsin', servers: cluster.members, entries },
     { name: 'alertmanager', servers: theirs },
     { name: 'bare loop', servers: bare },
   ].filter(({ servers }) => servers.length > 0);
+  const traffic = shape.phase === 'new' ? shape : { ...shape, validMs: PROMETHEUS_VALID_MS };
+  const clients = contenders.map((contender) => {
+    const urls = contender.servers.map(({ url }) => url);
+    return { ...contender, pushes: new Pushes(urls, traffic) };
+  });
   try {
-    printRows(shape, await takeTurns(contenders, shape));
+    printRows(shape, contenders, await Array.fromAsync(TURNS[shape.phase](clients, shape)));
   } finally {
+    await Promise.all(clients.map(({ pushes }) => pushes.close()));
     await Promise.all([cluster.stop(), stopAll([...theirs, ...bare])]);
   }
 }
 
-/** Returns the usage of one request in each measured turn, by `phase/name`. */
-async function takeTurns(
-  contenders: readonly Contender[],
-  shape: Shape,
-): Promise<ReadonlyMap<string, readonly Usage[]>> {
+/** Pushes other alerts in each turn. In the first turns, V8 compiles and the heaps grow. */
+async function* newAlerts(clients: readonly Client[], shape: Shape): Turns {
+  const warmUpTurns = 7;
   const count = shape.alertsPerRequest * shape.requestsPerTurn;
-  const results = new Map<string, Usage[]>();
-  const clients = contenders.map((contender) => {
-    const urls = contender.servers.map(({ url }) => url);
-    return { contender, client: new Pushes(urls, shape) };
-  });
-  for (let turn = 0; turn < WARM_UP_TURNS + MEASURED_TURNS; turn++) {
-    for (const [round, phase] of PHASES.entries()) {
-      for (const { client, contender } of clients) {
-        const range = { from: turn * count, count, round };
-        client.prepare(range);
-        const usage = await measure(contender, shape.requestsPerTurn, () => client.push(range));
-        const key = `${phase}/${contender.name}`;
-        if (turn >= WARM_UP_TURNS) results.set(key, [...(results.get(key) ?? []), usage]);
-      }
+  for (let turn = 0; turn < warmUpTurns + MEASURED_TURNS; turn++) {
+    const usages: Usage[] = [];
+    for (const client of clients) {
+      const range = { from: turn * count, count };
+      client.pushes.prepare(range);
+      usages.push(...(await measure([client], shape, () => client.pushes.push(range))));
     }
+    if (turn >= warmUpTurns) yield usages;
   }
-  await Promise.all(clients.map(({ client }) => client.close()));
-  return results;
 }
 
+/**
+ * Repeats the same alerts once in each turn. A turn lasts until Tocsin has written each refresh to its log, so it includes
+ * that work, and the idling of all servers meanwhile.
+ */
+async function* refreshes(clients: readonly Client[], shape: Shape): Turns {
+  const range = { from: 0, count: shape.alertsPerRequest * shape.requestsPerTurn };
+  await fireAndRepeat(clients, range);
+  for (let turn = 0; turn <= MEASURED_TURNS; turn++) {
+    const usages = await measure(clients, shape, async () => {
+      let written: Promise<unknown> | undefined;
+      for (const { pushes } of clients) {
+        pushes.prepare(range);
+        await pushes.push(range);
+        written ??= pause(WRITTEN_AFTER_MS);
+      }
+      await written;
+    });
+    if (turn > 0) yield usages;
+  }
+}
+
+/** Sends one request a second to all servers, so that each alert is repeated once a minute. */
+async function* oneRefreshASecond(clients: readonly Client[], shape: Shape): Turns {
+  const count = shape.alertsPerRequest;
+  await fireAndRepeat(clients, { from: 0, count: 60 * count });
+  let second = 0;
+  for (let turn = 0; turn <= MEASURED_TURNS; turn++) {
+    const usages = await measure(clients, shape, async () => {
+      for (let i = 0; i < shape.requestsPerTurn; i++) {
+        const range = { from: (second++ % 60) * count, count };
+        await Promise.all([pause(1_000), ...clients.map(({ pushes }) => pushes.push(range))]);
+      }
+    });
+    if (turn > 0) yield usages;
+  }
+}
+
+/** Pushes the alerts twice. Tocsin commits the first repeat of an alert before it answers, like a new alert. */
+async function fireAndRepeat(clients: readonly Client[], range: PushedRange): Promise<void> {
+  for (const { pushes } of [...clients, ...clients]) await pushes.push(range);
+}
+
+/** Returns what each contender's servers use for one request, while `turn` runs. */
 async function measure(
-  { entries = () => Promise.resolve(0), servers }: Contender,
-  requests: number,
-  push: () => Promise<unknown>,
-): Promise<Usage> {
-  const entriesBefore = await entries();
-  const before = usageOf(servers);
-  await push();
-  const after = usageOf(servers);
-  return {
-    ms: (after.ms - before.ms) / requests,
-    wakeups: (after.wakeups - before.wakeups) / requests,
-    calls: (after.calls - before.calls) / requests,
-    entries: ((await entries()) - entriesBefore) / requests,
-  };
+  contenders: readonly Contender[],
+  { requestsPerTurn: requests }: Shape,
+  turn: () => Promise<unknown>,
+): Promise<readonly Usage[]> {
+  const countEntries = (): Promise<number[]> =>
+    Promise.all(contenders.map(async ({ entries }) => (await entries?.()) ?? 0));
+  const entriesBefore = await countEntries();
+  const before = contenders.map(({ servers }) => usageOf(servers));
+  await turn();
+  const after = contenders.map(({ servers }) => usageOf(servers));
+  const entriesAfter = await countEntries();
+  return after.map(({ calls, ms, wakeups }, i) => ({
+    ms: (ms - (before[i]?.ms ?? NaN)) / requests,
+    wakeups: (wakeups - (before[i]?.wakeups ?? NaN)) / requests,
+    calls: (calls - (before[i]?.calls ?? NaN)) / requests,
+    entries: ((entriesAfter[i] ?? NaN) - (entriesBefore[i] ?? NaN)) / requests,
+  }));
 }
 
 /** Returns what the servers have used since their start. */
@@ -133,22 +195,26 @@ export function usageOf(servers: readonly Server[]): Omit<Usage, 'entries'> {
   return usage;
 }
 
-function printRows(shape: Shape, results: ReadonlyMap<string, readonly Usage[]>): void {
-  const { alertsPerRequest, connections } = shape;
-  for (const [key, turns] of results) {
-    const [phase = '', name = ''] = key.split('/');
-    const theirs = results.get(`${phase}/alertmanager`);
+function printRows(shape: Shape, contenders: readonly Contender[], results: readonly (readonly Usage[])[]): void {
+  const { alertsPerRequest, connections, phase } = shape;
+  const turnsOf = (name: string): readonly Usage[] => {
+    const column = contenders.findIndex((each) => each.name === name);
+    return results.flatMap((turn) => turn[column] ?? []);
+  };
+  const theirs = turnsOf('alertmanager');
+  for (const { name } of contenders) {
+    const turns = turnsOf(name);
     const medianOf = (field: keyof Usage): number => median(turns.map((each) => each[field]));
     const figures = {
       ms: medianOf('ms'),
-      ratio: median(turns.map(({ ms }, i) => ms / (theirs?.[i]?.ms ?? NaN))),
+      ratio: median(turns.map(({ ms }, i) => ms / (theirs[i]?.ms ?? NaN))),
       entries: medianOf('entries'),
       wakeups: medianOf('wakeups'),
       calls: medianOf('calls'),
     };
     const traffic = `${alertsPerRequest}`.padEnd(7) + `${connections}`.padEnd(12);
     const cells = Object.values(figures).map((figure) => figure.toFixed(2).padEnd(8));
-    console.log(`${traffic}${phase.padEnd(11)}${name.padEnd(14)}${cells.join('')}`.trimEnd());
+    console.log(`${traffic}${phase.padEnd(14)}${name.padEnd(14)}${cells.join('')}`.trimEnd());
     const request = { alertsPerRequest, connections, phase, name, ...figures };
     console.log(JSON.stringify({ bench: 'push', request }));
   }
