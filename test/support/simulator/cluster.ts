@@ -276,6 +276,7 @@ export class SimulatedCluster {
         observer: {
           appended: () => undefined,
           transferring: (reason) => witness.transferring(host, reason),
+          remembered: (count) => witness.remembered?.(host, count),
           snapshotTaken: () => undefined,
           applied: (entry) => witness.applied(host, entry),
           carriedOut: (effect) => witness.effect(host, effect),

@@ -25,6 +25,8 @@ export interface Witness {
   applied(host: Host, entry: AppliedEntry): void;
   /** Called when a leader begins to transfer leadership to a healthier member. */
   transferring(host: Host, reason: TransferReason): void;
+  /** Called when a member has answered the refreshes of `count` alerts from memory. */
+  remembered?(host: Host, count: number): void;
   logged(host: Host, level: 'info' | 'warn' | 'error', message: string): void;
   /** Called when a running process has failed. */
   failed(host: Host, error: Error): void;

@@ -36,7 +36,7 @@ export function alert(alertname: string): Command {
 /** Three members, all of them voters, with the leader first. */
 export async function threeMembers(
   options: Pick<ClusterOptions, 'seed' | 'config' | 'founder' | 'receivers'> &
-    Partial<Pick<ClusterOptions, 'snapshotEntries' | 'segmentBytesMax' | 'notifiers'>>,
+    Partial<Pick<ClusterOptions, 'alone' | 'snapshotEntries' | 'segmentBytesMax' | 'notifiers'>>,
   told: Partial<Witness> = {},
 ): Promise<{ readonly cluster: SimulatedCluster; readonly hosts: readonly [Host, Host, Host] }> {
   const cluster = new SimulatedCluster(
