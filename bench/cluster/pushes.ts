@@ -139,7 +139,8 @@ export class Pushes {
 }
 
 function bodyOf(first: number, round: number, { alertsPerRequest, validMs }: Traffic): Buffer {
-  const endsAt = validMs === undefined ? startedAt + 3_600_000 + round * 60_000 : Date.now() + validMs;
+  const endsAt =
+    validMs === undefined ? startedAt + 3_600_000 + round * 60_000 : Date.now() + validMs;
   const alerts = Array.from({ length: alertsPerRequest }, (_, i) => alertOf(first + i, endsAt));
   return Buffer.from(JSON.stringify(alerts));
 }

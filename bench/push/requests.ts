@@ -195,7 +195,11 @@ export function usageOf(servers: readonly Server[]): Omit<Usage, 'entries'> {
   return usage;
 }
 
-function printRows(shape: Shape, contenders: readonly Contender[], results: readonly (readonly Usage[])[]): void {
+function printRows(
+  shape: Shape,
+  contenders: readonly Contender[],
+  results: readonly (readonly Usage[])[],
+): void {
   const { alertsPerRequest, connections, phase } = shape;
   const turnsOf = (name: string): readonly Usage[] => {
     const column = contenders.findIndex((each) => each.name === name);

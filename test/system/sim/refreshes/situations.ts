@@ -1,7 +1,7 @@
 /** The moments at which a refresh must not be answered from memory, or at which its remembered end needs care. */
 
-import type { Host } from '../../../support/simulator/host.ts';
 import { get } from '../../../../src/projections/fold/state/store/table.ts';
+import type { Host } from '../../../support/simulator/host.ts';
 import { nodeOf, type Sender, type World } from './world.ts';
 
 const VALID_MS = 60_000;
@@ -9,7 +9,12 @@ const VALID_MS = 60_000;
 const WRITTEN_MS = 17_000;
 
 /** Returns a sender whose alert has fired and was repeated once, a second ago. */
-async function repeated(world: World, name = 'Down', validMs = VALID_MS, url = ''): Promise<Sender> {
+async function repeated(
+  world: World,
+  name = 'Down',
+  validMs = VALID_MS,
+  url = '',
+): Promise<Sender> {
   const sender = world.sender(name, validMs, url);
   for (let i = 0; i < 2; i++) {
     await world.until(world.fire(sender, world.hosts));
@@ -202,7 +207,10 @@ export const SITUATIONS: Readonly<Record<string, (world: World) => Promise<void>
     await world.until(world.resolve(sender, [leader]));
     await world.run(35_000);
     const state = nodeOf(follower).pagingCopy()?.view().state;
-    world.require((state && get(state.alerts, sender.key))?.endsAt === endsAt, 'the copy has the end');
+    world.require(
+      (state && get(state.alerts, sender.key))?.endsAt === endsAt,
+      'the copy has the end',
+    );
     // The hand-over must not bring the alert back.
     world.cluster.network.heal();
     await world.run(WRITTEN_MS);
