@@ -7,8 +7,16 @@ import type { Edit } from '../../../support/broken-copy.ts';
 
 export interface Mutant {
   readonly name: string;
-  /** What shows it: faults of machines and networks, unless hostile frames, aimed stops, escalations, edits, new machines or a lost majority do. */
-  readonly attack?: 'frames' | 'stops' | 'on-call' | 'edits' | 'steady' | 'turnover' | 'alone';
+  /** What shows it: faults of machines and networks, unless hostile frames, aimed stops, escalations, edits, new machines, a lost majority or remembered refreshes do. */
+  readonly attack?:
+    | 'frames'
+    | 'stops'
+    | 'on-call'
+    | 'edits'
+    | 'steady'
+    | 'turnover'
+    | 'alone'
+    | 'refreshes';
   /**
    * The seed at which the search begins; the default is 1. Set it if `node scripts/mutants.mjs` shows that only a late
    * seed catches the mutant. If that seed no longer catches it, the search goes on with the next seeds.
@@ -21,6 +29,7 @@ import { ALONE_MUTANTS } from './alone-mutants.ts';
 import { FRAME_MUTANTS } from './frame-mutants.ts';
 import { LIFE_CYCLE_MUTANTS } from './life-cycle-mutants.ts';
 import { ON_CALL_MUTANTS } from './on-call-mutants.ts';
+import { REFRESH_MUTANTS } from './refresh-mutants.ts';
 import { TURNOVER_MUTANTS } from './turnover-mutants.ts';
 
 const ANNOUNCEMENT = 'src/io/daemon/node/cluster/announcement.ts';
@@ -36,6 +45,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...LIFE_CYCLE_MUTANTS,
   ...TURNOVER_MUTANTS,
   ...ALONE_MUTANTS,
+  ...REFRESH_MUTANTS,
   {
     name: 'a follower is ready at its own commit index',
     edits: [

@@ -3,7 +3,8 @@
  * after the other until one fails, prints a line for each, and then the problem as JSON, or null. The attack
  * is `faults` (of machines and networks), `frames` (hostile ones), `stops` (of a leader that sends), `on-call`
  * (faults during escalations), `edits` (faults during edits of what fires), `steady` (faults under punctual readings)
- * `turnover` (machines that come and go) or `alone` (members without a majority).
+ * `turnover` (machines that come and go), `alone` (members without a majority) or `refreshes` (pushes that are answered
+ * from memory).
  * A program of its own, because a mutant may hang.
  */
 
@@ -12,6 +13,7 @@ import { freezeStates } from '../../../../src/projections/fold/state/transaction
 import { problemOfAlone } from '../alone/runs.ts';
 import { problemOfSeed } from '../frame-attack.ts';
 import { runOnCall } from '../on-call.ts';
+import { problemOfRefreshes } from '../refreshes/runs.ts';
 import { runRelabelled } from '../relabelled.ts';
 import { runCluster } from '../runs.ts';
 import { runSteady } from '../steady-windows.ts';
@@ -42,6 +44,7 @@ async function firstDetection(): Promise<Detection | null> {
 async function problemOf(seed: number): Promise<string | null> {
   if (attack === 'frames') return problemOfSeed(seed);
   if (attack === 'alone') return problemOfAlone(seed);
+  if (attack === 'refreshes') return problemOfRefreshes(seed);
   if (attack === 'turnover') return problemOfTurnover(seed);
   if (attack === 'steady') return (await runSteady(seed)).problem;
   if (attack === 'on-call') return (await runOnCall(seed)).problem;
