@@ -36,7 +36,10 @@ export interface Ingest {
    * command of the generation in which it was looked up.
    */
   seriesGeneration(): number;
-  /** Commits commands. Resolves after they are on disk and applied here. Never rejects. */
+  /**
+   * Commits commands. Resolves after they are on disk and applied here. Never rejects. A push that only extends firing
+   * alerts may be answered sooner, from memory (docs/internals/adr/0051).
+   */
   propose(commands: readonly Command[]): Promise<Proposed>;
   /**
    * Takes input of a request that has already been refused. It is not stored, but a member without a majority may page for it.

@@ -3,7 +3,7 @@
  * unmodified.
  *
  * A 200 response to a change means that the change is committed and applied on this node, so the next GET from this
- * node shows it.
+ * node shows it. The exception is a refresh that is answered from memory (docs/internals/adr/0051).
  */
 
 import { Hono, type Context } from 'hono';
