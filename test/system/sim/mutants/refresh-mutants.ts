@@ -25,12 +25,17 @@ export const REFRESH_MUTANTS: readonly Mutant[] = [
     'REMEMBERED_MAX',
   ),
   mutant('a refresh overtakes an open push', ENDS, 'if (isChanging()) return false;', ''),
-  mutant('a remembered end revives a resolved alert', ENDS, 'if (isLastPush && (row', 'if ((row'),
+  mutant(
+    'a remembered end revives a resolved alert',
+    ENDS,
+    'if (isLastPush && row !==',
+    'if (row !==',
+  ),
   mutant(
     'a remembered new firing is dropped',
     ENDS,
-    'if (isLastPush && (row',
-    'if (isLastPush && heardAt < 0 && (row',
+    'if (isLastPush && row !==',
+    'if (isLastPush && heardAt < 0 && row !==',
   ),
   mutant(
     'a remembered end undoes an early recovery',

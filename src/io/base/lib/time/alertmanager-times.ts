@@ -65,6 +65,9 @@ const KNOWN_MAX = 64;
 const KNOWN_LENGTH_MAX = '2024-01-31T12:00:00.000000000+01:00'.length;
 
 function parsedTime(value: string): number | null {
+  // Prometheus sends the form that this file writes. `Date.parse` reads it several times as fast as the general code.
+  const usual = value.length === UNSET.length ? Date.parse(value) : NaN;
+  if (usual > 0 && alertmanagerTime(usual) === value) return usual;
   const match = FORM.exec(value);
   if (match === null) return null;
   const [, year, month, day, separator, hour, minute, second, fraction = '', zone = ''] = match;

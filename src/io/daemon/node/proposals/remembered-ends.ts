@@ -135,12 +135,12 @@ export class RememberedEnds {
     }
     for (const command of batch.commands) {
       if (command.kind !== 'refresh') continue;
-      for (const key of command.fingerprints) {
-        const row = get(state.alerts, key);
-        if (row?.resolved !== false) continue;
-        if (!this.#repeated.has(row.labels) && !isSignOfLife(row)) this.#repeated.add(row.labels);
+      for (let i = 0; i < command.ends.length; i++) {
+        const key = command.fingerprints[i] as string;
         const end = this.#ends.get(key);
-        if (end !== undefined && row.updatedAt >= end.heardAt && row.endsAt >= end.endsAt)
+        if (end === undefined) this.#noteRepeat(get(state.alerts, key));
+        // The member that has proposed this end has heard the same push or a later push, and has checked it.
+        else if (batch.at >= end.heardAt && (command.ends[i] as number) >= end.endsAt)
           this.#ends.delete(key);
       }
     }
@@ -173,6 +173,11 @@ export class RememberedEnds {
     }
   }
 
+  #noteRepeat(row: Alert | undefined): void {
+    if (row?.resolved !== false || this.#repeated.has(row.labels)) return;
+    if (!isSignOfLife(row)) this.#repeated.add(row.labels);
+  }
+
   async #write(): Promise<void> {
     [this.#isWriting, this.#isUrgent] = [true, false];
     // The read index covers only the pushes that have arrived until now.
@@ -200,10 +205,10 @@ export class RememberedEnds {
     if (!results.every(({ ok }) => ok)) return false;
     for (const [key, written] of ends) {
       const end = this.#ends.get(key);
+      if (end === undefined) continue;
       this.#ends.delete(key);
       // A push that has arrived during the write waits for the next write.
-      if (end !== undefined && end !== written)
-        this.#ends.set(key, { ...end, sinceMs: clock.monotonicMs() });
+      if (end !== written) this.#ends.set(key, { ...end, sinceMs: clock.monotonicMs() });
     }
     return true;
   }
@@ -219,11 +224,11 @@ export class RememberedEnds {
       if (this.#ends.get(key)?.sinceMs !== end.sinceMs) continue;
       if (isNearEnd(state, endsAt, at + offsetMs)) continue;
       const row = get(state.alerts, key);
-      const pushed = { ...pushOf(end.row, endsAt), startsAt };
+      const pushed = (): PushedAlert => ({ ...pushOf(end.row, endsAt), startsAt });
       // A resolved alert is kept for some time, so a missing row was last pushed before that time.
       const isLastPush = (row?.updatedAt ?? at - RESOLVED_KEEP_MS) < heardAt;
-      if (isLastPush && (row === undefined || !isRefreshOf(row, pushed))) {
-        commands.push({ kind: 'alerts', source, alerts: [pushed] });
+      if (isLastPush && row !== end.row && (row === undefined || !isRefreshOf(row, pushed()))) {
+        commands.push({ kind: 'alerts', source, alerts: [pushed()] });
       } else if (row?.resolved === false && extendsLife(state, row, endsAt - offsetMs)) {
         // A later push that has moved the end back is a recovery, by a clock that is ahead.
         if (!isLastPush && row.endsAt < end.row.endsAt) continue;
