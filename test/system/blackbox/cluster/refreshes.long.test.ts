@@ -76,6 +76,16 @@ function shareOf(answered: readonly Answered[]): string {
   return `${count} of ${answered.length} (${Math.round((100 * count) / answered.length)} %)`;
 }
 
+function printShares(answered: readonly Answered[]): void {
+  for (const interval of INTERVALS) {
+    const refreshes = answered.filter((each) => each.interval === interval && each.number > 1);
+    const later = refreshes.filter(({ number }) => number > 2);
+    console.log(
+      `rule interval ${interval}: ${shareOf(refreshes)} refreshes were answered from memory, and ${shareOf(later)} after the first repeat`,
+    );
+  }
+}
+
 it.runIf(hasTool('prometheus'))(
   `no alert of Prometheus resolves through ${KILLS} kills`,
   { timeout: 3_600_000 },
@@ -111,13 +121,7 @@ alerting: {alertmanagers: [{static_configs: [{targets: ${JSON.stringify(targets)
     }
     await sleep(BETWEEN_KILLS_MS);
 
-    for (const interval of INTERVALS) {
-      const refreshes = answered.filter((each) => each.interval === interval && each.number > 1);
-      const later = refreshes.filter(({ number }) => number > 2);
-      console.log(
-        `rule interval ${interval}: ${shareOf(refreshes)} refreshes were answered from memory, and ${shareOf(later)} after the first repeat`,
-      );
-    }
+    printShares(answered);
     expect(receiver.notifications.filter(({ status }) => status !== 'firing')).toEqual([]);
     expect(new Set(outage.pages())).toEqual(new Set(NAMES.map(({ name }) => `firing ${name}`)));
     // An alert that fires again before its group's next flush would leave no trace at the receiver.
