@@ -26,7 +26,7 @@ import { get } from '#state/store/table.ts';
 import type { PushTime } from './copies.ts';
 
 /** If a remembered end is lost, the sender's next repeat may be this late, and still comes before the stored end. */
-export const MARGIN_MS = 30_000;
+const MARGIN_MS = 30_000;
 /** The most ends that a member remembers. Further refreshes are committed before they are answered. */
 export const REMEMBERED_MAX = 100_000;
 /** How long an end waits in memory. A follower waits longer, because the leader usually writes the same ends. */
