@@ -124,7 +124,8 @@ test('once followers know that they get copies, a push to all members takes one 
   const before = nodeOf(hosts[0]).status().lastIndex;
 
   await toAll({ labels: ['alertname', 'B'] });
-  await toAll({ endsAt: now + 300_000 });
+  // This extension is too long to be answered from memory.
+  await toAll({ endsAt: now + 600_000 });
 
   expect(nodeOf(hosts[0]).status().lastIndex).toBe(before + 2);
 });

@@ -21,22 +21,29 @@ const INTERVALS = ['15s', '30s', '1m', '5m'];
 const GROUPS_PER_INTERVAL = 6;
 const KILLS = 20;
 /** All kills together take longer than the 20 minutes for which a push of the slowest rule is valid. */
-const BETWEEN_KILLS_MS = 62_000;
+const BETWEEN_KILLS_MS = 61_000;
+/** How long a kill waits for a refresh that only its victim remembers. */
+const RISK_WAIT_MS = 30_000;
 
 const NAMES = INTERVALS.flatMap((interval) =>
   Array.from({ length: GROUPS_PER_INTERVAL }, (_, i) => ({
     interval,
     name: `Every${interval}${i}`,
+    to: i % 2 === 0 ? 'all' : 'one',
   })),
 );
 
+/** Whether an alert is pushed to all members, or to one member as through a load balancer. */
+type Reach = 'all' | 'one';
+
 interface Posted {
-  readonly labels: { readonly alertname: string; readonly interval: string };
+  readonly labels: { readonly alertname: string; readonly interval: string; readonly to: Reach };
 }
 
 /** One alert of one request that a member has accepted. `number` counts the member's pushes of that alert from 1. */
 interface Answered {
   readonly interval: string;
+  readonly to: Reach;
   readonly number: number;
   readonly isFromMemory: boolean;
 }
@@ -46,24 +53,35 @@ async function answeredFromMemory(member: Member): Promise<number> {
   return Number(/^tocsin_alerts_answered_from_memory_total (\d+)$/m.exec(metrics)?.[1]);
 }
 
-/** Starts a proxy that passes Prometheus's pushes to a member, and notes how each was answered. Returns its address. */
-async function proxyTo(current: () => Member, answered: Answered[]): Promise<string> {
+let lastPush: Promise<unknown> = Promise.resolve();
+
+/** Pushes after all earlier pushes have ended, so that the member's counter tells how this push was answered. */
+function pushInTurn(member: Member, alerts: readonly Posted[]) {
+  const push = lastPush.then(async () => {
+    const before = await answeredFromMemory(member);
+    const { status } = await member.post('/api/v2/alerts', alerts);
+    return { status, isFromMemory: (await answeredFromMemory(member)) > before };
+  });
+  lastPush = push.catch(() => undefined);
+  return push;
+}
+
+/** Starts a proxy that passes the alerts with the reach `to` to a member, and notes how each was answered. Returns its address. */
+async function proxyTo(current: () => Member, to: Reach, answered: Answered[]): Promise<string> {
   const pushes = new Map<string, number>();
   const pass = async (alerts: readonly Posted[]): Promise<number> => {
+    if (alerts.length === 0) return 200;
     const member = current();
     for (const { labels } of alerts)
       pushes.set(labels.alertname, (pushes.get(labels.alertname) ?? 0) + 1);
-    // Prometheus sends one request at a time to each member.
-    const before = await answeredFromMemory(member);
-    const { status } = await member.post('/api/v2/alerts', alerts);
-    const isFromMemory = (await answeredFromMemory(member)) > before;
+    const { isFromMemory, status } = await pushInTurn(member, alerts);
     for (const { alertname, interval } of status === 200 ? alerts.map(({ labels }) => labels) : [])
-      answered.push({ interval, number: pushes.get(alertname) ?? 0, isFromMemory });
+      answered.push({ interval, to, number: pushes.get(alertname) ?? 0, isFromMemory });
     return status;
   };
   const server = createServer((request, response) => {
     void text(request)
-      .then((body) => pass(JSON.parse(body) as Posted[]))
+      .then((body) => pass((JSON.parse(body) as Posted[]).filter(({ labels }) => labels.to === to)))
       .catch(() => 502)
       .then((status) => response.writeHead(status).end());
   });
@@ -95,11 +113,14 @@ it.runIf(hasTool('prometheus'))(
     const answered: Answered[] = [];
     const targets: string[] = [];
     for (const i of members.keys())
-      targets.push(await proxyTo(() => members[i] as Member, answered));
-    const groups = NAMES.map(({ interval, name }) => ({
+      targets.push(await proxyTo(() => members[i] as Member, 'all', answered));
+    // Some alerts reach only the member that is killed next, so that a kill does lose their remembered ends.
+    let next = 0;
+    targets.push(await proxyTo(() => members[next] as Member, 'one', answered));
+    const groups = NAMES.map(({ interval, name, to }) => ({
       name,
       interval,
-      rules: [{ alert: name, expr: 'vector(1)', labels: { interval } }],
+      rules: [{ alert: name, expr: 'vector(1)', labels: { interval, to } }],
     }));
     await startPrometheus(
       `127.0.0.1:${await freePort()}`,
@@ -109,19 +130,28 @@ alerting: {alertmanagers: [{static_configs: [{targets: ${JSON.stringify(targets)
       '1m',
     );
 
+    let losses = 0;
+    const startedAt = Date.now();
     for (let kill = 0; kill < KILLS; kill++) {
-      await sleep(BETWEEN_KILLS_MS);
-      // Every second kill takes all members, just after a refresh that only their memory has.
-      const victims = kill % 2 === 1 ? [...members] : [members[kill % 3] as Member];
+      await sleep(Math.max(0, startedAt + (kill + 1) * BETWEEN_KILLS_MS - Date.now()));
       const seen = answered.length;
-      const hasRemembered = (): boolean => answered.slice(seen).some((each) => each.isFromMemory);
-      if (kill % 2 === 1 && kill > 2) await until(hasRemembered);
+      const isAtRisk = ({ isFromMemory, to }: Answered): boolean => isFromMemory && to === 'one';
+      const waitsUntil = Date.now() + RISK_WAIT_MS;
+      await until(() => answered.slice(seen).some(isAtRisk) || Date.now() > waitsUntil);
+      if (answered.slice(seen).some(isAtRisk)) losses++;
+      // A long outage extends all alerts, which would hide a loss. So only the last kill takes all members.
+      const victims = kill === KILLS - 1 ? [...members] : [members[next] as Member];
+      next = (next + 1) % members.length;
       await outage.kill(...victims);
       await outage.bringBack(...victims);
     }
-    await sleep(BETWEEN_KILLS_MS);
+    await sleep(BETWEEN_KILLS_MS / 2);
 
     printShares(answered);
+    console.log(
+      `${losses} of ${KILLS} kills came just after a refresh that only their victim remembered`,
+    );
+    expect(losses).toBeGreaterThan(KILLS / 4);
     expect(receiver.notifications.filter(({ status }) => status !== 'firing')).toEqual([]);
     expect(new Set(outage.pages())).toEqual(new Set(NAMES.map(({ name }) => `firing ${name}`)));
     // An alert that fires again before its group's next flush would leave no trace at the receiver.
