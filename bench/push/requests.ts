@@ -155,7 +155,16 @@ async function* oneRefreshASecond(clients: readonly Client[], shape: Shape): Tur
 
 /** Pushes the alerts twice. Tocsin commits the first repeat of an alert before it answers, like a new alert. */
 async function fireAndRepeat(clients: readonly Client[], range: PushedRange): Promise<void> {
-  for (const { pushes } of [...clients, ...clients]) await pushes.push(range);
+  // Many large requests at once are quick, so that no alert expires before the turns begin.
+  const traffic = { alertsPerRequest: 48, connections: 24, validMs: PROMETHEUS_VALID_MS };
+  for (const { servers } of [...clients, ...clients]) {
+    const pushes = new Pushes(
+      servers.map(({ url }) => url),
+      traffic,
+    );
+    await pushes.push(range);
+    await pushes.close();
+  }
 }
 
 /** Returns what each contender's servers use for one request, while `turn` runs. */
