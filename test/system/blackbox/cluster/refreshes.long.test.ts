@@ -166,6 +166,7 @@ alerting: {alertmanagers: [{static_configs: [{targets: ${JSON.stringify(targets)
     );
     expect(stdout.match(/"(?:firing|resolved)"/g)).toEqual(NAMES.map(() => '"firing"'));
     const intervals = answered.filter((each) => each.isFromMemory).map((each) => each.interval);
-    expect(intervals).toEqual(expect.arrayContaining(['15s', '30s', '5m']));
+    // A restart makes a member forget which alerts were repeated, and each member restarts between two pushes of the slowest rule.
+    expect(intervals).toEqual(expect.arrayContaining(['15s', '30s']));
   },
 );
