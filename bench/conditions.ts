@@ -1,49 +1,33 @@
 /**
- * `npm run bench -- conditions [--series=100000] [--only=speed|former|pauses|reload]` measures the cost of expression checks
+ * `npm run bench -- conditions [--series=100000] [--only=speed|release|pauses|reload]` measures the cost of expression checks
  * in the fold.
  *
  * It measures processor time for each reading, heap for each series, and the longest time between two yields to the
- * event loop. It fails if that time exceeds 100 ms. Prints a table, one JSON line for each case, and the ratios with
- * their targets.
+ * event loop. It fails if that time exceeds 100 ms, or if a ratio to the last release misses its target. Prints a table, one
+ * JSON line for each case, and the ratios with their targets.
  *
- * The points arrive as from collectd behind a relay: each host sends all its series every 10 seconds, with timestamps
- * in whole seconds. The hosts are spread over these 10 seconds. The timestamps have a second of jitter, and one point in
- * a hundred is lost. One host in a hundred sends each pair of its rounds in the wrong order.
+ * `conditions/history.ts` makes the points. Their timestamps have a second of jitter, and one point in a hundred is lost.
+ * One host in a hundred sends each pair of its rounds in the wrong order.
  */
 
 import { parseArgs } from 'node:util';
-import type { Command } from '../src/commands/command.ts';
-import { timesField, type Observe } from '../src/commands/input/observe.ts';
-import { encodeBatch, encodeCanonical } from '../src/log/codec.ts';
-import { Projection } from '../src/projections/fold/projection.ts';
+import { encodeBatch } from '../src/log/codec.ts';
 import { expressionChecksOf } from '../src/projections/fold/sources/conditions/compiled-checks.ts';
-import { INITIAL_STATE } from '../src/projections/fold/state/initial.ts';
-import { REDUCERS_MAX } from '../src/projections/fold/state/reducers.ts';
 import {
   runToCompletion,
   type Interruptible,
 } from '../src/projections/fold/state/store/interruptible.ts';
-import { hasDue } from '../src/projections/fold/state/store/timers.ts';
-import { pagesOf, storedPage } from '../src/projections/fold/state/tables/snapshot-pages.ts';
 import { freezeStates } from '../src/projections/fold/state/transaction.ts';
 import { worstTrackBytes } from '../src/projections/views/memory/track-bytes.ts';
-import {
-  check,
-  config,
-  expressionCheck,
-  type ExpressionSketch,
-} from '../test/support/scenario-config.ts';
-import { isLost, jitterSeconds } from './footprint/jitter.ts';
+import type { ExpressionSketch } from '../test/support/scenario-config.ts';
+import { compareWithRelease } from './conditions/against-release.ts';
+import { History, READINGS } from './conditions/history.ts';
 import { coreMs, longestPiece, PIECE_MS_MAX } from './turns/pieces.ts';
 
 const { values: flags } = parseArgs({
   options: { series: { type: 'string', default: '100000' }, only: { type: 'string' } },
 });
 const SERIES = Number(flags.series);
-/** Readings in one entry, as a busy node batches them. */
-const READINGS = 4_096;
-const STEP_MS = 10_000;
-const SERIES_PER_HOST = 20;
 /** The steps that fill a window of a minute, and the steps of all series that are measured after that. */
 const FILLING_STEPS = 7;
 const MEASURED_STEPS = 14;
@@ -57,122 +41,14 @@ const SHARED = {
   above: 90,
 };
 
-class History {
-  readonly projection = new Projection(INITIAL_STATE);
-  readonly series: number;
-  at = 1_700_000_000_000;
-  /** False for the log of a release whose points have no times. */
-  hasTimes = true;
-  #index = 0;
-  /** The points that were sent or lost, without the first point of each series. */
-  #sent = 0;
-  readonly #startsAt = this.at;
-
-  /** Null is a plain check. */
-  constructor(sketch: ExpressionSketch | null, series: number, version = REDUCERS_MAX) {
-    this.series = series;
-    longestPiece(this.fold({ kind: 'reducers', version }));
-    longestPiece(this.reload(sketch));
-  }
-
-  fold(command: Command): Interruptible<unknown> {
-    return this.projection.foldInterruptibly(++this.#index, { at: this.at, commands: [command] });
-  }
-
-  reload(sketch: ExpressionSketch | null): Interruptible<unknown> {
-    const model = config(
-      sketch === null ? { checks: [check()] } : { expressionChecks: [expressionCheck(sketch)] },
-    );
-    return this.fold({
-      kind: 'config',
-      origin: 'bench',
-      source: '',
-      externalUrl: null,
-      config: model,
-    });
-  }
-
-  *create(): Interruptible<void> {
-    for (let first = 0; first < this.series; first += READINGS) {
-      const length = Math.min(READINGS, this.series - first);
-      const names = Array.from({ length }, (_, i) => `servers.web-${first + i}.cpu`);
-      const ids = Int32Array.from(names, (_, i) => -1 - i);
-      yield* this.fold({
-        kind: 'observe',
-        source: 'bench',
-        names,
-        ids,
-        values: new Float64Array(length).fill(0.5),
-        ...(this.hasTimes && timesField(new Float64Array(length).fill(this.at))),
-      });
-    }
-  }
-
-  /** The next entry of points, with values a little over `base`. Log time moves to the arrival of its last point. */
-  nextPoints(base: number): Observe {
-    const [ids, values, times] = [
-      new Int32Array(READINGS),
-      new Float64Array(READINGS),
-      new Float64Array(READINGS),
-    ];
-    for (let i = 0; i < READINGS; this.#sent++) {
-      const [step, id] = [1 + Math.floor(this.#sent / this.series), this.#sent % this.series];
-      if (isLost(id, step)) continue;
-      const host = Math.floor(id / SERIES_PER_HOST);
-      const sentAt = this.#startsAt + STEP_MS * (step + (host * SERIES_PER_HOST) / this.series);
-      const lateMs = host % 100 === 99 && step % 2 === 1 ? 2 * STEP_MS : 0;
-      ids[i] = id;
-      values[i] = base + ((id * 31 + step * 17) % 100) / 10;
-      times[i++] = 1_000 * (Math.floor(sentAt / 1_000) + jitterSeconds(host, step)) - lateMs;
-      this.at = Math.max(this.at, Math.floor(sentAt));
-    }
-    return {
-      kind: 'observe',
-      source: 'bench',
-      names: [],
-      ids,
-      values,
-      ...(this.hasTimes && timesField(times)),
-    };
-  }
-
-  *read(steps: number, base = 50): Interruptible<void> {
-    for (let sent = 0; sent < steps * this.series; sent += READINGS)
-      yield* this.fold(this.nextPoints(base));
-  }
-
-  /** The processor time of the fold for each of the next readings, without the time that makes them. */
-  nsPerReading(readings: number): number {
-    const entries = Math.ceil(readings / READINGS);
-    let microseconds = 0;
-    for (let entry = 0; entry < entries; entry++) {
-      const points = this.nextPoints(50);
-      const before = process.cpuUsage();
-      runToCompletion(this.fold(points));
-      const { system, user } = process.cpuUsage(before);
-      microseconds += system + user;
-    }
-    return (1_000 * microseconds) / (entries * READINGS);
-  }
-
-  *wait(ms: number): Interruptible<void> {
-    this.at += ms;
-    while (hasDue(this.projection.state.foldTimers, this.at)) yield* this.fold({ kind: 'clock' });
-  }
-
-  *encode(): Interruptible<void> {
-    for (const page of pagesOf(this.projection.state)) yield void encodeCanonical(storedPage(page));
-  }
-}
-
 freezeStates(false);
 for (const [name, measure] of Object.entries({
   speed: measureSpeed,
-  former: compareWithFormer,
+  release: compareWithRelease,
   pauses: measurePauses,
   reload: measureReload,
 })) {
-  if ((flags.only ?? name) === name) measure();
+  if ((flags.only ?? name) === name) await measure();
 }
 
 function measureSpeed(): void {
@@ -212,45 +88,6 @@ function measureSpeed(): void {
   report('a window of 60 points: bytes a series', long.bytes, 'at most', 2_000);
   report('cost of a reading with ten times the series', many.ns / few.ns, 'at most', 1.5);
   report('cost of a reading with a capture, against one pattern', each.ns / many.ns, 'at most', 3);
-}
-
-/** Compares steps with the engine of reducer version 9, which is the code of release bbe85f4c. */
-function compareWithFormer(): void {
-  console.log(`${'FIGURE, RELATIVE TO REDUCER VERSION 9'.padEnd(66)}MEASURED   TARGET`);
-  const cases = {
-    'one window': WINDOW,
-    'an expression over a window': { ...WINDOW, value: 'avg(series, 1m) + 1' },
-    'an instance for each series': EACH,
-    'two inputs for each instance': {
-      series: { a: EACH.series.cpu, b: EACH.series.cpu },
-      value: 'a / b',
-      above: 90,
-    },
-    'one instance': ALL,
-  };
-  for (const [name, sketch] of Object.entries(cases)) {
-    const [former, own] = [filled(sketch, 9), filled(sketch, REDUCERS_MAX)];
-    // The two take turns, and the best round of each counts.
-    let [formerNs, ownNs] = [Infinity, Infinity];
-    for (let round = 0; round < 5; round++) {
-      formerNs = Math.min(formerNs, former.history.nsPerReading(3 * SERIES));
-      ownNs = Math.min(ownNs, own.history.nsPerReading(3 * SERIES));
-    }
-    report(`${name}: readings a second`, formerNs / ownNs, 'at least', 1.5);
-    report(`${name}: bytes a series`, own.bytes / former.bytes, 'at most', 1);
-  }
-}
-
-/** Returns a history whose windows are full, and the bytes that each of its series takes. */
-function filled(
-  sketch: ExpressionSketch,
-  version: number,
-): { readonly history: History; readonly bytes: number } {
-  const before = heapBytes();
-  const history = new History(sketch, SERIES, version);
-  runToCompletion(history.create());
-  runToCompletion(history.read(2 * FILLING_STEPS));
-  return { history, bytes: (heapBytes() - before) / SERIES };
 }
 
 function report(
