@@ -2,7 +2,7 @@
 
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { stepEndAt } from '../../../src/projections/fold/sources/steps/closing.ts';
+import { stepEndAt } from '../../../src/projections/fold/sources/steps/intervals.ts';
 import {
   isPunctual,
   STAMP,

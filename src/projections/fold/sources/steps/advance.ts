@@ -21,7 +21,7 @@ import {
   type Subject,
 } from '../conditions/levels.ts';
 import { HEARD_EVERY_MS } from '../troubles/heard-sources.ts';
-import { closesInSilenceAt, reachedBy, stepEndAt } from './closing.ts';
+import { closesInSilenceAt, reachedBy } from './closing.ts';
 import {
   courseOf,
   evaluationOn,
@@ -33,7 +33,7 @@ import {
   type Sources,
 } from './course.ts';
 import type { StepEvaluation } from './evaluation.ts';
-import { FAR_MS } from './intervals.ts';
+import { FAR_MS, stepEndAt } from './intervals.ts';
 import type { StepRules } from './rules.ts';
 import { traitsOf } from './traits.ts';
 

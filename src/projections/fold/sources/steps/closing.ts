@@ -12,7 +12,7 @@ import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import { newestTime, POINTS_MAX } from '../windows/layout.ts';
 import { READ_AT, type Samples } from '../windows/samples.ts';
 import type { InputSeries, Pace } from './input-series.ts';
-import { FAR_MS, knownInterval, learnedStep, MINUTE_MS } from './intervals.ts';
+import { FAR_MS, knownInterval, learnedStep, MINUTE_MS, stepEndAt } from './intervals.ts';
 import { INTERVAL } from './owed.ts';
 import { IS_POLLED } from './points.ts';
 import type { StepRules } from './rules.ts';
@@ -41,14 +41,6 @@ export interface Closing {
   readonly waits: readonly Wait[];
   /** The listening time at which a wait for some of the series ends, or Infinity. */
   readonly changesAt: number;
-}
-
-/** Rounds a time down to the end of a step. */
-export function stepEndAt(time: number, stepMs: number): number {
-  // V8 computes `%` slowly for numbers as large as a time. Division gives the same result wherever `end` is exact.
-  const end = Math.floor(time / stepMs) * stepMs;
-  const isExact = end > 0 && end <= time && Number.isSafeInteger(time) && Number.isInteger(stepMs);
-  return isExact ? end : time - (time % stepMs);
 }
 
 export function paceOf(

@@ -16,14 +16,13 @@ import {
   frontOf,
   paceOf,
   sendersTime,
-  stepEndAt,
   type Closing,
   type Front,
 } from './closing.ts';
 import type { AggregateResult, Context, Step } from './context.ts';
 import { StepEvaluation } from './evaluation.ts';
 import type { InputSeries, Pace } from './input-series.ts';
-import { FAR_MS, JITTER_MS, MINUTE_MS, SECOND_MS } from './intervals.ts';
+import { FAR_MS, JITTER_MS, MINUTE_MS, SECOND_MS, stepEndAt } from './intervals.ts';
 import type { StepRules } from './rules.ts';
 import { traitsOf } from './traits.ts';
 import type { Variant } from './variants.ts';

@@ -42,6 +42,14 @@ export function roundedInterval(gapMs: number): number {
   return Math.max(unitMs, unitMs * Math.round(gapMs / unitMs));
 }
 
+/** Rounds a time down to the end of a step. */
+export function stepEndAt(time: number, stepMs: number): number {
+  // V8 computes `%` slowly for numbers as large as a time. Division gives the same result wherever `end` is exact.
+  const end = Math.floor(time / stepMs) * stepMs;
+  const isExact = end > 0 && end <= time && Number.isSafeInteger(time) && Number.isInteger(stepMs);
+  return isExact ? end : time - (time % stepMs);
+}
+
 /** Counts a gap as a vote for or against the interval. The interval is the gap that most of the recent points share. */
 export function learn(samples: number[], gapMs: number): void {
   const [intervalMs, votes] = [samples[INTERVAL] as number, samples[VOTES] as number];
