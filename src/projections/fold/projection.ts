@@ -12,6 +12,7 @@ import type { Attempt } from '#commands/notifications/delivery.ts';
 import type { TakeAnswer } from '#commands/on-call/acks.ts';
 import { admin } from '#state/audit.ts';
 import type { Checks, Watchers } from '#state/match/checks.ts';
+import { OwnedWindows } from '#state/owned-windows.ts';
 import { THIS_BUILD, type Build } from '#state/reducers.ts';
 import type { LoneGuard, SeriesIndex } from '#state/series-index.ts';
 import type { KeptState, State } from '#state/state.ts';
@@ -19,7 +20,7 @@ import { IdSet } from '#state/store/id-set.ts';
 import { runToCompletion, type Interruptible } from '#state/store/interruptible.ts';
 import type { NameIndex } from '#state/store/name-index.ts';
 import { resumeListening } from '#state/time/gaps.ts';
-import { areStatesFrozen, Transaction } from '#state/transaction.ts';
+import { Transaction } from '#state/transaction.ts';
 import { lonePagesSent, type Transition } from '#state/transitions.ts';
 import { foldCredential } from './admin/cluster/accounts.ts';
 import { forgetMember, setMember } from './admin/cluster/members.ts';
@@ -89,7 +90,6 @@ import { forgetSeries } from './sources/series/series-forgetting.ts';
 import { seriesIdsOf } from './sources/series/series-ids.ts';
 import { observe } from './sources/series/series.ts';
 import { acceptHandOver } from './sources/shards/accept-hand-over.ts';
-import { SteadyWindows } from './sources/steps/steady.ts';
 import { dropRemovedSources, noteReadings } from './sources/troubles/heard-sources.ts';
 import { reportTroubles } from './sources/troubles/troubles.ts';
 import { followWatchdogs } from './sources/troubles/watchdogs.ts';
@@ -112,8 +112,9 @@ export interface Applied {
 export class Projection {
   #state: State;
   readonly #build: Build;
-  readonly #steady = new SteadyWindows();
+  readonly #owned = new OwnedWindows();
   readonly #series: SeriesIndex;
+  #isFolding = false;
 
   /** Pass `ids` if the index of the state's series names has already been built. */
   constructor(
@@ -130,7 +131,7 @@ export class Projection {
       watchers: new WeakMap(),
       withoutBreach: new IdSet(),
       recorded,
-      steady: this.#steady,
+      owned: this.#owned,
       alone,
     };
     // Compile the expression checks now, before the node serves requests, because compiling cannot yield to the event
@@ -138,17 +139,18 @@ export class Projection {
     expressionChecksOf(state);
   }
 
-  /** The state after the last entry. Later entries may add their points to the windows of its steady series. */
+  /** The state after the last entry. Later entries add their points to its calm windows, even before they are complete. */
   get state(): State {
     return this.#state;
   }
 
   /**
    * Returns the state after the last entry, and ensures that no later entry changes it. It may be called at any time,
-   * also while an entry is being folded. The next reading of each steady series then copies its window once.
+   * also while an entry is being folded. The next reading of each series then copies its window once.
    */
   keep(): KeptState {
-    this.#steady.share();
+    this.#state = this.#owned.undo(this.#state);
+    this.#owned.clear();
     return this.#state as KeptState;
   }
 
@@ -205,17 +207,19 @@ export class Projection {
 
   /**
    * Like {@link fold}, but yields every few milliseconds, because one entry can change every row; a reload that
-   * regroups all alerts does. The state changes only at the very end, so an abandoned fold has no effect.
+   * regroups all alerts does. The state is replaced only at the very end, and an abandoned fold has no effect on
+   * later folds or on a kept state.
    */
   *foldInterruptibly(
     index: number,
     batch: Batch,
     expansions: Transaction['expansions'] = null,
   ): Interruptible<Applied> {
+    // Take back what an abandoned fold has changed in place.
+    if (this.#isFolding) this.keep();
+    this.#isFolding = true;
     const tx = new Transaction(this.#state, this.#series, { index, at: batch.at });
     tx.expansions = expansions;
-    this.#steady.begin(tx.base, batch.at);
-    if (areStatesFrozen()) this.#steady.share();
     const [first] = batch.commands;
     // Fold a new leader's `lead` command before firing timers. It records the gap in which no node listened, and timers
     // must not count that gap.
@@ -239,21 +243,10 @@ export class Projection {
       state = yield* rest.finish();
       transitions = transitions.concat(rest.transitions);
     }
-    if (this.#steady.isShared) state = yield* this.#withCopiedWindows(state, tx);
-    this.#steady.complete();
-    // Other checks or fold rules may find a breach where there was none.
-    if (state.config !== tx.base.config || state.reducers !== tx.base.reducers)
-      this.#steady.share();
+    this.#owned.complete();
+    this.#isFolding = false;
     this.#state = state;
     return { batch: commands === batch.commands ? batch : { at: batch.at, commands }, transitions };
-  }
-
-  /** Writes the held points into copies of their windows, because the state was kept while the entry was being folded. */
-  *#withCopiedWindows(state: State, entry: Transaction): Interruptible<State> {
-    const tx = new Transaction(state, this.#series, entry);
-    // Reading a row makes the copy.
-    for (const id of this.#steady.heldIds()) yield void tx.rowAt('tracks', id);
-    return yield* tx.finish();
   }
 }
 

@@ -1,65 +1,37 @@
-/** The short paths for a punctual point and for the end of a step give exactly the results of the general paths. */
+/** The short paths for a percentile and for the end of a step give exactly the results of the general paths. */
 
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { stepEndAt } from '../../../src/projections/fold/sources/steps/intervals.ts';
 import {
-  isPunctual,
-  STAMP,
-  timeOf,
-  withPoint,
-} from '../../../src/projections/fold/sources/steps/points.ts';
-import { NEWEST_RULES } from '../../../src/projections/fold/sources/steps/rules.ts';
-import { emptyPoints, newestTime } from '../../../src/projections/fold/sources/windows/layout.ts';
-import type { Point } from '../../../src/projections/fold/sources/windows/point.ts';
-import type { Samples, Window } from '../../../src/projections/fold/sources/windows/samples.ts';
+  isPercentileWithin,
+  statisticOf,
+} from '../../../src/projections/fold/sources/steps/window-values.ts';
+import { emptyPoints } from '../../../src/projections/fold/sources/windows/layout.ts';
 import { thorough } from '../../support/thorough.ts';
 
-const WINDOWS: readonly Window[] = [{ name: 'avg', ms: 300_000, slot: 0 }];
 const NOW = 1_800_000_000_000;
 
-const starts = fc.oneof(
-  fc.integer({ min: NOW, max: NOW + 60_000 }),
-  fc.constantFrom(NOW, NOW + 0.1, 0.1, 0, -100_000, -NOW, 2 ** 53 - 100_000, 2 ** 60),
-);
-
-/** How far a point is from its due time. Most points are punctual, so that the series becomes steady. */
-const offsets = fc.oneof(
-  { weight: 12, arbitrary: fc.constant(0) },
-  { weight: 1, arbitrary: fc.constantFrom(1, -1, 1_000, -1_000, 2_500, 10_000, -20_000, 700_000) },
-);
-
-it('the general path would only store the stamp of a punctual point, and count the point at that time', async () => {
-  let punctual = 0;
+it('counting finds a percentile within bounds exactly if sorting does, and a median only if sorting does', async () => {
+  const bounds = { low: 2, high: 7, needsValue: false };
   await fc.assert(
     fc.property(
-      starts,
-      fc.constantFrom(1_000, 4_000, 5_000, 7_000, 10_000, 11_000, 60_000, 600_000),
-      fc.array(fc.tuple(offsets, fc.boolean(), fc.boolean()), { minLength: 40, maxLength: 60 }),
-      (start, intervalMs, arrivals) => {
-        let samples: Samples = emptyPoints(WINDOWS);
-        let [due, now] = [start, NOW];
-        for (const [offsetMs, isLasting, replaces] of arrivals) {
-          // given
-          const time = due + offsetMs;
-          [due, now] = [(isLasting ? time : due) + intervalMs, now + intervalMs];
-          const arrival = { now, logTime: now, replaces, pollMs: 0 };
-          const point: Point = { time, value: 1, hasOwnTime: true, ...arrival };
-          if (isPunctual(samples, time, newestTime(samples))) {
-            punctual++;
-            // when
-            const general = [...samples];
-            const counted = timeOf(general, point, newestTime(samples));
-            // then
-            expect([counted, general]).toEqual([time, samples.with(STAMP, time)]);
-          }
-          samples = withPoint(samples, WINDOWS, point, Infinity, NEWEST_RULES);
-        }
+      fc.array(fc.integer({ min: 0, max: 9 }), { maxLength: 30 }),
+      fc.constantFrom(undefined, 1, 25, 50, 95, 99.9),
+      fc.integer({ min: 0, max: 40 }),
+      (values, percent, end) => {
+        const window = { name: 'median', ms: 20, slot: 0, percent };
+        const samples = [...emptyPoints([window]), ...values.flatMap((value, i) => [i, value])];
+        const value = statisticOf(samples, window, end);
+        const isWithin = value >= bounds.low && value <= bounds.high;
+
+        const isCounted = isPercentileWithin(samples, window, end, bounds);
+
+        return percent === undefined ? isWithin || !isCounted : isCounted === isWithin;
       },
     ),
-    { numRuns: thorough(20_000, 150) },
+    { numRuns: thorough(200_000, 2_000) },
   );
-  expect(punctual).toBeGreaterThan(500);
 });
 
 it('the end of a step is the time less its remainder, also for negative, fractional and huge times', async () => {

@@ -21,6 +21,7 @@ import {
 } from '../../../src/projections/fold/state/reducers.ts';
 import type { Effect, Entry } from '../../../src/raft/types.ts';
 import { buildAt, canRead, founderFor } from './builds.ts';
+import { CalmWindowLaws } from './calm-windows.ts';
 import { Checker, LawBroken } from './checker.ts';
 import { Clients } from './clients.ts';
 import { SimulatedCluster } from './cluster.ts';
@@ -55,7 +56,6 @@ import { Responders } from './responders.ts';
 import { RulePollers } from './rule-pollers.ts';
 import { ACTIONS, retentionOf, scheduleOf, type Action, type ActionKind } from './schedule.ts';
 import { Senders } from './senders.ts';
-import { SteadyWindowLaws } from './steady-windows.ts';
 import { expectTimely } from './timeliness.ts';
 
 export interface SimulationOptions {
@@ -78,8 +78,8 @@ export interface SimulationOptions {
   readonly members: number;
   /** Whether shards forward alerts to the cluster, and reloads change its own `shard` setting. */
   readonly hasSenders?: boolean;
-  /** Whether punctual senders feed the checks of `steady-windows.ts`, which then compares the members with a copying fold. */
-  readonly hasSteadySeries?: boolean;
+  /** Whether senders feed the checks of `calm-windows.ts`, which then compares the members with a copying fold. */
+  readonly hasCalmWindows?: boolean;
   /** Whether the members have troubles of their own, and report them. */
   readonly hasTroubles?: boolean;
   /** If set, only the actions at these indexes of the schedule are applied. */
@@ -152,7 +152,7 @@ class Simulation implements Witness {
   readonly #alerts: AlertLaws;
   readonly #relabellers: Relabellers;
   readonly #intakes: IntakeSenders;
-  readonly #steady: SteadyWindowLaws | null;
+  readonly #calmWindows: CalmWindowLaws | null;
   readonly #troubles: TroubledMembers | null;
   /** The newest entry that any node has folded. */
   #foldedIndex = 0;
@@ -195,7 +195,7 @@ class Simulation implements Witness {
     this.#escalations = new EscalationLaws(config, world, modules.localTimeIn);
     this.#pollers = new PollerLaw(this.#cluster, world.count);
     this.#senders = new Senders(config, seed, world);
-    this.#steady = options.hasSteadySeries === true ? new SteadyWindowLaws(seed, world) : null;
+    this.#calmWindows = options.hasCalmWindows === true ? new CalmWindowLaws(seed, world) : null;
     this.#troubles = options.hasTroubles
       ? new TroubledMembers(seed, options.faultyMs, world)
       : null;
@@ -249,7 +249,7 @@ class Simulation implements Witness {
     });
     if (clientPauseMsMax < Infinity) clients.work(clientPauseMsMax);
     if (this.#options.hasSenders === true) this.#senders.start(faultyMs);
-    this.#steady?.start();
+    this.#calmWindows?.start();
     this.#jobs.start(faultyMs);
     this.#rules.start(faultyMs);
     if (this.#options.hasEditors === true) {
@@ -407,7 +407,7 @@ class Simulation implements Witness {
     for (const entry of entries) {
       if (entry.index !== this.#committedIndex + 1) continue;
       this.#committedIndex = entry.index;
-      this.#steady?.committed(toLogEntry(entry));
+      this.#calmWindows?.committed(toLogEntry(entry));
       this.#modules.onCommitted?.(toLogEntry(entry));
     }
   }

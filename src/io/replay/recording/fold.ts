@@ -24,7 +24,7 @@ export interface Folded {
    * can fold it too.
    */
   readonly batch: Batch;
-  /** The states before and after the entry; null if unknown. The windows of their steady series move on with the fold. */
+  /** The states before and after the entry; null if unknown. Their calm windows move on with the fold. */
   readonly before: State | null;
   readonly after: State | null;
   readonly transitions: readonly Transition[];

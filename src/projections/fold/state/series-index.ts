@@ -1,9 +1,10 @@
 /** Declares what a projection knows about its series in addition to the state. */
 
 import type { Checks, Watchers } from './match/checks.ts';
+import type { OwnedWindows } from './owned-windows.ts';
 import type { IdSet } from './store/id-set.ts';
 import type { NameIndex } from './store/name-index.ts';
-import type { Instance, Track } from './tables/conditions.ts';
+import type { Instance } from './tables/conditions.ts';
 
 /**
  * Lookup structures for series. They are derived from the state and kept between entries, because every reading needs
@@ -19,7 +20,7 @@ export interface SeriesIndex {
   readonly withoutBreach: IdSet;
   /** A bitmap of the series whose stored read time is known to equal `readTime` already: see `series/read-times.ts`. */
   readonly recorded: { readTime: number; bits: Int32Array };
-  readonly steady: SteadySeries;
+  readonly owned: OwnedWindows;
   /** Present only in the copy of a member that is alone. No log can set it, so it changes no stored fold. */
   readonly alone: LoneGuard | undefined;
   /** Present only in a what-if that leaves out readings. `missing` checks ignore the silence of the series that it selects. */
@@ -41,23 +42,4 @@ export interface Breached {
   readonly values: () => readonly string[];
   readonly level: number;
   readonly value: number;
-}
-
-/** The values that cannot begin a breach in the window of a steady series. Both bounds are included. */
-export interface SteadyRange {
-  readonly low: number;
-  readonly high: number;
-}
-
-/** The series whose windows change in place. `sources/steps/steady.ts` describes them. */
-export interface SteadySeries {
-  /**
-   * Takes the point of a steady series, and holds it until the entry is complete. `arrival` is a listening time. Returns
-   * false if the point must take the general path.
-   */
-  hold(id: number, time: number, value: number, arrival: number): boolean;
-  /** Makes a series steady. `samples` belong to its only track, which the current entry has just written. */
-  add(id: number, samples: Track['samples'], range: SteadyRange): void;
-  /** Ends the steadiness of a series. If points were held for the series, returns a copy of its tracks with these points. */
-  release(id: number): readonly Track[] | undefined;
 }

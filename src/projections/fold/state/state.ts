@@ -2,8 +2,8 @@
  * Exports the types of the state and of its rows.
  *
  * The state is plain data: objects with string keys, arrays, strings, finite numbers, booleans and null. So each page
- * has one canonical encoding, and the same hash on every node. Rows are never changed in place, except for the windows
- * of steady series. Derived data, such as compiled globs and the index of series names, is not part of the state.
+ * has one canonical encoding, and the same hash on every node. Rows are never changed in place, except for calm
+ * windows. Derived data, such as compiled globs and the index of series names, is not part of the state.
  */
 
 export type { AlertingState, KeptState, State } from './tables.ts';

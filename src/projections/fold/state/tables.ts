@@ -131,7 +131,7 @@ export type State = { readonly [Name in TableName]: Tables[Name]['initial'] };
 declare const IS_KEPT: unique symbol;
 
 /**
- * A state that never changes. In any other state, the fold may still add later points to the windows of steady series.
+ * A state that never changes. In any other state, the fold may still add later points to calm windows.
  * Whatever hashes or stores a state, or folds on from it, demands this type. Only `Projection.keep` and the readers of
  * snapshots supply it.
  */

@@ -172,6 +172,7 @@ export class Transaction {
   }
 
   set config(config: AppliedConfig | null) {
+    this.series.owned.clear();
     this.#config = config;
   }
 
@@ -188,6 +189,7 @@ export class Transaction {
   }
 
   set reducers(reducers: State['reducers']) {
+    this.series.owned.clear();
     this.#reducers = reducers;
   }
 
@@ -273,7 +275,6 @@ export class Transaction {
   }
 
   rowAt<Name extends NumberedName>(pages: Name, id: number): NumberedRow<Name> | undefined {
-    if (pages === 'tracks') this.#releaseSteady(id);
     const changed = this.#writtenIn(pages);
     if (changed.size > 0) {
       const written = changed.get(id);
@@ -304,12 +305,12 @@ export class Transaction {
     visitRow();
     if (pages === 'breaches' || pages === 'undecided' || pages === 'newestPoints') {
       this.series.withoutBreach.delete(id);
-    } else if (pages === 'tracks') this.#releaseSteady(id);
+    } else if (pages === 'tracks') this.series.owned.delete(id);
     this.#writtenIn(pages).set(id, row);
   }
 
   removeRow(pages: NumberedName, id: number): void {
-    if (pages === 'tracks') this.#releaseSteady(id);
+    if (pages === 'tracks') this.series.owned.delete(id);
     this.#writtenIn(pages).set(id, null);
   }
 
@@ -318,27 +319,7 @@ export class Transaction {
     pages: Name,
   ): Generator<readonly [id: number, row: NumberedRow<Name>] | undefined> {
     // oxlint-disable-next-line walks/interruptible -- the iterator is lazy, so the caller can yield between rows
-    const rows = this.#writtenIn(pages).over(
-      rowsOf(this.base[pages] as PagedTable<NumberedRow<Name>>),
-    );
-    return pages === 'tracks' ? this.#readAgain(pages, rows) : rows;
-  }
-
-  /** Passes each row through {@link rowAt}, which adds the points that are held for a steady series. */
-  *#readAgain<Name extends NumberedName>(
-    pages: Name,
-    rows: Iterable<readonly [id: number, row: NumberedRow<Name>] | undefined>,
-  ): Generator<readonly [id: number, row: NumberedRow<Name>] | undefined> {
-    for (const row of rows) yield row && [row[0], this.rowAt(pages, row[0]) as NumberedRow<Name>];
-  }
-
-  /**
-   * Runs before each access to the tracks of a series, and ends its steadiness. So reducers see the held points, and no
-   * window that a reducer has seen changes in place afterwards.
-   */
-  #releaseSteady(id: number): void {
-    const tracks = this.series.steady.release(id);
-    if (tracks !== undefined) this.#writtenIn('tracks').set(id, tracks);
+    return this.#writtenIn(pages).over(rowsOf(this.base[pages] as PagedTable<NumberedRow<Name>>));
   }
 
   /** Like {@link rows}, but only for the given ids. If `ids` is null, yields all rows. */

@@ -13,7 +13,7 @@ export interface Mutant {
     | 'stops'
     | 'on-call'
     | 'edits'
-    | 'steady'
+    | 'windows'
     | 'turnover'
     | 'alone'
     | 'refreshes';
@@ -413,7 +413,7 @@ const message = row?.status === 'owed' ? [attempt.notification, row] : undefined
   },
   {
     name: 'a snapshot stores windows that still change in place',
-    attack: 'steady',
+    attack: 'windows',
     edits: [
       {
         file: 'src/io/daemon/node/storage/create-parts.ts',
@@ -424,7 +424,7 @@ const message = row?.status === 'owed' ? [attempt.notification, row] : undefined
   },
   {
     name: 'a backup or a dry run reads windows that still change in place',
-    attack: 'steady',
+    attack: 'windows',
     edits: [
       {
         file: 'src/io/daemon/node/node.ts',

@@ -2,7 +2,7 @@
  * Runs inside a copy of the sources, with or without a mutant: `trial.js FIRST LAST ATTACK` runs one seed
  * after the other until one fails, prints a line for each, and then the problem as JSON, or null. The attack
  * is `faults` (of machines and networks), `frames` (hostile ones), `stops` (of a leader that sends), `on-call`
- * (faults during escalations), `edits` (faults during edits of what fires), `steady` (faults under punctual readings)
+ * (faults during escalations), `edits` (faults during edits of what fires), `windows` (faults while windows change in place),
  * `turnover` (machines that come and go), `alone` (members without a majority) or `refreshes` (pushes that are answered
  * from memory).
  * A program of its own, because a mutant may hang.
@@ -11,12 +11,12 @@
 import { writeSync } from 'node:fs';
 import { freezeStates } from '../../../../src/projections/fold/state/transaction.ts';
 import { problemOfAlone } from '../alone/runs.ts';
+import { runCalmWindows } from '../calm-windows.ts';
 import { problemOfSeed } from '../frame-attack.ts';
 import { runOnCall } from '../on-call.ts';
 import { problemOfRefreshes } from '../refreshes/runs.ts';
 import { runRelabelled } from '../relabelled.ts';
 import { runCluster } from '../runs.ts';
-import { runSteady } from '../steady-windows.ts';
 import { problemOfStop } from '../stopped-leader.ts';
 import { problemOfTurnover } from '../turnover.ts';
 
@@ -46,7 +46,7 @@ async function problemOf(seed: number): Promise<string | null> {
   if (attack === 'alone') return problemOfAlone(seed);
   if (attack === 'refreshes') return problemOfRefreshes(seed);
   if (attack === 'turnover') return problemOfTurnover(seed);
-  if (attack === 'steady') return (await runSteady(seed)).problem;
+  if (attack === 'windows') return (await runCalmWindows(seed)).problem;
   if (attack === 'on-call') return (await runOnCall(seed)).problem;
   if (attack === 'edits') return (await runRelabelled(seed)).problem;
   return attack === 'stops' ? problemOfStop(seed) : (await runCluster({ seed })).problem;

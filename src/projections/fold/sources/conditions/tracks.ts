@@ -6,16 +6,15 @@
 
 import { hasRule } from '#state/fold-rules.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
-import { rowAt } from '#state/store/paged-table.ts';
 import { visitRows } from '#state/store/visited.ts';
 import { newInstance, type Instance, type Track } from '#state/tables/conditions.ts';
 import { listeningTime } from '#state/time/gaps.ts';
-import type { Transaction } from '#state/transaction.ts';
+import { areStatesFrozen, type Transaction } from '#state/transaction.ts';
 import type { RemovalCause } from '#state/transitions.ts';
 import { endAlert } from '../../alerting/life-cycle/life-cycle.ts';
 import { emptySamples } from '../legacy/buckets.ts';
 import { seriesName } from '../series/series-ids.ts';
-import { steadyRangeAfter } from '../steps/steady.ts';
+import { ownTracks, withReadingInPlace, type OwnedTrack } from '../steps/in-place.ts';
 import { emptyPoints } from '../windows/layout.ts';
 import type { Point } from '../windows/point.ts';
 import type { Samples } from '../windows/samples.ts';
@@ -66,20 +65,33 @@ export function trackReading(
   point: Point,
   isPast = false,
 ): void {
-  const tracks = tx.rowAt('tracks', id);
-  if (tracks === undefined) return;
-  const engine = engineOf(tx);
-  const after = tracks.map((track) =>
-    engine.withReading(tx, checkWithId(checks, track.checkId), id, track, point, isPast),
-  );
+  let owned = tx.series.owned.get(id) as OwnedTrack | undefined;
+  let after = owned === undefined ? copiedTracks(tx, checks, id, point, isPast) : undefined;
+  for (let i = 0; owned !== undefined; i++, owned = owned.next) {
+    const track = withReadingInPlace(tx, id, owned, point, isPast);
+    if (track !== null) after = (after ?? tx.rowAt('tracks', id))?.with(i, track);
+  }
+  if (after === undefined) return;
   tx.setRow('tracks', id, after);
-  if (tracks.length !== 1 || !hasRule(tx, 'steps')) return;
-  const [before, track] = [tracks[0] as Track, after[0] as Track];
-  const range = steadyRangeAfter(checkWithId(checks, track.checkId), before, track, point);
-  // The journal reads the state after an entry later, and needs the window of each alert that fired in that entry. So
-  // an instance that the entry has changed stays on the general path.
-  if (range !== null && rowAt(tx.base.tracks, id)?.[0]?.instance === track.instance)
-    tx.series.steady.add(id, track.samples, range);
+  // A poll that repeats a known point does not copy the samples.
+  if (!point.replaces && !areStatesFrozen() && hasRule(tx, 'steps'))
+    ownTracks(tx, checks, id, after);
+}
+
+/** Returns the tracks of a series after a reading, or undefined if the series has none. */
+function copiedTracks(
+  tx: Transaction,
+  checks: ExpressionChecks,
+  id: number,
+  point: Point,
+  isPast: boolean,
+): readonly Track[] | undefined {
+  const engine = engineOf(tx);
+  return tx
+    .rowAt('tracks', id)
+    ?.map((track) =>
+      engine.withReading(tx, checkWithId(checks, track.checkId), id, track, point, isPast),
+    );
 }
 
 /** Handles the timer of the instance of a single pattern. */

@@ -30,6 +30,7 @@ import { listeningTime, missingAt } from '#state/time/gaps.ts';
 import type { Transaction } from '#state/transaction.ts';
 import { expressionChecksOf } from '../conditions/compiled-checks.ts';
 import { trackReading, trackSeries } from '../conditions/tracks.ts';
+import { PREFETCHED, prefetchWindows } from '../steps/in-place.ts';
 import { pointWithoutTime } from '../windows/point.ts';
 import { beginBreach, endBreach, recover, resumeBreach } from './breaches.ts';
 import { OLD_POINT_MS } from './lingering.ts';
@@ -115,18 +116,19 @@ function trackFrom(
   // Only a new series or an edit starts tracks. Without either, the state before the entry shows which series have any.
   const tracked =
     tx.facts === tx.base.facts && tx.config === tx.base.config ? tx.base.tracks : null;
-  // A series is steady only for the checks and the fold rules that applied before the entry.
-  const mayHold = !replaces && tx.config === tx.base.config && tx.reducers === tx.base.reducers;
+  // All readings share one object, because a new object for each reading would be most of the fold's garbage.
+  const point = { time: 0, value: 0, hasOwnTime: false, replaces, pollMs, now, logTime };
   for (let i = first; i < ids.length; i++) {
+    if (i % PREFETCHED === 0) prefetchWindows(tx, ids, i);
     const raw = ids[i] as number;
     const id = raw >= 0 ? raw : (newIds[-1 - raw] ?? REFUSED);
     if (id === REFUSED || (isOld && raw >= 0 && isFreedSince(tx, raw, generation))) continue;
+    const isOwned = tx.series.owned.get(id) !== undefined;
+    if (!isOwned && tracked !== null && rowAt(tracked, id) === undefined) continue;
     const sent = times?.[i] ?? NO_TIME;
-    const [time, value] = [timeOrArrival(sent, logTime), values[i] as number];
-    if (mayHold && tx.series.steady.hold(id, time, value, now)) continue;
-    if (tracked !== null && rowAt(tracked, id) === undefined) continue;
-    const hasOwnTime = time === sent;
-    const point = { time, value, hasOwnTime, replaces, pollMs, now, logTime };
+    point.time = timeOrArrival(sent, logTime);
+    point.value = values[i] as number;
+    point.hasOwnTime = point.time === sent;
     trackReading(tx, checks, id, point, laterValueOfPoll(command, i) !== undefined);
     if (tx.transitions.length >= yieldAt || rowsVisited() >= workMax) return i + 1;
   }

@@ -21,7 +21,7 @@ import {
   type Subject,
 } from '../conditions/levels.ts';
 import { HEARD_EVERY_MS } from '../troubles/heard-sources.ts';
-import { closesInSilenceAt, reachedBy } from './closing.ts';
+import { closesInSilenceAt, reachedBy, stepMsOf } from './closing.ts';
 import {
   courseOf,
   evaluationOn,
@@ -85,7 +85,7 @@ export function* advance<Row extends Instance>(
         only !== undefined &&
         isCalm(row) &&
         row.progress?.valuedAt === front.heardAt &&
-        reachedBy(compiled, only)[0] === closed;
+        reachedBy(only, stepMsOf(compiled, only)) === closed;
       return [isImplied ? withoutProgress(row) : row, deadline];
     }
     // The steps of a gap all have the same value, so only the first and the last of them are evaluated.

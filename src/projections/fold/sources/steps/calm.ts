@@ -9,27 +9,55 @@ import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import type { Term } from '../conditions/formula.ts';
 import { resultOfLevel } from '../conditions/levels.ts';
 import { applyOperator } from '../conditions/operators.ts';
-import { newestTime } from '../windows/layout.ts';
+import { newestTime, pointsAt } from '../windows/layout.ts';
 import { READING, takesDifferences, type Samples } from '../windows/samples.ts';
+import { isEstimated } from '../windows/summaries.ts';
 import { isCalm, needsTimerWhenCalm } from './advance.ts';
-import { reachedBy } from './closing.ts';
+import { reachedBy, stepMsOf } from './closing.ts';
 import type { StepRules } from './rules.ts';
-import { changeOf, statisticOf } from './window-values.ts';
+import { traitsOf } from './traits.ts';
+import { changeOf, isPercentileWithin, statisticOf } from './window-values.ts';
 
-/** Whether a reading changes nothing, so that the instance needs no evaluation. `closed` is the step before the reading. */
+/** Whether the instance is calm, and has the timer that it needs. */
+export function mayStayCalm(compiled: CompiledExpressionCheck, row: Instance): boolean {
+  return isCalm(row) && (row.wakeAt !== 0 || !needsTimerWhenCalm(compiled));
+}
+
+/** Returns the time of the newest point outside the check's safe range, or -Infinity if there is no such point. */
+export function newestUnsafeTime(compiled: CompiledExpressionCheck, samples: Samples): number {
+  const { high, low } = traitsOf(compiled).safeRange;
+  const first = pointsAt(samples);
+  for (let at = samples.length - 2; at >= first; at -= 2) {
+    const value = samples[at + 1] as number;
+    if (value < low || value > high) return samples[at] as number;
+  }
+  return -Infinity;
+}
+
+/**
+ * Whether a reading changes nothing in an instance that {@link mayStayCalm}, so that the instance needs no evaluation.
+ * `closed` is the step before the reading. If the caller knows the {@link newestUnsafeTime}, most windows need not be read.
+ */
 export function staysCalm(
   compiled: CompiledExpressionCheck,
-  row: Instance,
   samples: Samples,
   closed: number,
   rules: StepRules,
+  unsafeAt = Infinity,
 ): boolean {
-  const { check, formula } = compiled;
-  if (!isCalm(row) || (row.wakeAt === 0 && needsTimerWhenCalm(compiled))) return false;
-  const [end, stepMs] = reachedBy(compiled, samples);
+  const { check, formula, quiet } = compiled;
+  const stepMs = stepMsOf(compiled, samples);
+  const end = reachedBy(samples, stepMs);
   // If the reading closes several steps, an earlier step may be in breach. A later step without a point does not end
   // that breach.
   if (end !== closed && end !== closed + stepMs) return false;
+  if (quiet !== null && quiet.window !== null && !isEstimated(samples, quiet.window, end)) {
+    const edge = end - quiet.window.ms;
+    const newest = newestTime(samples);
+    if (unsafeAt < edge && newest >= edge && newest < end) return true;
+    if (quiet.window.name === 'median' && isPercentileWithin(samples, quiet.window, end, quiet))
+      return true;
+  }
   const value = valueOf(formula.value, samples, end, rules);
   const when = formula.when === null ? 1 : valueOf(formula.when, samples, end, rules);
   if (Number.isNaN(value + when)) return false;
@@ -49,9 +77,7 @@ function valueOf(term: Term, samples: Samples, end: number, rules: StepRules): n
       ? changeOf(samples, term.window, end, rules)
       : statisticOf(samples, term.window, end);
   if (term.kind !== 'binary') return NaN;
-  const [left, right] = [
-    valueOf(term.left, samples, end, rules),
-    valueOf(term.right, samples, end, rules),
-  ];
+  const left = valueOf(term.left, samples, end, rules);
+  const right = valueOf(term.right, samples, end, rules);
   return Number.isNaN(left + right) ? NaN : applyOperator(term.operator, left, right);
 }

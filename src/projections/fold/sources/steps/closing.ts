@@ -67,17 +67,17 @@ export function paceOf(
   };
 }
 
-/** Returns the end of the newest step that one series has reached, for an instance that has only this series. */
-export function reachedBy(
-  compiled: CompiledExpressionCheck,
-  samples: Samples,
-): readonly [end: number, stepMs: number] {
-  const [newest, knownMs] = [newestTime(samples), knownInterval(samples)];
+/** Returns the length of a step, for an instance that has only this series. */
+export function stepMsOf(compiled: CompiledExpressionCheck, samples: Samples): number {
   const learnedMs =
     learnedStep(samples) || Math.min(MINUTE_MS, (samples[INTERVAL] as number) || Infinity);
-  const stepMs = compiled.check.stepMs ?? Math.min(traitsOf(compiled).stepMsMax, learnedMs);
-  const aheadMs = samples[IS_POLLED] === 1 ? 0 : Math.min(stepMs, knownMs || stepMs);
-  return [stepEndAt(newest + aheadMs, stepMs), stepMs];
+  return compiled.check.stepMs ?? Math.min(traitsOf(compiled).stepMsMax, learnedMs);
+}
+
+/** Returns the end of the newest step that one series has reached, for an instance that has only this series. */
+export function reachedBy(samples: Samples, stepMs: number): number {
+  const aheadMs = samples[IS_POLLED] === 1 ? 0 : Math.min(stepMs, knownInterval(samples) || stepMs);
+  return stepEndAt(newestTime(samples) + aheadMs, stepMs);
 }
 
 /** Returns null if no series of the instance has had a point. */

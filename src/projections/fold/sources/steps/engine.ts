@@ -10,7 +10,7 @@ import { hasRule } from '#state/fold-rules.ts';
 import { runToCompletion, type Interruptible } from '#state/store/interruptible.ts';
 import { itemsOf } from '#state/store/sorted-list.ts';
 import { visitRows } from '#state/store/visited.ts';
-import type { Instance, NamedInstance, Track } from '#state/tables/conditions.ts';
+import type { Instance, NamedInstance, Progress, Track } from '#state/tables/conditions.ts';
 import { gapsBetween, listeningTime, type Resumptions } from '#state/time/gaps.ts';
 import type { Transaction } from '#state/transaction.ts';
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
@@ -33,8 +33,8 @@ import { newestTime, pointsAt } from '../windows/layout.ts';
 import type { Point } from '../windows/point.ts';
 import { NEVER, READ_AT, READING, type Samples } from '../windows/samples.ts';
 import { advance, isCalm, withProgress } from './advance.ts';
-import { staysCalm } from './calm.ts';
-import { reachedBy } from './closing.ts';
+import { mayStayCalm, staysCalm } from './calm.ts';
+import { reachedBy, stepMsOf } from './closing.ts';
 import { evaluationOn, newestEvaluation, type Sources } from './course.ts';
 import { InputSeries } from './input-series.ts';
 import { INTERVAL } from './owed.ts';
@@ -102,13 +102,31 @@ function withReading(
     typeof instance === 'string' ? (tx.get('instances', instance) as NamedInstance) : instance;
   const readAt = before[READ_AT] as number;
   const isDerived = hasOneSeries && row.progress === undefined && row.hadValue && readAt !== NEVER;
-  const closed = isDerived ? reachedBy(compiled, before)[0] : (row.progress?.closed ?? 0);
+  const closed = isDerived
+    ? reachedBy(before, stepMsOf(compiled, before))
+    : (row.progress?.closed ?? 0);
   const learnsGaps = rules.realSenders && bridgesGaps[input] === true;
   const samples = withPoint(before, windows, point, closed, rules, learnsGaps);
   if (samples === before) return track;
-  if (isDerived && staysCalm(compiled, row, samples, closed, rules))
+  if (isDerived && mayStayCalm(compiled, row) && staysCalm(compiled, samples, closed, rules))
     return { checkId, input, samples, instance };
-  const marked = isDerived ? withProgress(row, { closed, born: 0, valuedAt: readAt }) : row;
+  const progress = isDerived ? { closed, born: 0, valuedAt: readAt } : null;
+  return markedTrack(tx, id, track, samples, row, progress);
+}
+
+/**
+ * Marks the instance `row` for evaluation at the end of the entry, and returns its track with the new samples. An instance
+ * that stores no progress gets `derived`, which is its progress before the reading.
+ */
+export function markedTrack(
+  tx: Transaction,
+  id: number,
+  { checkId, input, instance }: Track,
+  samples: Samples,
+  row: Instance,
+  derived: Progress | null,
+): Track {
+  const marked = derived === null ? row : withProgress(row, derived);
   if (typeof instance !== 'string') {
     tx.tracksToEvaluate.add(`${checkId}:${id}`);
     return { checkId, input, samples, instance: marked };

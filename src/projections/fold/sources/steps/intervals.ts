@@ -52,7 +52,8 @@ export function stepEndAt(time: number, stepMs: number): number {
 
 /** Counts a gap as a vote for or against the interval. The interval is the gap that most of the recent points share. */
 export function learn(samples: number[], gapMs: number): void {
-  const [intervalMs, votes] = [samples[INTERVAL] as number, samples[VOTES] as number];
+  const intervalMs = samples[INTERVAL] as number;
+  const votes = samples[VOTES] as number;
   const rounded = roundedInterval(gapMs);
   const toleranceMs = Math.max(Math.min(3 * SECOND_MS, 0.4 * intervalMs), 0.2 * intervalMs);
   if (Math.abs(gapMs - intervalMs) <= toleranceMs) {
@@ -60,7 +61,10 @@ export function learn(samples: number[], gapMs: number): void {
     // A gap that is nearly the interval never makes the interval unknown. Several such gaps correct the interval.
     if (rounded !== intervalMs && votes > VOTES_KNOWN) samples[VOTES] = votes - 1;
     else if (rounded !== intervalMs && votes === VOTES_KNOWN) samples[INTERVAL] = rounded;
-    else [samples[INTERVAL], samples[VOTES]] = [rounded, Math.min(VOTES_MAX, votes + 1)];
+    else {
+      samples[INTERVAL] = rounded;
+      samples[VOTES] = Math.min(VOTES_MAX, votes + 1);
+    }
     return;
   }
   if (gapMs > intervalMs) samples[IN_A_ROW] = 1;
@@ -68,5 +72,7 @@ export function learn(samples: number[], gapMs: number): void {
   // A lost point explains a longer gap, so only a shorter gap is strong evidence.
   samples[VOTES] = votes - (gapMs < intervalMs ? 2 : 1);
   if (samples[VOTES] > 0) return;
-  [samples[INTERVAL], samples[VOTES], samples[IN_A_ROW]] = [rounded, 1, 2];
+  samples[INTERVAL] = rounded;
+  samples[VOTES] = 1;
+  samples[IN_A_ROW] = 2;
 }

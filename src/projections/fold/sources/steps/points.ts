@@ -33,8 +33,8 @@ import {
   JITTER_MS,
   learn,
   MINUTE_MS,
-  roundedInterval,
   SECOND_MS,
+  stepEndAt,
   VOTES,
   VOTES_MAX,
 } from './intervals.ts';
@@ -67,6 +67,10 @@ export function isRepeated(samples: Samples): boolean {
  * Returns the samples with the point added, or `before` itself if a poll repeats a known point. `closed` is the end of
  * the earliest step that may still be evaluated. Points that no such step needs are dropped. `learnsGaps` says
  * whether to learn the usual gaps of the series too.
+ *
+ * With `isInPlace`, the point is added to `before`, and the result is a copy only if the length has changed. The point must
+ * then be {@link isAppended}. Only the {@link changingFrontOf} and the values of a counter's dip may change besides, because
+ * `OwnedWindows` can undo nothing else.
  */
 export function withPoint(
   before: Samples,
@@ -75,20 +79,19 @@ export function withPoint(
   closed: number,
   rules: StepRules,
   learnsGaps = false,
+  isInPlace = false,
 ): Samples {
   // Steps that have closed in silence begin again at the newest point, if the missing points turn up.
   const from = closed > newestTime(before) + MINUTE_MS ? newestTime(before) : closed;
   const edge = from - longestMs(windows);
   if (point.replaces && isKnown(before, windows, point, edge)) return before;
   const { length } = before;
-  let samples = before.slice();
+  let samples = isInPlace ? (before as number[]) : before.slice();
   if (isClockSetBack(before, point)) samples = emptyPoints(windows);
   const newest = newestTime(samples);
-  const isOnTime = isPunctual(samples, point.time, newest);
-  if (isOnTime) samples[STAMP] = point.time;
   // An edit has made the check ignore the usual gaps.
   if (!learnsGaps && isUneven(samples)) samples[IN_A_ROW] = 1;
-  const time = isOnTime ? point.time : timeOf(samples, point, newest);
+  const time = timeOf(samples, point, newest);
   const isInDoubt = learnsGaps && (samples[VOTES] !== VOTES_MAX || time - newest > FAR_MS);
   const kept = isInDoubt ? RECENT_GAPS + 1 : POINTS_MIN;
   // Adding 0 turns minus zero into zero, which snapshots cannot tell apart.
@@ -96,37 +99,52 @@ export function withPoint(
   const end = endOfPointsUntil(samples, time);
   // `rate` and `delta` need the last point before their window. A plain input needs the last point before the step.
   const lastBefore = windows.some(takesDifferences) ? edge : from;
-  const isShifted =
-    end === samples.length && time > newest && isOldestUnused(samples, kept, edge, lastBefore);
+  const isNewest = end === samples.length && time > newest;
+  const dropsOldest = isNewest && isOldestUnused(samples, kept, edge, lastBefore);
+  // A full list summarizes its oldest point before the new point is added, so that the list need not grow.
+  const isFull = isNewest && !dropsOldest && overflows(samples, windows, time, rules, 1);
   if (end === pointsAt(samples)) noteOldest(samples, windows, time);
-  if (point.replaces && end > pointsAt(samples) && samples[end - 2] === time)
+  if (isFull) summarizeOldest(samples, windows, from, time, rules);
+  if (point.replaces && !isNewest && end > pointsAt(samples) && samples[end - 2] === time)
     samples[end - 1] = value;
-  else if (isShifted) shiftIn(samples, time, value);
+  else if (dropsOldest || isFull) shiftIn(samples, time, value);
   else samples.splice(end, 0, time, value);
+  const hasGrown = samples.length > length;
   if (time < newest) splitOwed(samples, time, value);
   if (rules.realSenders && isCounter(windows))
     removeDipsAround(samples, endOfPointsUntil(samples, time) - 2);
   noteArrival(samples, point, time - newest);
   while (isOldestUnused(samples, kept + 1, edge, lastBefore)) samples.splice(pointsAt(samples), 2);
-  prune(samples, windows, from, time, rules);
+  if (!isFull && overflows(samples, windows, time, rules, 0)) {
+    summarizeOldest(samples, windows, from, time, rules);
+    samples.splice(pointsAt(samples), 2);
+  }
+  // No step before the oldest point can be evaluated, so the summaries stay bounded however long a batch is.
+  const oldest = samples[pointsAt(samples)] as number;
+  for (const window of windows)
+    dropSummariesBefore(samples, window, Math.max(from, oldest) - window.ms - 1, oldest);
   dropOwedBefore(samples, edge);
   if (isInDoubt) reviewGaps(samples);
   // An array that has changed its length keeps unused capacity, so copy it.
-  return isShifted && samples.length === length ? samples : samples.slice();
+  return !hasGrown && samples.length === length ? samples : samples.slice();
 }
 
-/** Does to the samples of a steady series what {@link withPoint} does for its next punctual point, but in place. */
-export function shiftInPunctual(
-  samples: number[],
-  value: number,
-  now: number,
-  logTime: number,
-): void {
-  const intervalMs = samples[INTERVAL] as number;
-  const time = (samples[STAMP] as number) + intervalMs;
-  samples[STAMP] = time;
-  shiftIn(samples, time, value + 0);
-  noteArrival(samples, { now, logTime, replaces: false }, intervalMs);
+/** Whether {@link withPoint} puts a point after all other points. */
+export function isAppended(samples: Samples, { replaces, time }: Point): boolean {
+  return !replaces && time >= (samples[STAMP] as number) && time >= newestTime(samples);
+}
+
+/** Returns how many of the first numbers may change if a point is appended: all up to the last point that may be dropped. */
+export function changingFrontOf(
+  samples: Samples,
+  windows: readonly Window[],
+  closed: number,
+): number {
+  const edge = closed - longestMs(windows);
+  let end = pointsAt(samples);
+  while (end < samples.length && (samples[end] as number) < edge) end += 2;
+  // One more point may go into the summaries.
+  return end + 2;
 }
 
 /** Whether all windows of an input take it for a counter. */
@@ -149,7 +167,7 @@ function isKnown(
 ): boolean {
   const end = endOfPointsUntil(samples, time);
   if (end > pointsAt(samples)) return samples[end - 2] === time && samples[end - 1] === value;
-  return time < edge || windows.some((each) => hasSummaries(samples, each));
+  return time < edge || hasAnySummaries(samples, windows);
 }
 
 /** Whether only older points have arrived for two intervals, and for at least a minute. */
@@ -159,34 +177,15 @@ function isClockSetBack(samples: Samples, { now, replaces, time }: Point): boole
   return now - since >= Math.max(2 * (samples[INTERVAL] as number), MINUTE_MS);
 }
 
-/**
- * Whether a point comes exactly one interval after the newest point of a steady series, as most points do. Such a point
- * teaches nothing, so {@link timeOf} can be skipped: it would only store the point's time as the stamp, and return it.
- */
-export function isPunctual(samples: Samples, time: number, newest: number): boolean {
-  const intervalMs = samples[INTERVAL] as number;
-  return (
-    time - newest === intervalMs &&
-    time === newest + intervalMs &&
-    samples[STAMP] === newest &&
-    samples[VOTES] === VOTES_MAX &&
-    samples[IN_A_ROW] === 3 &&
-    roundedInterval(intervalMs) === intervalMs
-  );
-}
-
 /** Returns the time at which a point counts. If the point is the newest, learns from the gap before it. */
-export function timeOf(
-  samples: number[],
-  { replaces, time, value }: Point,
-  newest: number,
-): number {
+function timeOf(samples: number[], { replaces, time, value }: Point, newest: number): number {
   const gapMs = time - (samples[STAMP] as number);
   samples[STAMP] = Math.max(time, samples[STAMP] as number);
   if (newest === 0) return time;
   // No point of an uneven series is due at any time.
   if (isUneven(samples)) return gapMs >= 0 ? Math.max(time, newest) : time;
-  const [formerMs, inARow] = [samples[INTERVAL] as number, samples[IN_A_ROW] as number];
+  const formerMs = samples[INTERVAL] as number;
+  const inARow = samples[IN_A_ROW] as number;
   if (gapMs > 0) learn(samples, gapMs);
   const intervalMs = samples[INTERVAL] as number;
   const due = newest + Math.round((time - newest) / intervalMs) * intervalMs;
@@ -195,7 +194,7 @@ export function timeOf(
   const isDue =
     !replaces && isTrusted && Math.abs(time - due) <= Math.min(JITTER_MS, 0.4 * intervalMs);
   // Stamps that jitter around the end of a step settle on its later side, so that all series of a sender agree.
-  const settled = isDue && time - (time % intervalMs) <= due ? due : time;
+  const settled = isDue && stepEndAt(time, intervalMs) <= due ? due : time;
   // The newest point may have been moved forward. A point with the same or a later stamp still comes after it.
   const own = gapMs >= 0 ? Math.max(settled, newest) : settled;
   // A series that settles leaves one step without a point, so it owes that point too.
@@ -214,11 +213,7 @@ function noteOldest(samples: number[], windows: readonly Window[], time: number)
 }
 
 /** `aheadMs` is how much later the point is than the newest point before it. */
-function noteArrival(
-  samples: number[],
-  point: Pick<Point, 'logTime' | 'now' | 'replaces'>,
-  aheadMs: number,
-): void {
+function noteArrival(samples: number[], point: Point, aheadMs: number): void {
   const { logTime, now, replaces } = point;
   const isInBatch = samples[READ_AT] !== NEVER && now - (samples[READ_AT] as number) < SECOND_MS;
   const batchMs = (samples[BATCH_MS] as number) + Math.max(0, aheadMs);
@@ -244,14 +239,33 @@ function isOldestUnused(
 
 /** Drops the oldest point and appends a point, without changing the length. Nearly all readings do this. */
 function shiftIn(samples: number[], time: number, value: number): void {
-  const last = samples.length - 2;
-  for (let at = pointsAt(samples); at < last; at++) samples[at] = samples[at + 2] as number;
-  samples[last] = time;
-  samples[last + 1] = value;
+  samples.splice(pointsAt(samples), 2);
+  samples.push(time, value);
 }
 
-/** Moves the oldest point into the summaries if there are too many points, and drops the summaries that are too old. */
-function prune(
+/** Whether the samples have too many points, if `more` points are added. `added` is the time of the new point. */
+function overflows(
+  samples: Samples,
+  windows: readonly Window[],
+  added: number,
+  rules: StepRules,
+  more: number,
+): boolean {
+  const first = pointsAt(samples);
+  const count = (samples.length - first) / 2 + more;
+  if (count <= POINTS_MAX) return false;
+  if (!rules.longWindows || count > pointsMaxOf(windows)) return true;
+  // After an upgrade or an edit, a window can have summaries although it has room for more points. A late point among
+  // these summaries must still join them. Otherwise `rate` would read the points out of order, and see a reset.
+  return samples[first] === added && hasAnySummaries(samples, windows);
+}
+
+function hasAnySummaries(samples: Samples, windows: readonly Window[]): boolean {
+  return windows.some((each) => hasSummaries(samples, each));
+}
+
+/** Adds the oldest point to the summaries of the windows that need it. The caller removes the point. */
+function summarizeOldest(
   samples: number[],
   windows: readonly Window[],
   from: number,
@@ -259,24 +273,9 @@ function prune(
   rules: StepRules,
 ): void {
   const first = pointsAt(samples);
-  const count = (samples.length - first) / 2;
-  // After an upgrade or an edit, a window can have summaries although it has room for more points. A late point among
-  // these summaries must still join them. Otherwise `rate` would read the points out of order, and see a reset.
-  const overflows =
-    count > POINTS_MAX &&
-    (!rules.longWindows ||
-      count > pointsMaxOf(windows) ||
-      (samples[first] === added && windows.some((each) => hasSummaries(samples, each))));
-  if (overflows) {
-    const fall = samples[first] === added ? null : fallAfter(samples, first, rules.realSenders);
-    const [time = 0, value = 0] = samples.splice(first, 2);
-    const next = samples[first] as number;
-    for (const window of windows) {
-      if (next >= from - window.ms) summarize(samples, window, time, value, fall);
-    }
+  const fall = samples[first] === added ? null : fallAfter(samples, first, rules.realSenders);
+  const [time = 0, value = 0, next = 0] = samples.slice(first, first + 3);
+  for (const window of windows) {
+    if (next >= from - window.ms) summarize(samples, window, time, value, fall);
   }
-  // No step before the oldest point can be evaluated, so the summaries stay bounded however long a batch is.
-  const oldest = samples[pointsAt(samples)] as number;
-  for (const window of windows)
-    dropSummariesBefore(samples, window, Math.max(from, oldest) - window.ms - 1, oldest);
 }

@@ -5,7 +5,7 @@ import { labelValue } from '#commands/labels.ts';
 import type { CompiledExpressionCheck } from '../conditions/compiled-checks.ts';
 import { ID_ANNOTATION } from '../conditions/composites.ts';
 import { isNumber, type Term } from '../conditions/formula.ts';
-import { needsFullWindow } from '../windows/samples.ts';
+import { needsFullWindow, takesDifferences } from '../windows/samples.ts';
 import { MINUTE_MS } from './intervals.ts';
 import { statsdFolderOf } from './statsd.ts';
 
@@ -41,17 +41,37 @@ export interface Traits {
    * maps to true if it is pooled with the windows of other series, so that only the oldest series must have filled it.
    */
   readonly compared: ReadonlyMap<Term, boolean>;
+  /** A window whose points all lie in this range is not in breach. The range is empty if single points cannot show that. */
+  readonly safeRange: { readonly low: number; readonly high: number };
 }
+
+/** The safe range stays this share of a threshold away from it, because an average can be rounded beyond its values. */
+const ROUNDING_SHARE = 1e-9;
+/** The sum of larger values could overflow, and the window would then have no value. */
+const MAGNITUDE_MAX = 1e100;
 
 const cache = new WeakMap<CompiledExpressionCheck, Traits>();
+/** The last lookup. One reading asks for the traits of its check several times. */
+let lastCheck: CompiledExpressionCheck | undefined;
+let lastTraits: Traits;
 
 export function traitsOf(compiled: CompiledExpressionCheck): Traits {
-  let traits = cache.get(compiled);
-  if (traits === undefined) cache.set(compiled, (traits = deriveTraits(compiled)));
-  return traits;
+  if (compiled !== lastCheck) lastTraits = cache.getOrInsertComputed(compiled, deriveTraits);
+  lastCheck = compiled;
+  return lastTraits;
 }
 
-function deriveTraits({ check, formula }: CompiledExpressionCheck): Traits {
+function safeRangeOf(quiet: CompiledExpressionCheck['quiet']): Traits['safeRange'] {
+  if (!quiet?.window || needsFullWindow(quiet.window) || takesDifferences(quiet.window))
+    return { low: Infinity, high: -Infinity };
+  const [low, high] = [Math.max(quiet.low, -MAGNITUDE_MAX), Math.min(quiet.high, MAGNITUDE_MAX)];
+  return {
+    low: low + Math.abs(low) * ROUNDING_SHARE,
+    high: high - Math.abs(high) * ROUNDING_SHARE,
+  };
+}
+
+function deriveTraits({ check, formula, quiet }: CompiledExpressionCheck): Traits {
   const compared = new Map<Term, boolean>();
   const found = { hasDefault: false, sumsPoints: false, sumsSeries: false, hasLowerBound: false };
   const defaulted = new Set<number>();
@@ -116,5 +136,6 @@ function deriveTraits({ check, formula }: CompiledExpressionCheck): Traits {
     // `no_data: fire` asks for an alert on silence, so there a sum of nothing must not pass as a value.
     hasValueInSilence: hasDefault || (sumsPoints && noData !== 'fire'),
     compared,
+    safeRange: safeRangeOf(quiet),
   };
 }

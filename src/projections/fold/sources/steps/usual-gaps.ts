@@ -95,8 +95,10 @@ function greatestCommonDivisor(a: number, b: number): number {
 export function reviewGaps(samples: number[]): void {
   const gaps = recentGaps(samples);
   if (gaps.length < 2) return;
-  const [usual, knownMs] = [usualGaps(gaps), knownInterval(samples)];
-  const commonMs = knownMs || (usual[usual.length >> 1] as number);
+  const knownMs = knownInterval(samples);
+  // Most reviews follow a lost point of a series with a known interval. They end before the gaps must be sorted.
+  let usual = knownMs === 0 ? usualGaps(gaps) : undefined;
+  const commonMs = usual?.[usual.length >> 1] ?? knownMs;
   const isNear = (gapMs: number, dueMs: number): boolean =>
     Math.abs(gapMs - dueMs) <= Math.min(2 * JITTER_MS, commonMs / 4);
   // In a series with a known interval, a gap of two intervals is a lost point.
@@ -116,6 +118,7 @@ export function reviewGaps(samples: number[]): void {
     return;
   }
   // A counter that is seldom 0 does not look sparse, but most of its gaps show how often statsd flushes.
+  usual ??= usualGaps(gaps);
   const shortestMs = usual[0] as number;
   const flushes = gaps.filter((each) => Math.abs(each - shortestMs) <= SECOND_MS).length;
   const meanMs = flushes > RECENT_GAPS / 2 ? shortestMs : meanOf(usual);

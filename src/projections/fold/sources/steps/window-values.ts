@@ -2,7 +2,14 @@
 
 import { gainAfter } from '../windows/counters.ts';
 import { endOfPointsUntil, newestTime, pointsAt, sectionOf, SINCE } from '../windows/layout.ts';
-import { accumulate, medianOf, resultOf, type Samples, type Window } from '../windows/samples.ts';
+import {
+  accumulate,
+  medianOf,
+  resultOf,
+  type Bounds,
+  type Samples,
+  type Window,
+} from '../windows/samples.ts';
 import { hasSummaries, summariesOf, type Summary } from '../windows/summaries.ts';
 import { knownInterval, SECOND_MS } from './intervals.ts';
 import { INTERVAL, owedBetween, type Owed } from './owed.ts';
@@ -149,6 +156,35 @@ export function changeAround(
   const rate = keepsWindow ? changeOf(samples, window, end, rules) : NaN;
   if (!Number.isNaN(rate)) return rate;
   return changeOf(samples, window, (next ?? newestTime(samples)) + 1, rules);
+}
+
+/**
+ * Whether a percentile or a median certainly lies within the bounds. This counts the points outside the bounds, which is
+ * much faster than sorting all points. The window must not be estimated.
+ */
+export function isPercentileWithin(
+  samples: Samples,
+  window: Window,
+  end: number,
+  { high, low }: Bounds,
+): boolean {
+  const edge = end - window.ms;
+  let count = 0;
+  let below = 0;
+  let above = 0;
+  for (let at = pointsAt(samples); at < samples.length && (samples[at] as number) < end; at += 2) {
+    if ((samples[at] as number) < edge) continue;
+    const value = samples[at + 1] as number;
+    count++;
+    if (value < low) below++;
+    else if (value > high) above++;
+  }
+  return percentileOf(count, window.percent, zeroBetween(below, count - above)) === 0;
+}
+
+/** Returns a function that gives 0 for the ranks with `from` ≤ rank < `to`, and NaN for other ranks. */
+function zeroBetween(from: number, to: number): (rank: number) => number {
+  return (rank) => (rank >= from && rank < to ? 0 : NaN);
 }
 
 function percentileOfWindow(

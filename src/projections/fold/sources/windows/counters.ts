@@ -10,6 +10,8 @@ import type { Samples } from './samples.ts';
 
 /** The number of gaps on each side of a fall that show how fast the counter grows. */
 const NEIGHBOURS = 3;
+/** Removing a dip rewrites at most this many numbers before the point that ends the dip. */
+export const DIP_LENGTH = 2 * NEIGHBOURS;
 /** During a fall, a counter may have grown this many times as fast as in the fastest gap next to the fall. */
 const SPEED_FACTOR_MAX = 4;
 /**

@@ -6,6 +6,7 @@
  * are positions in the list. A *point time* is in epoch milliseconds on the sender's clock.
  */
 
+import { unboxed } from '#state/tables/conditions.ts';
 import { NEVER, type Samples, type Window } from './samples.ts';
 
 /**
@@ -69,7 +70,7 @@ export function emptyPoints(windows: readonly Window[]): number[] {
     1,
   ];
   for (let i = 0; i < windows.length; i++) samples.push(SUMMARIES, 0, 0);
-  return samples;
+  return unboxed(samples);
 }
 
 /** The samples of a window over an expression that has had no step yet. */
@@ -81,7 +82,8 @@ export function hasPointTimes(samples: Samples): boolean {
 
 /** Returns the position of the oldest point. */
 export function pointsAt(samples: Samples): number {
-  return -(samples[POINTS_AT] as number);
+  // The list holds floats. `| 0` tells V8 that the position is an integer, which makes each loop from it faster.
+  return -(samples[POINTS_AT] as number) | 0;
 }
 
 /** Returns the time of the newest point, or 0 if the samples have no point or use buckets. */
@@ -101,7 +103,7 @@ export function endOfPointsUntil(samples: Samples, time: number): number {
 /** Returns the position at which the section of a window begins. */
 export function sectionOf(samples: Samples, { slot }: Pick<Window, 'slot'>): number {
   let section = FIRST_SECTION;
-  for (let i = 0; i <= slot; i++) section += samples[section] as number;
+  for (let i = 0; i <= slot; i++) section += (samples[section] as number) | 0;
   return section;
 }
 

@@ -1,7 +1,7 @@
 /**
  * Samples are what a check keeps of one series for one of its inputs.
  *
- * They are a flat list of numbers, because each reading copies them. The list has one of two forms. From reducer
+ * They are a flat list of numbers, which is small and quick to copy. The list has one of two forms. From reducer
  * version 9 on, it holds points by their own time (`layout.ts`). In earlier versions it holds buckets by arrival
  * (`legacy/buckets.ts`). Both forms begin with the same three numbers.
  */

@@ -185,12 +185,15 @@ function restoredTracks(stored: unknown): readonly Track[] {
   }));
 }
 
-/** Copies decoded numbers, each of which is an object on the heap, into a flat array of floats. */
-function unboxed(numbers: readonly number[]): readonly number[] {
-  const floats: number[] = [];
+/**
+ * Copies numbers into a flat array of floats. Decoded numbers are objects on the heap, and V8 stores a list of integers in
+ * a third form. The code that reads samples is fastest if it only ever sees one form.
+ */
+export function unboxed(numbers: readonly number[]): number[] {
+  const floats = [0.5];
   for (const each of numbers) floats.push(each);
-  // Copy the array to free the spare capacity that it gained while growing.
-  return floats.slice();
+  // The copy also frees the spare capacity that the array gained while growing.
+  return floats.slice(1);
 }
 
 function* alertsOfTracks(state: {

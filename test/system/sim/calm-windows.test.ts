@@ -8,8 +8,8 @@ import { record, temporaryFolder } from '../../io/cli/recording.ts';
 import { writeJournal } from '../../io/replay/journal/journals.ts';
 import { thorough } from '../../support/thorough.ts';
 import { inProcess } from '../blackbox/in-process.ts';
+import { runCalmWindows } from './calm-windows.ts';
 import { seedsFrom, testSeeds } from './seeds.ts';
-import { runSteady } from './steady-windows.ts';
 
 const SEEDS = thorough(seedsFrom(1, 30), [2]);
 const CONDITIONS = ['window changed in place', 'snapshot compared', 'backup and dry run compared'];
@@ -25,7 +25,7 @@ testSeeds(
     const batches = [];
     let at = 0;
     // An empty batch takes the place of each entry of Raft, because commands refer to entries by their index.
-    const { coverage, problem } = await runSteady(seed, ({ data, type }) => {
+    const { coverage, problem } = await runCalmWindows(seed, ({ data, type }) => {
       if (type === COMMANDS) at = decodeBatch(data).at;
       batches.push(type === COMMANDS ? data : encodeBatch({ at, commands: [] }));
     });

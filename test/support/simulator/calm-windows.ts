@@ -1,6 +1,7 @@
 /**
- * Sends punctual readings, so that the members change windows in place, and compares the members with a fold that copies
- * every window. The comparison covers the current state, the snapshots, and the backups and dry runs that take some time.
+ * Sends readings with jitter, lost points, late points and breaches, and compares the members, which change calm windows in
+ * place, with a fold that copies every window. The comparison covers the current state, the snapshots, and the backups and dry
+ * runs that take some time.
  */
 
 import type { Define } from '../../../src/commands/config/definitions.ts';
@@ -23,9 +24,14 @@ import type { SimulatedCluster } from './cluster.ts';
 import type { Host } from './host.ts';
 import { manifestOf, snapshotIndexes } from './stored-snapshots.ts';
 
-const FUNCTIONS = ['avg', 'min', 'max', 'median'];
-export const STEADY_CHECKS = FUNCTIONS.map((name) =>
-  expressionCheck({ name, series: `steady.${name}`, value: `${name}(series, 4s)`, above: 90 }),
+const FUNCTIONS = ['avg', 'min', 'max', 'median', 'sum', 'delta'];
+export const WINDOW_CHECKS = FUNCTIONS.map((name) =>
+  expressionCheck({
+    name,
+    series: `windows.${name}`,
+    value: `${name}(series, 4s)`,
+    above: name === 'sum' ? 360 : 90,
+  }),
 );
 
 /** A dry run folds this command, which changes nothing. */
@@ -44,7 +50,7 @@ interface World {
   readonly guard: (check: () => void) => void;
 }
 
-export class SteadyWindowLaws {
+export class CalmWindowLaws {
   readonly #world: World;
   readonly #random: SeededRandom;
   readonly #copying = new Fold();
@@ -73,7 +79,12 @@ export class SteadyWindowLaws {
       const leader = hosts.find(({ process }) => process?.node.isServing());
       for (const name of leader === undefined ? [] : FUNCTIONS) {
         const value = this.#random.next() < 0.01 ? 400 : Math.round(this.#random.next() * 800) / 10;
-        offerReading(leader!, `steady.${name}`, value, () => undefined, [time]);
+        const jitterMs = 100 * Math.floor(3 * this.#random.next());
+        const lateMs = this.#random.next() < 0.02 ? 3_000 : 0;
+        if (this.#random.next() < 0.02) continue;
+        offerReading(leader!, `windows.${name}`, value, () => undefined, [
+          time - jitterMs - lateMs,
+        ]);
       }
       for (const host of hosts) guard(() => this.#look(host));
       cluster.time.after(1_000, everySecond);
