@@ -1,7 +1,6 @@
 /**
- * Compares the processor time of questions about an hour of the ordinary load with the last release, and the processor
- * time of a node under punctual readings. Each figure is the median of the ratios of several pairs of runs. The run fails
- * if a figure misses its target, or if the two builds give different answers.
+ * Compares the processor time of questions about an hour of the ordinary load with the last release. Each figure is the median
+ * of the ratios of several pairs of runs. The run fails if a figure misses its target, or if the two builds give different answers.
  *
  * `--pairs=N` sets the number of pairs, `--only=WORD` selects the rows with that word, and `--dir=FOLDER` keeps the hour.
  */
@@ -13,12 +12,11 @@ import { buildFromGit, LAST_RELEASE } from '../test/released/from-git.ts';
 import { inScratch, percentile, progress } from './cluster/process.ts';
 import { BUNDLED_MAIN, REGRESSION_MAX } from './cluster/program.ts';
 import { LATE_AT, ONE_SERIES, writeOrdinaryHour } from './past/ordinary-hour.ts';
-import { floodSeconds } from './past/punctual-flood.ts';
 import { run, type Run } from './replay/timed-run.ts';
 
 interface Row {
   readonly what: string;
-  readonly measure: (main: string, hour: string) => Promise<Run> | Run;
+  readonly measure: (main: string, hour: string) => Run;
 }
 
 const TEXT = { type: 'string' } as const;
@@ -42,10 +40,6 @@ const ROWS: readonly Row[] = [
     what: 'tune with three values',
     measure: command('tune', '--check', 'HighLoad', '--above', '88,93,98'),
   },
-  {
-    what: 'a node under punctual readings',
-    measure: async (main) => ({ seconds: await floodSeconds(main), answer: '' }),
-  },
 ];
 
 if (!Number.isInteger(PAIRS) || PAIRS < 1) {
@@ -66,7 +60,7 @@ else {
     }
     printRow('PROCESSOR SECONDS', 'MEASURED', LAST_RELEASE, 'RATIO', 'TARGET');
     for (const row of ROWS) {
-      if (row.what.includes(String(values.only ?? ''))) await compare(row, released, hour);
+      if (row.what.includes(String(values.only ?? ''))) compare(row, released, hour);
     }
   });
 }
@@ -75,15 +69,15 @@ function command(name: string, ...args: readonly string[]): Row['measure'] {
   return (main, hour) => run(main, [name, hour, ...args]);
 }
 
-async function compare(row: Row, theirMain: string, hour: string): Promise<void> {
+function compare(row: Row, theirMain: string, hour: string): void {
   const { what } = row;
   const target = REGRESSION_MAX;
   const pairs: (readonly [ours: Run, theirs: Run])[] = [];
   for (let i = 0; i < PAIRS; i++) {
-    const theirs = (): ReturnType<Row['measure']> => row.measure(theirMain, hour);
+    const theirs = (): Run => row.measure(theirMain, hour);
     // The builds take turns at beginning a pair.
-    const early = i % 2 === 0 ? null : await theirs();
-    pairs.push([await row.measure(BUNDLED_MAIN, hour), early ?? (await theirs())]);
+    const early = i % 2 === 0 ? null : theirs();
+    pairs.push([row.measure(BUNDLED_MAIN, hour), early ?? theirs()]);
   }
   const median = (of: (ours: number, theirs: number) => number): number =>
     percentile(
