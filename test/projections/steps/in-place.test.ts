@@ -147,6 +147,18 @@ test('a state that is kept at any point of an entry is the state before that ent
   }
 });
 
+test('a state that is kept while a point removes the dip of a counter still has the dip', () => {
+  const folds = calmFolds([{ value: 'rate(series, 1m)', above: 90 }], 1_000);
+  folds.reading(0);
+  const [{ samples }, root] = [folds, rootOf(folds.copying.keep())];
+  let kept;
+
+  folds.reading(1_000, () => samples.at(-1) === 1_000 && (kept ??= folds.inPlace.keep()));
+
+  expect(samples.at(-3)).toBe(1_000);
+  expect(rootOf(kept)).toBe(root);
+});
+
 test.for([true, false])(
   'an abandoned entry leaves no trace, if the state is kept next: %s',
   (isKept) => {

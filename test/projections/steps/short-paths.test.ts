@@ -1,7 +1,7 @@
 /** The short paths for a percentile and for the end of a step give exactly the results of the general paths. */
 
 import * as fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { it } from 'vitest';
 import { stepEndAt } from '../../../src/projections/fold/sources/steps/intervals.ts';
 import {
   isPercentileWithin,

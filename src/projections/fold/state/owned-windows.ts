@@ -17,7 +17,7 @@ type Samples = Track['samples'];
  * as the length of its samples plus `UNDO_COST`. That allows 40,000 changes of `avg(series, 5m)`, or 9,000 of the longest
  * windows. Further readings copy their windows.
  */
-export const UNDO_WORK_MAX = 2 ** 23;
+export const UNDO_WORK_MAX = 8_388_608;
 const UNDO_COST = 128;
 
 /** A saved change consists of the front and the tail of the samples, followed by four numbers that describe it. */
