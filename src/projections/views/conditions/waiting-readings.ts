@@ -15,7 +15,7 @@ import {
 } from '#fold/sources/conditions/compiled-checks.ts';
 import { readTimeOf, staleAgeOf } from '#fold/sources/series/read-times.ts';
 import { isCalm } from '#fold/sources/steps/advance.ts';
-import { reachedBy } from '#fold/sources/steps/closing.ts';
+import { stepMsOf } from '#fold/sources/steps/closing.ts';
 import { traitsOf } from '#fold/sources/steps/traits.ts';
 import { newestTime, pointsAt } from '#fold/sources/windows/layout.ts';
 import {
@@ -149,7 +149,7 @@ class WaitTest {
     if (row.held.length > 0 || (row.wakeAt !== 0 && row.wakeAt <= this.#soon)) return false;
     const { forMs, staleAfterMs } = compiled.check;
     if ((samples[READ_AT] as number) + staleAfterMs <= this.#listeningSoon) return false;
-    const stepMs = usesSteps && forMs > 0 ? reachedBy(compiled, samples)[1] : Infinity;
+    const stepMs = usesSteps && forMs > 0 ? stepMsOf(compiled, samples) : Infinity;
     if (forMs < 4 * stepMs) return staysQuiet(compiled, samples, value);
     // With steps, `for` counts the senders' time. So no value can fire the alert unless the steps that it closes span `for`.
     // These steps reach from one step before the newest point until one step after this point.
