@@ -15,11 +15,11 @@
  * `--pairs=3` runs fewer pairs, and `--against=COMMIT` compares with a commit since the last release.
  */
 
-import path from 'node:path';
 import { buildFromGit, LAST_RELEASE } from '../test/released/from-git.ts';
 import { measureFailover } from './cluster/failover.ts';
 import { Cluster } from './cluster/members.ts';
 import { inScratch, percentile } from './cluster/process.ts';
+import { BUNDLED_MAIN } from './cluster/program.ts';
 import { measurePushes } from './cluster/pushes.ts';
 import { measureReadings } from './cluster/readings.ts';
 import { clientCpuMs, reloadCpuMs, startCpuMs, stormCpuMs } from './storm/processor-time.ts';
@@ -76,7 +76,7 @@ async function* pairsOf<Figure>(
 ): AsyncGenerator<{ readonly ours: Figure; readonly theirs: Figure }> {
   for (let i = 0; i < PAIRS; i++) {
     const early = i % 2 === 0 ? null : await run(theirMain);
-    const ours = await run(path.resolve('dist/io/bundle/main.js'));
+    const ours = await run(BUNDLED_MAIN);
     yield { ours, theirs: early ?? (await run(theirMain)) };
   }
 }
@@ -137,7 +137,7 @@ async function compare(theirMain: string): Promise<void> {
   const [fresh, refreshed] = Object.values(pushes).map((each) => each.toFixed(2));
   console.log(`pushed alerts: ${fresh} × the rate of new ones, ${refreshed} × of refreshed ones`);
   const about = { bench: 'release', release: RELEASE };
-  const readings = { ratio, cpuRatio, perCpuSecondRatio: 1 / cpuRatio };
+  const readings = { ratio, cpuRatio };
   console.log(JSON.stringify({ ...about, ...readings, ...pushes, pairs }));
 }
 

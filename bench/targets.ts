@@ -1,19 +1,16 @@
 /**
- * Prints the table of targets for bench/README.md. It runs the benchmarks `footprint`, `release`, `push` and `storm`, shows
- * their tables on stderr, and takes the figures from their JSON lines. Flags are passed to all four benchmarks.
+ * Prints the two tables of targets in bench/README.md: the targets, and the guard against regressions. It runs other
+ * benchmarks, shows their tables on stderr, and takes the figures from their JSON lines. Flags are passed to all of them.
  *
- * The run fails if a figure is missing or misses its target. Each target is the worse figure of an AMD EPYC and an Intel
- * Xeon, with a margin for noise, so a failure means a regression.
+ * The run fails if a figure is missing or misses its target.
  */
 
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { launch, percentile, progress } from './cluster/process.ts';
+import { launch, progress } from './cluster/process.ts';
+import { REGRESSION_MAX } from './cluster/program.ts';
 import type { Cost } from './footprint/cost.ts';
-
-/** How often the storm of groups is run. Its results vary more between runs than the results of other storms. */
-const GROUP_RUNS = 3;
 
 interface FootprintLine {
   readonly ours?: Cost;
@@ -29,70 +26,79 @@ interface PushLine {
 }
 
 /** JSON has null for a time that did not end. A row that failed has no times. */
-interface StormTimes {
-  readonly ms?: number | null;
-  readonly wholeMs?: number;
-  readonly cpuMs?: number;
-}
+type StormLine = Partial<Record<'done' | 'of' | 'ms' | 'pushedMs', number | null>>;
 
-interface StormLine extends StormTimes {
-  readonly done?: number;
-  readonly of?: number;
-  readonly pushedMs?: number | null;
-  readonly alertmanager?: StormTimes | null;
-}
+/** A line of a benchmark that knows its own target. */
+type RatioLine = Partial<Record<'name' | 'what', string> & Record<'ratio' | 'target', number>>;
 
-/** The most processor time that a request may take, as a ratio to Alertmanager's, by `alerts × connections`. */
-const REQUEST_TARGETS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
-  '64 × 24': { new: 1.6, refreshed: 0.8 },
+/** The most processor time that a request may take, as a ratio to Alertmanager's, by `phase/alerts/connections`. */
+const REQUEST_TARGETS: Readonly<Record<string, number>> = {
+  'refreshed/64/1': 0.5,
+  'refreshed/64/24': 0.5,
+  'refreshed/4/1': 1.3,
+  'new/64/24': 1.6,
 };
 
+const [job] = await linesOf<{ readonly ratios: Partial<Cost> }>('whole-job');
 const footprint = await linesOf<FootprintLine>('footprint');
 const { ours, theirs } = footprint.find((line) => line.ours !== undefined) ?? {};
 const limit = footprint.find((line) => line.limit !== undefined)?.limit;
 const pushes = await linesOf<PushLine>('push');
 const bytes = pushes.find((line) => line.bytes !== undefined)?.bytes;
-const [breach] = await storms('breach');
-const groups = await storms(...Array.from({ length: GROUP_RUNS }, () => 'groups-three'));
-const [flood] = await linesOf<Record<string, number>>('release');
-const [storm] = await linesOf<Record<string, number>>('release', '--storm');
-const [client] = await linesOf<Record<string, number>>('release', '--client');
+const [breach] = await linesOf<StormLine>('storm', '--only=breach');
+const windows = await linesOf<RatioLine>('conditions', '--only=release');
+const whatIfs = await linesOf<RatioLine>('what-if', '--speed');
+const release: Record<string, number> = {};
+for (const flags of [[], ['--storm'], ['--failover'], ['--client'], ['--start'], ['--reload']]) {
+  Object.assign(release, ...(await linesOf<object>('release', ...flags)));
+}
 
 const rows: object[] = [];
-console.log(`\n${'FIGURE'.padEnd(68)} MEASURED  TARGET`);
-row('the ordinary load: processor time, to the last release', costRatio('cores'), ['≤', 1.2]);
-row('  resident memory, to that release', costRatio('residentMb'), ['≤', 1.12]);
-row('  syncs a second', ours?.syncsPerSecond, ['≤', 15]);
-row('  GB written a day', ours?.gbWrittenPerDay, ['≤', 12]);
-row('  bytes written at the size limit, to below it', limit && limit.atLimit / limit.below, [
-  '≤',
-  2,
-]);
-row('a flood: readings a processor second, to that release', flood?.['perCpuSecondRatio'], [
-  '≥',
-  0.85,
-]);
-row('new alerts a second, to that release', flood?.['freshRatio'], ['≥', 0.81]);
-row('refreshed alerts a second, to that release', flood?.['refreshedRatio'], ['≥', 0.94]);
-row('a storm of groups: processor time, to that release', storm?.['stormRatio'], ['≤', 1.15]);
-row('alert ls: processor time, to that release', client?.['clientRatio'], ['≤', 1.09]);
-for (const { request } of pushes) {
-  if (request?.name !== 'tocsin') continue;
-  const { alertsPerRequest, connections, phase, ratio } = request;
-  const target = REQUEST_TARGETS[`${alertsPerRequest} × ${connections}`]?.[phase];
-  const what = `${alertsPerRequest} ${phase} alerts, ${connections} in flight: CPU to Alertmanager's`;
-  row(what, ratio, target === undefined ? undefined : ['≤', target]);
+heading('TARGETS');
+row('the whole job, to the peer: processor time', job?.ratios.cores, 0.5);
+row('  resident memory', job?.ratios.residentMb, 1);
+row('  bytes written', job?.ratios.gbWrittenPerDay, 0.6);
+row('  delay of a page', job?.ratios.latencyMs, 0.02);
+for (const [name, target] of Object.entries(REQUEST_TARGETS)) {
+  const found = pushes.find(
+    ({ request: it }) =>
+      it?.name === 'tocsin' && `${it.phase}/${it.alertsPerRequest}/${it.connections}` === name,
+  );
+  row(`pushes ${name}: processor time, to Alertmanager`, found?.request?.ratio, target);
 }
-row('bytes of log for a new alert', bytes?.new, ['≤', 750]);
-row('bytes of log for a refresh', bytes?.refreshed, ['≤', 40]);
+for (const { name, ratio, target } of windows.filter((line) => line.ratio !== undefined)) {
+  row(`a reading of ${name}, to the last release`, ratio, target ?? NaN);
+}
+for (const { ratio, target, what } of whatIfs.filter((line) => line.ratio !== undefined)) {
+  row(`what-if, ${what}, to the last release`, ratio, target ?? NaN);
+}
+row('alert ls, to the last release', release['clientRatio'], 0.45);
+row('the start of a node, to the last release', release['startRatio'], 0.6);
+row('a reload of 1,000 receivers, to the last release', release['reloadRatio'], 0.6);
+row('bytes written at the size limit, to below it', limit && limit.atLimit / limit.below, 2);
+row('bytes of log for a new alert', bytes?.new, 750);
+row('bytes of log for a refresh', bytes?.refreshed, 40);
+// A storm in which a notification is missing gives no figure.
+const breachMs = breach?.done === breach?.of ? breach?.ms : NaN;
 row(
-  'p99 of a new series that breaches, to that of a pushed alert',
-  (breach?.ms ?? NaN) / (breach?.pushedMs ?? NaN),
-  ['≤', 3],
+  'p99 of a new series in breach, to a pushed alert',
+  (breachMs ?? NaN) / (breach?.pushedMs ?? NaN),
+  3,
 );
-// From the last push, Alertmanager's time can be zero, which gives no ratio.
-row("10,000 groups notified, time from the first push to Alertmanager's", groupRatio('wholeMs'));
-row('  the same in processor time', groupRatio('cpuMs'));
+
+heading('COST, TO THE LAST RELEASE');
+for (const [what, ratio] of Object.entries({
+  'the ordinary load on three members: processor time': costRatio('cores'),
+  '  resident memory': costRatio('residentMb'),
+  '  syncs': costRatio('syncsPerSecond'),
+  '  bytes written': costRatio('gbWrittenPerDay'),
+  'a flood of plain readings: processor time': release['cpuRatio'],
+  'new alerts: time': 1 / (release['freshRatio'] ?? NaN),
+  'a storm of groups: processor time': release['stormRatio'],
+  'a failover: time': release['failoverRatio'],
+})) {
+  row(what, ratio, REGRESSION_MAX);
+}
 console.log(JSON.stringify({ bench: 'targets', rows }));
 
 function costRatio(key: keyof Cost): number {
@@ -114,25 +120,16 @@ async function linesOf<Line>(name: string, ...flags: readonly string[]): Promise
   return lines;
 }
 
-/** A storm in which a notification is missing gives no figure. */
-async function storms(...names: readonly string[]): Promise<readonly StormLine[]> {
-  const lines = await linesOf<StormLine>('storm', `--only=${names.join(',')}`);
-  return lines.map((line) => (line.done === line.of ? line : {}));
+function heading(title: string): void {
+  console.log(`\n${title.padEnd(68)} MEASURED  AT MOST`);
 }
 
-/** The median of the runs; NaN unless both systems have ended each. */
-function groupRatio(key: keyof StormTimes): number {
-  const ratios = groups.map((run) => (run[key] ?? NaN) / (run.alertmanager?.[key] ?? NaN));
-  return ratios.some(Number.isNaN) ? NaN : percentile(ratios, 0.5);
-}
-
-function row(what: string, measured?: number, target?: readonly ['≤' | '≥', number]): void {
+function row(what: string, measured: number | undefined, target: number): void {
   const figure = measured ?? NaN;
-  const [sign, bound] = target ?? [];
-  const isMet = bound === undefined || (sign === '≤' ? figure <= bound : figure >= bound);
+  const isMet = figure <= target;
   if (!isMet) process.exitCode = 1;
-  const shown = Number.isNaN(figure) ? 'none' : figure.toFixed(figure < 10 ? 2 : 0);
-  const wanted = (target?.join(' ') ?? '').padEnd(8);
+  const shown = Number.isNaN(figure) ? 'none' : figure.toFixed(figure < 10 ? 3 : 0);
+  const wanted = String(target).padEnd(8);
   console.log(`${what.padEnd(68)} ${shown.padEnd(9)} ${wanted}${isMet ? '' : 'MISSED'}`.trimEnd());
   rows.push({ what: what.trim(), figure, target, isMet });
 }
