@@ -29,7 +29,8 @@ function merge(base: unknown, edited: unknown, onto: unknown): unknown {
 type Items = readonly Fields[];
 
 const isAbsent = (value: unknown): boolean => value === undefined || value === null;
-const isListOfMaps = (value: unknown): boolean => Array.isArray(value) && value.every(isFields);
+export const isListOfMaps = (value: unknown): value is Items =>
+  Array.isArray(value) && value.every(isFields);
 
 function mergeMaps(base: Fields, edited: Fields, onto: Fields): unknown {
   const keys = new Set([...Object.keys(onto), ...Object.keys(edited)]);
@@ -86,7 +87,7 @@ const IDENTITIES: readonly ((item: Fields) => string)[] = [
 ];
 
 /** Returns for each item the position of the same item in `base`, or undefined if the item is new. */
-function idsOf(items: Items, base: Items): readonly (number | undefined)[] {
+export function idsOf(items: Items, base: Items): readonly (number | undefined)[] {
   const ids = items.map((): number | undefined => undefined);
   const free = new Set(base.keys());
   for (const identityOf of IDENTITIES) {

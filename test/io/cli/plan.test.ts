@@ -405,6 +405,52 @@ describe('on a member', () => {
     expect(absent.replaceAll(`${own}x`, own)).toBe(existing);
   });
 
+  describe('a right and a wrong guess of a secret get the same answer', () => {
+    const ntfy = (server: string, topic: string): string =>
+      `{api_url: 'http://127.0.0.1:${server}', topic: ${topic}}`;
+    const file = edited(
+      SITE,
+      ['receivers:\n', `receivers:\n  - {name: phone, ntfy_configs: [${ntfy('1', 'hunter2')}]}\n`],
+      ['a-key-of-enough-characters', 'hunter2-has-enough-characters'],
+    );
+    const guessed = (guess: string): string => file.replaceAll('hunter2', guess);
+    const api = (keys: object): string =>
+      JSON.stringify({ receivers: [{ name: 'api', webhook_configs: [keys] }] });
+    const urlOf = (guess: string): string => `http://127.0.0.1:1/${guess}`;
+
+    test.for<readonly [string, (guess: string) => string, ((guess: string) => string)?]>([
+      ['in a file without edits', guessed],
+      ['beside an edit', (guess) => edited(guessed(guess), ['above: 90', 'above: 91'])],
+      ['in the base', () => edited(guessed('hunter0'), ['above: 90', 'above: 91']), guessed],
+      ['on another server', (guess) => edited(guessed(guess), [":1', topic", ":2', topic"])],
+      [
+        'in a further channel',
+        (guess) => edited(guessed('hunter0'), ['hunter0}', `hunter0}, ${ntfy('2', guess)}`]),
+      ],
+      ['in a definition', (guess) => api({ url: urlOf(guess) })],
+      [
+        'in a text beside a mask',
+        (guess) => api({ url: '<secret>', payload: { text: urlOf(guess) } }),
+      ],
+    ])('%s', async ([, fileOf, baseOf]) => {
+      const stored = { webhook_configs: [{ url: urlOf('hunter2') }] };
+      const { send } = await memberWith(
+        defined(history(file), 'receivers', 'api', stored).at('41:00'),
+      );
+      const sent = (text: string) => ({ files: [{ path: 'a.yml', text }] });
+      const answerTo = async (guess: string): Promise<string> => {
+        const args = ['plan', 'a.yml', '-o', 'json', ...(baseOf ? ['--base', 'a.yml'] : [])];
+        const base = baseOf && sent(baseOf(guess));
+        return (await send({ args, config: sent(fileOf(guess)), base })).replaceAll(guess, 'GUESS');
+      };
+
+      const [right, wrong] = [await answerTo('hunter2'), await answerTo('hunter3')];
+
+      expect(right).toContain('"exit":0');
+      expect(right).toBe(wrong);
+    });
+  });
+
   test.for([
     [
       'changed',
@@ -423,7 +469,7 @@ describe('on a member', () => {
 
     for (const format of ['text', 'md', 'json']) {
       const answer = await plan(await written(text), '-o', format);
-      expect(answer).toContain('webhook');
+      expect(answer).toMatch(/webhook|has no edits/);
       expect(answer).not.toMatch(/hunter|a-key-of/);
     }
   });

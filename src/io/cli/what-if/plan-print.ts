@@ -51,7 +51,10 @@ function verdictOf(
     return ['warnings', `${file} has ${warned}, and --strict allows none.`];
   if (incomplete.length > 0)
     return ['incomplete', 'no lost page was found, but not everything could be checked.'];
-  const result = edits.length === 0 ? `${file} has no edits` : 'no page would be lost';
+  const result =
+    edits.length === 0
+      ? `${file} has no edits (secrets are not compared)`
+      : 'no page would be lost';
   return ['ok', warnings.length === 0 ? `${result}.` : `${result}, but see the ${warned} below.`];
 }
 

@@ -187,7 +187,9 @@ export function readDefinition(
  * Returns `twilio_configs` of a definition, with its pasted phone numbers rewritten. So the stored text, which users
  * see and export, has no invisible characters or typographic separators in a number.
  */
-function storedTwilioChannels({ twilio_configs: list }: Readonly<Record<string, unknown>>): object {
+export function storedTwilioChannels({
+  twilio_configs: list,
+}: Readonly<Record<string, unknown>>): object {
   if (!Array.isArray(list)) return {};
   const entryOf = ([key, value]: [string, unknown]): [string, unknown] => [
     key,

@@ -1,7 +1,9 @@
 /** Predicts a reload of a configuration file. It folds the file into a copy of the state, and asks the code that a reload asks. */
 
 import { listText } from '#base/lib/text/message-words.ts';
+import type { Fields } from '#base/schema/tree.ts';
 import type { ApplyConfig } from '#commands/config/config.ts';
+import { sectionsOf, textOf } from '#config/config-difference.ts';
 import { readConfigFile, type ConfigFiles } from '#config/files/file.ts';
 import { problemText } from '#config/problems.ts';
 import { EXPAND_HINT, readConfig, type ReadConfig, type ReadConfigOptions } from '#config/read.ts';
@@ -20,11 +22,11 @@ import { ChangeRefused } from '#replay/what-if/changes.ts';
 import { withIntakeKeysOf } from '#replay/what-if/second-fold/intakes.ts';
 import { fileCommandOf } from '#state/config/lists.ts';
 import { configOf } from '#state/match/routing.ts';
-import { isSameData } from '#state/store/collections.ts';
 import { runToCompletion } from '#state/store/interruptible.ts';
 import { editLines } from './edit-lines.ts';
-import { FileEdits, MISFIT } from './file-edits.ts';
+import { FileEdits, MISFIT, withSections } from './file-edits.ts';
 import { newWarnings, NO_PROPOSAL, type Present, type Proposal } from './proposal.ts';
+import { redactedSections, withSecretsInForce } from './secrets-in-force.ts';
 
 /** A file, and where it and its templates and rule files are read from. */
 export interface GivenFile {
@@ -48,14 +50,19 @@ export async function proposeConfig(
   const running = await readRecorded(inForce, now);
   const ofBase = givenBase && (await readBase(givenBase, options));
   const recorded = running === null ? inForce : withFilesOf(running, inForce);
-  const base = ofBase === undefined ? recorded : withFilesOf(ofBase, inForce);
-  const edited = withKeysOf({ kind: 'config', ...read.command }, inForce);
-  const changes = changesBetween(base, edited);
-  const lines = [...editLines(base.source, edited.source), ...changesOfOtherFiles(base, edited)];
+  const base =
+    ofBase === undefined ? recorded : withSecretsOf(withFilesOf(ofBase, inForce), inForce);
+  const edited = withSecretsOf({ kind: 'config', ...read.command }, inForce);
+  const baseText = ofBase?.command.source ?? inForce.source;
+  const lines = [...editLines(baseText, read.command.source), ...changesOfOtherFiles(base, edited)];
+  const edits = lines.length > 0 ? lines : changesBetween(base, edited);
   const fileEdits = new FileEdits(base, edited);
-  const isBaseInForce = base === recorded || changesBetween(recorded, base).length === 0;
+  const isBaseInForce =
+    base === recorded ||
+    (editLines(inForce.source, baseText).length === 0 &&
+      changesBetween(recorded, base).length === 0);
   const proposal = {
-    edits: lines.length > 0 ? lines : changes,
+    edits,
     warnings: warningsOfFile(read, ofBase ?? running),
     notes: [...(isBaseInForce ? [] : [BASE_DIFFERS]), ...uncheckedSecrets(read, ofBase ?? running)],
     wanted: [],
@@ -66,7 +73,7 @@ export async function proposeConfig(
     versionRefusal(command, state) ??
     runToCompletion(refusalWithoutMemory(command, state, at)) ??
     runToCompletion(refusalOfDetails(command, details, state)) ??
-    (isSameData(running?.global, read.global)
+    (globalTextOf(command) === globalTextOf(inForce)
       ? null
       : runToCompletion(refusalOfGlobal(command, details, state, { showsReason: false })));
   if (refusal !== null) return { ...proposal, refusals: refusal.split('\n') };
@@ -84,7 +91,7 @@ export async function proposeConfig(
     refusals: [],
     warnings: [...newWarnings(ofReload), ...proposal.warnings],
     after,
-    wanted: changes.length === 0 ? [] : [{ kind: 'config', ...change }],
+    wanted: edits.length === 0 ? [] : [{ kind: 'config', ...change }],
     misfits: () => (fileEdits.hasMisfit ? [MISFIT] : []),
   };
 }
@@ -137,6 +144,21 @@ function withFilesOf({ command, templates: patterns }: Valid, inForce: ApplyConf
     { kind: 'config', ...command, config, ...(templates && { templates }) },
     inForce,
   );
+}
+
+/** Returns a file of the client with the secrets of `inForce`. The client's hashes of the keys in files are dropped too. */
+function withSecretsOf(sent: ApplyConfig, inForce: ApplyConfig): ApplyConfig {
+  const [own, known] = [sectionsOf(sent.source), sectionsOf(inForce.source)];
+  const sections = withSecretsInForce(
+    [own, redactedSections(own)],
+    [known, redactedSections(known)],
+  );
+  const withoutKeys = { ...sent, config: { ...sent.config, intakes: [] } };
+  return withKeysOf(withSections(withoutKeys, sections as Fields) ?? sent, inForce);
+}
+
+function globalTextOf({ source }: ApplyConfig): string {
+  return textOf(sectionsOf(source)['global']);
 }
 
 /** Gives each heartbeat and intake whose `key_file` was not read the key that it has now. */

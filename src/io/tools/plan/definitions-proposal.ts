@@ -8,20 +8,16 @@ import type { Value } from '#base/schema/tree.ts';
 import type { ApplyConfig } from '#commands/config/config.ts';
 import { definitionKey, type DefinitionKind } from '#commands/config/definitions.ts';
 import { sectionsOf } from '#config/config-difference.ts';
-import { comingOf, readDefinition } from '#config/definitions/read.ts';
+import { comingOf, readDefinition, storedTwilioChannels } from '#config/definitions/read.ts';
 import { formsOf, treeOf, typedValue } from '#config/definitions/tree.ts';
-import { shownDefinition } from '#config/definitions/written.ts';
+import { hiddenValue, shownDefinition } from '#config/definitions/written.ts';
 import { readConfig } from '#config/read.ts';
 import { rebased } from '#config/rebase.ts';
 import { DefinitionChanges } from '#daemon/app/config/definitions.ts';
 import { realClock, realRandom } from '#daemon/app/process/system-ports.ts';
 import { targetsOf, usesOf, type DefinitionName } from '#fold/admin/definitions/references.ts';
 import { Projection } from '#fold/projection.ts';
-import {
-  definitionIn,
-  sectionsOf as sectionsOfPuts,
-  type Put,
-} from '#replay/recording/definitions.ts';
+import { definitionIn, type Put } from '#replay/recording/definitions.ts';
 import type { RequestedChange } from '#replay/what-if/changes.ts';
 import type { DefinitionEdit } from '#replay/what-if/definitions.ts';
 import { fileCommandOf, isInFile } from '#state/config/lists.ts';
@@ -31,6 +27,7 @@ import { isSameData } from '#state/store/collections.ts';
 import { editLines } from './edit-lines.ts';
 import { withReferredItems, withSections } from './file-edits.ts';
 import { newWarnings, NO_PROPOSAL, type Present, type Proposal } from './proposal.ts';
+import { withSecretsInForce } from './secrets-in-force.ts';
 
 /** One item of a file of definitions. */
 interface Item extends DefinitionName {
@@ -58,14 +55,27 @@ export async function proposeDefinitions(
   const changes = changesOn(projection, present, global);
   const bases = new Map(baseItems.map((item) => [keyOf(item), item.definition]));
   const [refusals, warnings]: [string[], string[]] = [[], []];
+  const editsByKey = new Map<string, readonly string[]>();
   for (const item of items) {
     const { kind, name } = item;
     const [base, stored] = [bases.get(keyOf(item)), definitionIn(before, item)];
     if (stored !== null && isSameData(base, item.definition)) continue;
-    const value =
-      base === undefined || stored === null
+    const known: unknown = stored === null ? undefined : { name, ...JSON.parse(stored.text) };
+    const shown = known === undefined ? undefined : hiddenValue(kind, known);
+    // First validate the item with its own secrets, as `tocsin definition apply` would send it.
+    const valid = await changes.validate({ kind, name, value: item.definition });
+    if (!valid.ok) {
+      refusals.push(...refusalLines(item, valid, projection.state, global));
+      continue;
+    }
+    const own = (
+      base === undefined || shown === undefined
         ? item.definition
-        : withEdits(kind, base, item.definition, JSON.parse(stored.text));
+        : withEdits(kind, base, item.definition, shown)
+    ) as Readonly<Record<string, unknown>>;
+    const named = { name, ...own, ...storedTwilioChannels(own) };
+    const value = withSecretsInForce([named, hiddenValue(kind, named)], [known, shown]);
+    editsByKey.set(keyOf(item), editLinesOf(kind, known, named));
     const done = await changes.change(
       () => [{ kind, name, value, onlyIfChanged: true }],
       ANY_ADMIN,
@@ -79,9 +89,11 @@ export async function proposeDefinitions(
   }
   const after = projection.keep();
   const changed = putsOf(after, items).filter(
-    (put) => !isSameData(put.definition, definitionIn(before, put)),
+    (put) =>
+      (editsByKey.get(keyOf(put)) ?? []).length > 0 ||
+      !isSameData(put.definition, definitionIn(before, put)),
   );
-  const edits = changed.flatMap((put) => editLinesOf(put, putsOf(before, [put])));
+  const edits = [...editsByKey.values()].flat();
   const proposal = { ...NO_PROPOSAL, edits, refusals, warnings: newWarnings(warnings) };
   if (refusals.length > 0) return proposal;
   if (changed.length === 0) return { ...proposal, after };
@@ -121,10 +133,10 @@ function putsOf(state: State, names: readonly DefinitionName[]): readonly Put[] 
   });
 }
 
-function editLinesOf(put: Put, stored: readonly Put[]): readonly string[] {
-  const textOf = (puts: readonly Put[]): string =>
-    JSON.stringify({ [put.kind]: [], ...sectionsOfPuts(puts) });
-  return editLines(textOf(stored), textOf([put]));
+/** `stored` is undefined for a new definition. */
+function editLinesOf(kind: DefinitionKind, stored: unknown, edited: unknown): readonly string[] {
+  const textOf = (items: readonly unknown[]): string => JSON.stringify({ [kind]: items });
+  return editLines(textOf(stored === undefined ? [] : [stored]), textOf([edited]));
 }
 
 /** Like `rebased`, for the JSON of a definition. */

@@ -1,32 +1,23 @@
-/** Lists the edits between two texts of a configuration, such as `checks.HighCpu.for: 1m → 5m`. No line shows a secret. */
+/**
+ * Lists the edits between two texts of a configuration, such as `checks.HighCpu.for: 1m → 5m`. No line shows a secret, or
+ * tells whether a secret has changed.
+ */
 
-import { isFields, Scalar, type Value } from '#base/schema/tree.ts';
+import { isFields, Scalar, type Fields, type Value } from '#base/schema/tree.ts';
 import {
   differencesBetween,
   sectionsOf,
   textOf,
   type Difference,
 } from '#config/config-difference.ts';
-import { yamlText } from '#config/definitions/yaml-text.ts';
-import { redactSecrets } from '#config/redact.ts';
+import { redactedSections } from './secrets-in-force.ts';
 
 /** The most characters that are shown of a value, which may be a whole section. */
 const VALUE_CHARACTERS = 160;
 
 export function editLines(base: string, edited: string): readonly string[] {
-  const [before, after] = [sectionsOf(base), sectionsOf(edited)];
-  const redacted = (sections: typeof before): typeof before =>
-    sectionsOf(redactSecrets(yamlText(sections)));
-  const visible = differencesBetween(redacted(before), redacted(after));
-  const names = new Set(visible.map(({ name }) => name));
-  // The name of a removed item could repeat a secret. The name of any other item is in the edited text too.
-  const secret = differencesBetween(before, after).filter(
-    (each) => each.after !== undefined && !names.has(each.name),
-  );
-  return [
-    ...visible.flatMap(linesOf),
-    ...secret.map(({ name }) => `${name}: a secret has changed`),
-  ];
+  const shown = (source: string): Fields => redactedSections(sectionsOf(source));
+  return differencesBetween(shown(base), shown(edited)).flatMap(linesOf);
 }
 
 function linesOf({ after, before, name }: Difference): readonly string[] {
