@@ -201,14 +201,18 @@ test('a range that the log has lost in part is incomplete', async () => {
   });
 });
 
-test('--strict fails on a warning, in plan and in check config', async () => {
+test('--strict fails on a new warning in plan, and on any warning in check config', async () => {
   const text = edited(SITE, [', escalation: urgent', '']);
   const [folder, file] = [await recorded(history(text)), await written(text)];
   const check = async (...flags: readonly string[]) =>
     (await ask(checkCommand, 'config', ...flags)).code;
 
   expect(await planOf(folder, text)).toMatchObject({ code: 0, warnings: [{ isNew: false }] });
-  expect(await planOf(folder, text, '--strict')).toMatchObject({ code: 1, verdict: 'warnings' });
+  expect(await planOf(folder, text, '--strict')).toMatchObject({ code: 0, verdict: 'ok' });
+  expect(await planOf(folder, edited(text, ['*.swap', '*.swpa']), '--strict')).toMatchObject({
+    code: 1,
+    summary: expect.stringContaining('has 1 new warning,'),
+  });
   expect([await check(file), await check(file, '--strict')]).toEqual([0, 1]);
   expect(await check(await written(SITE), '--strict')).toBe(0);
 });

@@ -47,8 +47,9 @@ function verdictOf(
   ).flatMap(([count, noun, what]) => (count === 0 ? [] : `${counted(count, noun)} ${what}`));
   if (losses.length > 0) return ['lost', `${losses.join(', and ')}.`];
   const warned = counted(warnings.length, 'warning');
-  if (isStrict && warnings.length > 0)
-    return ['warnings', `${file} has ${warned}, and --strict allows none.`];
+  const added = warnings.filter(({ isNew }) => isNew).length;
+  if (isStrict && added > 0)
+    return ['warnings', `${file} has ${counted(added, 'new warning')}, and --strict allows none.`];
   if (incomplete.length > 0)
     return ['incomplete', 'no lost page was found, but not everything could be checked.'];
   const result =

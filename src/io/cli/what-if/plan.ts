@@ -52,7 +52,7 @@ export function planCommand(io: CommandIo): Command {
     .addOption(
       new Option('--until, --to <point>', 'end of the replay (default: the end of the log)'),
     )
-    .option('--strict', 'also exit with 1 if there is a warning')
+    .option('--strict', 'also exit with 1 if the edits cause a new warning')
     .option('--verbose', 'show every line, and not only what fits on one screen')
     .addOption(allSeriesOption())
     .addOption(outputOption(PLAN_FORMATS))
@@ -81,7 +81,7 @@ Exit codes (the first that applies):
   4  the node cannot be reached
   70 internal error: the replay could not reproduce the recorded history
   5  stored data is damaged
-  1  a page would be lost, the file or the request is refused, or --strict has found a warning
+  1  a page would be lost, the file or the request is refused, or --strict has found a new warning
   3  the answer is incomplete
   0  no page would be lost
 

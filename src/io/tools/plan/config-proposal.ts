@@ -25,7 +25,7 @@ import { configOf } from '#state/match/routing.ts';
 import { runToCompletion } from '#state/store/interruptible.ts';
 import { editLines } from './edit-lines.ts';
 import { FileEdits, MISFIT, withSections } from './file-edits.ts';
-import { newWarnings, NO_PROPOSAL, type Present, type Proposal } from './proposal.ts';
+import { NO_PROPOSAL, type Present, type Proposal } from './proposal.ts';
 import { redactedSections, withSecretsInForce } from './secrets-in-force.ts';
 
 /** A file, and where it and its templates and rule files are read from. */
@@ -85,11 +85,19 @@ export async function proposeConfig(
     ...(await onCallWarningsOf(state, after, now, modules)),
     ...takeOverWarnings(transitions, after, at),
   ];
+  // Every reload repeats some warnings, such as the warning about an override whose person is gone.
+  const repeated = new Set([
+    ...(await onCallWarningsOf(state, state, now, modules)),
+    ...takeOverWarnings([], state, at),
+  ]);
   const change = { command: edited, from: null, withEdits: fileEdits.applyTo, text: given.file };
   return {
     ...proposal,
     refusals: [],
-    warnings: [...newWarnings(ofReload), ...proposal.warnings],
+    warnings: [
+      ...ofReload.map((text) => ({ text, isNew: !repeated.has(text) })),
+      ...proposal.warnings,
+    ],
     after,
     wanted: edits.length === 0 ? [] : [{ kind: 'config', ...change }],
     misfits: () => (fileEdits.hasMisfit ? [MISFIT] : []),
