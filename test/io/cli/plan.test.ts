@@ -11,6 +11,7 @@ import { whatIfRequest } from '../../../src/io/cli/what-if/remote-request.ts';
 import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { readConfigFile } from '../../../src/io/config/files/file.ts';
+import { readOwnPart } from '../../../src/io/config/sharding/own-part.ts';
 import { define } from '../../support/scenario-definitions.ts';
 import { Scenario } from '../../support/scenario.ts';
 import { ask, recorded, scenarioWith } from '../replay/incident.ts';
@@ -285,6 +286,43 @@ monitors: [{name: p, prometheus: {url: 'http://127.0.0.1:1', rule_files: [rules.
       verdict: 'ok',
       edits: ['rule Down: for 1m → 5m'],
     });
+});
+
+describe('with --sharding-config', () => {
+  function clusterWith(sharding: string): Promise<string> {
+    const { command } = readOwnPart(
+      SITE,
+      { file: 's.yml', text: sharding },
+      { file: 'tocsin.yml' },
+    );
+    const scenario = new Scenario({ config: null }).append({ kind: 'config', ...command });
+    return recorded(
+      scenario.at('1:00').push({ alertname: 'HighCpu', severity: 'critical' }).at('3:00'),
+    );
+  }
+
+  test('the notifying cluster judges its part, and says if the part of the shards may differ', async () => {
+    const [folder, base] = [await clusterWith('keep_checks: [Swapping]'), await written(SITE)];
+    const planWith = (from: string, to: string) =>
+      planOf(folder, edited(SITE, [from, to]), '--base', base);
+
+    expect(await planOf(folder, SITE)).toMatchObject({ code: 3, edits: [] });
+    expect(await planOf(folder, TYPO)).toMatchObject({ code: 1, verdict: 'lost' });
+    expect(await planWith('above: 90', 'above: 900')).toMatchObject({ code: 3, edits: [] });
+    expect(await planWith('above: 50', 'above: 60')).toMatchObject({
+      code: 0,
+      edits: ['checks.Swapping.above: 50 → 60'],
+      notes: [],
+    });
+  });
+
+  test('a shard refers to the notifying cluster', async () => {
+    const folder = await clusterWith(`shard: {name: a, of: [a, b]}
+route: {receiver: up}
+receivers: [{name: up, forward_configs: [{urls: ['http://127.0.0.1:1']}]}]`);
+
+    await expect(planOf(folder, SITE)).rejects.toThrow('run tocsin plan on the notifying cluster');
+  });
 });
 
 describe('a file of definitions', () => {

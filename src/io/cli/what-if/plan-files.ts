@@ -41,11 +41,7 @@ export async function proposalOf(
  * `sent` has the files that a client has sent to this member. Without it, the file is packed as a client would pack it,
  * so that a data directory gives the same answer as a member.
  */
-async function open(
-  file: string,
-  flag: string,
-  sent: Terminals['files'],
-): Promise<GivenFile & { readonly text: string }> {
+async function open(file: string, flag: string, sent: Terminals['files']): Promise<GivenFile> {
   const files = sent ?? filesOf(orUsageError(await packForPlan(file, flag)));
   const text = await files.readText(file, flag);
   if (!text.ok) throw new CommandFailed(EXIT.usage, problemText(text.problem));

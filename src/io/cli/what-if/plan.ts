@@ -109,7 +109,7 @@ async function plan(
 ): Promise<ExitCode> {
   const span = await spanOf(recording, range, new Output(terminals.stderr));
   const present = await presentOf(recording, terminals);
-  const { after, kind, misfits, wanted, ...proposal } = await proposalOf(
+  const { after, incomplete, kind, wanted, ...proposal } = await proposalOf(
     present,
     { file, base: flags.base },
     terminals,
@@ -133,7 +133,7 @@ async function plan(
     incomplete: [
       ...(terminals.behind === undefined ? [] : [BEHIND]),
       ...(replay?.incomplete ?? []),
-      ...(misfits?.() ?? []),
+      ...(incomplete?.() ?? []),
     ],
   };
   const document = withVerdict(findings, flags.strict === true);

@@ -25,7 +25,7 @@ import { readRuleFiles } from '../rule-files/rule-files.ts';
 import { warnOfGaps } from '../schedule-gaps.ts';
 import { withPrefixFile } from '../sections/hosted-graphite.ts';
 import { checkTemplateFiles } from '../sections/templates.ts';
-import { divide, readOwnPart, type Division } from '../sharding/own-part.ts';
+import { divide, readOwnPart, type Division, type FileText } from '../sharding/own-part.ts';
 import { warnOfRotations } from '../warnings/rotations.ts';
 import { BadPattern, matchingPaths, resolvePath } from './file-glob.ts';
 import { withKeyFiles } from './key-files.ts';
@@ -34,6 +34,8 @@ import { warnOfUnusable } from './named-files.ts';
 export interface ConfigFileOptions extends ReadConfigOptions {
   /** The file that `--sharding-config` names. If it is set, only this shard's part of the configuration is read. */
   readonly shardingFile?: string | undefined;
+  /** Like `shardingFile`, for a text that is not on the disk. */
+  readonly sharding?: FileText | undefined;
 }
 
 const SHARDING_FLAG = '--sharding-config';
@@ -119,8 +121,12 @@ export async function readConfigFile(
   return { ...read, ...missing, command, warnings, summary: summaryOf(command.config) };
 }
 
-async function readWholeOrPart(source: string, options: ConfigFileOptions): Promise<ReadConfig> {
-  const { shardingFile: file } = options;
+export async function readWholeOrPart(
+  source: string,
+  options: ConfigFileOptions,
+): Promise<ReadConfig> {
+  const { sharding, shardingFile: file } = options;
+  if (sharding !== undefined) return readOwnPart(source, sharding, options);
   if (file === undefined) return readConfig(source, options);
   const text = await readConfigText(file, SHARDING_FLAG);
   if (!text.ok) return { ok: false, problems: [text.problem] };

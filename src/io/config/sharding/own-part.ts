@@ -98,8 +98,7 @@ export function readOwnPart(
   const { checks, own, shared } = division;
   const shardPart = (placed: readonly PlacedCheck[]): Fields => ({
     ...own,
-    ...asObject(Object.entries(shared).filter(([key]) => SHARED_SECTIONS.includes(key))),
-    checks: placed.map(({ check }) => withoutKey(withoutKey(check, 'routes'), 'team')),
+    ...forShards(shared, placed),
   });
   // First validate the files as the user wrote them, with all checks, so that problems get their real line numbers.
   let validated: ReadConfig;
@@ -128,6 +127,14 @@ export function readOwnPart(
     return { ...problem, line: 1, column: 1, message };
   });
   return { ok: false, problems };
+}
+
+/** Returns the sections that a shard takes from the shared file, if it evaluates the checks `placed`. */
+export function forShards(shared: Fields, placed: readonly PlacedCheck[]): Fields {
+  return {
+    ...asObject(Object.entries(shared).filter(([key]) => SHARED_SECTIONS.includes(key))),
+    checks: placed.map(({ check }) => withoutKey(withoutKey(check, 'routes'), 'team')),
+  };
 }
 
 function isShard(own: Fields): boolean {

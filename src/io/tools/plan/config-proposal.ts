@@ -4,12 +4,16 @@ import { listText } from '#base/lib/text/message-words.ts';
 import type { Fields } from '#base/schema/tree.ts';
 import type { ApplyConfig } from '#commands/config/config.ts';
 import { sectionsOf, textOf } from '#config/config-difference.ts';
-import { readConfigFile, type ConfigFiles } from '#config/files/file.ts';
+import {
+  readConfigFile,
+  readWholeOrPart,
+  type ConfigFileOptions,
+  type ConfigFiles,
+} from '#config/files/file.ts';
 import { problemText } from '#config/problems.ts';
-import { EXPAND_HINT, readConfig, type ReadConfig, type ReadConfigOptions } from '#config/read.ts';
+import { EXPAND_HINT, readConfig, type ReadConfig } from '#config/read.ts';
 import { withRuleGroupsOf } from '#config/rule-files/rule-files.ts';
 import { warnOfGaps } from '#config/schedule-gaps.ts';
-import { PART_HEADING } from '#config/sharding/own-part.ts';
 import { warnOfRotations } from '#config/warnings/rotations.ts';
 import { refusalOfDetails, refusalOfGlobal } from '#daemon/app/config/file-refusals.ts';
 import { onCallWarningsOf, takeOverWarnings } from '#daemon/app/config/reload-warnings.ts';
@@ -27,10 +31,12 @@ import { editLines } from './edit-lines.ts';
 import { FileEdits, MISFIT, withSections } from './file-edits.ts';
 import { NO_PROPOSAL, type Present, type Proposal } from './proposal.ts';
 import { redactedSections, withSecretsInForce } from './secrets-in-force.ts';
+import { shardingFileFor, uncheckedOnShards } from './shared-file.ts';
 
 /** A file, and where it and its templates and rule files are read from. */
 export interface GivenFile {
   readonly file: string;
+  readonly text: string;
   readonly files: ConfigFiles;
 }
 
@@ -43,12 +49,17 @@ export async function proposeConfig(
   givenBase: GivenFile | undefined,
 ): Promise<Proposal> {
   const inForce = fileCommandOf(configOf(state));
-  if (inForce.source.startsWith(PART_HEADING)) throw new ChangeRefused(SHARDED);
-  const options = { externalUrl: inForce.externalUrl, isSimulated: true, now };
-  const read = await readConfigFile({ ...options, file: given.file }, 'tocsin plan', given.files);
+  const optionsFor = ({ file, text }: GivenFile): ConfigFileOptions => ({
+    file,
+    externalUrl: inForce.externalUrl,
+    isSimulated: true,
+    now,
+    sharding: shardingFileFor(text, inForce),
+  });
+  const read = await readConfigFile(optionsFor(given), 'tocsin plan', given.files);
   if (!read.ok) return { ...NO_PROPOSAL, refusals: read.problems.map(problemText) };
   const running = await readRecorded(inForce, now);
-  const ofBase = givenBase && (await readBase(givenBase, options));
+  const ofBase = givenBase && (await readBase(givenBase, optionsFor(givenBase)));
   const recorded = running === null ? inForce : withFilesOf(running, inForce);
   const base =
     ofBase === undefined ? recorded : withSecretsOf(withFilesOf(ofBase, inForce), inForce);
@@ -100,24 +111,21 @@ export async function proposeConfig(
     ],
     after,
     wanted: edits.length === 0 ? [] : [{ kind: 'config', ...change }],
-    misfits: () => (fileEdits.hasMisfit ? [MISFIT] : []),
+    incomplete: () => [
+      ...uncheckedOnShards(given.text, givenBase?.text, inForce),
+      ...(fileEdits.hasMisfit ? [MISFIT] : []),
+    ],
   };
 }
 
-const SHARDED =
-  'this cluster runs with --sharding-config, which tocsin plan does not support (hint: use tocsin what-if --set)';
 const BASE_DIFFERS =
   'the file of --base differs from the configuration in force, and this plan does not judge these differences';
 
 /** A base from `git show` may lie in a folder without its rule files. Then only its own text is read. */
-async function readBase(
-  { file, files }: GivenFile,
-  options: Omit<ReadConfigOptions, 'file'>,
-): Promise<Valid> {
-  const whole = await readConfigFile({ ...options, file }, '--base', files);
+async function readBase({ files, text }: GivenFile, options: ConfigFileOptions): Promise<Valid> {
+  const whole = await readConfigFile(options, '--base', files);
   if (whole.ok) return whole;
-  const text = await files.readText(file, '--base');
-  const alone = text.ok ? readConfig(text.value, { ...options, file }) : whole;
+  const alone = await readWholeOrPart(text, options);
   if (alone.ok) return alone;
   throw new ChangeRefused(`--base is not valid:\n${alone.problems.map(problemText).join('\n')}`);
 }

@@ -177,7 +177,7 @@ function replayOf(
   { configuredAt, state: before }: Present,
   after: State,
   global: GlobalSettings,
-): Pick<Proposal, 'misfits' | 'wanted'> {
+): Pick<Proposal, 'incomplete' | 'wanted'> {
   const usedBy = ({ definition }: Put): readonly DefinitionName[] =>
     usesOf(definition).flatMap(targetsOf);
   const isNew = (put: Put): boolean => definitionIn(before, put) === null;
@@ -228,5 +228,5 @@ function replayOf(
     { kind: 'definitions', puts, from: configuredAt + 1, text },
     { kind: 'edit', edit, editDefinition, text },
   ];
-  return { wanted, misfits: () => [...misfits] };
+  return { wanted, incomplete: () => [...misfits] };
 }

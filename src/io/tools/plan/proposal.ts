@@ -19,8 +19,8 @@ export interface Proposal extends Pick<PlanDocument, 'edits' | 'notes' | 'refusa
   readonly after?: State;
   /** The changes for the replay. Empty if the edits can change no notification. */
   readonly wanted: readonly RequestedChange[];
-  /** Returns why the replay could not apply the edits everywhere. Call it after the replay. */
-  readonly misfits?: () => readonly string[];
+  /** Returns why the replay could not try all edits everywhere. Call it after the replay. */
+  readonly incomplete?: () => readonly string[];
 }
 
 export const NO_PROPOSAL: Proposal = {
