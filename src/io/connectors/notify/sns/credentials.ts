@@ -7,7 +7,10 @@
  * service of the machine or the container.
  */
 
+import { readdir } from 'node:fs/promises';
 import { createRequire } from 'node:module';
+import { dirname } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import type * as providers from '@aws-sdk/credential-providers';
 import { HttpClientError } from '#base/http-client/errors.ts';
 import { printable } from '#base/http-client/redaction.ts';
@@ -103,15 +106,34 @@ export async function awsLogin(settings: SnsSettings, clock: Clock): Promise<Aws
   };
 }
 
-/** Loads the packages that find credentials and sign a request. It sends no request. */
+/** The SDK would load each of these parts only when it first asks that source of credentials. */
+const LAZY_PARTS = [
+  '@smithy/credential-provider-imds',
+  ...['env', 'http', 'ini', 'login', 'process', 'sso', 'web-identity'].map(
+    (source) => `@aws-sdk/credential-provider-${source}`,
+  ),
+  ...['signin', 'sso', 'sso-oidc', 'sts'].map((client) => `@aws-sdk/nested-clients/${client}`),
+];
+
+/**
+ * Loads the packages that find credentials and sign a request, before an upgrade can replace their files. It sends no
+ * request.
+ */
 export async function loadAwsPackages(): Promise<void> {
   await import('@smithy/core/config');
   await import('@smithy/core/serde');
   await import('@smithy/signature-v4');
   await loadSdk();
-  // The SDK would load this part of itself only when it first assumes a role.
   const sdkFile = createRequire(import.meta.url).resolve('@aws-sdk/credential-providers');
-  createRequire(sdkFile)('@aws-sdk/nested-clients/sts');
+  const ofSdk = createRequire(sdkFile);
+  for (const part of LAZY_PARTS) {
+    ofSdk(part);
+    await setImmediate();
+  }
+  // The clients for roles and for SSO are in files such as `loadSso-BGYXHf8s.js`, whose names change with each release.
+  for (const main of [sdkFile, ofSdk.resolve('@aws-sdk/credential-provider-sso')])
+    for (const name of await readdir(dirname(main)))
+      if (/^load.*\.js$/.test(name)) createRequire(main)(`./${name}`);
 }
 
 function loadSdk(): Promise<Sdk> {
