@@ -3,8 +3,11 @@
 import { rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, test } from 'vitest';
+import { readConfigFile } from '../../../../src/io/config/files/file.ts';
+import { ConfigFile } from '../../../../src/io/daemon/app/config/config-file.ts';
 import { ConfigThread } from '../../../../src/io/daemon/app/config/config-thread.ts';
 import { FileOnDisk } from '../../../../src/io/daemon/app/config/file-on-disk.ts';
+import { Scenario } from '../../../support/scenario.ts';
 import { temporaryFolder } from '../../cli/recording.ts';
 
 const APPLIED = 'route: {receiver: team, group_wait: 5s}\nreceivers: [{name: team}]\n';
@@ -40,4 +43,24 @@ test('the file is read again after a second, or at once after a reload', async (
   expect(await disk.differenceTo(APPLIED)).toBeUndefined();
   time.ms += 1_000;
   expect(await disk.differenceTo(APPLIED)).toBe('unreadable');
+});
+
+test('with --sharding-config, the shared file does not differ from its applied part', async () => {
+  const [{ file }, { file: shardingFile }] = [
+    await onDisk(APPLIED + 'checks: [{name: C, series: a.*, above: 1}]'),
+    await onDisk('keep_checks: []'),
+  ];
+  const options = { file, shardingFile, externalUrl: null, classicNames: false, environment: null };
+  const { command } = await readConfigFile(options);
+  const { state } = new Scenario({ config: null }).append({ kind: 'config', ...command });
+  const ignore = (): void => undefined;
+  const clock = { now: () => 0, monotonicMs: () => 0, after: () => ignore };
+  const config = await ConfigFile.open(options, {
+    clock,
+    logger: { debug: ignore, info: ignore, warn: ignore, error: ignore },
+    metrics: { configReloaded: ignore },
+    thread: new ConfigThread(null, clock),
+  });
+
+  expect(await config.differenceTo(state)).toBeUndefined();
 });

@@ -153,10 +153,14 @@ export class ConfigFile implements NodeConfiguration {
     return this.#failedReload;
   }
 
-  /** Compares the file on disk with the applied configuration. Undefined if they agree, or if this node uses no file. */
+  /**
+   * Compares the file on disk with the applied configuration. Undefined if they agree, or if this node uses no file. With
+   * `--sharding-config` nothing is compared, because the applied configuration is only a part of the file.
+   */
   async differenceTo(state: State): Promise<FileDifference | undefined> {
-    if (state.config === null || this.#options.file === BUILT_IN || this.#keepsStored(state))
-      return undefined;
+    const { file, shardingFile } = this.#options;
+    if (file === BUILT_IN || shardingFile !== undefined) return undefined;
+    if (state.config === null || this.#keepsStored(state)) return undefined;
     return this.#onDisk.differenceTo(state.config.command.source);
   }
 
