@@ -61,6 +61,21 @@ test.for([
   expect([...refusals, ...warnings.map(({ text }) => text)].join('\n')).toContain(words);
 });
 
+test('a policy that notifies only a chat also gets a warning about the checks that never fired', async () => {
+  const slack = "  - {name: slack, slack_configs: [{api_url: 'http://127.0.0.1:1/'}]}\n";
+  const file = edited(
+    SITE,
+    ['receivers:\n', `receivers:\n${slack}`],
+    ['notify: [ana]', 'notify: [slack]'],
+    ['notify: [ben]', 'notify: [slack]'],
+  );
+
+  const { verdict, warnings } = await planOf(await recorded(scenario), file);
+
+  expect(verdict).toBe('lost');
+  expect(warnings.map(({ text }) => text).join('\n')).toContain('backup would go to quieter');
+});
+
 const HIGH_CPU =
   "  - {name: HighCpu, series: 'servers.*.cpu', above: 90, for: 1m, severity: critical}\n";
 const adding = (before: string, line: string) => [before, `${before}${line}\n`] as const;

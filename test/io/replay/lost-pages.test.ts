@@ -27,6 +27,7 @@ escalations:
   - {name: urgent, steps: [{notify: [ana], wait: 5m}, {notify: [ben], wait: 1h}]}
   - {name: second, steps: [{notify: [ben], wait: 1h}]}
   - {name: machines, steps: [{notify: [gateway], wait: 1h}]}
+  - {name: mails, steps: [{notify: [mail], wait: 1h}]}
 `;
 const TYPO = `route.routes.0.matchers=['severity="critcal"']`;
 
@@ -60,11 +61,26 @@ test.for([
   ['receiver: pagerduty', 'hook', TYPO, 1],
   ['receiver: opsgenie', 'slack', TYPO, 1],
   ['receiver: gateway', 'slack', TYPO, 1],
+  ['receiver: gateway', 'hook', TYPO, 1],
+  ['receiver: gateway', 'slack', 'route.routes.0.receiver=hook', 1],
+  ['receiver: gateway', 'hook', 'route.group_wait=1m', 0],
+  ['receiver: gateway', 'hook', 'route.routes.0.receiver=pagerduty', 0],
+  ['escalation: second', 'slack', 'escalations.second.steps.0.notify=[slack]', 1],
+  ['escalation: second', 'slack', 'escalations.second.steps.0.notify=[mail]', 1],
+  ['escalation: second', 'slack', 'escalations.second.steps.0.notify=[gateway]', 0],
+  ['escalation: mails', 'slack', TYPO, 1],
   ['receiver: mail', 'slack', TYPO, 0],
   ['escalation: urgent', 'slack', 'route.routes.0.escalation=second', 0],
   ['receiver: pagerduty', 'slack', 'route.routes.0.receiver=opsgenie', 0],
 ] as const)('%s beside the chat %s, with %s, exits with %i', async ([route, chat, set, code]) => {
   expect((await whatIf(fileWith(route, chat), set)).code).toBe(code);
+});
+
+test('a webhook that gets a new name loses nothing', async () => {
+  const renames = ['receivers.gateway.name=pager', 'escalations.machines.steps.0.notify=[pager]'];
+  const flags = renames.flatMap((each) => ['--set', each]);
+  const file = fileWith('receiver: gateway', 'hook');
+  expect((await whatIf(file, 'route.routes.0.receiver=pager', ...flags)).code).toBe(0);
 });
 
 test.for([

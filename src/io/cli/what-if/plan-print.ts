@@ -264,5 +264,5 @@ function incidentText({
   const what = listText(names.slice(0, NAMES_MAX), names.length + alertCount - alerts.length);
   const who = listText(receivers.slice(0, NAMES_MAX), receivers.length);
   if (hasWoken) return `${what} reached ${who}, and would have woken nobody`;
-  return `${what} reached ${who}, and would have reached ${isStillNotified ? 'only channels that wake nobody' : 'nobody'}`;
+  return `${what} reached ${who}, and would have reached ${isStillNotified ? 'only other channels, which may wake nobody' : 'nobody'}`;
 }

@@ -221,7 +221,7 @@ function verdict(
     ...(lost.length === 0
       ? []
       : [
-          `${counted(lost.length, 'notification of A is', 'notifications of A are')} about alerts ${lostIncidents.some((each) => each.isStillNotified) ? 'for which B wakes nobody' : 'of which B notifies nobody'}`,
+          `${counted(lost.length, 'notification of A is', 'notifications of A are')} about alerts ${lostIncidents.some((each) => each.isStillNotified) ? 'for which B may wake nobody' : 'of which B notifies nobody'}`,
         ]),
     ...deferred.map(deferredText),
     ...(outcomes.modelled === 0 ? [] : [`${triesText(outcomes.modelled)} modelled`]),

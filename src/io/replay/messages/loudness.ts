@@ -1,10 +1,12 @@
 /** Decides whether a notification is meant to wake somebody, also if it goes to a receiver that is not a person. */
 
 import { channelTraits, isChatChannel } from '#commands/config/channel-traits.ts';
+import type { Config, Integration } from '#commands/config/config.ts';
+import type { EscalationPolicy } from '#commands/on-call/escalations.ts';
 import { policyOf, recipientOf } from '#fold/alerting/on-call/directory.ts';
 import { namesPeople } from '#fold/alerting/on-call/step-targets.ts';
 import { isSilent } from '#fold/alerting/on-call/urgency.ts';
-import { configOf } from '#state/match/routing.ts';
+import { configOf, integrationsOf, routingOf } from '#state/match/routing.ts';
 import type { Notification, State } from '#state/state.ts';
 import { isPageOf } from './pages.ts';
 
@@ -12,7 +14,10 @@ import { isPageOf } from './pages.ts';
 export const LOUDNESS = {
   /** A quiet message, or a message to a chat, a mailbox or a ticket system. */
   informs: 1,
-  /** A message to a program, such as a webhook. Tocsin cannot know whether that program pages anybody. */
+  /**
+   * A message to a program, such as a webhook, or an urgent policy's message to a chat or a mailbox. Tocsin cannot know
+   * whether such a message wakes anybody.
+   */
   mayWake: 2,
   /** A page to a person, or a message to a phone or to a paging service such as PagerDuty. */
   wakes: 3,
@@ -30,11 +35,29 @@ export function loudnessOf(notification: Notification, state: State): Loudness {
   const { config } = configOf(state).command;
   const { escalation, step } = notification.onCall ?? {};
   const policy = step === undefined ? undefined : policyOf(config, escalation);
-  // As in `canWake`, an urgent policy that names no people wakes through its receivers.
-  if (policy?.steps.every((each) => !namesPeople(config, each))) return LOUDNESS.wakes;
   const integration = recipientOf(config, notification.integration)?.integration;
-  if (integration === undefined) return LOUDNESS.mayWake;
-  const { sendAcknowledged, type } = integration;
+  const ofChannel = integration === undefined ? LOUDNESS.mayWake : loudnessOfChannel(integration);
+  return policy === undefined || hasPeople(config, policy) ? ofChannel : inPlaceOfPage(ofChannel);
+}
+
+/** Returns the loudness of the loudest message that an urgent policy can send. */
+export function loudnessOfPolicy(config: Config, policy: EscalationPolicy): Loudness {
+  if (hasPeople(config, policy)) return LOUDNESS.wakes;
+  const receivers = policy.steps.flatMap(({ notify }) => notify);
+  const channels = receivers.flatMap((name) => integrationsOf(routingOf(config), name));
+  return inPlaceOfPage(Math.max(LOUDNESS.informs, ...channels.map(loudnessOfChannel)));
+}
+
+function hasPeople(config: Config, { steps }: EscalationPolicy): boolean {
+  return steps.some((step) => namesPeople(config, step));
+}
+
+/** As in `canWake`, an urgent policy that names no people wakes through its receivers. A chat may fail to do so. */
+function inPlaceOfPage(ofChannel: number): Loudness {
+  return ofChannel === LOUDNESS.informs ? LOUDNESS.mayWake : LOUDNESS.wakes;
+}
+
+function loudnessOfChannel({ sendAcknowledged, type }: Integration): Loudness {
   if (channelTraits(type)?.isPager) return LOUDNESS.wakes;
   const informs = INFORMING_TYPES.includes(type) || isChatChannel(type, sendAcknowledged === true);
   return informs ? LOUDNESS.informs : LOUDNESS.mayWake;

@@ -9,6 +9,7 @@
 
 import type { Batch } from '#commands/command.ts';
 import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
+import { recipientOf } from '#fold/alerting/on-call/directory.ts';
 import { waitsUntil } from '#service/queries/why-not/blocker.ts';
 import { firstBlocker, type WhyNotQuery } from '#service/queries/why-not/first-blocker.ts';
 import { INITIAL_STATE } from '#state/initial.ts';
@@ -261,6 +262,7 @@ export class WhatIf {
     this.#explainB();
     const { alertFilter, from, receiver, to, toleranceMs } = this.#options;
     const range = { from, to };
+    const configOfA = this.replay.state?.config?.command.config;
     return differencesOf(this.#a.messages.all, this.#b.messages.all, {
       endsAt: this.#last.at,
       range,
@@ -268,6 +270,8 @@ export class WhatIf {
       receiver,
       alerts: alertFilter?.alerts,
       relabelled: this.#second?.relabelled.inB,
+      isNewIntegration: (key) =>
+        configOfA !== undefined && recipientOf(configOfA, key) === undefined,
     });
   }
 

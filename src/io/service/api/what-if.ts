@@ -181,7 +181,7 @@ export const whatIfSchema = z.object({
   lost: z
     .array(z.object({ at: time, integration: z.string(), firing: z.array(z.string()) }))
     .describe(
-      'Notifications of A about lost alerts. An alert is lost if B notifies nobody of it, or if it woke somebody in A and wakes nobody in B.',
+      'Notifications of A about lost alerts. An alert is lost if B notifies nobody of it, or if it may have woken somebody in A and may wake nobody in B.',
     ),
   lostIncidents: z
     .array(
@@ -194,7 +194,7 @@ export const whatIfSchema = z.object({
         hasWoken: z.boolean().describe('Whether A paged a person or a paging service.'),
         isStillNotified: z
           .boolean()
-          .describe('Whether B still sends a notification that wakes nobody, such as to a chat.'),
+          .describe('Whether B still sends some notification, such as to a chat.'),
       }),
     )
     .default([])

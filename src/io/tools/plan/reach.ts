@@ -2,7 +2,7 @@
 
 import { integrationKey } from '#commands/config/config.ts';
 import { policyOf } from '#fold/alerting/on-call/directory.ts';
-import { LOUDNESS, loudnessOf } from '#replay/messages/loudness.ts';
+import { LOUDNESS, loudnessOf, loudnessOfPolicy } from '#replay/messages/loudness.ts';
 import { configOf, integrationsOf, routingOf, type RouteNode } from '#state/match/routing.ts';
 import type { Notification, State } from '#state/state.ts';
 
@@ -26,7 +26,7 @@ export function reachOf(state: State, routes: readonly RouteNode[]): Reach {
     if (policy === undefined) continue;
     if (policy.urgency === 'low')
       loudnessByName.set(`the quiet policy ${policy.name}`, LOUDNESS.informs);
-    else loudnessByName.set(`the policy ${policy.name}`, LOUDNESS.wakes);
+    else loudnessByName.set(`the policy ${policy.name}`, loudnessOfPolicy(config, policy));
   }
   return {
     names: [...loudnessByName.keys()].sort(),

@@ -1,6 +1,9 @@
 /**
  * Finds the alerts that a change loses. An episode of an alert is lost if B sends no message about it that is as loud as a
  * message of A. So an alert that paged somebody is lost even if a chat still hears of it.
+ *
+ * One webhook may lead to a paging service, and another to a chat. So a message that may wake somebody is replaced only by a
+ * page, or by a message to the same integration or to an integration that the change adds.
  */
 
 import { addToList } from '#state/store/collections.ts';
@@ -22,7 +25,7 @@ export interface LostIncident {
   readonly receivers: string[];
   /** Whether A paged a person or a paging service. */
   hasWoken: boolean;
-  /** Whether B still sends a less loud message about one of the alerts, such as to a chat. */
+  /** Whether B still sends some message about one of the alerts, such as to a chat. */
   isStillNotified: boolean;
 }
 
@@ -38,6 +41,8 @@ export interface LossScope {
   readonly alerts?: ReadonlyMap<string, unknown> | undefined;
   /** For each alert that B has under other labels, its fingerprint there. */
   readonly relabelled?: ReadonlyMap<string, string> | undefined;
+  /** Whether only B has the integration with this key. A receiver with a new name has such integrations. */
+  readonly isNewIntegration?: (key: string) => boolean;
 }
 
 const ALERTS_NAMED = 20;
@@ -47,7 +52,7 @@ interface LostAlert {
   readonly fingerprint: string;
   readonly episode: Episode;
   readonly isStillNotified: boolean;
-  /** The messages of A that are louder than all messages of B about the episode, in time order. */
+  /** The messages of A that no message of B about the episode replaces, in time order. */
   readonly messages: WhatIfMessage[];
 }
 
@@ -57,47 +62,55 @@ interface LostAlert {
 export function lossesOf(
   a: readonly WhatIfMessage[],
   b: readonly WhatIfMessage[],
-  { alerts: selected, relabelled }: LossScope,
+  { alerts: selected, isNewIntegration, relabelled }: LossScope,
 ): Losses {
-  const loudnessInB = loudestAmong(a.length === 0 ? [] : b);
+  const notifiedInB = notifiedAmong(a.length === 0 ? [] : b);
   const lost = new Set<WhatIfMessage>();
   const alerts = new Map<Episode, LostAlert>();
   for (const message of a.filter(wasSent)) {
+    const replacesMessage = ([integration, loudness]: Notified): boolean =>
+      loudness === LOUDNESS.mayWake && message.loudness === LOUDNESS.mayWake
+        ? integration === message.integration || isNewIntegration?.(integration) === true
+        : loudness >= message.loudness;
     for (const [i, fingerprint] of message.firing.entries()) {
       if (selected?.has(fingerprint) === false) continue;
       const episode = message.firingEpisodes[i] as Episode;
       const otherKey = relabelled?.get(fingerprint) ?? fingerprint;
-      const inB = Math.max(loudnessInB(fingerprint, episode), loudnessInB(otherKey, episode));
-      if (inB >= message.loudness) continue;
+      const inB = [fingerprint, otherKey].flatMap((key) => notifiedInB(key, episode));
+      if (inB.some(replacesMessage)) continue;
       lost.add(message);
-      const alert = { fingerprint, episode, isStillNotified: inB > 0, messages: [] };
+      const alert = { fingerprint, episode, isStillNotified: inB.length > 0, messages: [] };
       alerts.getOrInsert(episode, alert).messages.push(message);
     }
   }
   return { lost: [...lost], lostIncidents: incidentsOf(alerts.values()) };
 }
 
-/** Returns a function that gives the loudness of the loudest message about an alert during an episode, or 0 if none was sent. */
-function loudestAmong(
+/** The key of an integration, and the loudness of the loudest message that it got about an episode. */
+type Notified = readonly [integration: string, loudness: number];
+
+/** Returns a function that lists the integrations which were notified of an alert during an episode. */
+function notifiedAmong(
   messages: readonly WhatIfMessage[],
-): (fingerprint: string, during: Episode) => number {
-  const loudest = new Map<Episode, number>();
+): (fingerprint: string, during: Episode) => readonly Notified[] {
+  const notified = new Map<Episode, Map<string, number>>();
   const episodesOf = new Map<string, Episode[]>();
-  for (const { firing, firingEpisodes, loudness } of messages.filter(wasSent)) {
+  for (const { firing, firingEpisodes, integration, loudness } of messages.filter(wasSent)) {
     for (const [i, fingerprint] of firing.entries()) {
       const episode = firingEpisodes[i] as Episode;
-      if (!loudest.has(episode)) addToList(episodesOf, fingerprint, episode);
-      loudest.set(episode, Math.max(loudest.get(episode) ?? 0, loudness));
+      if (!notified.has(episode)) addToList(episodesOf, fingerprint, episode);
+      const loudest = notified.getOrInsertComputed(episode, () => new Map());
+      loudest.set(integration, Math.max(loudest.get(integration) ?? 0, loudness));
     }
   }
   for (const episodes of episodesOf.values()) episodes.sort((one, other) => one.from - other.from);
   return (fingerprint, during) => {
     const episodes = episodesOf.get(fingerprint) ?? [];
-    let found = 0;
+    const found: Notified[] = [];
     for (let i = firstFrom(episodes, during.from, ({ to }) => to); ; i++) {
       const episode = episodes[i];
       if (episode === undefined || !overlaps(during, episode)) return found;
-      found = Math.max(found, loudest.get(episode) ?? 0);
+      found.push(...(notified.get(episode) ?? []));
     }
   };
 }
