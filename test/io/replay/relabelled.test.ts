@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
+import { reload } from '../cli/plan-site.ts';
 import { ask, recorded, scenarioWith } from './incident.ts';
 
 const HOOK = "webhook_configs: [{url: 'http://127.0.0.1:1/'}]";
@@ -49,4 +50,21 @@ test.for(CHECKS)('a label that ends the paging loses the alerts of %s', async (c
 test.for(CHECKS)('an alert of %s that fires before the range goes on', async (check) => {
   const flags = ['--from', '2026-01-05T00:30:00Z', '--warm-up', '0s'];
   expect((await whatIf(check, 'checks.Backlog.labels.tier=one', ...flags)).code).toBe(0);
+});
+
+test.for([
+  { kind: 'ack', comment: '', durationMs: null },
+  { kind: 'escalate' },
+  { kind: 'note', text: 'looking' },
+])('a late $kind for an alert that the record has relabelled changes nothing', async (answer) => {
+  const file = fileWith(CHECKS[0]);
+  const scenario = scenarioWith(file).at('1:00').readings({ 'queue.a': 500 }).at('3:00');
+  const alerts = scenario.firing().map(({ fingerprint }) => fingerprint);
+  reload(scenario, file.replace('name: Backlog', 'name: Queue')).at('5:00');
+  scenario.append({ ...answer, alerts, author: 'abe', before: scenario.log.length + 1 });
+  const folder = await recorded(scenario.at('30:00'), [scenario.log.length]);
+
+  const { code, talk } = await ask(whatIfCommand, folder, '--set', 'route.group_wait=0s');
+
+  expect(code, talk).toBe(0);
 });

@@ -22,10 +22,17 @@ export class Relabelled {
   /** The keys of `#unpaired`, by the fingerprints of each side. */
   readonly #breachOf = { a: new Map<string, string>(), b: new Map<string, string>() };
   readonly #changed = new Set<string>();
+  /** The alerts that B's latest entry has replaced by a successor. */
+  readonly #justReplaced = new Set<string>();
 
   /** Call this after B has folded the same entry. */
   takeA(transitions: readonly Transition[]): void {
-    for (const transition of transitions) this.#take('a', transition);
+    for (const transition of transitions) {
+      this.#take('a', transition);
+      // A recorded edit ends the alert on both sides, so its labels do not differ between them.
+      if (transition.kind === 'resolved' && this.#justReplaced.has(transition.fingerprint))
+        this.inB.delete(transition.fingerprint);
+    }
     for (const breach of this.#changed) {
       const { a, b } = this.#unpaired.get(breach) ?? {};
       if (a === undefined || a.size !== b?.size) continue;
@@ -37,12 +44,14 @@ export class Relabelled {
   }
 
   takeB(transitions: readonly Transition[], after: State): void {
+    this.#justReplaced.clear();
     for (const transition of transitions) {
       this.#take('b', transition);
       if (transition.kind !== 'resolved') continue;
       const [successor, other] = get(after.alerts, transition.fingerprint)?.replacedBy ?? [];
-      if (successor !== undefined && other === undefined)
-        this.#pair(transition.fingerprint, successor);
+      if (successor === undefined || other !== undefined) continue;
+      this.#pair(transition.fingerprint, successor);
+      this.#justReplaced.add(transition.fingerprint);
     }
   }
 
