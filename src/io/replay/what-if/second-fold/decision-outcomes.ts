@@ -207,3 +207,15 @@ function sameSet(a: readonly string[], b: readonly string[]): boolean {
   const all = new Set(a);
   return b.every((each) => all.has(each));
 }
+
+/**
+ * Yields the recorded decisions that are kept, each with its version in B. A replaced decision creates notifications of
+ * its own, which are not paired.
+ */
+export function* keptPairs(
+  outcomes: ReadonlyMap<Flush, DecisionOutcome>,
+): Generator<readonly [Flush, Flush]> {
+  for (const [recorded, { flush, what }] of outcomes) {
+    if (what === 'kept' && flush !== null) yield [recorded, flush];
+  }
+}

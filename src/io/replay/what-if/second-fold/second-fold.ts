@@ -8,13 +8,11 @@
  */
 
 import type { Batch, Command } from '#commands/command.ts';
-import { isSameCron } from '#commands/input/heartbeats.ts';
 import type { Digest, Flush } from '#commands/notifications/decisions.ts';
 import type { Attempt, Outcome } from '#commands/notifications/delivery.ts';
 import { messageOfAttempt } from '#fold/alerting/bundles/bundles.ts';
 import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
 import { Projection } from '#fold/projection.ts';
-import { heartbeatsOf } from '#fold/sources/heartbeats/definitions.ts';
 import type { Notification, KeptState, State } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
 import { nextTimer } from '#state/store/timers.ts';
@@ -22,13 +20,15 @@ import type { Transition } from '#state/transitions.ts';
 import type { Folded } from '../../recording/fold.ts';
 import type { Addition, Change, DelayedInput, LogPosition } from '../change.ts';
 import type { Outcomes } from '../outcome-models.ts';
-import { VirtualLeader, type Due } from '../virtual-leader.ts';
+import { VirtualLeader } from '../virtual-leader.ts';
 import { Answers, type EarlyAnswers, type TimedAnswer } from './answers.ts';
-import { decisionOutcomesOf, sameTimerIn, type DecisionOutcome } from './decision-outcomes.ts';
+import { firstAttemptsOf, isFinal, isNext, waitsAlike } from './attempts.ts';
+import { decisionOutcomesOf, keptPairs, type DecisionOutcome } from './decision-outcomes.ts';
 import { digestOutcomeOf } from './digests.ts';
 import { evaluationInB } from './evaluations.ts';
 import { alertInB, requestInB, withAlertsInB } from './intakes.ts';
 import { NotificationIds } from './notification-ids.ts';
+import { isRecordedWork } from './recorded-work.ts';
 import { Relabelled } from './relabelled.ts';
 import { reviewInB } from './reviews.ts';
 import { SeriesNames } from './series-names.ts';
@@ -95,11 +95,6 @@ interface RecordedEntry {
 
 /** The entries that only B has between two recorded entries are numbered in fractions of 1 / `INDEX_PARTS`. */
 const INDEX_PARTS = 2 ** 20;
-/**
- * If a tick in A is overdue by more than this many milliseconds, the recorded leader was holding back its decisions. B
- * then waits too.
- */
-const HELD_MS = 1_000;
 /**
  * The modelled time to commit an entry, in milliseconds. It must not be 0: no real receiver is notified at the exact
  * tick of its group. That is why a repeat comes one tick later if `repeat_interval` is a multiple of `group_interval`.
@@ -206,7 +201,9 @@ export class SecondFold {
       this.#ids.pairDigests(keptDigests, { a: after, b: this.state });
       this.#pairBundles(commands, after, batch.at);
       // An entry may end with attempts for its own decisions. Their notification ids in B are known only now.
-      const attempts = this.#firstAttempts(batch, after, index);
+      const attempts = firstAttemptsOf(batch, before, after).flatMap(
+        (attempt) => this.#attemptInB(attempt, { at: batch.at, index }) ?? [],
+      );
       if (attempts.length === 0) return own;
       return own.concat(this.#projection.applyAttempts(index, batch.at, attempts));
     });
@@ -249,7 +246,7 @@ export class SecondFold {
         log,
         localTimeIn,
         outcomes: receivers.outcomes,
-        leaves: (due) => this.#isRecorded(due),
+        leaves: (due) => isRecordedWork(due, { a: this.#a, b: this.state, ids: this.#ids }),
         stopsAt: () => this.nextInputAt,
       },
     );
@@ -458,16 +455,6 @@ export class SecondFold {
     }
   }
 
-  /** Returns B's version of the attempts that began in the same entry as their decisions. */
-  #firstAttempts({ at, commands }: Batch, after: State, index: number): readonly Attempt[] {
-    return commands.flatMap((command) => {
-      if (command.kind !== 'attempt') return [];
-      const isNew = get(this.#a.notifications, command.notification) === undefined;
-      const isBegun = get(after.notifications, command.notification)?.status === 'trying';
-      return (isNew && isBegun ? this.#attemptInB(command, { at, index }) : null) ?? [];
-    });
-  }
-
   /**
    * Returns B's version of a recorded attempt or outcome. Returns null unless B has the same notification at the same
    * attempt.
@@ -479,64 +466,18 @@ export class SecondFold {
     if (id === undefined || row === undefined) return null;
     const isKept = command.kind === 'outcome' || this.#modules.receivers.keeps(row, position.at);
     if (!isKept) this.#modules.onChange();
-    const waitsAlike = command.kind === 'outcome' || this.#waitsAlike(recorded, row);
-    if (!isKept || !waitsAlike || !isNext(command, row)) {
+    const isAlike = command.kind === 'outcome' || waitsAlike(this.#a, recorded, row);
+    if (!isKept || !isAlike || !isNext(command, row)) {
       this.#separate(recorded);
       return null;
     }
     return id === recorded ? command : { ...command, notification: id };
   }
 
-  /** Whether a notification of B waits for a bundle exactly as long as the recorded notification does. */
-  #waitsAlike(recorded: string, { waitsUntil }: Notification): boolean {
-    return get(this.#a.notifications, recorded)?.waitsUntil === waitsUntil;
-  }
-
   /** Detaches a notification from the record. From now on, B's own leader handles it. */
   #separate(recorded: string): void {
     this.#ids.separate(recorded);
     this.#leader.wake();
-  }
-
-  /** Returns whether the record will supply the entry for a due action. If so, B's leader waits for that entry. */
-  #isRecorded({ at, key, table }: Due): boolean {
-    switch (table) {
-      case 'foldTimers':
-        // If a deadline is due in A, the recorded leader appends an entry for it, and that entry fires B's deadlines
-        // too.
-        return nextTimer(this.#a.foldTimers) <= at;
-      case 'flushTimers':
-        return this.#isRecordedTick(key, at);
-      case 'attemptTimers':
-        return this.#isRecordedTry(key, 'owed');
-      case 'scheduleTimers':
-        return this.#isRecordedSchedule(key);
-      case 'reviewTimers':
-        return get(this.#a.scheduleWatches, key)?.reviewAt === at;
-      case 'openAttempt':
-        return this.#isRecordedTry(key, 'trying');
-    }
-  }
-
-  #isRecordedSchedule(name: string): boolean {
-    const [a, b] = [get(this.#a.heartbeats, name), get(this.state.heartbeats, name)];
-    if (a === undefined || a.scheduleAt === 0 || a.since.at !== b?.since.at) return false;
-    if (a.nextRunAfter !== b.nextRunAfter) return false;
-    const cronIn = (state: State) => heartbeatsOf(state).get(name)?.cron ?? null;
-    return isSameCron(cronIn(this.#a), cronIn(this.state));
-  }
-
-  #isRecordedTick(key: string, tick: number): boolean {
-    if (nextTimer(this.#a.flushTimers) < tick - HELD_MS) return true;
-    return sameTimerIn(this.#a, this.state, key) !== null;
-  }
-
-  #isRecordedTry(id: string, status: 'owed' | 'trying'): boolean {
-    const recorded = this.#ids.inA(id);
-    if (recorded === undefined) return false;
-    const [a, b] = [get(this.#a.notifications, recorded), get(this.state.notifications, id)];
-    if (a?.status !== status || a.tries !== b?.tries) return false;
-    return status === 'trying' || this.#waitsAlike(recorded, b);
   }
 
   #reportDifference(position: LogPosition, command: Command, why: string): void {
@@ -554,30 +495,3 @@ export class SecondFold {
 }
 
 const NO_OUTCOMES: ReadonlyMap<Flush, DecisionOutcome> = new Map();
-
-/**
- * Returns whether the notification's row expects this command next: the next attempt, or the outcome of
- * the current attempt.
- */
-function isNext(command: Attempt | Outcome, row: Notification | undefined): boolean {
-  if (row === undefined) return false;
-  return command.kind === 'attempt'
-    ? row.status === 'owed' && row.tries + 1 === command.try
-    : (row.status === 'trying' || row.status === 'unconfirmed') && row.tries === command.try;
-}
-
-function isFinal({ status }: Notification): boolean {
-  return status !== 'owed' && status !== 'trying' && status !== 'unconfirmed';
-}
-
-/**
- * Yields the recorded decisions that are kept, each with its version in B. A replaced decision creates notifications of
- * its own, which are not paired.
- */
-function* keptPairs(
-  outcomes: ReadonlyMap<Flush, DecisionOutcome>,
-): Generator<readonly [Flush, Flush]> {
-  for (const [recorded, { flush, what }] of outcomes) {
-    if (what === 'kept' && flush !== null) yield [recorded, flush];
-  }
-}
