@@ -106,7 +106,7 @@ describe('a reading under an expression check', () => {
   });
 });
 
-it('readings that may wait fire and resolve nothing, also when they share an entry', () => {
+it('readings that may wait fire and resolve nothing, also when they share an entry', async () => {
   const lasts = fc.constantFrom('0s', '20s', '1m', '2m');
   const windows = ['avg', 'min', 'max', 'sum', 'rate', 'delta'].map((f) => `${f}(series, 30s)`);
   const models = fc.oneof(
@@ -149,6 +149,6 @@ it('readings that may wait fire and resolve nothing, also when they share an ent
       expect(scenario.timeline('firing', 'resolved')).toEqual(before);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 40 });
+  await fc.assert(property, { seed: 1, numRuns: 40 });
   expect(waited).toBeGreaterThan(100);
 });

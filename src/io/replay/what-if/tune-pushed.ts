@@ -6,10 +6,16 @@
 import { durationText, parseDuration } from '#base/lib/time/durations.ts';
 import { ChangeRefused } from './changes.ts';
 import type { LongerFor } from './later-pushes.ts';
-import type { TuneQuery, TuneRow } from './tune.ts';
+
+/** The part of a query of `tune` that concerns a pushed alert. */
+interface PushedQuery {
+  readonly check: string;
+  readonly currentForMs?: number | undefined;
+  readonly knob: { readonly flag: string };
+}
 
 /** Returns the change for one value. Throws `ChangeRefused` if the value cannot be tried. */
-export function longerForOf({ check, currentForMs, knob }: TuneQuery, value: string): LongerFor {
+export function longerForOf({ check, currentForMs, knob }: PushedQuery, value: string): LongerFor {
   if (knob.flag !== 'for') {
     throw new ChangeRefused(
       `${check} is pushed to Tocsin, which has none of its readings, so --${knob.flag} cannot be tried (hint: try a longer --for)`,
@@ -40,12 +46,12 @@ export function longerForOf({ check, currentForMs, knob }: TuneQuery, value: str
  * Completes the row for a `for` that is longer by `extraMs`. `lastedMs` has the duration of each recorded firing that has
  * ended. A breach is taken to begin the current `for` before its first push.
  */
-export function pushedRowOf(
-  row: TuneRow,
-  { currentForMs }: TuneQuery,
+export function pushedRowOf<Row extends { readonly delayMs: number | null }>(
+  row: Row,
+  { currentForMs }: PushedQuery,
   extraMs: number,
   lastedMs: readonly number[],
-): TuneRow {
+): Row {
   const beforeMs = currentForMs ?? 0;
   const notFired = extraMs === 0 ? [] : lastedMs.filter((ms) => ms <= extraMs);
   return {
