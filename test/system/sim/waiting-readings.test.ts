@@ -25,7 +25,10 @@ async function streamingCluster() {
   const senders = hosts.map(({ clock, process: { node } }) => {
     const ingestCounters = new IngestCounters({ clock, logger: new KeepingLogger() });
     const batch = new ReadingBatch({ source: 'carbon' }, { clock, ingest: node, ingestCounters });
-    return (name, value) => batch.addNamed(name, value, Math.floor(clock.now() / 1_000));
+    return (name, value, { seconds = Math.floor(clock.now() / 1_000), closes = false } = {}) => {
+      batch.addNamed(name, value, seconds);
+      if (closes) batch.hurryInCluster();
+    };
   });
   const { node: leader } = hosts[0].process;
   const changes = [];
@@ -81,17 +84,34 @@ describe.each([
   ])(
     'a recovery does not wait, although %s has not yet committed the breach',
     async (__, other) => {
-      const { senders, changes, pass } = streaming;
+      const { leader, senders, changes, pass } = streaming;
       for (let round = 0; round < 3; round++) {
-        senders[other]('db.cpu', 99);
+        // If the recovery had the next second as its timestamp, the alert would linger.
+        const seconds = Math.floor(leader.time().at / 1_000);
+        senders[other]('db.cpu', 99, { seconds });
         await pass(6);
-        senders[place]('db.cpu', 1);
+        senders[place]('db.cpu', 1, { seconds });
         await pass(300);
         expect(changes.splice(0)).toEqual(['firing', 'resolved']);
         await pass(2_000);
       }
     },
   );
+
+  it('a healthy reading of a closed connection does not resolve the breach that another member gets next', async () => {
+    const { leader, senders, changes, pass } = streaming;
+    for (let round = 0; round < 3; round++) {
+      const seconds = Math.floor(leader.time().at / 1_000);
+      senders[place]('db.cpu', 1, { seconds, closes: true });
+      await pass(300);
+      senders[2]('db.cpu', 99, { seconds });
+      await pass(1_500);
+      expect(changes.splice(0)).toEqual(['firing']);
+      senders[2]('db.cpu', 1);
+      await pass(2_100);
+      expect(changes.splice(0)).toEqual(['resolved']);
+    }
+  });
 
   it('a series that reports just in time is never missing', async () => {
     const { senders, changes, pass } = streaming;

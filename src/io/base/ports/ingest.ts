@@ -62,6 +62,8 @@ export interface WaitRule {
   readonly index: number;
   /** False if the node knows of input or entries that the state lacks. They may change the answers. */
   readonly isCurrent: boolean;
+  /** Whether there are other members, to which a sender could send its next readings. */
+  readonly isCluster: boolean;
   /** `id` is negative for a new series. `time` is the timestamp of the reading, or `NO_TIME`. */
   mayWait(id: number, value: number, time: number): boolean;
 }

@@ -113,6 +113,15 @@ export class ReadingBatch {
     }
   }
 
+  /**
+   * Ends the wait of the readings if this node has other members. Call it when a sender has no open connection, because its
+   * next reading may reach another member. If that reading overtook a waiting reading with the same timestamp, the older
+   * value would count as the newest, and could resolve an alert.
+   */
+  hurryInCluster(): void {
+    if (!this.#isHurried && this.#rule?.isCluster === true) this.#hurry();
+  }
+
   /** Offers the collected readings to the node. */
   flush(): void {
     this.#cancelTimer?.();

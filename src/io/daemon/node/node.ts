@@ -192,10 +192,11 @@ export class Node implements NodeHandle, PeerReceiver {
 
   waitRule(): WaitRule | null {
     if (!this.ready()) return null;
-    const { machine, proposer } = this.#parts;
+    const { cluster, machine, proposer } = this.#parts;
     const index = machine.appliedIndex;
     const isCurrent = proposer.isIdle && this.#modules.log.lastIndex <= index;
-    return { index, isCurrent, mayWait: waitTestOf(machine, this.time().at) };
+    const mayWait = waitTestOf(machine, this.time().at);
+    return { index, isCurrent, isCluster: cluster.isCluster(), mayWait };
   }
 
   shed(count: number): string | null {

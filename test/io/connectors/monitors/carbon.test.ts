@@ -3,7 +3,7 @@ import dgram from 'node:dgram';
 import { once } from 'node:events';
 import net, { type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { TROUBLE_KINDS, type TroubleKind } from '../../../../src/io/base/ports/troubles.ts';
 import {
   listenCarbon,
@@ -75,6 +75,55 @@ describe('the carbon listener', () => {
       ['a', 1],
       ['b', 2],
     ]);
+  });
+
+  describe('with a reading that may wait', () => {
+    /** Returns a listener whose stream has just passed on a command, and which has a whole wait ahead. */
+    async function streaming(isCluster: boolean) {
+      const clock = new StandingClock();
+      clock.pass(900 - (clock.now() % 900));
+      const made = await listener({}, realClock, () => true, clock);
+      let tested = 0;
+      const mayWait = () => ++tested > 0;
+      made.ingest.waitRule = () => ({ index: 1, isCurrent: true, isCluster, mayWait });
+      const untilTested = (count: number) =>
+        vi.waitFor(() => expect(tested).toBe(count), { interval: 2, timeout: 10_000 });
+      (await connect(made.port)).write('a 1\n');
+      await untilTested(1);
+      clock.pass(5);
+      const isPassedOnSoon = async () => {
+        await untilTested(2);
+        // The listener sees the close of a connection a few turns of the event loop after its sender does.
+        for (let turn = 0; turn < 5; turn++) await new Promise(setImmediate);
+        clock.pass(25);
+        return made.ingest.readings().length === 2;
+      };
+      return { port: made.port, isPassedOnSoon };
+    }
+    const senders = {
+      'a connection that closes': async (port: number) =>
+        once((await connect(port)).end('a 2\n'), 'close'),
+      'a datagram': (port: number) => sendDatagram(port, 'a 2\n'),
+      'a connection that stays open, while a health check connects': async (port: number) => {
+        (await connect(port)).write('a 2\n');
+        await once((await connect(port)).end(), 'close');
+      },
+    };
+
+    it.each([
+      ['a connection that closes', true, true],
+      ['a datagram', true, true],
+      ['a connection that stays open, while a health check connects', true, false],
+      ['a connection that closes', false, false],
+      ['a datagram', false, false],
+    ] as const)(
+      'from %s (in a cluster: %s), ends the wait: %s',
+      async (sender, isCluster, ends) => {
+        const { isPassedOnSoon, port } = await streaming(isCluster);
+        await senders[sender](port);
+        expect(await isPassedOnSoon()).toBe(ends);
+      },
+    );
   });
 
   it('counts the datagrams that find too many others waiting, and reads those when it stops', async () => {

@@ -320,7 +320,7 @@ interface Senders {
 /** Accepts and serves TCP connections. The plaintext and pickle servers share one connection limit. */
 function senders(
   { connectionsMax = CARBON_CONNECTIONS_MAX, idleMs = IDLE_MS }: CarbonOptions,
-  { turns }: Readers,
+  { batch, turns }: Readers,
   { clock, logger, machineClock = clock }: CarbonModules,
 ): Senders {
   const resting = new RestingConnections(machineClock);
@@ -367,7 +367,11 @@ function senders(
       connections.delete(socket);
       idle.delete(socket);
       const isOrderly = socket.readableEnded && !hadError;
-      turns.end(stream, () => end(isOrderly));
+      turns.end(stream, () => {
+        end(isOrderly);
+        // The health check of a load balancer sends nothing.
+        if (socket.bytesRead > 0) batch.hurryInCluster();
+      });
     });
   };
   const accept: Senders['accept'] = (server, senderOf) => {
@@ -398,8 +402,12 @@ function readDatagrams(
   const stream = new CarbonStream('UDP', { pause: () => undefined, resume: () => undefined });
   udp.setRecvBufferSize(UDP_BUFFER_BYTES);
   udp.on('message', (datagram, { address }) => {
-    if (stream.bytes >= UDP_BUFFER_BYTES) lines.dropDatagram(datagram);
-    else readers.turns.add(stream, [datagram], (bytes) => lines.readDatagram(bytes, address));
+    if (stream.bytes >= UDP_BUFFER_BYTES) return lines.dropDatagram(datagram);
+    readers.turns.add(stream, [datagram], (bytes) => {
+      const slowLines = lines.readDatagram(bytes, address);
+      readers.batch.hurryInCluster();
+      return slowLines;
+    });
   });
   udp.on('error', ({ message }) => logger.warn('carbon UDP socket failed', { message }));
 }
