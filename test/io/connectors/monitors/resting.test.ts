@@ -18,8 +18,9 @@ async function listener() {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close());
   /** Connects a sender. `write` resolves when the listener has had the chance to read. */
-  const connect = async () => {
-    const client = net.connect({ host: '127.0.0.1', port: server.address().port, noDelay: true });
+  const connect = async (localAddress = '127.0.0.1') => {
+    const { port } = server.address();
+    const client = net.connect({ host: '127.0.0.1', port, localAddress, noDelay: true });
     const [accepted] = await once(server, 'connection');
     onTestFinished(() => [client, accepted].forEach((socket) => socket.destroy()));
     const write = async (text) => {
@@ -73,6 +74,16 @@ it('reads the last lines of a resting connection before the lines of a new conne
   await (await connect()).write('later');
   await readsAfterRest(['earlier', 'later']);
 });
+
+it.runIf(process.platform === 'linux')(
+  'reads a new connection from another host at once',
+  async () => {
+    const { chunks, connect, connectRelay } = await listener();
+    await connectRelay();
+    await (await connect('127.0.0.2')).write('other');
+    await vi.waitFor(() => expect(chunks).toEqual(['other']), { interval: 2 });
+  },
+);
 
 it('gives no further rest to a connection that the node has begun to close', async () => {
   const { clock, connectRelay, readsAfterRest } = await listener();

@@ -34,6 +34,8 @@ export class RestingConnections {
   readonly #clock: Clock;
   /** The connections in the order in which they began to rest. The connection limit bounds this set. */
   readonly #resting = new Set<Socket>();
+  /** The addresses of the senders of these connections. */
+  readonly #hosts = new Set<string | undefined>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -42,8 +44,9 @@ export class RestingConnections {
   /** Watches a connection that has just been accepted. */
   add(socket: Socket): void {
     let [inARow, readAtMs] = [0, -Infinity];
-    // A new connection must not overtake a resting connection, because it may carry later readings of the same series.
-    if (this.#resting.size > 0) this.#rest(socket);
+    // A new connection must not overtake a resting connection of its host, because it may carry later readings of the same
+    // series.
+    if (this.#hosts.has(socket.remoteAddress)) this.#rest(socket);
     socket.on('data', ({ length }: Buffer) => {
       const nowMs = this.#clock.monotonicMs();
       inARow = length <= SMALL_BYTES_MAX && nowMs - readAtMs <= 2 * REST_MS ? inARow + 1 : 0;
@@ -59,6 +62,7 @@ export class RestingConnections {
       this.#clock.after(restMs, () => this.#wakeAll());
     }
     this.#resting.add(socket);
+    this.#hosts.add(socket.remoteAddress);
     handleOf(socket)?.readStop?.();
   }
 
@@ -68,6 +72,7 @@ export class RestingConnections {
       if (handle?.reading === true) handle.readStart?.();
     }
     this.#resting.clear();
+    this.#hosts.clear();
   }
 }
 
