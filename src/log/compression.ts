@@ -19,21 +19,27 @@ import { nameOf, readOrNothing, UNFINISHED, UNREADABLE, withFile } from './segme
 const SPARE_PART = 1 / 16;
 
 /**
- * Returns the modules for one round of compression. All segments share one buffer, because V8 runs a full collection
- * after every 64 MB of long-lived buffers.
+ * Runs one round of compression. All its segments share one buffer, because V8 runs a full collection after every 64 MB of
+ * long-lived buffers. The buffer is freed when `work` ends, because a calm node may not collect it for minutes.
  */
-export function forCompression(modules: LogModules, pause?: () => Promise<void>): LogModules {
-  let buffer = new Uint8Array(0);
-  return {
-    ...modules,
-    bufferFor: (bytes) => {
-      if (buffer.length < bytes) buffer = new Uint8Array(Math.ceil(bytes * (1 + SPARE_PART)));
-      return buffer.subarray(0, bytes);
-    },
-    yieldToEventLoop: async () => {
-      await Promise.all([modules.yieldToEventLoop?.(), pause?.()]);
-    },
+export async function compressing<Result>(
+  modules: LogModules,
+  pause: (() => Promise<void>) | undefined,
+  work: (modules: LogModules) => Promise<Result>,
+): Promise<Result> {
+  let buffer = new ArrayBuffer(0);
+  const bufferFor = (bytes: number): Uint8Array => {
+    if (buffer.byteLength < bytes) buffer = new ArrayBuffer(Math.ceil(bytes * (1 + SPARE_PART)));
+    return new Uint8Array(buffer, 0, bytes);
   };
+  const yieldToEventLoop = async (): Promise<void> => {
+    await Promise.all([modules.yieldToEventLoop?.(), pause?.()]);
+  };
+  try {
+    return await work({ ...modules, bufferFor, yieldToEventLoop });
+  } finally {
+    buffer.transfer(0);
+  }
 }
 
 /** Writes the compressed file beside the plain file. */
@@ -53,16 +59,17 @@ export async function writePacked(
 export async function repackedFile(
   segment: SegmentRef | undefined,
   modules: LogModules,
-  load: (plain: SegmentRef) => Promise<LoadedSegment>,
+  pause: (() => Promise<void>) | undefined,
+  load: (plain: SegmentRef, modules: LogModules) => Promise<LoadedSegment>,
 ): Promise<Repacked> {
   const { disk, repack } = modules;
   if (repack === undefined || segment === undefined || segment.isBySeries === true)
     return { outcome: 'postponed' };
   if (!segment.packed) {
     // The ordinary compression meets the same error later, and reports it.
-    const file = await load(segment)
-      .then(({ image }) => packedInMemory(image, modules))
-      .catch(() => null);
+    const file = await compressing(modules, pause, async (paced) =>
+      packedInMemory((await load(segment, paced)).image, paced),
+    ).catch(() => null);
     return file === null ? { outcome: 'postponed' } : repack(file);
   }
   const bytes = await withFile(disk, nameOf(segment.header, true), async (file) =>

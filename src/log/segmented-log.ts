@@ -21,7 +21,7 @@ import {
   type LoadedSegment,
   type SegmentRef,
 } from './closed-segment.ts';
-import { forCompression, repackedFile, writePacked, writeRepacked } from './compression.ts';
+import { compressing, repackedFile, writePacked, writeRepacked } from './compression.ts';
 import { LogDamaged, LogFailed } from './damage.ts';
 import type { LogModules, Repacked } from './disk.ts';
 import type { DurableMark, DurablePosition } from './durable-mark.ts';
@@ -217,24 +217,24 @@ export class SegmentedLog implements Log {
   }
 
   async compressClosed(pause?: () => Promise<void>): Promise<CompressionReport> {
-    const modules = forCompression(this.#modules, pause);
-    const report = { segments: 0, bytesBefore: 0, bytesAfter: 0 };
-    // Queue each segment separately, so that a prune need not wait until all are compressed.
-    for (const segment of this.#segments.slice(0, -1)) {
-      if (segment.packed) continue;
-      const bytes = await this.#takeTurn(() => this.#compress(segment, modules));
-      if (bytes === undefined) continue;
-      report.segments++;
-      report.bytesBefore += segment.bytes;
-      report.bytesAfter += bytes;
-    }
-    return report;
+    return compressing(this.#modules, pause, async (modules) => {
+      const report = { segments: 0, bytesBefore: 0, bytesAfter: 0 };
+      // Queue each segment separately, so that a prune need not wait until all are compressed.
+      for (const segment of this.#segments.slice(0, -1)) {
+        if (segment.packed) continue;
+        const bytes = await this.#takeTurn(() => this.#compress(segment, modules));
+        if (bytes === undefined) continue;
+        report.segments++;
+        report.bytesBefore += segment.bytes;
+        report.bytesAfter += bytes;
+      }
+      return report;
+    });
   }
 
   async repack(sequence: number, pause?: () => Promise<void>): Promise<Repacked> {
     const segment = this.#segments.slice(0, -1).find(({ header }) => header.sequence === sequence);
-    const modules = forCompression(this.#modules, pause);
-    const result = await repackedFile(segment, modules, (plain) =>
+    const result = await repackedFile(segment, this.#modules, pause, (plain, modules) =>
       this.#takeTurn(() => this.#loadFromDisk(this.#segments.indexOf(plain), modules)),
     );
     if (segment === undefined || result.outcome !== 'repacked') return result;

@@ -235,6 +235,29 @@ describe('a segment that is still plain', () => {
     }
   });
 
+  it.each([
+    ['packed', (log: Log) => log.repack(2)],
+    ['compressed', (log: Log) => log.compressClosed()],
+  ])('is not kept in memory once it is %s', async (_, work) => {
+    const blocks: Uint8Array[] = [];
+    const keptBytes = (): number => Math.max(...blocks.map(({ buffer }) => buffer.byteLength));
+    const compress = (block: Uint8Array): Promise<Uint8Array> => {
+      blocks.push(block);
+      return BROTLI.compressor.compress(block);
+    };
+    const { log } = await plainLog(0, undefined, {
+      compressor: { ...BROTLI.compressor, compress },
+      repack: (file: Uint8Array) => {
+        expect(keptBytes()).toBe(0);
+        return repack(file, BROTLI);
+      },
+    });
+
+    await work(log);
+
+    expect(keptBytes()).toBe(0);
+  });
+
   it('can be compressed while its packing is slow', async () => {
     const { disk, log } = await plainLog(0, undefined, {
       repack: (file: Uint8Array) => log.compressClosed().then(() => repack(file, BROTLI)),
