@@ -15,9 +15,10 @@ import {
 } from '#fold/sources/conditions/compiled-checks.ts';
 import { readTimeOf, staleAgeOf } from '#fold/sources/series/read-times.ts';
 import { isCalm } from '#fold/sources/steps/advance.ts';
+import { newestTimeOutside } from '#fold/sources/steps/calm.ts';
 import { stepMsOf } from '#fold/sources/steps/closing.ts';
 import { traitsOf } from '#fold/sources/steps/traits.ts';
-import { newestTime, pointsAt } from '#fold/sources/windows/layout.ts';
+import { newestTime } from '#fold/sources/windows/layout.ts';
 import {
   needsFullWindow,
   READ_AT,
@@ -166,8 +167,5 @@ function staysQuiet({ quiet }: CompiledExpressionCheck, samples: Samples, value:
     if (needsFullWindow(window) || takesDifferences(window)) return false;
     if (hasSummaries(samples, window)) return false;
   }
-  for (let at = pointsAt(samples) + 1; at < samples.length; at += 2) {
-    if ((samples[at] as number) < low || (samples[at] as number) > high) return false;
-  }
-  return value >= low && value <= high;
+  return value >= low && value <= high && newestTimeOutside(samples, quiet) === -Infinity;
 }

@@ -15,7 +15,7 @@ import { isEstimated } from '../windows/summaries.ts';
 import { isCalm, needsTimerWhenCalm } from './advance.ts';
 import { reachedBy, stepMsOf } from './closing.ts';
 import type { StepRules } from './rules.ts';
-import { traitsOf } from './traits.ts';
+import type { Traits } from './traits.ts';
 import { changeOf, isPercentileWithin, statisticOf } from './window-values.ts';
 
 /** Whether the instance is calm, and has the timer that it needs. */
@@ -23,9 +23,8 @@ export function mayStayCalm(compiled: CompiledExpressionCheck, row: Instance): b
   return isCalm(row) && (row.wakeAt !== 0 || !needsTimerWhenCalm(compiled));
 }
 
-/** Returns the time of the newest point outside the check's safe range, or -Infinity if there is no such point. */
-export function newestUnsafeTime(compiled: CompiledExpressionCheck, samples: Samples): number {
-  const { high, low } = traitsOf(compiled).safeRange;
+/** Returns the time of the newest point whose value is outside the range, or -Infinity if there is no such point. */
+export function newestTimeOutside(samples: Samples, { high, low }: Traits['safeRange']): number {
   const first = pointsAt(samples);
   for (let at = samples.length - 2; at >= first; at -= 2) {
     const value = samples[at + 1] as number;
@@ -36,7 +35,8 @@ export function newestUnsafeTime(compiled: CompiledExpressionCheck, samples: Sam
 
 /**
  * Whether a reading changes nothing in an instance that {@link mayStayCalm}, so that the instance needs no evaluation.
- * `closed` is the step before the reading. If the caller knows the {@link newestUnsafeTime}, most windows need not be read.
+ * `closed` is the step before the reading. `unsafeAt` is the time of the newest point outside the check's safe range.
+ * If the caller knows that time, most windows need not be read.
  */
 export function staysCalm(
   compiled: CompiledExpressionCheck,

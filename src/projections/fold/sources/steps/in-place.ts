@@ -21,7 +21,7 @@ import { DIP_LENGTH } from '../windows/counters.ts';
 import { FIRST_SECTION, newestTime } from '../windows/layout.ts';
 import type { Point } from '../windows/point.ts';
 import { READ_AT, type Samples } from '../windows/samples.ts';
-import { mayStayCalm, newestUnsafeTime, staysCalm } from './calm.ts';
+import { mayStayCalm, newestTimeOutside, staysCalm } from './calm.ts';
 import { reachedBy, stepMsOf } from './closing.ts';
 import { markedTrack } from './engine.ts';
 import { changingFrontOf, isAppended, withPoint } from './points.ts';
@@ -41,7 +41,7 @@ export interface OwnedTrack {
   readonly calmRow: Instance | null;
   /** The key of that row in `instances`, or null if the track holds the row. */
   readonly key: string | null;
-  /** See {@link newestUnsafeTime}. */
+  /** The time of the newest point outside the check's safe range. */
   unsafeAt: number;
   readonly next: OwnedTrack | undefined;
 }
@@ -59,10 +59,10 @@ export function ownTracks(
     const track = tracks[i] as Track;
     const { checkId, instance, samples } = track;
     const compiled = checkWithId(checks, checkId);
-    const { hasOneSeries, usesSteps } = traitsOf(compiled);
+    const { hasOneSeries, safeRange, usesSteps } = traitsOf(compiled);
     const calmRow = hasOneSeries && usesSteps ? calmRowOf(tx, compiled, id, i, instance) : null;
     const key = typeof instance === 'string' ? instance : null;
-    const unsafeAt = calmRow === null ? Infinity : newestUnsafeTime(compiled, samples);
+    const unsafeAt = calmRow === null ? Infinity : newestTimeOutside(samples, safeRange);
     next = { compiled, rules: stepRulesOf(tx), track, samples, calmRow, key, unsafeAt, next };
     hasCalmWindow ||= calmRow !== null;
   }
