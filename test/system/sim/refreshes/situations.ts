@@ -126,6 +126,19 @@ export const SITUATIONS: Readonly<Record<string, (world: World) => Promise<void>
     world.require(world.rowAt(leader, sender)?.resolved === true, 'the alert stays resolved');
   },
 
+  async 'a resolution closely follows a refresh at a member whose log time is ahead'(world) {
+    const [leader, follower] = world.hosts;
+    // The leader slows log time down by 730 ms. A follower takes over the first 500 ms, and tolerates the rest.
+    for (const { clock } of world.hosts) clock.stepWall(-730);
+    await world.run(110_000);
+    const sender = await repeated(world);
+    await remember(world, sender, follower);
+    await world.run(20);
+    await world.until(world.resolve(sender, [leader], -730));
+    await world.run(WRITTEN_MS);
+    world.require(world.rowAt(leader, sender)?.resolved === true, 'the alert stays resolved');
+  },
+
   async 'a resolution by a clock that is ahead reaches only another member'(world) {
     const [leader, follower] = world.hosts;
     const sender = await repeated(world);

@@ -62,6 +62,7 @@ export function createAdmission(
     onApplied: (listener) => void machine.onApplied(listener),
     view: () => machine.view(),
     now: () => ({ at: shared.time().at, offsetMs: logTime.clientOffsetMs() }),
+    leaderNow: () => logTime.clock.leaderNow(),
     readIndex: () => parts().readIndex.ask(clock),
     isLeading: () => parts().leadership.isLeading(),
     isReady: () => parts().leadership.leader !== null && parts().leadership.isReady(),

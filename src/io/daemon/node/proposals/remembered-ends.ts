@@ -44,6 +44,8 @@ export interface RememberedEndsModules {
   readonly isReady: () => boolean;
   readonly view: () => View;
   readonly now: () => PushTime;
+  /** Returns the log time that the leader would give an entry now. */
+  readonly leaderNow: () => number;
   /** Resolves to an index that includes every commit before the call, or to null if no majority confirms one soon. */
   readonly readIndex: () => Promise<number | null>;
   readonly propose: (commands: readonly Command[]) => Promise<Proposed>;
@@ -55,7 +57,7 @@ interface Remembered extends Pick<PushedAlert, 'startsAt' | 'endsAt'> {
   /** The row that the push seemed to repeat. */
   readonly row: Alert;
   readonly source: string;
-  /** The log time at which the push arrived. */
+  /** The leader's log time at which the push arrived. */
   readonly heardAt: number;
   /** Since when the alert has had a remembered end, in monotonic milliseconds. */
   readonly sinceMs: number;
@@ -95,7 +97,7 @@ export class RememberedEnds {
     keys: readonly string[],
     isChanging: () => boolean,
   ): boolean {
-    const { clock, isReady, now, onRemembered, view } = this.#modules;
+    const { clock, isReady, leaderNow, now, onRemembered, view } = this.#modules;
     if (this.#isStopping || offsetMs !== undefined || keys.length === 0) return false;
     if (this.#ends.size + keys.length > REMEMBERED_MAX || !isReady()) return false;
     const [{ state }, time] = [view(), now()];
@@ -107,7 +109,7 @@ export class RememberedEnds {
       rows.push(row);
     }
     if (isChanging()) return false;
-    const nowMs = clock.monotonicMs();
+    const [nowMs, heardAt] = [clock.monotonicMs(), leaderNow()];
     for (let i = 0; i < keys.length; i++) {
       const [key, row] = [keys[i] as string, rows[i] as Alert];
       const { endsAt, startsAt } = alerts[i] as PushedAlert;
@@ -115,7 +117,7 @@ export class RememberedEnds {
       // Two replicas of a sender push different ends. As in the fold, the later end counts.
       const latest = Math.max(endsAt, earlier?.endsAt ?? 0);
       const sinceMs = earlier?.sinceMs ?? nowMs;
-      this.#ends.set(key, { row, startsAt, endsAt: latest, source, heardAt: time.at, sinceMs });
+      this.#ends.set(key, { row, startsAt, endsAt: latest, source, heardAt, sinceMs });
     }
     onRemembered(keys.length);
     return true;

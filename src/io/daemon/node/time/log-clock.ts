@@ -32,6 +32,11 @@ const CONFIRMED_MS = 500;
 const CATCH_UP_RATE = 0.01;
 /** If log time is behind by more than this, it jumps forward, and deadlines move with it. It never jumps back. */
 const SLEWED_MS_MAX = 1_000;
+/**
+ * How much further a follower can run ahead of its leader from one frame to the next, which comes a second later. If a
+ * frame shows more, the frame was delayed.
+ */
+const AHEAD_GROWTH_MS_MAX = 2 * SLEW_RATE * 1_000;
 
 /** The median of several clocks. For an even number of clocks, `low` and `high` are the two middle clocks. */
 export interface Median {
@@ -73,6 +78,8 @@ export class LogClock implements Clock {
   #candidate: Candidate | null = null;
   /** A leader's clock that is behind this node's log time and is not adopted yet. */
   #behind: Candidate | null = null;
+  /** How far this node's log time was ahead of its leader's log time at the last frame. */
+  #aheadMs = 0;
   #leads = false;
   /** False until there is a leader. Until then, log time simply follows the wall clock. */
   #isSettled = false;
@@ -102,6 +109,14 @@ export class LogClock implements Clock {
     // Cap the time, because a majority of wrong clocks could show a time that no entry can hold.
     this.#time = Math.min(this.#time, LOG_TIME_LIMIT - 1);
     return Math.floor(this.#time);
+  }
+
+  /**
+   * Returns the time that the leader would give an entry now. Use it to tell whether an event at this node came before
+   * an entry, because a follower's own log time may stay up to {@link TOLERANCE_MS} ahead.
+   */
+  leaderNow(): number {
+    return Math.max(this.#floor, this.now() - (this.#leads ? 0 : this.#aheadMs));
   }
 
   monotonicMs(): number {
@@ -173,6 +188,7 @@ export class LogClock implements Clock {
     if (this.#behind !== null && this.#readAtMs - this.#behind.sinceMs < CONFIRMED_MS) return;
     this.#isSettled = true;
     if (at > now || isBehind) this.#time = Math.max(at, this.#floor);
+    this.#aheadMs = Math.min(Math.floor(this.#time) - at, this.#aheadMs + AHEAD_GROWTH_MS_MAX);
     if (Math.abs(believed - this.#believed) > TOLERANCE_MS) this.#believed = believed;
   }
 

@@ -43,6 +43,7 @@ test('a full table takes no further end, until an entry has stored some', () => 
     isReady: () => true,
     view: () => ({ state, index: 1, term: 1, at: NOW }),
     now: () => ({ at: NOW, offsetMs: 0 }),
+    leaderNow: () => NOW,
     readIndex: () => Promise.resolve(null),
     propose: () => Promise.reject(new Error('nothing is due')),
     onRemembered: () => undefined,

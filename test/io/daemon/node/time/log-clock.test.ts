@@ -41,6 +41,18 @@ test('a follower that was stopped keeps its time when it reads the frames that w
   expect([logClock.now(), logClock.offsetMs()]).toEqual([clock.now(), 0]);
 });
 
+test('a follower knows the time of a leader that is slightly behind, and one late frame hardly changes it', () => {
+  const clock = new HandClock(1_000_000);
+  const logClock = follower(clock);
+  for (let behindMs = 10; behindMs <= 100; behindMs += 10) {
+    clock.advance(1_000);
+    logClock.follow(clock.now() - behindMs, 0);
+  }
+  expect([logClock.now(), logClock.leaderNow()]).toEqual([clock.now(), clock.now() - 100]);
+  logClock.follow(clock.now() - 450, 0);
+  expect(logClock.leaderNow()).toBe(clock.now() - 120);
+});
+
 test('a follower takes the time of a leader that stays behind it', () => {
   const clock = new HandClock(1_000_000);
   const logClock = follower(clock);
