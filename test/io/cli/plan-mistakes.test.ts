@@ -1,6 +1,6 @@
 /** Each planted mistake fails the plan or gets a warning, and each harmless edit passes even with `--strict`. */
 
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { recorded } from '../replay/incident.ts';
 import { edited, history, hook, planOf, SITE } from './plan-site.ts';
 
@@ -74,6 +74,84 @@ test('a policy that notifies only a chat also gets a warning about the checks th
 
   expect(verdict).toBe('lost');
   expect(warnings.map(({ text }) => text).join('\n')).toContain('backup would go to quieter');
+});
+
+async function warningsOf(before: string, ...edits: readonly (readonly [string, string])[]) {
+  const { warnings } = await planOf(await recorded(history(before)), edited(before, ...edits));
+  return warnings.filter(({ isNew }) => isNew).map(({ text }) => text);
+}
+
+test.for([
+  ['check DiskFull', /.*name: DiskFull.*\n/],
+  ['heartbeat backup', /heartbeats:\n.*\n/],
+  ['intake probes', /intakes:.*\n/],
+  ['check DiskFull', /.*servers.\*.inodes.*\n/],
+] as const)('removing the %s, which pages and never fired, warns: %s', async ([title, lines]) => {
+  const file = `${SITE}  - {name: DiskFull, series: 'servers.*.inodes', above: 9, severity: critical}
+intakes: [{name: probes, key: another-key-of-enough-characters, severity: critical}]\n`;
+
+  expect(await warningsOf(file, [lines.exec(file)[0], ''])).toEqual([
+    expect.stringMatching(`^the ${title} would be removed.*the policy urgent`),
+  ]);
+});
+
+test('turning off the alerts about troubles warns', async () => {
+  expect(await warningsOf(SITE, ['route:\n', 'trouble_alerts: false\nroute:\n'])).toEqual([
+    expect.stringContaining('its own problems'),
+  ]);
+});
+
+describe('time intervals', () => {
+  const file = `${SITE}time_intervals:
+  - {name: evening, time_intervals: [{times: [{start_time: '20:00', end_time: '24:00'}]}]}
+  - {name: early, time_intervals: [{times: [{start_time: '00:00', end_time: '12:00'}]}]}\n`;
+  const onPager = (keys: string) => ['escalation: urgent', `escalation: urgent, ${keys}`] as const;
+  const muted = edited(file, onPager('mute_time_intervals: [evening]'));
+  const active = edited(file, onPager('active_time_intervals: [early]'));
+
+  test.for([
+    ['a new mute', file, onPager('mute_time_intervals: [evening]'), 'during evening'],
+    ['a new active interval', file, onPager('active_time_intervals: [early]'), 'outside early'],
+    ['an edit of a mute', muted, ["'20:00'", "'18:00'"], 'during evening'],
+    ['an edit of an active interval', active, ["'12:00'", "'11:00'"], 'outside early'],
+  ] as const)('%s on a paging route warns', async ([, before, edit, words]) => {
+    expect(await warningsOf(before, edit)).toContainEqual(
+      expect.stringMatching(`severity="critical".* would page nobody ${words}`),
+    );
+  });
+
+  test.for([
+    ['a mute of a chat', file, ['continue: true', 'continue: true, mute_time_intervals: [early]']],
+    ['a further active interval', active, ['[early]', '[early, evening]']],
+    ['a wider matcher on a muted route', muted, ['y="critical"', 'y=~"critical|page"']],
+    ['an edit of an unused interval', muted, ["'12:00'", "'11:00'"]],
+  ] as const)('%s does not warn', async ([, before, edit]) => {
+    expect(await warningsOf(before, edit)).toEqual([]);
+  });
+});
+
+describe('a short word in a matcher', () => {
+  const file = edited(
+    SITE,
+    ['{team: storage}', '{dc: db}'],
+    ['team="storage"', 'dc="db"'],
+    ['source_matchers: [', `source_matchers: ['dc="db"', `],
+  );
+
+  test.for(['dc="bd"', 'dc="database"', 'cd="db"', 'dc=~"bd|web"', 'dc=~"bd.*"'])(
+    'warns if it becomes %s',
+    async (matcher) => {
+      expect(await warningsOf(file, ['dc="db"', matcher])).toContainEqual(
+        expect.stringMatching(/^no known alert has .*dc="db"/),
+      );
+    },
+  );
+
+  test('does not warn if the label changes too, or if the matcher still selects it', async () => {
+    expect(await warningsOf(file, ['dc="db"', 'dc="pg"'], ['dc: db', 'dc: pg'])).toEqual([]);
+    expect(await warningsOf(file, ['dc="db"', 'dc=~"d.*"'])).toEqual([]);
+    expect(await warningsOf(file, ['dc="db"', 'dc=~"db|pg"'])).toEqual([]);
+  });
 });
 
 const HIGH_CPU =

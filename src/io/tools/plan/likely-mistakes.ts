@@ -14,7 +14,9 @@ import {
   seriesCountOf,
   unmatchedInputs,
 } from '#fold/sources/conditions/check-census.ts';
+import { LOUDNESS } from '#replay/messages/loudness.ts';
 import { nearestSeries } from '#service/queries/checks/series-search.ts';
+import { raisesTroubles } from '#state/config/trouble-alerts.ts';
 import { matches } from '#state/match/matching.ts';
 import { allRoutes, configOf, routesOf, routingOf } from '#state/match/routing.ts';
 import type { State } from '#state/state.ts';
@@ -22,12 +24,16 @@ import { isSameData } from '#state/store/collections.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { entries } from '#state/store/table.ts';
 import { allChecks, capturesOf, levelsOf } from '#views/conditions/check-of-alert.ts';
-import { changeText, reachOf, type Reach } from './reach.ts';
+import { mutedRoutes } from './muted-routes.ts';
+import { changeText, reachOf, reachText, type Reach } from './reach.ts';
 
 /** The most patterns for which a similar series is searched. */
 const SEARCHES_MAX = 10;
 /** The most names of labels, and the most values of one label, that a new word is compared with. */
 const WORDS_MAX = 2_000;
+
+const NO_TROUBLE_ALERTS =
+  'Tocsin would no longer alert anybody about its own problems (hint: set trouble_alerts: true)';
 
 /** `replayed` has the labels of the alerts of the replayed range. */
 export function* likelyMistakes(
@@ -36,6 +42,7 @@ export function* likelyMistakes(
   replayed: Iterable<Labels>,
 ): Interruptible<readonly string[]> {
   const [former, edited] = [configOf(before).command.config, configOf(after).command.config];
+  const [was, is] = [yield* reachOfSources(before), yield* reachOfSources(after)];
   const seen = new Words();
   for (const labels of replayed) yield seen.addLabels(labels);
   for (const [, { labels }] of entries(before.alerts)) yield seen.addLabels(labels);
@@ -44,7 +51,9 @@ export function* likelyMistakes(
       ...(yield* unmatchedChecks(before, after)),
       ...(yield* misspeltMatchers(former, edited, seen)),
       ...(yield* misspeltLabels(former, edited)),
-      ...(yield* quieterSources(before, after)),
+      ...quieterSources(was, is),
+      ...(raisesTroubles(before) && !raisesTroubles(after) ? [NO_TROUBLE_ALERTS] : []),
+      ...(yield* mutedRoutes(before, after)),
     ]),
   ];
 }
@@ -71,18 +80,21 @@ function* unmatchedChecks(before: State, after: State): Interruptible<readonly s
 interface Source {
   readonly title: string;
   readonly labels: Labels;
+  /** The configured item. The levels of a check are several sources with the same item. */
+  readonly item: object;
 }
 
 function sourcesOf(config: Config): readonly Source[] {
   const source = (
     kind: string,
-    name: string,
+    item: { readonly name: string },
     labels: Labels,
     severity: string | null = null,
   ): Source => {
-    const named = withLabel(labelsFrom(labelPairs(labels)), 'alertname', name);
+    const named = withLabel(labelsFrom(labelPairs(labels)), 'alertname', item.name);
     return {
-      title: `the ${kind} ${name}`,
+      item,
+      title: `the ${kind} ${item.name}`,
       labels: severity ? withLabel(named, 'severity', severity) : named,
     };
   };
@@ -91,33 +103,43 @@ function sourcesOf(config: Config): readonly Source[] {
   );
   return [
     ...allChecks(config).flatMap((check) =>
-      levelsOf(check).map(({ severity }) => source('check', check.name, check.labels, severity)),
+      levelsOf(check).map(({ severity }) => source('check', check, check.labels, severity)),
     ),
-    ...(config.heartbeats ?? []).map(({ labels, name }) => source('heartbeat', name, labels)),
-    ...(config.intakes ?? []).map(({ labels, name, severity }) =>
-      source('intake', name, withLabel(labels, INTAKE_LABEL, name), severity),
+    ...(config.heartbeats ?? []).map((each) => source('heartbeat', each, each.labels)),
+    ...(config.intakes ?? []).map((each) =>
+      source('intake', each, withLabel(each.labels, INTAKE_LABEL, each.name), each.severity),
     ),
-    ...rules.map(({ labels, name }) => source('rule', name, labels)),
+    ...rules.map((each) => source('rule', each, each.labels)),
   ];
 }
 
-function* quieterSources(before: State, after: State): Interruptible<readonly string[]> {
-  function* loudestIn(state: State): Interruptible<ReadonlyMap<string, Reach>> {
-    const { config } = configOf(state).command;
-    const loudest = new Map<string, Reach>();
-    for (const { labels, title } of sourcesOf(config)) {
-      yield;
-      const reach = reachOf(state, routesOf(routingOf(config), labels));
-      if (reach.loudness > (loudest.get(title)?.loudness ?? -1)) loudest.set(title, reach);
-    }
-    return loudest;
+/** For each title, the reach of each item with that title, loudest first. Checks may share a name, and so may rules. */
+type ReachOfSources = ReadonlyMap<string, readonly Reach[]>;
+
+function* reachOfSources(state: State): Interruptible<ReachOfSources> {
+  const { config } = configOf(state).command;
+  const byTitle = new Map<string, Map<object, Reach>>();
+  for (const { item, labels, title } of sourcesOf(config)) {
+    yield;
+    const reach = reachOf(state, routesOf(routingOf(config), labels));
+    const loudest = byTitle.getOrInsertComputed(title, () => new Map());
+    if (reach.loudness > (loudest.get(item)?.loudness ?? -1)) loudest.set(item, reach);
   }
-  const former = yield* loudestIn(before);
-  return [...(yield* loudestIn(after))].flatMap(([title, is]) => {
-    const was = former.get(title) ?? is;
-    if (is.loudness >= was.loudness) return [];
-    return `the alerts of ${title} ${changeText(was, is)}`;
-  });
+  const sorted = (all: Iterable<Reach>): Reach[] =>
+    [...all].sort((a, b) => b.loudness - a.loudness);
+  return new Map(byTitle.entries().map(([title, all]) => [title, sorted(all.values())]));
+}
+
+function quieterSources(before: ReachOfSources, after: ReachOfSources): readonly string[] {
+  return [...before].flatMap(([title, former]) =>
+    former.flatMap((was, i) => {
+      const is = after.get(title)?.[i];
+      if (is !== undefined)
+        return is.loudness < was.loudness ? `the alerts of ${title} ${changeText(was, is)}` : [];
+      if (was.loudness < LOUDNESS.wakes) return [];
+      return `${title} would be removed or renamed, and it pages now: its alerts go to ${reachText(was)}`;
+    }),
+  );
 }
 
 function matchersOf(config: Config): readonly Matcher[] {
@@ -143,6 +165,7 @@ function* misspeltMatchers(
 ): Interruptible<readonly string[]> {
   for (const { labels } of [...sourcesOf(former), ...sourcesOf(edited)])
     yield known.addLabels(labels);
+  const replaced = yield* replacedMatchers(former, edited, known);
   for (const name of [...allChecks(edited).flatMap(capturesOf), ...groupingLabelsOf(former)])
     known.add(name);
   for (const matcher of matchersOf(former)) yield known.addMatcher(matcher);
@@ -155,14 +178,46 @@ function* misspeltMatchers(
         warnings.push(
           `no known alert has the ${typo.what} of the matcher ${matcherText(matcher)} ${typo.hint}`,
         );
+      if (typo !== null) replaced.delete(matcherText(matcher));
     }
   }
+  warnings.push(...replaced.values());
   for (const name of groupingLabelsOf(edited)) {
     yield;
     const typo = known.typoIn(name, '');
     if (typo !== null)
       warnings.push(
         `no known alert has the ${typo.what}, which group_by or equal names ${typo.hint}`,
+      );
+  }
+  return warnings;
+}
+
+/**
+ * Finds the edited matchers that select nothing in use, although the matcher before did, however unlike their words are.
+ * `used` has the labels of alerts and sources. Returns a warning for the text of each such matcher.
+ */
+function* replacedMatchers(
+  former: Config,
+  edited: Config,
+  used: Words,
+): Interruptible<Map<string, string>> {
+  const unpaired = Map.groupBy(matchersOf(former), matcherText);
+  const added = matchersOf(edited).filter((each) => !unpaired.get(matcherText(each))?.pop());
+  const dropped = [...unpaired.values()].flat();
+  const warnings = new Map<string, string>();
+  for (const matcher of added) {
+    yield;
+    if (matcher.value === '' || used.hasValueOf(matcher)) continue;
+    const was = dropped.find(
+      (each) =>
+        (each.name === matcher.name || each.value === matcher.value) && used.hasValueOf(each),
+    );
+    const text = matcherText(matcher);
+    if (was !== undefined)
+      warnings.set(
+        text,
+        `no known alert has a value that the matcher ${text} names (hint: the edits remove ${matcherText(was)}, whose value is in use)`,
       );
   }
   return warnings;
@@ -216,6 +271,14 @@ class Words {
 
   addMatcher(matcher: Matcher): void {
     for (const value of valuesOf(matcher)) this.add(matcher.name, value);
+  }
+
+  /** Whether a value that the matcher names is in use. A negated matcher names the values that it excludes. */
+  hasValueOf(matcher: Matcher): boolean {
+    const values = this.#values.get(matcher.name) ?? new Set<string>();
+    if (valuesOf(matcher).some((value) => values.has(value))) return true;
+    if (matcher.op === '=' || matcher.op === '!=') return false;
+    return values.values().some((value) => matches(matcher, value) === (matcher.op === '=~'));
   }
 
   /** Describes the name or the value if it is not in use, but almost the same as one that is. */
