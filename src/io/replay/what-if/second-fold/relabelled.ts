@@ -1,13 +1,14 @@
 /**
  * Finds the alerts that the second fold (B) has under other labels than the record (A), because an edit has renamed their
- * check or changed its labels. Two alerts are the same if the same reading of a series fires both at the same time, and
- * the other side has neither. An alert that already fires when B applies the edit is the same as its successor.
+ * check or changed its labels. Two alerts are the same if the same reading of a series begins the breach of both, and the
+ * other side has neither. An alert that already fires when B applies the edit is the same as its successor.
  */
 
 import { labelValue } from '#commands/labels.ts';
 import type { State } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
 import type { Transition } from '#state/transitions.ts';
+import { Breaches } from '../results/breaches.ts';
 
 /** The most relabelled alerts in one what-if. Further alerts count as lost in A, and as new in B. */
 const RELABELLED_MAX = 1_000_000;
@@ -21,14 +22,16 @@ export class Relabelled {
   readonly #unpaired = new Map<string, Unpaired>();
   /** The keys of `#unpaired`, by the fingerprints of each side. */
   readonly #breachOf = { a: new Map<string, string>(), b: new Map<string, string>() };
+  /** When the pending alerts of each side began to breach. With another `for`, the sides fire at different times. */
+  readonly #pending = { a: new Breaches(), b: new Breaches() };
   readonly #changed = new Set<string>();
   /** The alerts that B's latest entry has replaced by a successor. */
   readonly #justReplaced = new Set<string>();
 
   /** Call this after B has folded the same entry. */
-  takeA(transitions: readonly Transition[]): void {
+  takeA(at: number, transitions: readonly Transition[]): void {
     for (const transition of transitions) {
-      this.#take('a', transition);
+      this.#take('a', at, transition);
       // A recorded edit ends the alert on both sides, so its labels do not differ between them.
       if (transition.kind === 'resolved' && this.#justReplaced.has(transition.fingerprint))
         this.inB.delete(transition.fingerprint);
@@ -43,10 +46,10 @@ export class Relabelled {
     this.#changed.clear();
   }
 
-  takeB(transitions: readonly Transition[], after: State): void {
+  takeB(at: number, transitions: readonly Transition[], after: State): void {
     this.#justReplaced.clear();
     for (const transition of transitions) {
-      this.#take('b', transition);
+      this.#take('b', at, transition);
       if (transition.kind !== 'resolved') continue;
       const [successor, other] = get(after.alerts, transition.fingerprint)?.replacedBy ?? [];
       if (successor === undefined || other !== undefined) continue;
@@ -55,11 +58,12 @@ export class Relabelled {
     }
   }
 
-  #take(side: 'a' | 'b', transition: Transition): void {
+  #take(side: 'a' | 'b', at: number, transition: Transition): void {
+    const pending = this.#pending[side].take(at, transition);
     if (transition.kind === 'resolved') this.#forget(side, transition.fingerprint);
     if (transition.kind !== 'firing' || transition.check === null) return;
     const { fingerprint, labels, startsAt, value } = transition;
-    const breach = `${startsAt} ${value} ${labelValue(labels, 'series')}`;
+    const breach = `${pending?.since ?? startsAt} ${value} ${labelValue(labels, 'series')}`;
     const other = side === 'a' ? 'b' : 'a';
     this.#changed.add(breach);
     if (this.#breachOf[other].has(fingerprint)) return this.#forget(other, fingerprint);
