@@ -162,7 +162,7 @@ test('a file that removes what a definition of the API uses is refused, as a rel
 });
 
 test.for([
-  ['above: 90', 'above: 99', 'would not be firing with these edits', false],
+  ['above: 90', 'above: 99', 'would not be firing with these edits', true],
   ['servers.*.cpu', 'hosts.*.cpu', 'would end without a recovery', true],
   [
     'escalation: urgent',

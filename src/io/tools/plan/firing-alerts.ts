@@ -2,7 +2,7 @@
 
 import { alertTitle } from '#base/lib/text/alert-title.ts';
 import { localTimeIn } from '#base/lib/time/zone.ts';
-import { labelPairs } from '#commands/labels.ts';
+import { fingerprint as fingerprintOf, labelPairs } from '#commands/labels.ts';
 import { Suppressions } from '#decisions/suppressors/suppressions.ts';
 import { LOUDNESS } from '#replay/messages/loudness.ts';
 import type { PlanDocument } from '#service/api/plan.ts';
@@ -11,6 +11,7 @@ import type { Alert, State } from '#state/state.ts';
 import { compareStrings } from '#state/store/compare-strings.ts';
 import { runToCompletion } from '#state/store/interruptible.ts';
 import { entries, get } from '#state/store/table.ts';
+import { waitingAlerts } from '#views/sources/registry.ts';
 import type { Present } from './proposal.ts';
 import { changeText, reachOf, reachText, type Reach } from './reach.ts';
 
@@ -40,6 +41,12 @@ export function firingAlertsOf(
   };
   const successors = new Set<string>();
   const firing = firingIn(before);
+  // With a longer `for`, the replay may still wait for an alert. That alert is in breach, so a reload does not end it.
+  const waiting = new Set(
+    Array.from(replayed === null ? [] : waitingAlerts(replayed), ({ labels }) =>
+      fingerprintOf(labels),
+    ),
+  );
   for (const [fingerprint, alert] of firing) {
     const keys = get(after.alerts, fingerprint)?.replacedBy ?? [fingerprint];
     for (const key of keys) successors.add(key);
@@ -56,10 +63,11 @@ export function firingAlertsOf(
     const isLost = wakes && is.loudness < LOUDNESS.wakes;
     const change =
       is === MUTED && was !== MUTED ? 'would be inhibited or silenced' : changeText(was, is);
-    if (change !== null) add(alert, change, isLost);
+    const stops = replayed !== null && !fires(replayed, key) && !waiting.has(key);
+    if (stops && !isLost) add(alert, 'would not be firing with these edits', wakes);
+    else if (change !== null) add(alert, change, isLost);
     else if (key !== fingerprint) add(alert, 'would go on with other labels');
-    else if (replayed !== null && !fires(replayed, key))
-      add(alert, 'would not be firing with these edits');
+    else if (waiting.has(key)) add(alert, 'would have begun to fire later with these edits');
   }
   for (const [fingerprint, alert] of new Map([
     ...firingIn(replayed ?? after),
