@@ -1,6 +1,7 @@
 /** Predicts `tocsin definition apply`. It runs the node's own code for changes of definitions on a copy of the state. */
 
 import { detailOf, partsOf } from '#base/lib/text/form-messages.ts';
+import { shellQuoted } from '#base/lib/text/text.ts';
 import type { DefinitionsChanged } from '#base/ports/definitions.ts';
 import type { KeptView } from '#base/ports/node.ts';
 import { GLOBAL_DEFAULTS, type GlobalSettings } from '#base/schema/global.ts';
@@ -45,7 +46,7 @@ const keyOf = ({ kind, name }: DefinitionName): string => definitionKey(kind, na
 export async function proposeDefinitions(
   present: Present,
   items: readonly Item[],
-  baseItems: readonly Item[] = [],
+  baseItems?: readonly Item[],
 ): Promise<Proposal> {
   const { state: before } = present;
   const { origin: file, source } = configOf(before).command;
@@ -53,7 +54,7 @@ export async function proposeDefinitions(
   const global = recorded.ok ? recorded.global : GLOBAL_DEFAULTS;
   const projection = new Projection(before);
   const changes = changesOn(projection, present, global);
-  const bases = new Map(baseItems.map((item) => [keyOf(item), item.definition]));
+  const bases = new Map(baseItems?.map((item) => [keyOf(item), item.definition]));
   const [refusals, warnings]: [string[], string[]] = [[], []];
   const editsByKey = new Map<string, readonly string[]>();
   for (const item of items) {
@@ -94,11 +95,32 @@ export async function proposeDefinitions(
       !isSameData(put.definition, definitionIn(before, put)),
   );
   const edits = [...editsByKey.values()].flat();
-  const proposal = { ...NO_PROPOSAL, edits, refusals, warnings: newWarnings(warnings) };
+  const notes = keptItemNotes(before, items, baseItems);
+  const proposal = { ...NO_PROPOSAL, edits, notes, refusals, warnings: newWarnings(warnings) };
   if (refusals.length > 0) return proposal;
   if (changed.length === 0) return { ...proposal, after };
   return { ...proposal, after, ...replayOf(changed, present, after, global) };
 }
+
+/** Says that an item stays if it is removed from the file, or renamed there. Only `baseItems` can show which item that is. */
+function keptItemNotes(
+  state: State,
+  items: readonly Item[],
+  baseItems?: readonly Item[],
+): readonly string[] {
+  const exists = (item: Item): boolean => definitionIn(state, item) !== null;
+  if (baseItems === undefined) return items.every(exists) ? [] : [DELETES_NOTHING];
+  const keys = new Set(items.map(keyOf));
+  return baseItems
+    .filter((item) => !keys.has(keyOf(item)) && exists(item))
+    .map(
+      (item) =>
+        `the file no longer has ${keyOf(item)}, but it stays, because applying a file deletes nothing (hint: tocsin definition rm ${item.kind} ${shellQuoted(item.name)})`,
+    );
+}
+
+const DELETES_NOTHING =
+  'applying a file deletes nothing, so if you have renamed an item, the item with the old name stays too (hint: delete it with tocsin definition rm)';
 
 /** Returns the node's code for changes of definitions. It folds each change into `projection`, and writes to no log. */
 function changesOn(
