@@ -24,7 +24,7 @@ test.for([
   ['a person', 'notify: [ben]', 'notify: [bne]', 'refused', 'bne'],
   ['a key', 'above: 95', 'abvoe: 95', 'refused', 'above'],
   ['the pattern of a check that fired', 'servers.*.cpu', 'server.*.cpu', 'lost', 'servers.a.cpu'],
-  ['the pattern of a silent check', 'servers.*.disk', 'servers.*.dsik', 'ok', 'servers.a.disk'],
+  ['the pattern of a silent check', 'servers.*.disk', 'servers.*.dsik', 'lost', 'servers.a.disk'],
   ['a pattern that is too short', 'servers.*.swap', 'servers.swap', 'ok', 'matches no series'],
   [
     'the name in a missing check',

@@ -7,7 +7,7 @@ import { Command, InvalidArgumentError } from 'commander';
 import { EXIT, type ExitCode } from '#base/exit.ts';
 import { HISTORY_OPERATIONS, toolLineSchema } from '#service/api/history.ts';
 import { credentialsHint, readNodeFlags } from '../shared/client.ts';
-import type { Terminals } from '../shared/command-io.ts';
+import type { Fail, Terminals } from '../shared/command-io.ts';
 import { askInTurn, type NodeFlags } from '../shared/failover.ts';
 import { send, textOf } from '../shared/http-request.ts';
 import { historyNodeOptions } from '../shared/node-address.ts';
@@ -69,12 +69,13 @@ export async function askTool(
 ): Promise<ExitCode> {
   const [out, diagnostics] = [new Output(stdout), new Output(stderr)];
   const { args: rest, own } = withoutOwnFlags(args);
+  const fail = await failureOf(rest, { stderr, stdout });
   let node: NodeFlags;
   try {
     node = await readNode(own);
   } catch (error) {
     if (!(error instanceof InvalidArgumentError)) throw error;
-    return diagnostics.fail(EXIT.usage, error.message);
+    return fail(EXIT.usage, error.message);
   }
   const file = own.get(FILE_FLAG);
   const refused = file === undefined ? null : await problemOfReport(file, diagnostics);
@@ -87,7 +88,7 @@ export async function askTool(
   if (isWhatIfCall(line)) {
     const { whatIfRequest } = await import('../what-if/remote-request.ts');
     const request = await whatIfRequest(line);
-    if (!request.ok) return diagnostics.fail(EXIT.usage, sentenceOf(request));
+    if (!request.ok) return fail(EXIT.usage, sentenceOf(request));
     body = request.value;
   }
   const hint = own.has('--url') || typeof node.url !== 'string' ? '' : `\n${NO_NODE_HINT}`;
@@ -108,7 +109,7 @@ export async function askTool(
     outcome = await printAnswer({ url, line, body, hint, hasChoice: false }, node, targets);
   }
   targets.bar.clear();
-  if (!outcome.ok) return diagnostics.fail(outcome.exit, outcome.message);
+  if (!outcome.ok) return fail(outcome.exit, outcome.message);
   // The first member needs no mention, except for snapshots, which each member keeps for itself.
   if (typeof list !== 'string' && (list.chosen !== list.all[0] || name === 'snapshot'))
     await diagnostics.lines([`note: the answer comes from ${list.chosen}`]);
@@ -203,6 +204,13 @@ async function printAnswer(
     const silent = message === 'Body Timeout Error' ? SILENT_HINT : '';
     return failure(`${url} did not respond: ${message || code}${silent}${asked.hint}`);
   }
+}
+
+/** Returns the function that ends the tool with an error. */
+async function failureOf([tool, ...flags]: readonly string[], terminals: Terminals): Promise<Fail> {
+  if (tool !== 'plan') return (exit, message) => new Output(terminals.stderr).fail(exit, message);
+  const { planFailure } = await import('../what-if/plan-print.ts');
+  return planFailure(terminals, / (?:-o ?|--output[ =])md /.test(` ${flags.join(' ')} `));
 }
 
 /** Parses the flags that say which node to ask, or their environment variables. */

@@ -22,12 +22,16 @@ interface ReaderIo extends Omit<Terminals, 'stdout'> {
  */
 export async function inRecording(
   directory: string,
-  { acceptsBackup = false, behind, checkpoint, lastIndex, quietUntil, stderr }: ReaderIo,
+  { acceptsBackup = false, behind, checkpoint, fail, lastIndex, quietUntil, stderr }: ReaderIo,
   run: (recording: Recording) => Promise<ExitCode>,
   range?: WrittenRange,
 ): Promise<ExitCode> {
   const opened = await (acceptsBackup ? openRecordingOrBackup : openRecording)(directory);
-  if (!opened.ok) return new Output(stderr).fail(EXIT[opened.code], opened.message);
+  if (!opened.ok)
+    return (
+      fail?.(EXIT[opened.code], opened.message) ??
+      new Output(stderr).fail(EXIT[opened.code], opened.message)
+    );
   const recording = withCheckpoints(opened.recording, checkpoint);
   await new Output(stderr).lines(recording.notes);
   try {

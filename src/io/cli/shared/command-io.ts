@@ -11,9 +11,14 @@ export type Terminal = Writable & {
   readonly columns?: number | undefined;
 };
 
+/** Prints the error that ends a command, and returns the exit code of the command. */
+export type Fail = (exit: ExitCode, message: string) => Promise<ExitCode>;
+
 export interface Terminals {
   readonly stdout: Terminal;
   readonly stderr: Terminal;
+  /** Set by a command that reads a recording, if it does more with an error than print it on `stderr`. */
+  readonly fail?: Fail;
   /**
    * The index of the last log entry that may be shown. A node that runs a tool for a client sets this to its applied
    * index. If undefined, the whole log may be shown.

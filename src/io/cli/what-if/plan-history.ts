@@ -103,8 +103,19 @@ export async function replayOf(
     isYoung ? present.configuredAt : Math.max(asked, run.replay.knownAt),
   );
   const [from = '', to = ''] = [first, last].map((at) => timeText(recording.clock.wallTimeOf(at)));
+  const newIncidents = differences
+    .newIncidents()
+    .map((each) => ({ ...each, at: timeText(recording.clock.wallTimeOf(each.at)) }));
   return {
-    history: { from, to, people, receivers, lostIncidents, differences: pages.length },
+    history: {
+      from,
+      to,
+      people,
+      receivers,
+      lostIncidents,
+      newIncidents,
+      differences: pages.length,
+    },
     incomplete: [
       ...(coverage === EXIT.ok ? [] : [PARTLY_UNKNOWN]),
       ...unrecordedOf(run),

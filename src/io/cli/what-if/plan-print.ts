@@ -1,11 +1,14 @@
 /** Words the verdict of a plan, and prints the plan for a terminal or for a review comment. */
 
+import { EXIT } from '#base/exit.ts';
 import { escapedLine } from '#base/lib/text/characters.ts';
 import { counted } from '#base/lib/text/counted.ts';
 import { escapeMarkdown } from '#base/lib/text/markdown.ts';
 import { listText } from '#base/lib/text/message-words.ts';
 import { timeTextIn } from '#base/lib/time/time-text.ts';
 import type { PlanDocument } from '#service/api/plan.ts';
+import type { Fail, Terminals } from '../shared/command-io.ts';
+import { Output } from '../shared/render-output.ts';
 import { tableLines } from '../shared/render-table.ts';
 import { truncateToWidth } from '../shared/render-width.ts';
 
@@ -34,6 +37,7 @@ function verdictOf(
   if (refusals.length > 0) return ['refused', `${file} would be refused.`];
   const incidents = history?.lostIncidents ?? [];
   const woken = incidents.filter(({ hasWoken }) => hasWoken).length;
+  const unwatched = findings.checksLosingSeries.length;
   const losses = (
     [
       [woken, 'past incident', 'would have woken nobody'],
@@ -43,6 +47,7 @@ function verdictOf(
         'would have been missed',
       ],
       [firing?.lostCount ?? 0, 'firing alert', 'would stop paging'],
+      [unwatched, 'paging check', `would lose ${unwatched === 1 ? 'its' : 'their'} series`],
     ] as const
   ).flatMap(([count, noun, what]) => (count === 0 ? [] : `${counted(count, noun)} ${what}`));
   if (losses.length > 0) return ['lost', `${losses.join(', and ')}.`];
@@ -50,8 +55,13 @@ function verdictOf(
   const added = warnings.filter(({ isNew }) => isNew).length;
   if (isStrict && added > 0)
     return ['warnings', `${file} has ${counted(added, 'new warning')}, and --strict allows none.`];
+  const readNew = `read the ${counted(added, 'new warning')} below`;
   if (incomplete.length > 0)
-    return ['incomplete', 'no lost page was found, but not everything could be checked.'];
+    return [
+      'incomplete',
+      `no lost page was found, but not everything could be checked${added > 0 ? `; also ${readNew}` : ''}.`,
+    ];
+  if (added > 0) return ['ok', `no lost page was found, but ${readNew}.`];
   const result =
     edits.length === 0
       ? `${file} has no edits (secrets are not compared)`
@@ -88,8 +98,9 @@ export function planLines(
   const style = output === 'md' ? MARKDOWN : TEXT;
   const isWhole = verbose === true && output === 'text';
   const sections = sectionsOf(document, tz ?? null);
+  const isWarned = document.verdict === 'ok' && document.warnings.some(({ isNew }) => isNew);
   const linesWith = (rowsMax: readonly number[]): readonly string[] => [
-    style.verdict(`${LABELS[document.verdict]}: ${document.summary}`),
+    style.verdict(`${isWarned ? 'WARNING' : LABELS[document.verdict]}: ${document.summary}`),
     ...sections.flatMap((section, i) => sectionLines(section, rowsMax[i] ?? 0, style, isWhole)),
   ];
   if (isWhole) return linesWith(sections.map(({ rows }) => rows.length));
@@ -100,6 +111,23 @@ export function planLines(
     rowsMax[longest] = (rowsMax[longest] ?? 0) - 1;
   }
   return linesWith(rowsMax);
+}
+
+/**
+ * Returns the function that ends a plan with an error. A CI job posts the output of `-o md` in any case, so that output has
+ * the error too. The exit code 1 is left to the verdict.
+ */
+export function planFailure({ stderr, stdout }: Terminals, isMarkdown: boolean): Fail {
+  return async (exit, message) => {
+    const rows = message.split('\n').map((line) => [line]);
+    const section = { title: 'The error', rows };
+    if (isMarkdown)
+      await new Output(stdout).lines([
+        MARKDOWN.verdict('ERROR: the plan could not be made, so the file was not checked.'),
+        ...sectionLines(section, LINES_MAX - 3, MARKDOWN, false),
+      ]);
+    return new Output(stderr).fail(exit === EXIT.refused ? EXIT.usage : exit, message);
+  };
 }
 
 function sectionLines(
@@ -185,6 +213,12 @@ function sectionsOf(document: PlanDocument, zone: string | null): readonly Secti
       'Incidents that would have been lost',
       incidents.map((each) => `${time(each.at)}  ${incidentText(each)}`),
     ),
+    ...list(
+      'Incidents that would have woken somebody only with the edits',
+      (history?.newIncidents ?? []).map(
+        (each) => `${time(each.at)}  ${namesOf(each).join(' would have reached ')}`,
+      ),
+    ),
     ...list('Notes', notes),
   ];
 }
@@ -199,8 +233,11 @@ function firingSection({
   changedCount,
   count,
 }: NonNullable<PlanDocument['firing']>): Section {
-  const now =
-    count === 0 ? 'No alert fires now' : `${counted(count, 'alert fires', 'alerts fire')} now`;
+  const none =
+    changedCount === 0
+      ? 'No alert fires now'
+      : `No alert fires without the edits, but ${changedCount} would fire with them`;
+  const now = count === 0 ? none : `${counted(count, 'alert fires', 'alerts fire')} now`;
   const title = changedCount === 0 && count > 0 ? `${now}, and would go on as before` : now;
   return {
     title,
@@ -253,16 +290,20 @@ function historySections(
   ];
 }
 
-function incidentText({
+type Incident = History['lostIncidents'][number];
+
+function namesOf({
   alertCount,
   alerts,
-  hasWoken,
-  isStillNotified,
   receivers,
-}: History['lostIncidents'][number]): string {
+}: Incident): readonly [what: string, who: string] {
   const names = [...new Set(alerts)];
   const what = listText(names.slice(0, NAMES_MAX), names.length + alertCount - alerts.length);
-  const who = listText(receivers.slice(0, NAMES_MAX), receivers.length);
+  return [what, listText(receivers.slice(0, NAMES_MAX), receivers.length)];
+}
+
+function incidentText(incident: Incident): string {
+  const [{ hasWoken, isStillNotified }, [what, who]] = [incident, namesOf(incident)];
   if (hasWoken) return `${what} reached ${who}, and would have woken nobody`;
   return `${what} reached ${who}, and would have reached ${isStillNotified ? 'only other channels, which may wake nobody' : 'nobody'}`;
 }

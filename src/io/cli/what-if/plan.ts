@@ -23,7 +23,13 @@ import { Output } from '../shared/render-output.ts';
 import { outputOption } from '../shared/render-table.ts';
 import { proposalOf } from './plan-files.ts';
 import { replayOf } from './plan-history.ts';
-import { PLAN_FORMATS, planLines, withVerdict, type PlanFormat } from './plan-print.ts';
+import {
+  PLAN_FORMATS,
+  planFailure,
+  planLines,
+  withVerdict,
+  type PlanFormat,
+} from './plan-print.ts';
 import { allSeriesOption, ON_A_NODE_HELP } from './what-if-options.ts';
 import { inWhatIf, spanOf } from './what-if-run.ts';
 
@@ -61,8 +67,11 @@ export function planCommand(io: CommandIo): Command {
   return command.action(async (directory: string, file: string, flags: Flags) => {
     const { range, remarks } = rangeOf(flags, command);
     await new Output(io.stderr).lines(remarks);
+    const fail = planFailure(io, flags.output === 'md');
     io.finish(
-      await inWhatIf(directory, io, (recording) => plan(recording, { file, range, flags }, io)),
+      await inWhatIf(directory, { ...io, fail }, (recording) =>
+        plan(recording, { file, range, flags }, io),
+      ),
     );
   });
 }
@@ -71,17 +80,18 @@ const HELP = `${POINT_HELP}
 
 The command changes nothing and sends nothing. It prints its verdict, the edits, the warnings and
 refusals of a reload, what would happen to the alerts that fire now, and who would have got more or
-fewer pages in the replay. With -o md, it prints at most 40 lines for a review comment.
+fewer pages in the replay. With -o md, it prints at most 40 lines for a review comment, also
+after an error.
 
 ${ON_A_NODE_HELP}
 The file is sent with its templates and rule files. Its files of secrets need not exist.
 
 Exit codes (the first that applies):
-  2  invalid command line
+  2  invalid command line, or the node has refused the request or its credential
   4  the node cannot be reached
   70 internal error: the replay could not reproduce the recorded history
   5  stored data is damaged
-  1  a page would be lost, the file or the request is refused, or --strict has found a new warning
+  1  a page would be lost, the file would be refused, or --strict has found a new warning
   3  the answer is incomplete
   0  no page would be lost
 
@@ -116,9 +126,9 @@ async function plan(
   );
   const question = { ...span, ...flags, present, wanted };
   const replay = wanted.length === 0 ? null : await replayOf(recording, question, terminals);
-  const mistakes =
+  const { checksLosingSeries, warnings: mistakes } =
     after === undefined
-      ? []
+      ? { checksLosingSeries: [], warnings: [] }
       : await runInTurns(realClock, likelyMistakes(present.state, after, replay?.labels ?? []));
   const findings = {
     file,
@@ -128,6 +138,7 @@ async function plan(
     warnings: [...newWarnings(mistakes), ...proposal.warnings].sort(
       (a, b) => Number(b.isNew) - Number(a.isNew),
     ),
+    checksLosingSeries,
     firing: after === undefined ? null : firingAlertsOf(present, after, replay?.stateNow ?? null),
     history: replay?.history ?? null,
     incomplete: [

@@ -199,9 +199,10 @@ export function inWhatIf(
   return inRecording(directory, terminals, (recording) =>
     run(recording).catch((error: unknown) => {
       const stderr = new Output(terminals.stderr);
-      if (error instanceof CommandFailed) return stderr.fail(error.exit, error.message);
+      const fail = terminals.fail ?? stderr.fail.bind(stderr);
+      if (error instanceof CommandFailed) return fail(error.exit, error.message);
       if (!(error instanceof ChangeRefused) && !(error instanceof TooManyMessages)) throw error;
-      return stderr.fail(EXIT.usage, error.message);
+      return fail(EXIT.usage, error.message);
     }),
   );
 }

@@ -19,6 +19,9 @@ const history = whatIfSchema.pick({ receivers: true, lostIncidents: true }).exte
   people: whatIfSchema.shape.people
     .unwrap()
     .describe('How often each person is paged, in total and between 22:00 and 7:00.'),
+  newIncidents: whatIfSchema.shape.lostIncidents.describe(
+    'The incidents that would have woken somebody only with the edits. `receivers` has who would have been notified.',
+  ),
   differences: z.number().describe('The number of notifications that would differ.'),
 });
 
@@ -43,6 +46,9 @@ export const planSchema = z.object({
       }),
     )
     .readonly(),
+  checksLosingSeries: sentences.describe(
+    'The names of the checks that page and have series now, and that would get a pattern which matches no series.',
+  ),
   firing: z
     .object({
       count: z.number(),

@@ -35,20 +35,27 @@ const WORDS_MAX = 2_000;
 const NO_TROUBLE_ALERTS =
   'Tocsin would no longer alert anybody about its own problems (hint: set trouble_alerts: true)';
 
+export interface Mistakes {
+  readonly warnings: readonly string[];
+  /** The checks that page and have series now, and that would get a pattern which matches no series. */
+  readonly checksLosingSeries: readonly string[];
+}
+
 /** `replayed` has the labels of the alerts of the replayed range. */
 export function* likelyMistakes(
   before: State,
   after: State,
   replayed: Iterable<Labels>,
-): Interruptible<readonly string[]> {
+): Interruptible<Mistakes> {
   const [former, edited] = [configOf(before).command.config, configOf(after).command.config];
   const [was, is] = [yield* reachOfSources(before), yield* reachOfSources(after)];
   const seen = new Words();
   for (const labels of replayed) yield seen.addLabels(labels);
   for (const [, { labels }] of entries(before.alerts)) yield seen.addLabels(labels);
-  return [
+  const unmatched = yield* unmatchedChecks(before, after, was);
+  const warnings = [
     ...new Set([
-      ...(yield* unmatchedChecks(before, after)),
+      ...unmatched.warnings,
       ...(yield* misspeltMatchers(former, edited, seen)),
       ...(yield* misspeltLabels(former, edited)),
       ...quieterSources(was, is),
@@ -56,13 +63,20 @@ export function* likelyMistakes(
       ...(yield* mutedRoutes(before, after)),
     ]),
   ];
+  return { ...unmatched, warnings };
 }
 
 /** Counts the series of `before`, because a `missing` check creates the series that it names. */
-function* unmatchedChecks(before: State, after: State): Interruptible<readonly string[]> {
+function* unmatchedChecks(
+  before: State,
+  after: State,
+  reach: ReachOfSources,
+): Interruptible<Mistakes> {
+  const checksLosingSeries: string[] = [];
   const warnings: string[] = [];
   const former = checksByName(before);
   for (const [name, checks] of checksByName(after)) {
+    const warned = warnings.length;
     for (const compiled of checks) {
       if (former.get(name)?.some(({ check }) => isSameData(check, compiled.check))) continue;
       const count = yield* seriesCountOf(compiled, before.series);
@@ -72,8 +86,15 @@ function* unmatchedChecks(before: State, after: State): Interruptible<readonly s
         warnings.push(`the check ${name} matches no series with the pattern ${pattern}${hint}`);
       }
     }
+    const pages = reach.get(`the check ${name}`)?.[0]?.loudness === LOUDNESS.wakes;
+    if (warnings.length === warned || !pages) continue;
+    for (const compiled of former.get(name) ?? []) {
+      if (checks.some(({ check }) => isSameData(check, compiled.check))) continue;
+      const { byInput } = yield* seriesCountOf(compiled, before.series);
+      if (!byInput.includes(0)) checksLosingSeries.push(name);
+    }
   }
-  return warnings;
+  return { warnings, checksLosingSeries: [...new Set(checksLosingSeries)] };
 }
 
 /** A check, heartbeat, intake or Prometheus rule, with the labels that each of its alerts has. */
