@@ -8,7 +8,7 @@ import { EXIT, type ExitCode } from '#base/exit.ts';
 import { runInTurns } from '#base/lib/turns.ts';
 import { realClock } from '#daemon/app/process/system-ports.ts';
 import { revisionsOf } from '#replay/reader/revisions.ts';
-import type { Recording } from '#replay/recording/recording.ts';
+import { limitedTo, type Recording } from '#replay/recording/recording.ts';
 import { stateAt } from '#replay/recording/state-at.ts';
 import type { WrittenRange } from '#replay/recording/written-range.ts';
 import type { PlanDocument } from '#service/api/plan.ts';
@@ -125,7 +125,9 @@ async function plan(
     terminals,
   );
   const question = { ...span, ...flags, present, wanted };
-  const replay = wanted.length === 0 ? null : await replayOf(recording, question, terminals);
+  // A running node appends to the log meanwhile. An alert that recovers in these entries would seem to end by the edits.
+  const untilPresent = limitedTo(recording, present.index);
+  const replay = wanted.length === 0 ? null : await replayOf(untilPresent, question, terminals);
   const { checksLosingSeries, warnings: mistakes } =
     after === undefined
       ? { checksLosingSeries: [], warnings: [] }

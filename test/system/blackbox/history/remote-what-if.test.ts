@@ -71,7 +71,10 @@ it('a token with the scope what-if gets the answer of the data directory, and a 
     code: 1,
     stderr: expect.stringContaining('scope what-if is required'),
   });
-  expect((await ask('read', 'plan', config)).stderr).toContain('scope what-if is required');
+  expect(await ask('read', 'plan', config)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('scope what-if is required'),
+  });
   expect((await ask('what-if', 'what-if', '--sett', 'a=b')).code).toBe(2);
   expect((await ask('what-if', 'replay')).stdout).toContain('Hot');
   expect(inbox.notifications).toHaveLength(1);
