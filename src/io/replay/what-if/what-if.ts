@@ -4,7 +4,7 @@
  *
  * Without the change, B must reproduce the recorded states and decisions exactly. Each run checks this against the
  * snapshots that it passes. If the check fails, {@link WhatIf.fault} says why, and no result may be shown. A
- * run that leaves out quiet series can check only the decisions and the firings.
+ * run that leaves out quiet series checks only the firings, and the decisions before the change applies.
  */
 
 import type { Batch } from '#commands/command.ts';
@@ -148,7 +148,7 @@ export class WhatIf {
   #second: SecondFold | null = null;
   /**
    * An extra copy of B without the change, for a change that applies before any snapshot. It runs until the first
-   * snapshot, where it is checked.
+   * snapshot, where it is checked. A run that leaves out quiet series has no such copy, because it compares no root hashes.
    */
   #unchanged: SecondFold | null = null;
   #unchangedEntries = 0;
@@ -306,7 +306,9 @@ export class WhatIf {
     );
     this.#second = second;
     const isProvable =
-      this.#position === 0 && this.#recording.manifests.some((manifest) => manifest.index > index);
+      this.#position === 0 &&
+      this.seriesLeftOut === 0 &&
+      this.#recording.manifests.some((manifest) => manifest.index > index);
     if (isProvable && this.proof.compared === 0 && (wanted.length > 0 || receivers.isChanged)) {
       this.#unchanged = this.#unchangedFrom({ at, index, state });
     }
@@ -317,11 +319,7 @@ export class WhatIf {
     const { localTimeIn } = this.#modules;
     return new SecondFold(
       begins,
-      {
-        integrationTypes: this.#options.integrationTypes,
-        change: NO_CHANGE,
-        isPartialSeries: this.#shared.quickLog?.isPartialSeries,
-      },
+      { integrationTypes: this.#options.integrationTypes, change: NO_CHANGE },
       {
         localTimeIn,
         receivers: { keeps: () => true, outcomes: delivering() },
