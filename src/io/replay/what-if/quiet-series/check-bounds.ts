@@ -39,6 +39,8 @@ export interface SeriesNeeds {
   /** One test for each changed check. The journal does not show when such a check would fire. */
   readonly changed: readonly IsQuietIn[];
   readonly hasChangedWindow: boolean;
+  /** Whether each check has a window, or is a `missing` check. Any other check depends on when a reading arrives. */
+  readonly hasOnlyWindows: boolean;
   /** The names of the unchanged `missing` checks. */
   readonly missingChecks: ReadonlySet<string>;
 }
@@ -95,6 +97,7 @@ function joinedNeeds(all: readonly CheckBounds[]): SeriesNeeds {
       isChanged && typeof isQuietIn === 'function' ? isQuietIn : [],
     ),
     hasChangedWindow: all.some(({ hasWindow, isChanged }) => hasWindow && isChanged),
+    hasOnlyWindows: all.every(({ hasWindow, isQuietIn }) => hasWindow || isQuietIn === 'missing'),
     missingChecks: new Set(missing.map(({ name }) => name)),
   };
 }

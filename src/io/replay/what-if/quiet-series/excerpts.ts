@@ -28,6 +28,8 @@ export interface Excerpt {
   readonly id: number;
   first: number;
   last: number;
+  /** The segments after the first segment, and before this position, are the lead-in (see `lead-in.ts`). */
+  leadInUntil?: number;
 }
 
 /** Returns an excerpt for each breach that has fired or was deferred. The fold itself finds out when the alert has ended. */
@@ -111,8 +113,12 @@ class SeriesScan {
   /** Two earlier marks. The points between them are enough for the fold, so an excerpt can begin at the older mark. */
   #older = this.#now;
   #newer = this.#now;
-  /** The excerpt that has not ended yet, and the mark after the last value that might be in breach. */
-  #open: { readonly excerpt: Excerpt; readonly since: Mark } | null = null;
+  /** Two more marks, which need only be {@link POINTS_TO_LEARN} points apart. A lead-in can end at the older mark. */
+  #recent: readonly [older: Mark, newer: Mark] = [this.#now, this.#now];
+  /** The first segment with points that are out of order or close together. A lead-in must end before that segment. */
+  #orderedUntil = Infinity;
+  /** The excerpt that has not ended yet. `since` is the mark after the last value that might be in breach. */
+  #open: { readonly excerpt: Excerpt; readonly leadInUntil: number; since: Mark } | null = null;
   /** The last points before the next segment, from which a counter may rise. */
   #before: readonly Extent[] = [];
   /** Whether the series has had readings that the scan has not seen, and no point since. */
@@ -145,32 +151,39 @@ class SeriesScan {
       const joined = this.#before.map((earlier) => withGapAfter(earlier, extent));
       isQuiet &&= this.#isQuiet(extent) && joined.every(this.#isQuiet);
       this.#hasJitter ||= [extent, ...joined].some(({ hasJitter }) => hasJitter);
+      // The extent of the first segment may include the points of the starting state, so it need only end after them.
+      const isOrdered =
+        segment === 0 ? extent.lastTime >= time : joined.every(({ rateMax }) => rateMax < Infinity);
+      if (!isOrdered || extent.rateMax === Infinity)
+        this.#orderedUntil = Math.min(this.#orderedUntil, segment);
       this.#before = [extent];
       this.#hasUnseenReadings = false;
       [count, time] = [count + extent.count, Math.max(time, extent.lastTime)];
     }
     this.#now = { segment: segment + 1, count, time };
     if (!isQuiet) this.#extend();
-    if (this.#open !== null && this.#hasJitter && this.#needs.hasChangedWindow)
+    if (this.#open !== null && this.#hasJitter && this.#needs.hasChangedWindow) {
       this.#open.excerpt.first = 0;
+      if (this.#needs.hasOnlyWindows) this.#open.excerpt.leadInUntil = this.#open.leadInUntil;
+    }
     if (this.#open !== null && this.#hasEnoughSince(this.#open.since)) {
       this.#open.excerpt.last = segment;
       this.#open = null;
     }
     if (this.#hasEnoughSince(this.#newer)) [this.#older, this.#newer] = [this.#newer, this.#now];
+    const [, recent] = this.#recent;
+    if (count - recent.count >= POINTS_TO_LEARN) this.#recent = [recent, this.#now];
   }
 
   readonly #isQuiet = (extent: Extent): boolean =>
     this.#needs.changed.every((isQuietIn) => isQuietIn(extent));
 
   #extend(): void {
-    const excerpt = this.#open?.excerpt ?? {
-      id: this.id,
-      first: this.#older.segment,
-      last: Infinity,
-    };
-    if (this.#open === null) this.#excerpts.push(excerpt);
-    this.#open = { excerpt, since: this.#now };
+    if (this.#open !== null) return void (this.#open.since = this.#now);
+    const excerpt = { id: this.id, first: this.#older.segment, last: Infinity };
+    const leadInUntil = Math.min(this.#recent[0].segment, this.#orderedUntil);
+    this.#excerpts.push(excerpt);
+    this.#open = { excerpt, leadInUntil, since: this.#now };
   }
 
   #hasEnoughSince({ count, time }: Mark): boolean {

@@ -1,6 +1,6 @@
 /**
  * Reads the log for one fold of a what-if, without the readings of its quiet series. It also skips each entry of which
- * nothing remains, unless something is due on either side.
+ * nothing remains, unless something is due on either side. The readings of lead-ins move to a slightly later entry.
  */
 
 import { COMMAND_KINDS, readingsIn, tagOf, type Command } from '#commands/command.ts';
@@ -15,6 +15,7 @@ import type { StateView } from '#views/sources/source.ts';
 import type { Folded, PartialItem, PartialLog } from '../../recording/fold.ts';
 import type { Recording } from '../../recording/recording.ts';
 import { reproduces } from './firings.ts';
+import { LeadInReadings } from './lead-in.ts';
 import type { QuietSeries } from './quiet-series.ts';
 import { DamagedSegment, entriesIn } from './survey.ts';
 
@@ -38,20 +39,26 @@ const NO_READINGS: Observe = {
   values: new Float64Array(0),
 };
 
+/** What happens to the readings of a series in a segment. */
+const FOLDED = 0;
+const LEFT_OUT = 1;
+const LEAD_IN = 2;
+
 export class QuickLog implements PartialLog {
   /** Whether the fold has failed to reproduce the record. Its results must then not be used. */
   isRefuted = false;
   readonly #recording: Recording;
   readonly #quiet: QuietSeries;
   readonly #sides: Sides;
-  /** Has a 1 at the id of each series whose readings are left out of the current segment. */
-  readonly #isLeftOut: Uint8Array;
+  /** Has `FOLDED`, `LEFT_OUT` or `LEAD_IN` at the id of each series, for the current segment. */
+  readonly #modes: Uint8Array;
+  readonly #leadIn = new LeadInReadings();
 
   constructor(recording: Recording, quiet: QuietSeries, sides: Sides) {
     this.#recording = recording;
     this.#quiet = quiet;
     this.#sides = sides;
-    this.#isLeftOut = new Uint8Array(1 + quiet.partial.values().reduce((a, b) => Math.max(a, b)));
+    this.#modes = new Uint8Array(1 + quiet.partial.values().reduce((a, b) => Math.max(a, b)));
   }
 
   readonly isPartialSeries = (name: string): boolean =>
@@ -75,7 +82,7 @@ export class QuickLog implements PartialLog {
     if (from > index + 1) return this.refute();
     if (from <= index) yield* this.#recording.read({ from, to: index });
     const readSeries = this.#recording.selectSeries({
-      ids: ({ ids }) => ids.filter((id) => id >= 0 && this.#isLeftOut[id] !== 1),
+      ids: ({ ids }) => ids.filter((id) => id >= 0 && this.#modes[id] !== LEFT_OUT),
       hasName: () => true,
       tags: TAGS,
     });
@@ -88,13 +95,20 @@ export class QuickLog implements PartialLog {
           for (const given of run) {
             if (given.index !== ++index || this.isRefuted) return this.refute();
             const entry = this.#filter(given);
+            if (skipped !== null && 'at' in entry && entry.at >= this.#leadIn.dueAt) {
+              yield this.#withLeadIn(skipped);
+              [skipped, idleUntil] = [null, this.#sides.idleUntil()];
+            }
             const isIdle = 'at' in entry && entry.at < idleUntil && entry.at <= to;
-            if (isIdle && entry.commands.every(isClock) && !firings.texts.has(index)) {
+            if (isIdle && entry.commands.every(this.#canWait) && !firings.texts.has(index)) {
+              for (const each of entry.commands)
+                if (each.kind === 'observe') this.#leadIn.hold(each, entry.at);
               skipped = entry;
               continue;
             }
-            // B's leader is about to act, and its entries take their indexes from the entry before them.
-            if (skipped !== null && !isIdle) yield itemOf(skipped);
+            // If B's leader is about to act, its entries take their indexes from the entry before them.
+            if (skipped !== null && (!isIdle || this.#leadIn.dueAt < Infinity))
+              yield this.#withLeadIn(skipped);
             skipped = null;
             yield itemOf(entry);
             idleUntil = this.#sides.idleUntil();
@@ -105,26 +119,43 @@ export class QuickLog implements PartialLog {
       if (error instanceof DamagedSegment) return this.refute();
       throw error;
     }
-    if (skipped !== null) yield itemOf(skipped);
+    if (skipped !== null) yield this.#withLeadIn(skipped);
+  }
+
+  /** Whether a command needs no entry of its own. */
+  readonly #canWait = (command: Command): boolean =>
+    command.kind === 'observe'
+      ? command.names.length === 0 &&
+        command.replaces !== true &&
+        command.ids.every((id) => this.#modes[id] === LEAD_IN)
+      : isClock(command);
+
+  /** Returns the last skipped entry, with all readings that were held back. */
+  #withLeadIn(skipped: PartialEntry): PartialItem {
+    const commands = [...skipped.commands.filter(isClock), ...this.#leadIn.release()];
+    return itemOf({ ...skipped, commands });
   }
 
   /** Decides which series are left out of the segment with this number. Call it when all earlier segments are folded. */
   #select(number: number): void {
     const { partial, excerpts, survey } = this.#quiet;
-    const isLeftOut = this.#isLeftOut;
+    const modes = this.#modes;
     const views = this.#sides.views();
     // Only a series that was folded in the last segment can have begun a breach.
     for (const id of partial) {
-      if (isLeftOut[id] === 1) continue;
+      if (modes[id] === LEFT_OUT) continue;
       const name = views[0] && rowAt(views[0].state.series, id);
-      if (name === undefined || !views.some((view) => hasBreach(view, name))) isLeftOut[id] = 1;
+      const isInBreach = name !== undefined && views.some((view) => hasBreach(view, name));
+      modes[id] = isInBreach ? FOLDED : LEFT_OUT;
     }
-    const select = (name: string): void => void (isLeftOut[survey.ids.get(name) ?? -1] = 0);
+    const select = (name: string): void => void (modes[survey.ids.get(name) ?? -1] = FOLDED);
     for (const { state } of views)
       for (const [, { labels }] of entries(state.alerts)) select(labelValue(labels, 'series'));
     for (const name of survey.segments[number]?.names ?? []) select(name);
-    for (const { first, id, last } of excerpts)
-      if (first <= number && number <= last) isLeftOut[id] = 0;
+    for (const { first, id, last, leadInUntil = 0 } of excerpts) {
+      if (number < first || number > last || modes[id] === FOLDED) continue;
+      modes[id] = number > first && number < leadInUntil ? LEAD_IN : FOLDED;
+    }
   }
 
   /** Takes the readings of quiet series out of a whole entry. The entries of a segment by series come without them. */
@@ -135,7 +166,7 @@ export class QuickLog implements PartialLog {
       if (command.kind !== 'observe') return command;
       const kept: number[] = [];
       for (let i = 0; i < command.ids.length; i++)
-        if (this.#isLeftOut[command.ids[i] as number] !== 1) kept.push(i);
+        if (this.#modes[command.ids[i] as number] !== LEFT_OUT) kept.push(i);
       if (kept.length + command.names.length === 0) return [];
       const ids = Int32Array.from(kept, (i) => command.ids[i] as number);
       const values = Float64Array.from(kept, (i) => command.values[i] as number);
