@@ -50,7 +50,12 @@ export function folderBytes(folder: string): number {
   return sizes.reduce((sum, size) => sum + size, 0);
 }
 
-/** Returns the bytes that a process has written to disks so far, as Linux counts them: in whole pages. */
+/**
+ * Returns the bytes that a process has written to disks so far, as Linux counts them: in whole pages. A temporary file that
+ * was deleted before it reached the disk does not count.
+ */
 export function writtenBytes({ pid }: ChildProcess): number {
-  return Number(/^write_bytes: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, 'utf8'))?.[1]);
+  const io = readFileSync(`/proc/${pid}/io`, 'utf8');
+  const field = (name: string): number => Number(new RegExp(`^${name}: (\\d+)`, 'm').exec(io)?.[1]);
+  return field('write_bytes') - field('cancelled_write_bytes');
 }
