@@ -15,9 +15,8 @@ const APPLIED = 'route: {receiver: team, group_wait: 5s}\nreceivers: [{name: tea
 async function onDisk(text: string) {
   const file = path.join(await temporaryFolder(), 'tocsin.yml');
   await writeFile(file, text);
-  const time = { ms: 0 };
-  const clock = { now: () => time.ms, monotonicMs: () => time.ms, after: () => () => undefined };
-  return { file, time, disk: new FileOnDisk(file, clock, new ConfigThread(null, clock)) };
+  const clock = { now: () => 0, monotonicMs: () => 0, after: () => () => undefined };
+  return { file, disk: new FileOnDisk(file, clock, new ConfigThread(null, clock)) };
 }
 
 test.for([
@@ -34,14 +33,12 @@ test.for([
   expect(await (await onDisk(text)).disk.differenceTo(APPLIED)).toBe(difference);
 });
 
-test('the file is read again after a second, or at once after a reload', async () => {
-  const { disk, file, time } = await onDisk(APPLIED);
+test('an edit and a reload show at once', async () => {
+  const { disk, file } = await onDisk(APPLIED);
   expect(await disk.differenceTo(APPLIED)).toBeUndefined();
   expect(await disk.differenceTo(APPLIED.replace('5s', '6s'))).toBe('differs');
   expect(await disk.differenceTo(APPLIED)).toBeUndefined();
   await rm(file);
-  expect(await disk.differenceTo(APPLIED)).toBeUndefined();
-  time.ms += 1_000;
   expect(await disk.differenceTo(APPLIED)).toBe('unreadable');
 });
 

@@ -1,7 +1,7 @@
 /**
  * Compares the configuration file on disk with the configuration that the cluster has applied, for the status.
  *
- * However often it is asked, it reads the file at most once a second. It parses the two texts only if they differ, and only
+ * Requests that overlap share one read of the file. It parses the two texts only if they differ, and only
  * once. Comments, layout and the order of keys are no difference. Templates and rule files are not compared.
  */
 
@@ -10,8 +10,6 @@ import { readConfigText } from '#config/files/file.ts';
 import type { FileDifference } from '../../http/modules.ts';
 import type { ConfigThread } from './config-thread.ts';
 
-/** How long an answer is reused. */
-const REUSED_MS = 1_000;
 /** How long a caller waits for a slow disk or a long file, before it gets the previous answer. */
 const WAIT_MS = 1_000;
 
@@ -19,9 +17,7 @@ export class FileOnDisk {
   readonly #file: string;
   readonly #clock: Clock;
   readonly #thread: Pick<ConfigThread, 'ask'>;
-  #last:
-    | { readonly applied: string; readonly at: number; readonly difference?: FileDifference }
-    | undefined;
+  #last: { readonly applied: string; readonly difference?: FileDifference } | undefined;
   /** The last two texts that were parsed, and whether they have the same settings. */
   #parsed = { text: '', applied: '', isSame: true };
   /** Settles when the running comparison ends, or when it has taken {@link WAIT_MS}. */
@@ -35,9 +31,7 @@ export class FileOnDisk {
 
   /** `applied` is the text of the applied configuration. Returns undefined if no difference is known. */
   async differenceTo(applied: string): Promise<FileDifference | undefined> {
-    const isFresh =
-      this.#last?.applied === applied && this.#clock.monotonicMs() < this.#last.at + REUSED_MS;
-    if (!isFresh) await (this.#running ??= this.#begin(applied));
+    await (this.#running ??= this.#begin(applied));
     return this.#last?.applied === applied ? this.#last.difference : undefined;
   }
 
@@ -45,7 +39,7 @@ export class FileOnDisk {
     return new Promise((resolve) => {
       const cancel = this.#clock.after(WAIT_MS, resolve);
       void this.#compare(applied).then((difference) => {
-        this.#last = { applied, at: this.#clock.monotonicMs(), ...(difference && { difference }) };
+        this.#last = { applied, ...(difference && { difference }) };
         this.#running = undefined;
         cancel();
         resolve();
