@@ -108,7 +108,7 @@ describe('after an incident', { timeout: 120_000 }, () => {
       ['replay', dataDir],
       ['replay', dataDir, '--against', dataDir],
       ['report', dataDir, '--what-if'],
-      ['what-if', dataDir, '--config', config],
+      ['what-if', dataDir, '--config', `${config}@3`],
       ['verify', dataDir],
       ['config', 'log', dataDir],
       ['snapshot', 'ls', dataDir],
