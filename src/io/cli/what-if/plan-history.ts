@@ -103,9 +103,10 @@ export async function replayOf(
     isYoung ? present.configuredAt : Math.max(asked, run.replay.knownAt),
   );
   const [from = '', to = ''] = [first, last].map((at) => timeText(recording.clock.wallTimeOf(at)));
-  const newIncidents = differences
-    .newIncidents()
-    .map((each) => ({ ...each, at: timeText(recording.clock.wallTimeOf(each.at)) }));
+  const newIncidents = differences.newIncidents.map((each) => ({
+    ...each,
+    at: timeText(recording.clock.wallTimeOf(each.at)),
+  }));
   return {
     history: {
       from,

@@ -62,8 +62,8 @@ export interface Differences extends Losses {
   readonly receivers: readonly ReceiverCounts[];
   /** The messages that notified a person of a firing alert. */
   readonly paged: Sides<readonly WhatIfMessage[]>;
-  /** Returns the incidents that wake somebody only in B. */
-  readonly newIncidents: () => Losses['lostIncidents'];
+  /** The incidents that wake somebody only in B. */
+  readonly newIncidents: Losses['lostIncidents'];
   readonly same: number;
   /** The number of messages near the end of the log that one side may still send. */
   readonly undecided: number;
@@ -162,15 +162,13 @@ export function differencesOf(
       b,
       scope,
     );
+  // What wakes somebody only in B is what would be lost by going from B to A.
+  const relabelled = new Map(scope.relabelled?.entries().map(([key, keyInB]) => [keyInB, key]));
+  const ofB = differences.flatMap((each) => each.b ?? []);
   return {
     receivers: [...counts.values()],
     paged,
-    newIncidents: () => {
-      // What wakes somebody only in B is what would be lost by going from B to A.
-      const relabelled = new Map(scope.relabelled?.entries().map(([key, keyInB]) => [keyInB, key]));
-      const ofB = differences.flatMap((each) => each.b ?? []);
-      return lossesOf(ofB, a, { relabelled }).lostIncidents.filter(({ hasWoken }) => hasWoken);
-    },
+    newIncidents: lossesOf(ofB, a, { relabelled }).lostIncidents.filter(({ hasWoken }) => hasWoken),
     same,
     undecided,
     overdue,
