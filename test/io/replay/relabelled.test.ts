@@ -66,5 +66,5 @@ test.for([
 
   const { code, talk } = await ask(whatIfCommand, folder, '--set', 'route.group_wait=0s');
 
-  expect(code, talk).toBe(0);
+  expect({ code, talk }).toMatchObject({ code: 0 });
 });

@@ -226,7 +226,7 @@ it(
     await expect
       .poll(() => second.get('api/v2/alerts?filter=severity=critical'))
       .toHaveProperty('length', 2);
-    expect(await readdir(folder)).toEqual(['.tocsin']);
+    expect(await readdir(folder)).toEqual(['.tocsin', 'new.yml']);
     expect(await readdir(path.join(folder, '.tocsin'))).toEqual(['sample', 'sample.log']);
   },
 );
