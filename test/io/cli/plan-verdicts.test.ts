@@ -132,6 +132,24 @@ test.for(['for: 2m', 'for: 0s'])('a renamed check with %s loses no page', async 
   expect(plan).toMatchObject({ code: 0, history: { lostIncidents: [] } });
 });
 
+test.for(['above: 90', "value: 'avg(series, 1m)', above: 90"])(
+  'a renamed check with a longer for loses no page while its values change: %s',
+  async (condition) => {
+    const site = edited(SITE, ['above: 90', condition]);
+    const scenario = scenarioWith(site);
+    for (let i = 0; i < 60; i++) {
+      const value = i >= 10 && i < 40 ? 92 + i / 10 : 20;
+      scenario.wait('15s').readings({ 'servers.a.cpu': value });
+    }
+    const file = edited(site, ['HighCpu', 'CpuHigh'], ['for: 1m', 'for: 2m']);
+
+    const plan = await planOf(await recorded(scenario), file);
+
+    expect(plan).toMatchObject({ code: 0, history: { lostIncidents: [], newIncidents: [] } });
+    expect(plan.history?.differences).toBeGreaterThan(0);
+  },
+);
+
 describe('an error', () => {
   /** Asks a mock on loopback that answers with `status`, or that hangs up if `status` is null. */
   async function askMock(status: number | null, ...flags: readonly string[]) {

@@ -10,6 +10,8 @@ import { pendingChangeOf } from '../../checks/pending-changes.ts';
 export interface WaitingBreach {
   /** When the breach began, in epoch milliseconds. */
   readonly since: number;
+  /** The value that began the breach. Undefined if the fold has not seen the breach begin. */
+  readonly value?: number | null | undefined;
   /** The time without a leader since the breach began. It does not count towards `for`. */
   pausedMs: number;
   /** When the alert was deferred; null while it is pending. */
@@ -46,7 +48,9 @@ export class Breaches {
     const isPending = change.kind === 'alertPending';
     this.#waiting.set(
       key,
-      isPending ? began : { ...(this.#waiting.get(key) ?? began), deferredAt: at },
+      isPending
+        ? { ...began, value: change.value }
+        : { ...(this.#waiting.get(key) ?? began), deferredAt: at },
     );
     return undefined;
   }

@@ -63,7 +63,9 @@ export class Relabelled {
     if (transition.kind === 'resolved') this.#forget(side, transition.fingerprint);
     if (transition.kind !== 'firing' || transition.check === null) return;
     const { fingerprint, labels, startsAt, value } = transition;
-    const breach = `${pending?.since ?? startsAt} ${value} ${labelValue(labels, 'series')}`;
+    // The value of a firing is the newest value, and so depends on `for`.
+    const began = `${pending?.since ?? startsAt} ${pending?.value ?? value}`;
+    const breach = `${began} ${labelValue(labels, 'series')}`;
     const other = side === 'a' ? 'b' : 'a';
     this.#changed.add(breach);
     if (this.#breachOf[other].has(fingerprint)) return this.#forget(other, fingerprint);
