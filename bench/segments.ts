@@ -34,16 +34,20 @@ type Times = Readonly<Record<'firstAt' | 'openAt' | 'lastAt', number>>;
 
 interface Row {
   readonly what: string;
+  /** A gain over the last release that is still owed. Without it, the guard against regressions applies. */
+  readonly target?: number;
   readonly measure: (main: string, directory: string, times: Times) => Promise<Run> | Run;
 }
 
 const ROWS: readonly Row[] = [
   {
     what: 'log --series',
+    target: 0.52,
     measure: (main, directory) => withoutStart(main, 'log', directory, '--series', ONE_SERIES),
   },
   {
     what: 'a first plot',
+    target: 0.69,
     measure: (main, directory, { firstAt, lastAt }) =>
       firstPlot(
         main,
@@ -143,7 +147,7 @@ async function compare(row: Row, { bySeries }: Directories, times: Times): Promi
   }
   const isSame = runs.every(([ours, theirs]) => ours.answer === theirs.answer);
   report(
-    { against, target: REGRESSION_MAX, what: `${what}, processor seconds` },
+    { against, target: row.target ?? REGRESSION_MAX, what: `${what}, processor seconds` },
     { ...mediansOf(runs, 'seconds'), isSame },
   );
   if (runs[0]?.[0].elapsedSeconds === undefined) return;

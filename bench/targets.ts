@@ -75,6 +75,8 @@ for (const { ratio, target, what } of whatIfs.filter((line) => line.ratio !== un
 row('alert ls, to the last release', release['clientRatio'], 0.45);
 row('the start of a node, to the last release', release['startRatio'], 0.6);
 row('a reload of 1,000 receivers, to the last release', release['reloadRatio'], 0.6);
+row('the ordinary load on three members: syncs a second', ours?.syncsPerSecond, 15);
+row('  GB written a day', ours?.gbWrittenPerDay, 12);
 row('bytes written at the size limit, to below it', limit && limit.atLimit / limit.below, 2);
 row('bytes of log for a new alert', bytes?.new, 750);
 row('bytes of log for a refresh', bytes?.refreshed, 40);
@@ -94,6 +96,7 @@ for (const [what, ratio] of Object.entries({
   '  bytes written': costRatio('gbWrittenPerDay'),
   'a flood of plain readings: processor time': release['cpuRatio'],
   'new alerts: time': 1 / (release['freshRatio'] ?? NaN),
+  'refreshed alerts: time': 1 / (release['refreshedRatio'] ?? NaN),
   'a storm of groups: processor time': release['stormRatio'],
   'a failover: time': release['failoverRatio'],
 })) {
