@@ -92,7 +92,7 @@ describe('only the edits count', () => {
     expect(await whatIf('--config', `${file}@2026-01-05T00:00:30Z`)).toBe(1);
   });
 
-  test('what-if keeps the edits of --config beside those of --set', async () => {
+  test('what-if keeps the edits of --config beside the edits of --set', async () => {
     const flags = [
       '--config',
       await written(TYPO),

@@ -85,7 +85,7 @@ export function whatIfOptions(): readonly Option[] {
     ).choices(['all']),
     new Option(
       '--fail-if-lost',
-      'exit with 1 only if an alert that was notified would reach nobody, or one that woke somebody would wake nobody, and not for every difference',
+      'exit with 1 only if an alert that was notified would reach nobody, or an alert that woke somebody would wake nobody, and not for every difference',
     ),
     allSeriesOption(),
   ];

@@ -42,7 +42,7 @@ export type RequestedChange =
       readonly text: string;
     }
   /**
-   * Create those of these definitions that do not exist when B begins. If B begins without a configuration, they are
+   * Create each of these definitions that does not exist when B begins. If B begins without a configuration, all are
    * created at the time `from`.
    */
   | {

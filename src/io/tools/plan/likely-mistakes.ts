@@ -302,7 +302,7 @@ class Words {
     return values.values().some((value) => matches(matcher, value) === (matcher.op === '=~'));
   }
 
-  /** Describes the name or the value if it is not in use, but almost the same as one that is. */
+  /** Describes a name or a value that is not in use, but is almost the same as a name or a value in use. */
   typoIn(name: string, value: string): { readonly what: string; readonly hint: string } | null {
     const values = this.#values.get(name);
     if (values?.has(value) === true) return null;
