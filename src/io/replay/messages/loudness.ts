@@ -57,7 +57,7 @@ function inPlaceOfPage(ofChannel: number): Loudness {
   return ofChannel === LOUDNESS.informs ? LOUDNESS.mayWake : LOUDNESS.wakes;
 }
 
-function loudnessOfChannel({ sendAcknowledged, type }: Integration): Loudness {
+export function loudnessOfChannel({ sendAcknowledged, type }: Integration): Loudness {
   if (channelTraits(type)?.isPager) return LOUDNESS.wakes;
   const informs = INFORMING_TYPES.includes(type) || isChatChannel(type, sendAcknowledged === true);
   return informs ? LOUDNESS.informs : LOUDNESS.mayWake;
