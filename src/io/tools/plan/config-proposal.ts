@@ -1,7 +1,6 @@
 /** Predicts a reload of a configuration file. It folds the file into a copy of the state, and asks the code that a reload asks. */
 
 import { listText } from '#base/lib/text/message-words.ts';
-import type { Fields } from '#base/schema/tree.ts';
 import type { ApplyConfig } from '#commands/config/config.ts';
 import { sectionsOf, textOf } from '#config/config-difference.ts';
 import {
@@ -23,14 +22,13 @@ import { refusalWithoutMemory } from '#daemon/node/admission/reloads.ts';
 import { Projection } from '#fold/projection.ts';
 import { changesBetween } from '#replay/timeline/configuration-changes.ts';
 import { ChangeRefused } from '#replay/what-if/changes.ts';
-import { withIntakeKeysOf } from '#replay/what-if/second-fold/intakes.ts';
 import { fileCommandOf } from '#state/config/lists.ts';
 import { configOf } from '#state/match/routing.ts';
 import { runToCompletion } from '#state/store/interruptible.ts';
 import { editLines } from './edit-lines.ts';
-import { FileEdits, MISFIT, withSections } from './file-edits.ts';
+import { FileEdits, MISFIT } from './file-edits.ts';
 import { NO_PROPOSAL, type Present, type Proposal } from './proposal.ts';
-import { redactedSections, withSecretsInForce } from './secrets-in-force.ts';
+import { withKeysOf, withSecretsOf } from './secrets-in-force.ts';
 import { shardingFileFor, uncheckedOnShards } from './shared-file.ts';
 
 /** A file, and where it and its templates and rule files are read from. */
@@ -162,30 +160,8 @@ function withFilesOf({ command, templates: patterns }: Valid, inForce: ApplyConf
   );
 }
 
-/** Returns a file of the client with the secrets of `inForce`. The client's hashes of the keys in files are dropped too. */
-function withSecretsOf(sent: ApplyConfig, inForce: ApplyConfig): ApplyConfig {
-  const [own, known] = [sectionsOf(sent.source), sectionsOf(inForce.source)];
-  const sections = withSecretsInForce(
-    [own, redactedSections(own)],
-    [known, redactedSections(known)],
-  );
-  const withoutKeys = { ...sent, config: { ...sent.config, intakes: [] } };
-  return withKeysOf(withSections(withoutKeys, sections as Fields) ?? sent, inForce);
-}
-
 function globalTextOf({ source }: ApplyConfig): string {
   return textOf(sectionsOf(source)['global']);
-}
-
-/** Gives each heartbeat and intake whose `key_file` was not read the key that it has now. */
-function withKeysOf(command: ApplyConfig, { config: inForce }: ApplyConfig): ApplyConfig {
-  const keys = new Map(inForce.heartbeats?.map(({ keyHash, name }) => [name, keyHash]));
-  const heartbeats = command.config.heartbeats?.map((each) => ({
-    ...each,
-    keyHash: each.keyHash || (keys.get(each.name) ?? ''),
-  }));
-  const config = withIntakeKeysOf(command.config, inForce);
-  return { ...command, config: { ...config, ...(heartbeats && { heartbeats }) } };
 }
 
 /** Describes the edits of templates and rule files. */

@@ -7,16 +7,41 @@
 
 import { asObject } from '#base/schema/fields.ts';
 import { isFields, Scalar, type Fields } from '#base/schema/tree.ts';
+import type { ApplyConfig } from '#commands/config/config.ts';
 import { sectionsOf, textOf } from '#config/config-difference.ts';
 import { yamlText } from '#config/definitions/yaml-text.ts';
 import { idsOf, isListOfMaps } from '#config/rebase.ts';
 import { redactSecrets, SECRET } from '#config/redact.ts';
+import { withIntakeKeysOf } from '#replay/what-if/second-fold/intakes.ts';
+import { withSections } from './file-edits.ts';
 
 /** Parsed YAML or plain JSON, and the same value with its secrets masked. */
 type Masked = readonly [value: unknown, masked: unknown];
 
 /** Stands for the ntfy topic of a new channel. The warning about moved topics would otherwise compare that topic. */
 const NEW_TOPIC = 'topic-of-a-new-channel';
+
+/** Returns a file of the client with the secrets of `inForce`. The client's hashes of the keys in files are dropped too. */
+export function withSecretsOf(sent: ApplyConfig, inForce: ApplyConfig): ApplyConfig {
+  const [own, known] = [sectionsOf(sent.source), sectionsOf(inForce.source)];
+  const sections = withSecretsInForce(
+    [own, redactedSections(own)],
+    [known, redactedSections(known)],
+  );
+  const withoutKeys = { ...sent, config: { ...sent.config, intakes: [] } };
+  return withKeysOf(withSections(withoutKeys, sections as Fields) ?? sent, inForce);
+}
+
+/** Gives each heartbeat and intake whose `key_file` was not read the key that it has now. */
+export function withKeysOf(command: ApplyConfig, { config: inForce }: ApplyConfig): ApplyConfig {
+  const keys = new Map(inForce.heartbeats?.map(({ keyHash, name }) => [name, keyHash]));
+  const heartbeats = command.config.heartbeats?.map((each) => ({
+    ...each,
+    keyHash: each.keyHash || (keys.get(each.name) ?? ''),
+  }));
+  const config = withIntakeKeysOf(command.config, inForce);
+  return { ...command, config: { ...config, ...(heartbeats && { heartbeats }) } };
+}
 
 export function redactedSections(sections: Fields): Fields {
   return sectionsOf(redactSecrets(yamlText(sections)));
