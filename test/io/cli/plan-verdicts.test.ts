@@ -150,6 +150,41 @@ test.for(['above: 90', "value: 'avg(series, 1m)', above: 90"])(
   },
 );
 
+describe('a check that is renamed while its condition changes', () => {
+  const planWith = async (condition: string, ...edits: readonly (readonly [string, string])[]) => {
+    const site = edited(SITE, ["series: 'servers.*.cpu', above: 90", condition]);
+    const scenario = scenarioWith(site);
+    for (let i = 0; i < 80; i++) {
+      const value = i >= 10 && i < 60 ? Math.min(99, 80 + i / 2) : 20;
+      scenario.wait('15s').readings({ 'servers.a.cpu': value, 'servers.b.cpu': 20 });
+    }
+    return planOf(await recorded(scenario), edited(site, ['HighCpu', 'CpuHigh'], ...edits));
+  };
+  const PLAIN = "series: 'servers.*.cpu', above: 90";
+  const WINDOW = "series: 'servers.*.cpu', value: 'avg(series, 1m)', above: 90";
+  const CAPTURE = "series: {cpu: 'servers.<host>.cpu'}, value: 'avg(cpu, 1m)', above: 90";
+
+  test.for([
+    [PLAIN, 'above: 90', 'above: 93'],
+    [PLAIN, 'above: 90', 'above: 86'],
+    [PLAIN, PLAIN, WINDOW],
+    [WINDOW, 'series, 1m', 'series, 3m'],
+    [CAPTURE, 'above: 90', 'above: 93'],
+  ] as const)('loses no page that it still sends: %j', async ([condition, from, to]) => {
+    const plan = await planWith(condition, [from, to]);
+
+    expect(plan).toMatchObject({ code: 0, history: { lostIncidents: [], newIncidents: [] } });
+    expect(plan.history.differences).toBeGreaterThan(0);
+  });
+
+  test.for([
+    ['above: 90', 'above: 100'],
+    [PLAIN, "series: 'servers.b.cpu', above: 10"],
+  ] as const)('loses the page that it no longer sends: %j', async (edit) => {
+    expect((await planWith(PLAIN, edit)).history.lostIncidents).toHaveLength(1);
+  });
+});
+
 describe('an error', () => {
   /** Asks a mock on loopback that answers with `status`, or that hangs up if `status` is null. */
   async function askMock(status: number | null, ...flags: readonly string[]) {

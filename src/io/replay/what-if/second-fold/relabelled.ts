@@ -1,10 +1,15 @@
 /**
  * Finds the alerts that the second fold (B) has under other labels than the record (A), because an edit has renamed their
- * check or changed its labels. Two alerts are the same if the same reading of a series begins the breach of both, and the
- * other side has neither. An alert that already fires when B applies the edit is the same as its successor.
+ * check or changed its labels. Two alerts that the other side lacks are the same in these cases:
+ * - The same reading of a series begins the breach of both.
+ * - Both fire at the same time, with the same severity and about the same subject, and each comes from a check that the
+ *   other side lacks. This finds a renamed check that also has a new threshold or window.
+ *
+ * An alert that already fires when B applies the edit is the same as its successor.
  */
 
-import { labelValue } from '#commands/labels.ts';
+import { labelPairs, labelsText, labelValue } from '#commands/labels.ts';
+import { checksByName, inputsOf } from '#fold/sources/conditions/check-census.ts';
 import type { State } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
 import type { Transition } from '#state/transitions.ts';
@@ -13,65 +18,55 @@ import { Breaches } from '../results/breaches.ts';
 /** The most relabelled alerts in one what-if. Further alerts count as lost in A, and as new in B. */
 const RELABELLED_MAX = 1_000_000;
 
-/** The firing alerts of one breach that only one side has so far, by fingerprint. */
-type Unpaired = Readonly<Record<'a' | 'b', Set<string>>>;
+type Side = 'a' | 'b';
+type Firing = Extract<Transition, { readonly kind: 'firing' }>;
 
 export class Relabelled {
   /** For a fingerprint of A, the fingerprint in B. */
   readonly inB = new Map<string, string>();
-  readonly #unpaired = new Map<string, Unpaired>();
-  /** The keys of `#unpaired`, by the fingerprints of each side. */
-  readonly #breachOf = { a: new Map<string, string>(), b: new Map<string, string>() };
+  readonly #byBreach = new Unpaired();
+  readonly #bySubject = new Unpaired();
   /** When the pending alerts of each side began to breach. With another `for`, the sides fire at different times. */
   readonly #pending = { a: new Breaches(), b: new Breaches() };
-  readonly #changed = new Set<string>();
   /** The alerts that B's latest entry has replaced by a successor. */
   readonly #justReplaced = new Set<string>();
 
   /** Call this after B has folded the same entry. */
-  takeA(at: number, transitions: readonly Transition[]): void {
+  takeA(at: number, transitions: readonly Transition[], states: Record<Side, State>): void {
     for (const transition of transitions) {
-      this.#take('a', at, transition);
+      this.#take('a', at, transition, states);
       // A recorded edit ends the alert on both sides, so its labels do not differ between them.
       if (transition.kind === 'resolved' && this.#justReplaced.has(transition.fingerprint))
         this.inB.delete(transition.fingerprint);
     }
-    for (const breach of this.#changed) {
-      const { a, b } = this.#unpaired.get(breach) ?? {};
-      if (a === undefined || a.size !== b?.size) continue;
-      // Both sides evaluate the instances of a check in the same order.
-      const keysInB = [...b];
-      for (const [i, key] of [...a].entries()) this.#pair(key, keysInB[i] as string);
-    }
-    this.#changed.clear();
+    for (const [key, keyInB] of this.#byBreach.takePairs()) this.#pair(key, keyInB);
+    for (const [key, keyInB] of this.#bySubject.takePairs()) this.#pair(key, keyInB);
   }
 
-  takeB(at: number, transitions: readonly Transition[], after: State): void {
+  takeB(at: number, transitions: readonly Transition[], states: Record<Side, State>): void {
     this.#justReplaced.clear();
     for (const transition of transitions) {
-      this.#take('b', at, transition);
+      this.#take('b', at, transition, states);
       if (transition.kind !== 'resolved') continue;
-      const [successor, other] = get(after.alerts, transition.fingerprint)?.replacedBy ?? [];
+      const [successor, other] = get(states.b.alerts, transition.fingerprint)?.replacedBy ?? [];
       if (successor === undefined || other !== undefined) continue;
       this.#pair(transition.fingerprint, successor);
       this.#justReplaced.add(transition.fingerprint);
     }
   }
 
-  #take(side: 'a' | 'b', at: number, transition: Transition): void {
+  #take(side: Side, at: number, transition: Transition, states: Record<Side, State>): void {
     const pending = this.#pending[side].take(at, transition);
     if (transition.kind === 'resolved') this.#forget(side, transition.fingerprint);
     if (transition.kind !== 'firing' || transition.check === null) return;
     const { fingerprint, labels, startsAt, value } = transition;
+    const other = side === 'a' ? 'b' : 'a';
+    if (this.#byBreach.has(other, fingerprint)) return this.#forget(other, fingerprint);
     // The value of a firing is the newest value, and so depends on `for`.
     const began = `${pending?.since ?? startsAt} ${pending?.value ?? value}`;
-    const breach = `${began} ${labelValue(labels, 'series')}`;
-    const other = side === 'a' ? 'b' : 'a';
-    this.#changed.add(breach);
-    if (this.#breachOf[other].has(fingerprint)) return this.#forget(other, fingerprint);
-    this.#breachOf[side].set(fingerprint, breach);
-    const unpaired = this.#unpaired.getOrInsert(breach, { a: new Set(), b: new Set() });
-    unpaired[side].add(fingerprint);
+    this.#byBreach.add(side, fingerprint, `${began} ${labelValue(labels, 'series')}`);
+    const subject = subjectOf(transition, states[side], states[other]);
+    if (subject !== null) this.#bySubject.add(side, fingerprint, subject);
   }
 
   #pair(key: string, keyInB: string): void {
@@ -80,12 +75,71 @@ export class Relabelled {
     this.#forget('b', keyInB);
   }
 
-  #forget(side: 'a' | 'b', fingerprint: string): void {
-    const breach = this.#breachOf[side].get(fingerprint);
-    if (breach === undefined) return;
-    this.#breachOf[side].delete(fingerprint);
-    const unpaired = this.#unpaired.get(breach) as Unpaired;
-    unpaired[side].delete(fingerprint);
-    if (unpaired.a.size + unpaired.b.size === 0) this.#unpaired.delete(breach);
+  #forget(side: Side, fingerprint: string): void {
+    this.#byBreach.delete(side, fingerprint);
+    this.#bySubject.delete(side, fingerprint);
+  }
+}
+
+/**
+ * Returns the severity of an alert and what the alert is about: its series, or else the patterns and captures of its check.
+ * Returns null if the other side has a check with the same name and labels.
+ */
+function subjectOf({ check: name, labels }: Firing, own: State, other: State): string | null {
+  const [named = [], namedInOther = []] = [own, other].map((each) =>
+    checksByName(each).get(name ?? ''),
+  );
+  const compiled = named.find(({ check }) =>
+    labelPairs(check.labels).every(([key, value]) => labelValue(labels, key) === value),
+  );
+  if (compiled === undefined) return null;
+  const ofCheck = compiled.check.labels;
+  if (namedInOther.some(({ check }) => labelsText(check.labels) === labelsText(ofCheck)))
+    return null;
+  const captures = labelPairs(labels).filter(([key]) => labelValue(ofCheck, key) === '');
+  const patterns = inputsOf(compiled).map(({ pattern }) => pattern);
+  const about = labelValue(labels, 'series') || [patterns, captures];
+  return JSON.stringify([labelValue(labels, 'severity'), about]);
+}
+
+/** The firing alerts that only one side has so far. Alerts with the same key may be the same alert. */
+class Unpaired {
+  readonly #byKey = new Map<string, Readonly<Record<Side, Set<string>>>>();
+  /** The keys, by the fingerprints of each side. */
+  readonly #keyOf = { a: new Map<string, string>(), b: new Map<string, string>() };
+  readonly #changedKeys = new Set<string>();
+
+  has(side: Side, fingerprint: string): boolean {
+    return this.#keyOf[side].has(fingerprint);
+  }
+
+  add(side: Side, fingerprint: string, key: string): void {
+    this.#changedKeys.add(key);
+    this.#keyOf[side].set(fingerprint, key);
+    this.#byKey.getOrInsert(key, { a: new Set(), b: new Set() })[side].add(fingerprint);
+  }
+
+  delete(side: Side, fingerprint: string): void {
+    const key = this.#keyOf[side].get(fingerprint);
+    const alerts = key === undefined ? undefined : this.#byKey.get(key);
+    if (key === undefined || alerts === undefined) return;
+    this.#changedKeys.add(key);
+    this.#keyOf[side].delete(fingerprint);
+    alerts[side].delete(fingerprint);
+    if (alerts.a.size + alerts.b.size === 0) this.#byKey.delete(key);
+  }
+
+  /** Pairs the alerts of each key that has changed since the last call, if both sides have equally many. */
+  takePairs(): readonly (readonly [inA: string, inB: string])[] {
+    if (this.#changedKeys.size === 0) return [];
+    const pairs = [...this.#changedKeys].flatMap((key) => {
+      const { a, b } = this.#byKey.get(key) ?? {};
+      if (a === undefined || a.size !== b?.size) return [];
+      // Both sides evaluate the instances of a check in the same order.
+      const inB = [...b];
+      return Array.from(a, (inA, i) => [inA, inB[i] as string] as const);
+    });
+    this.#changedKeys.clear();
+    return pairs;
   }
 }

@@ -212,7 +212,7 @@ export class SecondFold {
         this.#separate(transition.id);
     }
     this.#a = after;
-    this.relabelled.takeA(batch.at, transitions);
+    this.relabelled.takeA(batch.at, transitions, { a: after, b: this.state });
     this.#answers.takeA(batch.at, transitions);
     if (commands.some(({ kind }) => kind === 'observe')) this.#leader.noteReadings();
     if (first?.kind === 'lead') {
@@ -322,7 +322,7 @@ export class SecondFold {
       this.#ownEntries = 0;
     }
     const { state: after } = this;
-    this.relabelled.takeB(at, transitions, after);
+    this.relabelled.takeB(at, transitions, { a: this.#a, b: after });
     this.#answers.takeB(at, transitions);
     this.#modules.onEntry({ index, at, before, after, transitions, isRecorded });
   }
