@@ -404,8 +404,8 @@ describe('a file of definitions', () => {
 });
 
 describe('on a member', () => {
-  async function memberWith(scenario: Scenario) {
-    const node = { directory: await recorded(scenario), lastIndex: scenario.log.length };
+  async function memberWith(scenario: Scenario, snapshots: readonly number[] = []) {
+    const node = { directory: await recorded(scenario, snapshots), lastIndex: scenario.log.length };
     const send = async (body: unknown) =>
       (await runWhatIf(Buffer.from(JSON.stringify(body)), node)).text();
     const plan = async (...args: readonly string[]) =>
@@ -489,6 +489,48 @@ describe('on a member', () => {
       const [right, wrong] = [await answerTo('hunter2'), await answerTo('hunter3')];
 
       expect(right).toContain('"exit":0');
+      expect(right).toBe(wrong);
+    });
+
+    const RENAMES = ['--set', 'receivers.hook.name=pager', '--set', 'route.receiver=pager'];
+    const WHILE_FIRING = ['--from', '2026-01-05T00:12:00Z', '--warm-up', '0s'];
+
+    // With people in the file, a receiver is recognised by its URL, and only a new URL is notified again.
+    test.for([
+      ['--config', 'a.yml', ...WHILE_FIRING],
+      ['--config', 'a.yml@2026-01-05T00:12:00Z'],
+      [
+        ...RENAMES,
+        '--set',
+        `receivers.0.webhook_configs.0.url=${urlOf('hunter2')}`,
+        ...WHILE_FIRING,
+      ],
+      ['--set', `receivers.api.webhook_configs.0.url=${urlOf('api/hunter2')}`, ...WHILE_FIRING],
+    ])('in a what-if with %s %s', async (flags) => {
+      const hook = `{name: hook, webhook_configs: [{url: '${urlOf('hunter2')}'}]}`;
+      const site = `route: {receiver: hook}
+receivers: [${hook}]
+people: [{name: ana, webhook_configs: [{url: '${urlOf('ana')}'}]}]
+checks: [{name: HighCpu, series: 'servers.*.cpu', above: 90}]`;
+      const scenario = scenarioWith(site);
+      defined(scenario, 'receivers', 'api', { webhook_configs: [{ url: urlOf('api/hunter2') }] });
+      const check = { series: 'servers.*.cpu', above: 80, routes: [{ receiver: 'api' }] };
+      defined(scenario, 'checks', 'Busy', check).at('1:00').readings({ 'servers.a.cpu': 95 });
+      scenario.at('11:00').readings({ 'servers.a.cpu': 96 });
+      const snapshots = [scenario.log.length];
+      scenario.at('30:00').readings({ 'servers.a.cpu': 20 }).at('59:00').readings({ other: 1 });
+      const { send } = await memberWith(scenario, snapshots);
+      const answerTo = async (guess: string): Promise<string> => {
+        const args = ['what-if', ...flags.map((each) => each.replace('hunter2', guess))];
+        const files = [
+          { path: 'a.yml', text: site.replace('hunter2', guess).replaceAll(/\bhook\b/g, 'pager') },
+        ];
+        return (await send({ args, config: { files } })).replaceAll(guess, 'GUESS');
+      };
+
+      const [right, wrong] = [await answerTo('hunter2'), await answerTo('hunter3')];
+
+      expect(right).toMatch(/"exit":[01]/);
       expect(right).toBe(wrong);
     });
   });

@@ -14,7 +14,7 @@ import {
   refusedDefinition,
   type DefinitionContext,
 } from '#config/definitions/read.ts';
-import { shownDefinition } from '#config/definitions/written.ts';
+import { hiddenValue, shownDefinition } from '#config/definitions/written.ts';
 import { withEdit, type Edit } from '#config/edits.ts';
 import { parseYaml } from '#config/files/yaml.ts';
 import { readConfig } from '#config/read.ts';
@@ -25,6 +25,7 @@ import { ChangeRefused } from '#replay/what-if/changes.ts';
 import type { DefinitionEdit } from '#replay/what-if/definitions.ts';
 import type { AppliedConfig } from '#state/state.ts';
 import { isSameData } from '#state/store/collections.ts';
+import { withSecretsInForce, type Masked } from '#tools/plan/secrets-in-force.ts';
 import { withoutSecrets } from './edit-problems.ts';
 
 /**
@@ -65,7 +66,16 @@ export function withEditsInDefinition(
     throw new ChangeRefused(`with ${found.map((edit) => edit.text).join(', ')}: ${message}`);
   }
   for (const edit of found) used.add(edit);
-  return { ...put, definition: { ...read.definition, attachment: definition.attachment } };
+  const masked = (json: string): Masked => [JSON.parse(json), hiddenValue(kind, JSON.parse(json))];
+  const keptText = JSON.stringify(
+    withSecretsInForce(masked(read.definition.text), masked(definition.text)),
+  );
+  const kept =
+    keptText === read.definition.text
+      ? read
+      : readDefinition(kind, name, keptText, contextOf(applied.source));
+  const edited = (kept.ok ? kept : read).definition;
+  return { ...put, definition: { ...edited, attachment: definition.attachment } };
 }
 
 /** Returns the JSON of a definition with the edits applied, and the edits whose paths exist in it. */

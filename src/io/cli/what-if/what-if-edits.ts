@@ -1,6 +1,7 @@
 /** Parses `--set` and `--without` into edits. A what-if applies each edit to every configuration in its range. */
 
 import { bad, good, type Parsed } from '#base/lib/parsed.ts';
+import type { Fields } from '#base/schema/tree.ts';
 import {
   leftOutReceiver,
   type ApplyConfig,
@@ -17,6 +18,7 @@ import type { DefinitionEdit } from '#replay/what-if/definitions.ts';
 import { ruleSettingOf, withoutRule } from '#replay/what-if/rule-edits.ts';
 import { withIntakeKeysOf } from '#replay/what-if/second-fold/intakes.ts';
 import { withLists } from '#state/config/lists.ts';
+import { sectionsWithSecretsOf } from '#tools/plan/secrets-in-force.ts';
 import { allChecks } from '#views/conditions/check-of-alert.ts';
 import {
   withEditsInDefinition,
@@ -24,6 +26,9 @@ import {
   withoutInterval,
 } from './definition-edits.ts';
 import { withoutSecrets } from './edit-problems.ts';
+
+/** Edits of these sections skip the search for secrets, which takes a second in a large file. */
+const WITHOUT_SECRETS = new Set<unknown>(['route', 'checks', 'escalations']);
 
 export interface WantedEdit {
   readonly wanted: RequestedChange;
@@ -65,18 +70,24 @@ function withEdits(command: ApplyConfig, edits: readonly Edit[], applied: Set<Ed
   }
   const found = new Set<Edit>();
   const { externalUrl, origin, source } = command;
-  const readEdited = (text: string): ReadConfig =>
+  const readEdited = (
+    text: string,
+    finish = (edited: Fields, _given: Fields) => edited,
+  ): ReadConfig =>
     readConfig(text, {
       file: origin,
       externalUrl,
       isRecorded: true,
       isSimulated: true,
       prepare: (given) =>
-        edits.reduce((sections, edit) => {
-          const edited = withEdit(sections, edit);
-          if (edited !== null) found.add(edit);
-          return edited ?? sections;
-        }, given),
+        finish(
+          edits.reduce((sections, edit) => {
+            const edited = withEdit(sections, edit);
+            if (edited !== null) found.add(edit);
+            return edited ?? sections;
+          }, given),
+          given,
+        ),
     });
   const read = readEdited(source);
   if (found.size === 0) return command;
@@ -87,7 +98,10 @@ function withEdits(command: ApplyConfig, edits: readonly Edit[], applied: Set<Ed
     throw new ChangeRefused(`with ${texts}: ${problems.map(problemText).join('; ')}`);
   }
   for (const edit of found) applied.add(edit);
-  return withFilesOf(read.command, command);
+  if (edits.every(({ path }) => WITHOUT_SECRETS.has(path[0])))
+    return withFilesOf(read.command, command);
+  const kept = readEdited(source, sectionsWithSecretsOf);
+  return withFilesOf((kept.ok ? kept : read).command, command);
 }
 
 /** Adds to a configuration that was read from its text alone what `original` has read from other files. */

@@ -20,6 +20,7 @@ import { fileCommandOf } from '#state/config/lists.ts';
 import { entries } from '#state/store/table.ts';
 import { PageHashes } from '#storage/snapshots/root.ts';
 import { FileEdits } from '#tools/plan/file-edits.ts';
+import { withSecretsOf } from '#tools/plan/secrets-in-force.ts';
 import { durationFlag } from '../shared/flag-values.ts';
 import type { Format } from '../shared/render-table.ts';
 import { parseSettings, parseWithout, type WantedEdit } from './what-if-edits.ts';
@@ -137,9 +138,11 @@ export async function queryOf(
   if (flags.config !== undefined) {
     const file = await fileOf(recording, flags.config, clock, files);
     if (!file.ok) return file;
-    const base = file.value.from === null ? await fileInForce(recording, end) : null;
-    if (base !== null) fileEdits = new FileEdits(base, file.value.command);
-    wanted.push({ ...file.value, ...(fileEdits && { withEdits: fileEdits.applyTo }) });
+    const { command: sent, from } = file.value;
+    const inForce = await fileInForce(recording, from ?? end);
+    const command = inForce === null ? sent : withSecretsOf(sent, inForce);
+    if (inForce !== null && from === null) fileEdits = new FileEdits(inForce, command);
+    wanted.push({ ...file.value, command, ...(fileEdits && { withEdits: fileEdits.applyTo }) });
   }
   for (const text of flags.without ?? []) {
     const isEdit = !/^(config|silence):/.test(text);

@@ -1,6 +1,6 @@
 /**
- * Replaces the secrets of a proposal with the secrets that are in force at the same places. A plan that compared the two
- * would tell a client with only the scope `what-if` whether its guess of a secret is right.
+ * Replaces the secrets of a proposal with the secrets that are in force at the same places. A plan or what-if that
+ * compared the two would tell a client with only the scope `what-if` whether its guess of a secret is right.
  *
  * Never print the result, not even redacted: redaction masks every repetition of a secret, and so would mark a right guess.
  */
@@ -16,20 +16,16 @@ import { withIntakeKeysOf } from '#replay/what-if/second-fold/intakes.ts';
 import { withSections } from './file-edits.ts';
 
 /** Parsed YAML or plain JSON, and the same value with its secrets masked. */
-type Masked = readonly [value: unknown, masked: unknown];
+export type Masked = readonly [value: unknown, masked: unknown];
 
 /** Stands for the ntfy topic of a new channel. The warning about moved topics would otherwise compare that topic. */
 const NEW_TOPIC = 'topic-of-a-new-channel';
 
 /** Returns a file of the client with the secrets of `inForce`. The client's hashes of the keys in files are dropped too. */
 export function withSecretsOf(sent: ApplyConfig, inForce: ApplyConfig): ApplyConfig {
-  const [own, known] = [sectionsOf(sent.source), sectionsOf(inForce.source)];
-  const sections = withSecretsInForce(
-    [own, redactedSections(own)],
-    [known, redactedSections(known)],
-  );
+  const sections = sectionsWithSecretsOf(sectionsOf(sent.source), sectionsOf(inForce.source));
   const withoutKeys = { ...sent, config: { ...sent.config, intakes: [] } };
-  return withKeysOf(withSections(withoutKeys, sections as Fields) ?? sent, inForce);
+  return withKeysOf(withSections(withoutKeys, sections) ?? sent, inForce);
 }
 
 /** Gives each heartbeat and intake whose `key_file` was not read the key that it has now. */
@@ -41,6 +37,11 @@ export function withKeysOf(command: ApplyConfig, { config: inForce }: ApplyConfi
   }));
   const config = withIntakeKeysOf(command.config, inForce);
   return { ...command, config: { ...config, ...(heartbeats && { heartbeats }) } };
+}
+
+export function sectionsWithSecretsOf(own: Fields, inForce: Fields): Fields {
+  const masked = (sections: Fields): Masked => [sections, redactedSections(sections)];
+  return withSecretsInForce(masked(own), masked(inForce)) as Fields;
 }
 
 export function redactedSections(sections: Fields): Fields {
