@@ -210,7 +210,8 @@ async function printAnswer(
 async function failureOf([tool, ...flags]: readonly string[], terminals: Terminals): Promise<Fail> {
   if (tool !== 'plan') return (exit, message) => new Output(terminals.stderr).fail(exit, message);
   const { planFailure } = await import('../what-if/plan-print.ts');
-  return planFailure(terminals, / (?:-o ?|--output[ =])md /.test(` ${flags.join(' ')} `));
+  const { givenToPlan } = await import('../what-if/plan-options.ts');
+  return planFailure(terminals, givenToPlan(flags).output === 'md');
 }
 
 /** Parses the flags that say which node to ask, or their environment variables. */

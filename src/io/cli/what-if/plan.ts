@@ -3,7 +3,7 @@
  * the reload on a copy of the present state, and replays the recent history with the edits.
  */
 
-import { Command, Option } from 'commander';
+import { Command } from 'commander';
 import { EXIT, type ExitCode } from '#base/exit.ts';
 import { runInTurns } from '#base/lib/turns.ts';
 import { realClock } from '#daemon/app/process/system-ports.ts';
@@ -15,56 +15,24 @@ import type { PlanDocument } from '#service/api/plan.ts';
 import { firingAlertsOf } from '#tools/plan/firing-alerts.ts';
 import { likelyMistakes } from '#tools/plan/likely-mistakes.ts';
 import { newWarnings, type Present } from '#tools/plan/proposal.ts';
-import { POINT_HELP, rangeOf, zoneOption, type RangeFlags } from '../history/range-options.ts';
+import { POINT_HELP, rangeOf } from '../history/range-options.ts';
 import { Progress } from '../history/replay-progress.ts';
 import { CommandFailed } from '../shared/command-failed.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
-import { outputOption } from '../shared/render-table.ts';
 import { proposalOf } from './plan-files.ts';
 import { replayOf } from './plan-history.ts';
-import {
-  PLAN_FORMATS,
-  planFailure,
-  planLines,
-  withVerdict,
-  type PlanFormat,
-} from './plan-print.ts';
-import { allSeriesOption, ON_A_NODE_HELP } from './what-if-options.ts';
+import { withPlanOptions, type PlanFlags } from './plan-options.ts';
+import { planFailure, planLines, withVerdict } from './plan-print.ts';
+import { ON_A_NODE_HELP } from './what-if-options.ts';
 import { inWhatIf, spanOf } from './what-if-run.ts';
 
-interface Flags extends RangeFlags {
-  readonly base?: string;
-  readonly strict?: true;
-  readonly allSeries?: true;
-  readonly verbose?: true;
-  readonly output: PlanFormat;
-}
-
 export function planCommand(io: CommandIo): Command {
-  const command: Command = new Command('plan')
+  const command: Command = withPlanOptions(new Command('plan'))
     .argument('<data-dir>', 'data directory of a node; it is only read, so the node may be running')
     .argument('<file>', 'the new configuration file, or a file for tocsin definition apply')
-    .option(
-      '--base <file>',
-      'count only the edits since this version of the file (default: the configuration in force)',
-    )
-    .addOption(
-      new Option(
-        '--since, --from <point>',
-        'start of the replay (default: seven days before its end)',
-      ),
-    )
-    .addOption(
-      new Option('--until, --to <point>', 'end of the replay (default: the end of the log)'),
-    )
-    .option('--strict', 'also exit with 1 if the edits cause a new warning')
-    .option('--verbose', 'show every line, and not only what fits on one screen')
-    .addOption(allSeriesOption())
-    .addOption(outputOption(PLAN_FORMATS))
-    .addOption(zoneOption())
     .addHelpText('after', HELP);
-  return command.action(async (directory: string, file: string, flags: Flags) => {
+  return command.action(async (directory: string, file: string, flags: PlanFlags) => {
     const { range, remarks } = rangeOf(flags, command);
     await new Output(io.stderr).lines(remarks);
     const fail = planFailure(io, flags.output === 'md');
@@ -114,7 +82,7 @@ async function plan(
     file,
     flags,
     range,
-  }: { readonly file: string; readonly flags: Flags; readonly range: WrittenRange },
+  }: { readonly file: string; readonly flags: PlanFlags; readonly range: WrittenRange },
   terminals: Terminals,
 ): Promise<ExitCode> {
   const span = await spanOf(recording, range, new Output(terminals.stderr));

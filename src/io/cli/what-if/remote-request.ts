@@ -5,18 +5,19 @@ import { DISK } from '#config/files/file.ts';
 import { packConfig, type SentFiles } from '#config/files/sent-files.ts';
 import { problemText } from '#config/problems.ts';
 import { WHAT_IF_BYTES_MAX } from '#service/api/what-if-request.ts';
+import { givenToPlan } from './plan-options.ts';
 import { fileAndPoint } from './what-if-options.ts';
 
 /** Returns the body for a command line that begins with the name of the tool. */
 export async function whatIfRequest(args: readonly string[]): Promise<Parsed<object>> {
-  const isPlan = args[0] === 'plan';
-  const names = isPlan
-    ? { config: argumentOfPlan(args), base: valueOf('--base', args) }
+  const plan = args[0] === 'plan' ? givenToPlan(args.slice(1)) : null;
+  const names = plan
+    ? { config: plan.file, base: plan.base }
     : { config: valueOf('--config', args) };
   const body: Record<string, unknown> = { args };
   for (const [key, name] of Object.entries(names)) {
     if (name === undefined) continue;
-    const packed = await (isPlan
+    const packed = await (plan
       ? packForPlan(name, key === 'base' ? '--base' : 'tocsin plan')
       : packForWhatIf(name));
     if (!packed.ok) return packed;
@@ -45,12 +46,4 @@ export async function packForPlan(file: string, flag: string): Promise<Parsed<Se
 function valueOf(flag: string, args: readonly string[]): string | undefined {
   const i = args.findLastIndex((arg) => arg === flag || arg.startsWith(`${flag}=`));
   return args[i] === flag ? args[i + 1] : args[i]?.slice(flag.length + 1);
-}
-
-/** Returns the first word that is neither a flag of `tocsin plan` nor the value of such a flag. */
-function argumentOfPlan(args: readonly string[]): string | undefined {
-  const takesValue = /^(?:-o|--(?:output|base|from|since|to|until|tz))$/;
-  return args.find(
-    (arg, i) => i > 0 && !arg.startsWith('-') && !takesValue.test(args[i - 1] ?? ''),
-  );
 }
