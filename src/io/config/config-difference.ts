@@ -122,7 +122,7 @@ function textsIn(value: Value): string {
     .join(', ');
 }
 
-function nameOf(item: Value | undefined): string | null {
+export function nameOf(item: Value | undefined): string | null {
   const name: unknown = isFields(item) ? item['name'] : undefined;
   if (typeof name === 'string') return name;
   return name instanceof Scalar ? name.text : null;

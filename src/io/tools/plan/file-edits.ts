@@ -3,10 +3,10 @@
  * edits change, and not what else was edited in its range.
  */
 
-import { isFields, scalarText, type Fields, type Value } from '#base/schema/tree.ts';
+import type { Fields, Value } from '#base/schema/tree.ts';
 import type { ApplyConfig, Config } from '#commands/config/config.ts';
 import { DEFINITION_KINDS, KINDS } from '#commands/config/definitions.ts';
-import { sectionsOf } from '#config/config-difference.ts';
+import { nameOf, sectionsOf } from '#config/config-difference.ts';
 import { yamlText } from '#config/definitions/yaml-text.ts';
 import { readConfig } from '#config/read.ts';
 import { rebased } from '#config/rebase.ts';
@@ -95,7 +95,6 @@ export function withSections(recorded: ApplyConfig, sections: Fields): ApplyConf
  * name such an item in a file from before the item was added, and an unused item changes no notification.
  */
 export function withReferredItems(sections: Fields, other: Fields): Fields {
-  const nameOf = (item: Value): string => (isFields(item) ? scalarText(item['name']) : '');
   const itemsOf = (value: Value | undefined): readonly Value[] =>
     Array.isArray(value) ? value : [];
   const kinds = DEFINITION_KINDS.filter((kind) => KINDS[kind].role === 'is referred to');

@@ -13,7 +13,7 @@ import {
 } from '#fold/sources/conditions/compiled-checks.ts';
 import { OLD_POINT_MS } from '#fold/sources/series/lingering.ts';
 import { BEHIND_MS } from '#fold/sources/series/newest-estimates.ts';
-import { traitsOf } from '#fold/sources/steps/traits.ts';
+import { ROUNDING_SHARE, traitsOf } from '#fold/sources/steps/traits.ts';
 import { fileCommandOf } from '#state/config/lists.ts';
 import { inBreach } from '#state/match/checks.ts';
 import { globOfCheck } from '#state/match/exclusions.ts';
@@ -58,8 +58,6 @@ interface CheckBounds {
 
 type CheckLists = Pick<Config, 'checks' | 'expressionChecks'>;
 
-/** A computed value may leave the extent by this share, through rounding. */
-const ROUNDING = 1e-9;
 /** For this long, a reading can affect whether later points count as late or as old. */
 const ORDER_MS = OLD_POINT_MS + BEHIND_MS;
 
@@ -233,11 +231,11 @@ function expressionBounds(compiled: CompiledExpressionCheck): CheckBounds['isQui
     case 'max':
     case 'median':
       return ({ max, min }) => {
-        const margin = window?.name === 'avg' ? ROUNDING * Math.max(-min, max) : 0;
+        const margin = window?.name === 'avg' ? ROUNDING_SHARE * Math.max(-min, max) : 0;
         return min - margin >= low && max + margin <= high;
       };
     case 'rate':
-      return low === -Infinity ? ({ rateMax }) => rateMax * (1 + ROUNDING) <= high : 'all';
+      return low === -Infinity ? ({ rateMax }) => rateMax * (1 + ROUNDING_SHARE) <= high : 'all';
     case 'sum':
     case 'count':
     case 'delta':

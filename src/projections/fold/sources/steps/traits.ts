@@ -46,7 +46,7 @@ export interface Traits {
 }
 
 /** The safe range stays this share of a threshold away from it, because an average can be rounded beyond its values. */
-const ROUNDING_SHARE = 1e-9;
+export const ROUNDING_SHARE = 1e-9;
 /** The sum of larger values could overflow, and the window would then have no value. */
 const MAGNITUDE_MAX = 1e100;
 
