@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 const MODULE = new URL('../../../../src/io/daemon/app/process/malloc.ts', import.meta.url);
 const PROGRAM = `
   const { tuneMalloc } = await import(${JSON.stringify(MODULE.href)});
-  const trim = tuneMalloc();
+  const { trim } = tuneMalloc();
   let buffers = Array.from({ length: 2_000 }, () => Buffer.allocUnsafeSlow(65_536).fill(1));
   buffers = buffers.filter((_, i) => i % 50 === 49);
   gc();

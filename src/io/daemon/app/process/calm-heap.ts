@@ -22,7 +22,7 @@ const CALM_AFTER_CHECKS = 10;
 const TRIM_AFTER_CHECKS = 2;
 /** Unless the process is busy, the young generation does not double once it has this size. */
 const YOUNG_ENOUGH_BYTES = 4 * MIB;
-/** Under a lower memory limit the young generation never grows, because V8 may not know the limit. */
+/** Under a lower memory limit the young generation never grows, because V8 may not know the limit. Nor does `malloc` keep blocks. */
 const YOUNG_GROWS_FROM_BYTES = 1024 * MIB;
 
 export interface CalmHeapModules {
@@ -38,7 +38,7 @@ export function keepCalmHeapSmall(
   { clock, heap, workedMs = workMeter() }: CalmHeapModules,
 ): () => void {
   const mayGrow = (limitBytes ?? Infinity) >= YOUNG_GROWS_FROM_BYTES;
-  const trimMalloc = tuneMalloc();
+  const malloc = tuneMalloc();
   let calmChecks = 0;
   let factor = 1;
   let cancel: () => void;
@@ -50,9 +50,10 @@ export function keepCalmHeapSmall(
   };
   const check = (): void => {
     calmChecks = workedMs() > BUSY_SHARE * CHECK_EVERY_MS ? 0 : calmChecks + 1;
+    malloc.setBusy(mayGrow && calmChecks === 0);
     heap.setCalm(calmChecks >= CALM_AFTER_CHECKS);
     if (calmChecks === CALM_AFTER_CHECKS) heap.shrink();
-    if (calmChecks % CALM_AFTER_CHECKS === TRIM_AFTER_CHECKS) trimMalloc();
+    if (calmChecks % CALM_AFTER_CHECKS === TRIM_AFTER_CHECKS) malloc.trim();
     adapt();
   };
   adapt();

@@ -4,13 +4,24 @@
  */
 
 /** The parameters of `mallopt` in glibc's malloc.h. */
+const M_TRIM_THRESHOLD = -1;
 const M_MMAP_THRESHOLD = -3;
 const M_ARENA_MAX = -8;
-/** A block of this size gets its own mapping, which `free` removes. By default, glibc raises this bound up to 32 MiB. */
-const OWN_MAPPING_FROM_BYTES = 128 * 1024;
+/**
+ * A block of this size gets its own mapping, which `free` removes, and this much free memory at the end of the heap is given
+ * back. In a flood, the page faults of new mappings would cost a tenth of the processor time.
+ */
+const GIVEN_BACK_FROM_BYTES = { calm: 128 * 1024, busy: 16 * 1024 * 1024 };
 
-/** Returns a function that gives the free pages between used blocks back. Without glibc, that function does nothing. */
-export function tuneMalloc(): () => void {
+export interface Malloc {
+  /** While the process is busy, large blocks are kept for reuse. */
+  readonly setBusy: (isBusy: boolean) => void;
+  /** Gives the free pages between used blocks back. */
+  readonly trim: () => void;
+}
+
+/** Without glibc, the returned functions do nothing. */
+export function tuneMalloc(): Malloc {
   const { emitWarning } = process; // oxlint-disable-line typescript/unbound-method -- it is only put back
   // Node.js would warn that `node:ffi` is experimental, in a line of plain text among the node's JSON lines.
   process.emitWarning = () => undefined;
@@ -19,11 +30,15 @@ export function tuneMalloc(): () => void {
       mallopt: { arguments: ['i32', 'i32'], return: 'i32' },
       malloc_trim: { arguments: ['u64'], return: 'i32' },
     });
-    glibc.mallopt(M_MMAP_THRESHOLD, OWN_MAPPING_FROM_BYTES);
+    const setBusy = (isBusy: boolean): void => {
+      for (const parameter of [M_MMAP_THRESHOLD, M_TRIM_THRESHOLD])
+        glibc.mallopt(parameter, GIVEN_BACK_FROM_BYTES[isBusy ? 'busy' : 'calm']);
+    };
     glibc.mallopt(M_ARENA_MAX, 1);
-    return () => void glibc.malloc_trim(0n);
+    setBusy(false);
+    return { setBusy, trim: () => void glibc.malloc_trim(0n) };
   } catch {
-    return () => undefined;
+    return { setBusy: () => undefined, trim: () => undefined };
   } finally {
     process.emitWarning = emitWarning;
   }
