@@ -1,12 +1,14 @@
 /**
  * Measures whether a what-if disturbs the member that runs it. Three members get the ordinary load, and four alerts a
  * second are pushed. The delay from a push to its page is measured without a what-if, and then while a follower and the
- * leader run one what-if after another. The run fails after an election, or if a page takes a second.
+ * leader run plans and what-ifs without a pause. The run fails after an election, or if a page takes a second.
  */
 
 import { once } from 'node:events';
+import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import path from 'node:path';
 import { json } from 'node:stream/consumers';
 import { CarbonSenders } from '../cluster/carbon-senders.ts';
 import { Cluster, type Member } from '../cluster/members.ts';
@@ -39,6 +41,12 @@ checks:
   - {name: Cpu, series: 'servers.*.cpu.core2*', above: 1000, for: 5m}`;
   await inScratch(async (folder) => {
     const cluster = await Cluster.start(folder, file, [], 3, BUNDLED_MAIN);
+    const edited = path.join(folder, 'edited.yml');
+    await writeFile(edited, file.replace('above: 1000', 'above: 900'));
+    const commands = [
+      ['plan', edited],
+      ['what-if', '--set', 'checks.Load.above=900', '--all-series'],
+    ];
     const senders = await CarbonSenders.start(cluster, SERIES);
     await senders.teach();
     senders.steady(READINGS_PER_SECOND);
@@ -46,8 +54,8 @@ checks:
     const leader = await cluster.leader();
     const follower = cluster.members.find((each) => each !== leader);
     await measure('no what-if', { leader, pagedAt });
-    await measure('what-ifs on a follower', { leader, pagedAt, asked: follower });
-    await measure('what-ifs on the leader', { leader, pagedAt, asked: leader });
+    await measure('what-ifs on a follower', { leader, pagedAt, commands, asked: follower });
+    await measure('what-ifs on the leader', { leader, pagedAt, commands, asked: leader });
     await senders.stop();
     await cluster.stop();
   });
@@ -60,14 +68,19 @@ interface Phase {
   readonly pagedAt: ReadonlyMap<string, number>;
   /** The member that runs the what-ifs. */
   readonly asked?: Member | undefined;
+  /** Each of these command lines is repeated by a client of its own. */
+  readonly commands?: readonly (readonly string[])[];
 }
 
-async function measure(what: string, { asked, leader, pagedAt }: Phase): Promise<void> {
+async function measure(
+  what: string,
+  { asked, commands = [], leader, pagedAt }: Phase,
+): Promise<void> {
   const termOf = async (): Promise<number> =>
     ((await (await fetch(`${leader.url}/tocsin/v1/status`)).json()) as { term: number }).term;
   const [term, endMs] = [await termOf(), performance.now() + PHASE_MS];
   // Two clients keep the member busy, because one waits for its turn while the other starts again.
-  const clients = asked === undefined ? [] : [askUntil(asked, endMs), askUntil(asked, endMs)];
+  const clients = asked === undefined ? [] : commands.map((each) => askUntil(asked, each, endMs));
   const pushes: Promise<unknown>[] = [];
   const pushedAt = new Map<string, number>();
   while (performance.now() < endMs) {
@@ -87,15 +100,19 @@ async function measure(what: string, { asked, leader, pagedAt }: Phase): Promise
   if (elections > 0 || delays.some((ms) => ms >= LATE_MS)) process.exitCode = 1;
 }
 
-/** Runs one what-if after another until `endMs`, and returns their number. */
-async function askUntil({ url }: Member, endMs: number): Promise<number> {
+/** Repeats a command until `endMs`, and returns the number of runs. */
+async function askUntil(
+  { url }: Member,
+  command: readonly string[],
+  endMs: number,
+): Promise<number> {
   let runs = 0;
   for (; performance.now() < endMs; runs++) {
-    const args = ['what-if', '--url', url, '--set', 'checks.Load.above=900', '--all-series'];
+    const args = [...command, '--url', url];
     const child = launch(process.execPath, [BUNDLED_MAIN, ...args], { stdio: 'ignore' });
     const [code] = (await once(child, 'exit')) as [number];
     // The exit code 3 says that a notification still waits at the end of the log.
-    if (code !== 0 && code !== 3) throw new Error(`the what-if has ended with ${code}`);
+    if (code !== 0 && code !== 3) throw new Error(`${command[0]} has ended with ${code}`);
   }
   return runs;
 }
