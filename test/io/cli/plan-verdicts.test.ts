@@ -150,6 +150,14 @@ test.for(['above: 90', "value: 'avg(series, 1m)', above: 90"])(
   },
 );
 
+test('two renamed checks with one breach lose no page if they fire in another order', async () => {
+  const busy = "{name: Busy, series: 'servers.*.cpu', above: 80, for: 0s, severity: warning}";
+  const site = edited(SITE, ['checks:\n', `checks:\n  - ${busy}\n`]);
+  const file = edited(site, ['HighCpu', 'CpuHigh'], ['Busy', 'Loaded'], ['for: 0s', 'for: 3m']);
+
+  expect((await planOf(await recorded(history(site)), file)).history?.lostIncidents).toEqual([]);
+});
+
 describe('a check that is renamed while its condition changes', () => {
   const planWith = async (condition: string, ...edits: readonly (readonly [string, string])[]) => {
     const site = edited(SITE, ["series: 'servers.*.cpu', above: 90", condition]);
@@ -180,8 +188,23 @@ describe('a check that is renamed while its condition changes', () => {
   test.for([
     ['above: 90', 'above: 100'],
     [PLAIN, "series: 'servers.b.cpu', above: 10"],
+    ['above: 90', 'below: 100'],
   ] as const)('loses the page that it no longer sends: %j', async (edit) => {
     expect((await planWith(PLAIN, edit)).history.lostIncidents).toHaveLength(1);
+  });
+
+  test('is not taken for a new check that fires earlier, if only its for changes', async () => {
+    const added =
+      "{name: Busy, series: 'servers.*.cpu', above: 80, severity: critical, labels: {team: lab}}";
+
+    const plan = await planWith(
+      PLAIN,
+      ['for: 1m', 'for: 3m'],
+      ['checks:\n', `checks:\n  - ${added}\n`],
+      ['  routes:\n', `  routes:\n    - {matchers: ['team="lab"'], receiver: storage-chat}\n`],
+    );
+
+    expect(plan.history).toMatchObject({ lostIncidents: [], newIncidents: [] });
   });
 });
 

@@ -3,7 +3,8 @@
  * check or changed its labels. Two alerts that the other side lacks are the same in these cases:
  * - The same reading of a series begins the breach of both.
  * - Both fire at the same time, with the same severity and about the same subject, and each comes from a check that the
- *   other side lacks. This finds a renamed check that also has a new threshold or window.
+ *   other side lacks. This finds a renamed check that also has a new threshold or window. Such a pair is only a guess,
+ *   and a later pair of the first kind replaces it.
  *
  * An alert that already fires when B applies the edit is the same as its successor.
  */
@@ -13,6 +14,7 @@ import { checksByName, inputsOf } from '#fold/sources/conditions/check-census.ts
 import type { State } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
 import type { Transition } from '#state/transitions.ts';
+import { levelsOf } from '#views/conditions/check-of-alert.ts';
 import { Breaches } from '../results/breaches.ts';
 
 /** The most relabelled alerts in one what-if. Further alerts count as lost in A, and as new in B. */
@@ -26,6 +28,8 @@ export class Relabelled {
   readonly inB = new Map<string, string>();
   readonly #byBreach = new Unpaired();
   readonly #bySubject = new Unpaired();
+  /** For a firing alert of B that is paired only by its subject, the fingerprint in A. */
+  readonly #guessedInA = new Map<string, string>();
   /** When the pending alerts of each side began to breach. With another `for`, the sides fire at different times. */
   readonly #pending = { a: new Breaches(), b: new Breaches() };
   /** The alerts that B's latest entry has replaced by a successor. */
@@ -40,7 +44,7 @@ export class Relabelled {
         this.inB.delete(transition.fingerprint);
     }
     for (const [key, keyInB] of this.#byBreach.takePairs()) this.#pair(key, keyInB);
-    for (const [key, keyInB] of this.#bySubject.takePairs()) this.#pair(key, keyInB);
+    for (const [key, keyInB] of this.#bySubject.takePairs()) this.#guess(key, keyInB);
   }
 
   takeB(at: number, transitions: readonly Transition[], states: Record<Side, State>): void {
@@ -61,7 +65,8 @@ export class Relabelled {
     if (transition.kind !== 'firing' || transition.check === null) return;
     const { fingerprint, labels, startsAt, value } = transition;
     const other = side === 'a' ? 'b' : 'a';
-    if (this.#byBreach.has(other, fingerprint)) return this.#forget(other, fingerprint);
+    if (this.#byBreach.keyOf(other, fingerprint) !== undefined)
+      return this.#forget(other, fingerprint);
     // The value of a firing is the newest value, and so depends on `for`.
     const began = `${pending?.since ?? startsAt} ${pending?.value ?? value}`;
     this.#byBreach.add(side, fingerprint, `${began} ${labelValue(labels, 'series')}`);
@@ -69,7 +74,20 @@ export class Relabelled {
     if (subject !== null) this.#bySubject.add(side, fingerprint, subject);
   }
 
+  /** Alerts of different breaches stay in `#byBreach`, because the true partner of either may still be pending. */
+  #guess(key: string, keyInB: string): void {
+    if (this.#byBreach.keyOf('a', key) === this.#byBreach.keyOf('b', keyInB))
+      return this.#pair(key, keyInB);
+    this.#bySubject.delete('a', key);
+    this.#bySubject.delete('b', keyInB);
+    if (this.inB.has(key) || this.inB.size >= RELABELLED_MAX) return;
+    this.inB.set(key, keyInB);
+    this.#guessedInA.set(keyInB, key);
+  }
+
   #pair(key: string, keyInB: string): void {
+    const guessed = this.#guessedInA.get(keyInB);
+    if (guessed !== undefined && this.inB.get(guessed) === keyInB) this.inB.delete(guessed);
     if (this.inB.size < RELABELLED_MAX) this.inB.set(key, keyInB);
     this.#forget('a', key);
     this.#forget('b', keyInB);
@@ -78,11 +96,13 @@ export class Relabelled {
   #forget(side: Side, fingerprint: string): void {
     this.#byBreach.delete(side, fingerprint);
     this.#bySubject.delete(side, fingerprint);
+    if (side === 'b') this.#guessedInA.delete(fingerprint);
   }
 }
 
 /**
- * Returns the severity of an alert and what the alert is about: its series, or else the patterns and captures of its check.
+ * Returns the severity of an alert, the kind of its threshold, such as `above`, and what the alert is about: its series, or
+ * else the patterns and captures of its check.
  * Returns null if the other side has a check with the same name and labels.
  */
 function subjectOf({ check: name, labels }: Firing, own: State, other: State): string | null {
@@ -99,7 +119,8 @@ function subjectOf({ check: name, labels }: Firing, own: State, other: State): s
   const captures = labelPairs(labels).filter(([key]) => labelValue(ofCheck, key) === '');
   const patterns = inputsOf(compiled).map(({ pattern }) => pattern);
   const about = labelValue(labels, 'series') || [patterns, captures];
-  return JSON.stringify([labelValue(labels, 'severity'), about]);
+  const kind = levelsOf(compiled.check)[0]?.threshold?.kind;
+  return JSON.stringify([labelValue(labels, 'severity'), kind, about]);
 }
 
 /** The firing alerts that only one side has so far. Alerts with the same key may be the same alert. */
@@ -109,8 +130,8 @@ class Unpaired {
   readonly #keyOf = { a: new Map<string, string>(), b: new Map<string, string>() };
   readonly #changedKeys = new Set<string>();
 
-  has(side: Side, fingerprint: string): boolean {
-    return this.#keyOf[side].has(fingerprint);
+  keyOf(side: Side, fingerprint: string): string | undefined {
+    return this.#keyOf[side].get(fingerprint);
   }
 
   add(side: Side, fingerprint: string, key: string): void {
@@ -123,13 +144,12 @@ class Unpaired {
     const key = this.#keyOf[side].get(fingerprint);
     const alerts = key === undefined ? undefined : this.#byKey.get(key);
     if (key === undefined || alerts === undefined) return;
-    this.#changedKeys.add(key);
     this.#keyOf[side].delete(fingerprint);
     alerts[side].delete(fingerprint);
     if (alerts.a.size + alerts.b.size === 0) this.#byKey.delete(key);
   }
 
-  /** Pairs the alerts of each key that has changed since the last call, if both sides have equally many. */
+  /** Pairs the alerts of each key that has got an alert since the last call, if both sides have equally many. */
   takePairs(): readonly (readonly [inA: string, inB: string])[] {
     if (this.#changedKeys.size === 0) return [];
     const pairs = [...this.#changedKeys].flatMap((key) => {
