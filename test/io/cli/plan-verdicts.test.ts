@@ -193,6 +193,18 @@ describe('a check that is renamed while its condition changes', () => {
     expect((await planWith(PLAIN, edit)).history.lostIncidents).toHaveLength(1);
   });
 
+  test('loses no page if another check keeps the old name', async () => {
+    const namesake = "{name: HighCpu, series: 'lab.*.cpu', above: 90, labels: {team: lab}}";
+
+    const plan = await planWith(
+      PLAIN,
+      ['above: 90', 'above: 93'],
+      ['checks:\n', `checks:\n  - ${namesake}\n`],
+    );
+
+    expect(plan.history.lostIncidents).toEqual([]);
+  });
+
   test('is not taken for a new check that fires earlier, if only its for changes', async () => {
     const added =
       "{name: Busy, series: 'servers.*.cpu', above: 80, severity: critical, labels: {team: lab}}";

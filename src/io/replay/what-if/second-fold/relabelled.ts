@@ -9,8 +9,8 @@
  * An alert that already fires when B applies the edit is the same as its successor.
  */
 
-import { labelPairs, labelsText, labelValue } from '#commands/labels.ts';
-import { checksByName, inputsOf } from '#fold/sources/conditions/check-census.ts';
+import { labelPairs, labelValue } from '#commands/labels.ts';
+import { checksByName, inputsOf, type AnyCheck } from '#fold/sources/conditions/check-census.ts';
 import type { State } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
 import type { Transition } from '#state/transitions.ts';
@@ -106,21 +106,42 @@ export class Relabelled {
  * Returns null if the other side has a check with the same name and labels.
  */
 function subjectOf({ check: name, labels }: Firing, own: State, other: State): string | null {
-  const [named = [], namedInOther = []] = [own, other].map((each) =>
-    checksByName(each).get(name ?? ''),
-  );
-  const compiled = named.find(({ check }) =>
-    labelPairs(check.labels).every(([key, value]) => labelValue(labels, key) === value),
-  );
-  if (compiled === undefined) return null;
+  const { byLabels, labelNames } = namesakesIn(own, name ?? '');
+  const key = labelNames
+    .map((names) => JSON.stringify(names.map((each) => [each, labelValue(labels, each)])))
+    .find((each) => byLabels.has(each));
+  if (key === undefined || namesakesIn(other, name ?? '').byLabels.has(key)) return null;
+  const compiled = byLabels.get(key) as AnyCheck;
   const ofCheck = compiled.check.labels;
-  if (namedInOther.some(({ check }) => labelsText(check.labels) === labelsText(ofCheck)))
-    return null;
   const captures = labelPairs(labels).filter(([key]) => labelValue(ofCheck, key) === '');
   const patterns = inputsOf(compiled).map(({ pattern }) => pattern);
   const about = labelValue(labels, 'series') || [patterns, captures];
   const kind = levelsOf(compiled.check)[0]?.threshold?.kind;
   return JSON.stringify([labelValue(labels, 'severity'), kind, about]);
+}
+
+/** An index of the checks with one name. Thousands of checks may share a name, so a firing must not visit each of them. */
+interface Namesakes {
+  /** The keys are the label pairs of the checks, as JSON. */
+  readonly byLabels: ReadonlyMap<string, AnyCheck>;
+  /** The different lists of label names that the checks have, the longest first. */
+  readonly labelNames: readonly (readonly string[])[];
+}
+
+const indexes = new WeakMap<readonly AnyCheck[], Namesakes>();
+
+function namesakesIn(state: State, name: string): Namesakes {
+  return indexes.getOrInsertComputed(checksByName(state).get(name) ?? [], (checks) => {
+    const byLabels = new Map<string, AnyCheck>();
+    const labelNames = new Map<string, readonly string[]>();
+    for (const compiled of checks) {
+      const pairs = [...labelPairs(compiled.check.labels)];
+      const names = pairs.map(([each]) => each);
+      byLabels.getOrInsert(JSON.stringify(pairs), compiled);
+      labelNames.set(JSON.stringify(names), names);
+    }
+    return { byLabels, labelNames: [...labelNames.values()].sort((a, b) => b.length - a.length) };
+  });
 }
 
 /** The firing alerts that only one side has so far. Alerts with the same key may be the same alert. */
