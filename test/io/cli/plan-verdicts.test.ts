@@ -193,6 +193,12 @@ describe('a check that is renamed while its condition changes', () => {
     expect((await planWith(PLAIN, edit)).history.lostIncidents).toHaveLength(1);
   });
 
+  test('loses the page about one host, although it now pages about another host', async () => {
+    const plan = await planWith(CAPTURE, ['avg(cpu, 1m)', '115 - avg(cpu, 1m)']);
+
+    expect(plan.history.lostIncidents).toHaveLength(1);
+  });
+
   test('loses no page if another check keeps the old name', async () => {
     const namesake = "{name: HighCpu, series: 'lab.*.cpu', above: 90, labels: {team: lab}}";
 

@@ -113,7 +113,7 @@ function subjectOf({ check: name, labels }: Firing, own: State, other: State): s
   if (key === undefined || namesakesIn(other, name ?? '').byLabels.has(key)) return null;
   const compiled = byLabels.get(key) as AnyCheck;
   const ofCheck = compiled.check.labels;
-  const captures = labelPairs(labels).filter(([key]) => labelValue(ofCheck, key) === '');
+  const captures = [...labelPairs(labels)].filter(([each]) => labelValue(ofCheck, each) === '');
   const patterns = inputsOf(compiled).map(({ pattern }) => pattern);
   const about = labelValue(labels, 'series') || [patterns, captures];
   const kind = levelsOf(compiled.check)[0]?.threshold?.kind;
