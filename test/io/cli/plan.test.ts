@@ -499,6 +499,7 @@ describe('on a member', () => {
     test.for([
       ['--config', 'a.yml', ...WHILE_FIRING],
       ['--config', 'a.yml@2026-01-05T00:12:00Z'],
+      ['--config', 'b.yml@2026-01-05T00:12:00Z'],
       [
         ...RENAMES,
         '--set',
@@ -522,8 +523,10 @@ checks: [{name: HighCpu, series: 'servers.*.cpu', above: 90}]`;
       const { send } = await memberWith(scenario, snapshots);
       const answerTo = async (guess: string): Promise<string> => {
         const args = ['what-if', ...flags.map((each) => each.replace('hunter2', guess))];
+        const renamed = site.replace('hunter2', guess).replaceAll(/\bhook\b/g, 'pager');
         const files = [
-          { path: 'a.yml', text: site.replace('hunter2', guess).replaceAll(/\bhook\b/g, 'pager') },
+          { path: 'a.yml', text: renamed },
+          { path: 'b.yml', text: renamed.replace('[{url:', '[{max_alerts: 50, url:') },
         ];
         return (await send({ args, config: { files } })).replaceAll(guess, 'GUESS');
       };

@@ -30,13 +30,13 @@ import { withoutSecrets } from './edit-problems.ts';
 
 /**
  * Returns the definition with those `edits` applied whose paths name it, and adds them to `used`. A path with a numeric
- * position always refers to an item of the file, never to a definition.
+ * position always refers to an item of the file, never to a definition. With `keepsSecrets`, the edits change no secret.
  */
 export function withEditsInDefinition(
   put: Put,
   applied: AppliedConfig['command'],
   edits: readonly Edit[],
-  used: Set<Edit>,
+  { keepsSecrets, used }: { readonly keepsSecrets: boolean; readonly used: Set<Edit> },
 ): Put {
   const { definition, kind, name } = put;
   const own = edits.filter(({ path }) => `${path.join('.')}.`.startsWith(`${kind}.${name}.`));
@@ -68,10 +68,10 @@ export function withEditsInDefinition(
   for (const edit of found) used.add(edit);
   const masked = (json: string): Masked => [JSON.parse(json), hiddenValue(kind, JSON.parse(json))];
   const keptText = JSON.stringify(
-    withSecretsInForce(masked(read.definition.text), masked(definition.text)),
+    withSecretsInForce(masked(read.definition.text), masked(definition.text), [kind, [name]]),
   );
   const kept =
-    keptText === read.definition.text
+    !keepsSecrets || keptText === read.definition.text
       ? read
       : readDefinition(kind, name, keptText, contextOf(applied.source));
   const edited = (kept.ok ? kept : read).definition;

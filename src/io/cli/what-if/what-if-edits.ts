@@ -40,9 +40,13 @@ export interface WantedEdit {
  * Parses the values of `--set`, such as `checks.HighCpu.for=30s`.
  *
  * Edits of the file's text are applied first and all at once, before edits of Prometheus rules. One edit may refer to
- * something that another adds, and parsing the text again would undo earlier edits.
+ * something that another adds, and parsing the text again would undo earlier edits. With `keepsSecrets`, the edits change no
+ * secret; see secrets-in-force.ts.
  */
-export function parseSettings(texts: readonly string[]): Parsed<readonly WantedEdit[]> {
+export function parseSettings(
+  texts: readonly string[],
+  keepsSecrets = false,
+): Parsed<readonly WantedEdit[]> {
   const [edits, ofRules]: [Edit[], WantedEdit[]] = [[], []];
   for (const text of texts) {
     const edit = text.startsWith('rules.') ? ruleSettingOf(text) : parseEdit(text);
@@ -53,9 +57,9 @@ export function parseSettings(texts: readonly string[]): Parsed<readonly WantedE
   const applied = new Set<Edit>();
   const ofText = edits.map((each, i): WantedEdit => {
     const edit = (command: ApplyConfig): ApplyConfig =>
-      i === 0 ? withEdits(command, edits, applied) : command;
+      i === 0 ? withEdits(command, edits, applied, keepsSecrets) : command;
     const editDefinition: DefinitionEdit = (put, inForce) =>
-      i === 0 ? withEditsInDefinition(put, inForce, edits, applied) : put;
+      i === 0 ? withEditsInDefinition(put, inForce, edits, { keepsSecrets, used: applied }) : put;
     const wanted = { kind: 'edit', text: each.text, edit, editDefinition } as const;
     return { wanted, hasApplied: () => applied.has(each) };
   });
@@ -63,7 +67,12 @@ export function parseSettings(texts: readonly string[]): Parsed<readonly WantedE
 }
 
 /** Returns the configuration with `edits` applied to its text. Adds to `applied` each edit whose path exists in it. */
-function withEdits(command: ApplyConfig, edits: readonly Edit[], applied: Set<Edit>): ApplyConfig {
+function withEdits(
+  command: ApplyConfig,
+  edits: readonly Edit[],
+  applied: Set<Edit>,
+  keepsSecrets: boolean,
+): ApplyConfig {
   if (command.source === '') {
     const message = 'a configuration of this log has no text, so --set has nothing to change';
     throw new ChangeRefused(`${message} (hint: --config FILE takes a whole one)`);
@@ -98,7 +107,7 @@ function withEdits(command: ApplyConfig, edits: readonly Edit[], applied: Set<Ed
     throw new ChangeRefused(`with ${texts}: ${problems.map(problemText).join('; ')}`);
   }
   for (const edit of found) applied.add(edit);
-  if (edits.every(({ path }) => WITHOUT_SECRETS.has(path[0])))
+  if (!keepsSecrets || edits.every(({ path }) => WITHOUT_SECRETS.has(path[0])))
     return withFilesOf(read.command, command);
   const kept = readEdited(source, sectionsWithSecretsOf);
   return withFilesOf((kept.ok ? kept : read).command, command);

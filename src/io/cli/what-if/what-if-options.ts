@@ -131,7 +131,9 @@ export async function queryOf(
   }: { readonly clock: Clock; readonly end: number; readonly files?: ConfigFiles | undefined },
 ): Promise<Parsed<WhatIfQuery>> {
   const wanted: RequestedChange[] = [];
-  const settings = parseSettings(flags.set ?? []);
+  // The client of a member must learn no secret. Whoever can read a data directory has the secrets anyway.
+  const keepsSecrets = files !== undefined;
+  const settings = parseSettings(flags.set ?? [], keepsSecrets);
   if (!settings.ok) return settings;
   const edits = [...settings.value];
   let fileEdits: FileEdits | undefined;
@@ -140,7 +142,7 @@ export async function queryOf(
     if (!file.ok) return file;
     const { command: sent, from } = file.value;
     const inForce = await fileInForce(recording, from ?? end);
-    const command = inForce === null ? sent : withSecretsOf(sent, inForce);
+    const command = keepsSecrets && inForce !== null ? withSecretsOf(sent, inForce) : sent;
     if (inForce !== null && from === null) fileEdits = new FileEdits(inForce, command);
     wanted.push({ ...file.value, command, ...(fileEdits && { withEdits: fileEdits.applyTo }) });
   }

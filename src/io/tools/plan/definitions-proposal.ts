@@ -75,7 +75,11 @@ export async function proposeDefinitions(
         : withEdits(kind, base, item.definition, shown)
     ) as Readonly<Record<string, unknown>>;
     const named = { name, ...own, ...storedTwilioChannels(own) };
-    const value = withSecretsInForce([named, hiddenValue(kind, named)], [known, shown]);
+    const value = withSecretsInForce(
+      [named, hiddenValue(kind, named)],
+      [known, shown],
+      [kind, [name]],
+    );
     editsByKey.set(keyOf(item), editLinesOf(kind, known, named));
     const done = await changes.change(
       () => [{ kind, name, value, onlyIfChanged: true }],

@@ -8,18 +8,20 @@
 import { asObject } from '#base/schema/fields.ts';
 import { isFields, Scalar, type Fields } from '#base/schema/tree.ts';
 import type { ApplyConfig } from '#commands/config/config.ts';
-import { sectionsOf, textOf } from '#config/config-difference.ts';
+import { nameOf, sectionsOf, textOf } from '#config/config-difference.ts';
 import { yamlText } from '#config/definitions/yaml-text.ts';
 import { idsOf, isListOfMaps } from '#config/rebase.ts';
 import { redactSecrets, SECRET } from '#config/redact.ts';
+import { isSecret } from '#config/secret-keys.ts';
+import { labelHash } from '#fold/alerting/notifications/label-hash.ts';
 import { withIntakeKeysOf } from '#replay/what-if/second-fold/intakes.ts';
 import { withSections } from './file-edits.ts';
 
 /** Parsed YAML or plain JSON, and the same value with its secrets masked. */
 export type Masked = readonly [value: unknown, masked: unknown];
 
-/** Stands for the ntfy topic of a new channel. The warning about moved topics would otherwise compare that topic. */
-const NEW_TOPIC = 'topic-of-a-new-channel';
+/** The keys that lead to a value. Each item of a list adds its name or its position, as a list of one element. */
+type Place = readonly (string | readonly [string])[];
 
 /** Returns a file of the client with the secrets of `inForce`. The client's hashes of the keys in files are dropped too. */
 export function withSecretsOf(sent: ApplyConfig, inForce: ApplyConfig): ApplyConfig {
@@ -48,24 +50,42 @@ export function redactedSections(sections: Fields): Fields {
   return sectionsOf(redactSecrets(yamlText(sections)));
 }
 
-/** Items of lists are paired by their masked forms, so no secret decides what is paired. A new secret stays as it is. */
-export function withSecretsInForce([own, masked]: Masked, [inForce, shown]: Masked): unknown {
+/** Items of lists are paired by their masked forms, so no secret decides what is paired. A new secret gets a stand-in. */
+export function withSecretsInForce(
+  [own, masked]: Masked,
+  [inForce, shown]: Masked,
+  place: Place = [],
+): unknown {
   if (masked !== undefined && textOf(masked) === textOf(shown)) return inForce;
   if (isFields(own) && isFields(masked)) {
     const valueAt = (key: string): unknown => {
       const known = [child(inForce, key), child(shown, key)] as const;
-      const isNewTopic = key === 'topic' && isMask(masked[key]) && !isMask(known[1]);
-      if (!isNewTopic) return withSecretsInForce([own[key], masked[key]], known);
-      return own[key] instanceof Scalar ? new Scalar(NEW_TOPIC, false) : NEW_TOPIC;
+      return withSecretsInForce([own[key], masked[key]], known, [...place, key]);
     };
     return asObject(Object.keys(own).map((key) => [key, valueAt(key)]));
   }
-  if (!isListOfMaps(own) || !isListOfMaps(masked)) return own;
-  const ids = idsOf(masked, isListOfMaps(shown) ? shown : []);
-  return own.map((item, i) => {
-    const id = ids[i] ?? -1;
-    return withSecretsInForce([item, masked[i]], [child(inForce, id), child(shown, id)]);
-  });
+  if (isListOfMaps(own) && isListOfMaps(masked)) {
+    const ids = idsOf(masked, isListOfMaps(shown) ? shown : []);
+    return own.map((item, i) => {
+      const known = [child(inForce, ids[i] ?? -1), child(shown, ids[i] ?? -1)] as const;
+      return withSecretsInForce([item, masked[i]], known, [...place, [nameOf(item) ?? `${i}`]]);
+    });
+  }
+  const standIn = isMask(masked) ? standInAt(place) : null;
+  if (standIn === null) return own;
+  return own instanceof Scalar ? new Scalar(standIn, false) : standIn;
+}
+
+/**
+ * Returns a valid value that only this place has, if its secret may be compared with others: a URL, a topic, the key of a
+ * service, or the key of an intake or heartbeat. Otherwise returns null.
+ */
+function standInAt(place: Place): string | null {
+  const keys = place.filter((step) => typeof step === 'string');
+  const path = keys.join('.');
+  if (!isSecret(keys) || !/(?:url|\.topic|_key|^\w+\.key)$/.test(path)) return null;
+  const text = `new-secret-${labelHash(place.flat())}`;
+  return path.endsWith('url') ? `https://new.invalid/${text}` : text;
 }
 
 function child(value: unknown, step: number | string): unknown {
