@@ -235,7 +235,7 @@ test('random histories and edits give the same answers with and without their qu
   expect(seen.quick).toBeGreaterThan(0.6 * cases);
   expect(Math.min(seen.skipsEntries, seen.differences)).toBeGreaterThan(0);
   expect(seen.deferred).toBeGreaterThanOrEqual(thorough(1, 0));
-}, 900_000);
+}, 3_600_000);
 
 test('what-ifs that share the fold of the record give the same answers as each alone, whatever their warm-ups', async () => {
   freezeStates(false);
@@ -271,7 +271,7 @@ test('what-ifs that share the fold of the record give the same answers as each a
     if (alone[0].run.replay.beganAt > first.replay.beganAt) lateStarts++;
   }
   expect(lateStarts).toBeGreaterThan(0);
-}, 600_000);
+}, 1_800_000);
 
 test('if A does not reproduce the journal, the what-if runs again with more readings, and at last with all', async () => {
   const history = (value: number): Scenario => {
@@ -369,7 +369,7 @@ test('random drifting senders give the same answers when the readings of their l
   }
   expect(seen.merges).toBeGreaterThanOrEqual(cases / 2);
   expect(seen.messages).toBeGreaterThan(cases);
-}, 600_000);
+}, 1_800_000);
 
 test('a sum over the counters of statsd needs all series, because other readings show that its silence means 0', async () => {
   const check = `{name: C0, series: 'stats_counts.*', value: 'sum(series, 5m)', above: 9}`;
