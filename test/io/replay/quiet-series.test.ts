@@ -174,6 +174,8 @@ async function randomCase(random: SeededRandom): Promise<Case> {
 
 /** The kinds of transitions about breaches that have not fired. A quiet series may have such breaches. */
 const UNFIRED = /^(breach|recovered|alertPending|alertCleared)$/;
+/** The part of a notification's id that counts B's own entries. The deadline of a quiet series may add such an entry. */
+const OWN_ENTRY = /(?<=\d)\.0000\d+(?=\.\d)/g;
 
 async function answerOf({ folder, start, wanted }: Case, leavesOut: boolean) {
   const opened = await openRecording(folder);
@@ -190,7 +192,8 @@ async function answerOf({ folder, start, wanted }: Case, leavesOut: boolean) {
     onBegin: () => (transitionsOfB = []),
     onTransitions: (at, all) => {
       for (const each of all)
-        if (!UNFIRED.test(each.kind)) transitionsOfB.push(JSON.stringify([at, each]));
+        if (!UNFIRED.test(each.kind))
+          transitionsOfB.push(JSON.stringify([at, each]).replaceAll(OWN_ENTRY, ''));
     },
     onProgress: () => undefined,
   });
@@ -236,6 +239,16 @@ test('random histories and edits give the same answers with and without their qu
   expect(Math.min(seen.skipsEntries, seen.differences)).toBeGreaterThan(0);
   expect(seen.deferred).toBeGreaterThanOrEqual(thorough(1, 0));
 }, 3_600_000);
+
+test('the deadline of a quiet window does not delay a tick at the same instant', async () => {
+  freezeStates(false);
+  onTestFinished(() => freezeStates(true));
+  const given = await randomCase(new SeededRandom(443_727_774));
+
+  const [full, quick] = [await answerOf(given, false), await answerOf(given, true)];
+
+  expect(quick).toMatchObject({ isQuick: true, answer: full.answer });
+});
 
 test('what-ifs that share the fold of the record give the same answers as each alone, whatever their warm-ups', async () => {
   freezeStates(false);
