@@ -66,16 +66,18 @@ export function withEditsInDefinition(
     throw new ChangeRefused(`with ${found.map((edit) => edit.text).join(', ')}: ${message}`);
   }
   for (const edit of found) used.add(edit);
+  const putOf = (edited: Definition): Put => ({
+    ...put,
+    definition: { ...edited, attachment: definition.attachment },
+  });
+  if (!keepsSecrets) return putOf(read.definition);
   const masked = (json: string): Masked => [JSON.parse(json), hiddenValue(kind, JSON.parse(json))];
   const keptText = JSON.stringify(
     withSecretsInForce(masked(read.definition.text), masked(definition.text), [kind, [name]]),
   );
-  const kept =
-    !keepsSecrets || keptText === read.definition.text
-      ? read
-      : readDefinition(kind, name, keptText, contextOf(applied.source));
-  const edited = (kept.ok ? kept : read).definition;
-  return { ...put, definition: { ...edited, attachment: definition.attachment } };
+  if (keptText === read.definition.text) return putOf(read.definition);
+  const kept = readDefinition(kind, name, keptText, contextOf(applied.source));
+  return putOf((kept.ok ? kept : read).definition);
 }
 
 /** Returns the JSON of a definition with the edits applied, and the edits whose paths exist in it. */
