@@ -174,8 +174,6 @@ async function randomCase(random: SeededRandom): Promise<Case> {
 
 /** The kinds of transitions about breaches that have not fired. A quiet series may have such breaches. */
 const UNFIRED = /^(breach|recovered|alertPending|alertCleared)$/;
-/** The part of a notification's id that counts B's own entries. The deadline of a quiet series may add such an entry. */
-const OWN_ENTRY = /(?<=\d)\.0000\d+(?=\.\d)/g;
 
 async function answerOf({ folder, start, wanted }: Case, leavesOut: boolean) {
   const opened = await openRecording(folder);
@@ -192,8 +190,7 @@ async function answerOf({ folder, start, wanted }: Case, leavesOut: boolean) {
     onBegin: () => (transitionsOfB = []),
     onTransitions: (at, all) => {
       for (const each of all)
-        if (!UNFIRED.test(each.kind))
-          transitionsOfB.push(JSON.stringify([at, each]).replaceAll(OWN_ENTRY, ''));
+        if (!UNFIRED.test(each.kind)) transitionsOfB.push(JSON.stringify([at, each]));
     },
     onProgress: () => undefined,
   });
@@ -247,6 +244,11 @@ test('the deadline of a quiet window does not delay a tick at the same instant',
 
   const [full, quick] = [await answerOf(given, false), await answerOf(given, true)];
 
+  // The deadline adds an entry to B, and the id of a notification counts B's own entries.
+  for (const { answer } of [full, quick])
+    answer.transitionsOfB = answer.transitionsOfB.map((each) =>
+      each.replaceAll(/(?<=\d)\.0000\d+(?=\.\d)/g, ''),
+    );
   expect(quick).toMatchObject({ isQuick: true, answer: full.answer });
 });
 

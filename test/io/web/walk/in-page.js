@@ -16,10 +16,11 @@
   /** What a page shows when its code has formatted a missing value. */
   const MISSING_VALUE = /.{0,40}(?:\bundefined\b|\bNaN\b|\[object Object\]|Invalid Date).{0,40}/;
   /**
-   * A date as programs write it. Only fields, code and what users have written may show such a date. So may the text of a
-   * trouble, which ends with "since 2026-01-05 12:00 UTC.": the sample gets no readings, and reports that after ten minutes.
+   * A date as programs write it. Only fields, code and what users have written may show such a date. So may the page
+   * about a lost source: the sample gets no readings, and reports that after ten minutes.
    */
-  const ISO_DATE = /.{0,40}\b\d{4}-\d\d-\d\d(?!\d| \d\d:\d\d UTC\.).{0,40}/;
+  const ISO_DATE =
+    /.{0,40}\b(?<!(?:on the carbon port|over HTTP|has not sent its alert \S+) since )\d{4}-\d\d-\d\d(?!\d).{0,40}/;
   const VERBATIM = 'code, pre, textarea, blockquote';
 
   const real = {
