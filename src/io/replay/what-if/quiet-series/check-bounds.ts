@@ -41,6 +41,8 @@ export interface SeriesNeeds {
   readonly hasChangedWindow: boolean;
   /** Whether each check has a window, or is a `missing` check. Any other check depends on when a reading arrives. */
   readonly hasOnlyWindows: boolean;
+  /** The names of the checks with a window. */
+  readonly windowChecks: ReadonlySet<string>;
   /** The names of the unchanged `missing` checks. */
   readonly missingChecks: ReadonlySet<string>;
 }
@@ -96,6 +98,7 @@ function joinedNeeds(all: readonly CheckBounds[]): SeriesNeeds {
     ),
     hasChangedWindow: all.some(({ hasWindow, isChanged }) => hasWindow && isChanged),
     hasOnlyWindows: all.every(({ hasWindow, isQuietIn }) => hasWindow || isQuietIn === 'missing'),
+    windowChecks: new Set(all.filter(({ hasWindow }) => hasWindow).map(({ name }) => name)),
     missingChecks: new Set(missing.map(({ name }) => name)),
   };
 }

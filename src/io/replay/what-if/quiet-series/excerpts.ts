@@ -2,7 +2,8 @@
  * Finds the *excerpts* of a what-if: the runs of segments in which the readings of a series are folded.
  *
  * An excerpt begins early enough for the windows of its series to fill, and for the fold to learn the interval of the
- * series again. The journal gives the excerpts of unchanged checks, and a scan gives the excerpts of changed checks.
+ * series again. The journal gives the excerpts of unchanged checks, and a scan gives the excerpts of changed checks. The scan
+ * also extends the journal's excerpts of windows, whose values can depend on all earlier timestamps.
  */
 
 import { NO_TIME, timeOrArrival, unpackTimes } from '#commands/input/observe.ts';
@@ -32,35 +33,48 @@ export interface Excerpt {
   leadInUntil?: number;
 }
 
+export interface RecordedExcerpt extends Excerpt {
+  /** Whether the check of the breach has a window. */
+  readonly hasWindow: boolean;
+}
+
 /** Returns an excerpt for each breach that has fired or was deferred. The fold itself finds out when the alert has ended. */
 export function recordedExcerpts(
   { ids, segments }: Survey,
   { breaches }: Firings,
   needs: ReadonlyMap<number, SeriesNeeds>,
-): readonly Excerpt[] {
+): readonly RecordedExcerpt[] {
   let last = 0;
-  return breaches.flatMap(({ index, lastedMs, series }) => {
+  return breaches.flatMap(({ check, index, lastedMs, series }) => {
     const id = ids.get(series);
     if (id === undefined) return [];
     while ((segments[last + 1]?.from ?? Infinity) <= index) last++;
     const beginsAt = (segments[last]?.fromAt ?? 0) - lastedMs - (needs.get(id)?.memoryMs ?? 0);
     let first = last;
     while (first > 0 && (segments[first]?.fromAt ?? 0) > beginsAt) first--;
-    return [{ id, first, last }];
+    return [{ id, first, last, hasWindow: needs.get(id)?.windowChecks.has(check) === true }];
   });
 }
 
-/** Returns the excerpts around all values that a changed check might find in breach. Throws `DamagedSegment`. */
+/**
+ * Returns the excerpts around all values that a changed check might find in breach, and around the `recorded` breaches of
+ * windows. Throws `DamagedSegment`.
+ */
 export async function scannedExcerpts(
   recording: Recording,
   { ids, lastIndex, segments, start }: Survey,
   needs: ReadonlyMap<number, SeriesNeeds>,
+  recorded: readonly RecordedExcerpt[],
   onProgress: (index: number) => void,
 ): Promise<readonly Excerpt[]> {
   const excerpts: Excerpt[] = [];
+  const ofWindows = Map.groupBy(
+    recorded.filter(({ hasWindow }) => hasWindow),
+    ({ id }) => id,
+  );
   const scans = [...needs]
-    .filter(([, each]) => each.changed.length > 0 && !each.needsAll)
-    .map(([id, each]) => new SeriesScan(id, each, excerpts));
+    .filter(([id, each]) => (each.changed.length > 0 || ofWindows.has(id)) && !each.needsAll)
+    .map(([id, each]) => new SeriesScan(id, each, ofWindows.get(id) ?? [], excerpts));
   if (scans.length === 0) return excerpts;
   const positions = new Map(scans.map(({ id }, position) => [id, position]));
   for (const scan of scans) scan.begin(start.state);
@@ -108,6 +122,8 @@ interface Mark {
 class SeriesScan {
   readonly id: number;
   readonly #needs: SeriesNeeds;
+  /** The segments of the recorded excerpts of windows. */
+  readonly #breaches: ReadonlySet<number>;
   readonly #excerpts: Excerpt[];
   #now: Mark = { segment: 0, count: 0, time: -Infinity };
   /** Two earlier marks. The points between them are enough for the fold, so an excerpt can begin at the older mark. */
@@ -126,9 +142,14 @@ class SeriesScan {
   /** Whether a point so far may have had jitter. A window then needs all earlier points, to count each point in the right step. */
   #hasJitter = false;
 
-  constructor(id: number, needs: SeriesNeeds, excerpts: Excerpt[]) {
+  constructor(id: number, needs: SeriesNeeds, recorded: readonly Excerpt[], excerpts: Excerpt[]) {
     this.id = id;
     this.#needs = needs;
+    this.#breaches = new Set(
+      recorded.flatMap(({ first, last }) =>
+        Array.from({ length: last - first + 1 }, (_, i) => first + i),
+      ),
+    );
     this.#excerpts = excerpts;
   }
 
@@ -145,7 +166,7 @@ class SeriesScan {
   take(segment: number, extent: Extent | null, hasUnseenReadings: boolean): void {
     this.#hasUnseenReadings ||= hasUnseenReadings;
     this.#hasJitter ||= hasUnseenReadings;
-    let isQuiet = !this.#hasUnseenReadings;
+    let isQuiet = !this.#hasUnseenReadings && !this.#breaches.has(segment);
     let { count, time } = this.#now;
     if (extent !== null) {
       const joined = this.#before.map((earlier) => withGapAfter(earlier, extent));
@@ -162,7 +183,8 @@ class SeriesScan {
     }
     this.#now = { segment: segment + 1, count, time };
     if (!isQuiet) this.#extend();
-    if (this.#open !== null && this.#hasJitter && this.#needs.hasChangedWindow) {
+    const needsSteps = this.#needs.hasChangedWindow || this.#breaches.size > 0;
+    if (this.#open !== null && this.#hasJitter && needsSteps) {
       this.#open.excerpt.first = 0;
       if (this.#needs.hasOnlyWindows) this.#open.excerpt.leadInUntil = this.#open.leadInUntil;
     }

@@ -1,7 +1,7 @@
 /**
  * Collects the readings of *lead-ins* from several entries, so that the fold gets them in one entry.
  *
- * A lead-in is the early part of an excerpt under a changed window. None of its values can begin a breach. The fold needs
+ * A lead-in is the early part of an excerpt under a window. None of its values can begin a breach. The fold needs
  * its points only to learn in which step each later point counts. That depends on their timestamps, not on their arrival.
  */
 

@@ -69,9 +69,10 @@ export class QuietSeriesFinder {
     try {
       const needs = needsOf(survey, variants, this.#options.countedCheck);
       if (needs === null) return null;
+      const recorded = recordedExcerpts(survey, firings, needs);
       const excerpts = [
-        ...recordedExcerpts(survey, firings, needs),
-        ...(await scannedExcerpts(this.#recording, survey, needs, (index) =>
+        ...recorded,
+        ...(await scannedExcerpts(this.#recording, survey, needs, recorded, (index) =>
           onProgress(index, 'scanning'),
         )),
       ];
