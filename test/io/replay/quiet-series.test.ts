@@ -237,18 +237,19 @@ test('random histories and edits give the same answers with and without their qu
   expect(seen.deferred).toBeGreaterThanOrEqual(thorough(1, 0));
 }, 3_600_000);
 
-test('the deadline of a quiet window does not delay a tick at the same instant', async () => {
+test.for([
+  ['the deadline of a quiet window delays no tick, and changes no id', 443_727_774],
+  [
+    'an unchanged window over a drifting sender has the same values after it has fired',
+    805_214_124,
+  ],
+] as const)('%s', async ([, seed]) => {
   freezeStates(false);
   onTestFinished(() => freezeStates(true));
-  const given = await randomCase(new SeededRandom(443_727_774));
+  const given = await randomCase(new SeededRandom(seed));
 
   const [full, quick] = [await answerOf(given, false), await answerOf(given, true)];
 
-  // The deadline adds an entry to B, and the id of a notification counts B's own entries.
-  for (const { answer } of [full, quick])
-    answer.transitionsOfB = answer.transitionsOfB.map((each) =>
-      each.replaceAll(/(?<=\d)\.0000\d+(?=\.\d)/g, ''),
-    );
   expect(quick).toMatchObject({ isQuick: true, answer: full.answer });
 });
 

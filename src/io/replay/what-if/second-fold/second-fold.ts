@@ -302,12 +302,14 @@ export class SecondFold {
       if (kind === 'attempt') this.#underWay++;
       if (kind === 'outcome') this.#underWay--;
     }
-    const [first] = commands;
-    if (first !== undefined && !isSetup)
-      this.#reportDifference({ index: this.#index, at }, first, 'only B has it');
     this.#fold({ index, at }, false, () => {
       const own = this.#projection.apply(index, { at, commands });
       this.#options.change.verify?.(own, [], at);
+      const [first] = commands;
+      // A deadline without effect may come from a series whose readings were left out, so it must not change the answer.
+      if (own.length === 0 && commands.every(({ kind }) => kind === 'clock')) this.#ownEntries--;
+      else if (first !== undefined && !isSetup)
+        this.#reportDifference({ index: this.#index, at }, first, 'only B has it');
       return own;
     });
   }
