@@ -16,8 +16,8 @@ import { withRuleGroupsOf } from '#config/rule-files/rule-files.ts';
 import { ChangeRefused, type RequestedChange } from '#replay/what-if/changes.ts';
 import type { DefinitionEdit } from '#replay/what-if/definitions.ts';
 import { ruleSettingOf, withoutRule } from '#replay/what-if/rule-edits.ts';
-import { withIntakeKeysOf } from '#replay/what-if/second-fold/intakes.ts';
 import { withLists } from '#state/config/lists.ts';
+import { withIntakeKeysOf } from '#tools/plan/intake-keys.ts';
 import { sectionsWithSecretsOf } from '#tools/plan/secrets-in-force.ts';
 import { allChecks } from '#views/conditions/check-of-alert.ts';
 import {

@@ -11,8 +11,8 @@ import { yamlText } from '#config/definitions/yaml-text.ts';
 import { readConfig } from '#config/read.ts';
 import { rebased } from '#config/rebase.ts';
 import { withRuleGroupsOf } from '#config/rule-files/rule-files.ts';
-import { withIntakeKeysOf } from '#replay/what-if/second-fold/intakes.ts';
 import { isSameData } from '#state/store/collections.ts';
+import { withIntakeKeysOf } from './intake-keys.ts';
 
 /** The most results that are kept. A what-if asks for each recorded file several times. */
 const KEPT_MAX = 16;

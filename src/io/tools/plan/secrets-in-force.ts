@@ -14,8 +14,8 @@ import { idsOf, isListOfMaps } from '#config/rebase.ts';
 import { redactSecrets, SECRET } from '#config/redact.ts';
 import { isSecret } from '#config/secret-keys.ts';
 import { labelHash } from '#fold/alerting/notifications/label-hash.ts';
-import { withIntakeKeysOf } from '#replay/what-if/second-fold/intakes.ts';
 import { withSections } from './file-edits.ts';
+import { withIntakeKeysOf } from './intake-keys.ts';
 
 /** Parsed YAML or plain JSON, and the same value with its secrets masked. */
 export type Masked = readonly [value: unknown, masked: unknown];
