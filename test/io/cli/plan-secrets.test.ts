@@ -1,9 +1,13 @@
-/** The stand-ins that a plan uses for new secrets. */
+/** A plan compares no secret with the secrets in force. These tests show what it uses in their place. */
 
 import { readFile } from 'node:fs/promises';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { parseSettings } from '../../../src/io/cli/what-if/what-if-edits.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { withSecretsOf } from '../../../src/io/tools/plan/secrets-in-force.ts';
+import { recorded } from '../replay/incident.ts';
+import { FILE, KEY, site, WITH_KEY_FILE } from '../replay/intake-site.ts';
+import { edited, planOf, SITE, written } from './plan-site.ts';
 
 function commandOf(text: string) {
   const read = readConfig(text, { file: 'tocsin.yml', isRecorded: true, isSimulated: true });
@@ -20,4 +24,79 @@ test('a file with every key stays valid with stand-ins for its new secrets', asy
 
   expect(replaced.source).toContain('https://new.invalid/new-secret-');
   expect(replaced.config.receivers).toHaveLength(file.config.receivers.length);
+});
+
+test.for([
+  ['a new receiver', ''],
+  ['a receiver that had a webhook', "api_url: 'https://hooks.slack.com/services/hunter2'"],
+])("Slack's API in %s stays valid, and lets no guess through", ([, before]) => {
+  const fileWith = (keys: string, guess: string) =>
+    commandOf(`route: {receiver: a}
+receivers:
+  - {name: a, webhook_configs: [{url: 'http://127.0.0.1:1/${guess}'}]}
+  - {name: b, slack_configs: [${keys && `{channel: c, ${keys}}`}]}`);
+  const api = "api_url: 'https://slack.com/api/chat.postMessage', update_message: true";
+
+  const { source } = withSecretsOf(fileWith(api, 'guess'), fileWith(before, 'in-force'));
+
+  expect(source).toContain('in-force');
+  expect(source).not.toContain('guess');
+});
+
+describe('an intake that has paged, and whose name changes', () => {
+  const RENAME = ['name: zabbix', 'name: nagios'] as const;
+  const planWith = async (before: string, after: string, hasBase: boolean) => {
+    const scenario = site(before).at('1:00').sends('trigger', 'a').at('9:00').sends('close', 'a');
+    const flags = hasBase ? ['--base', await written(before)] : [];
+    const file = edited(after, RENAME);
+    return planOf(await recorded(scenario.at('40:00')), file, ...flags);
+  };
+
+  test.for([true, false])('is lost if its key changes too (--base: %s)', async (hasBase) => {
+    const otherKey = edited(FILE, [`${KEY}\n`, `other-${KEY}\n`]);
+    const otherFile = edited(WITH_KEY_FILE, ['gone.key', 'other.key']);
+
+    expect((await planWith(FILE, otherKey, hasBase)).verdict).toBe('lost');
+    expect((await planWith(WITH_KEY_FILE, otherFile, hasBase)).verdict).toBe('lost');
+  });
+
+  test('is not lost if --base has the same key, and the plan asks for --base', async () => {
+    const [without, withBase] = [
+      await planWith(FILE, FILE, false),
+      await planWith(FILE, FILE, true),
+    ];
+
+    expect(without.notes).toEqual([
+      expect.stringMatching(/intakes.nagios is intakes.zabbix.*--base/),
+    ]);
+    expect(withBase).toMatchObject({ verdict: 'ok', notes: [] });
+  });
+
+  test('is not lost if it names the same key_file', async () => {
+    expect(await planWith(WITH_KEY_FILE, WITH_KEY_FILE, false)).toMatchObject({
+      verdict: 'ok',
+      notes: [],
+    });
+  });
+});
+
+test('a person who replaces another person does not take over the secrets', () => {
+  const replaced = SITE.replaceAll('ana', 'cem');
+  const renamed = replaced.replace('1/cem', '1/ana');
+  const keepsUrl = (file: string, base?: string) =>
+    withSecretsOf(commandOf(file), commandOf(SITE), base).source.includes('1/ana');
+
+  expect([keepsUrl(replaced), keepsUrl(replaced, SITE), keepsUrl(renamed)]).not.toContain(true);
+  expect(keepsUrl(renamed, SITE)).toBe(true);
+});
+
+test("a member's --set keeps the key of a renamed intake, unless it also sets the key", () => {
+  const inForce = commandOf(FILE);
+  const keepsKey = (...settings: readonly string[]) => {
+    const [{ wanted }] = parseSettings(['intakes.0.name=nagios', ...settings], true).value;
+    return wanted.edit(inForce).config.intakes[0].keyHash === inForce.config.intakes[0].keyHash;
+  };
+
+  expect(keepsKey()).toBe(true);
+  expect([keepsKey(`intakes.0.key=${KEY}`), keepsKey(`intakes.0.key=x${KEY}`)]).not.toContain(true);
 });

@@ -25,7 +25,11 @@ import { ChangeRefused } from '#replay/what-if/changes.ts';
 import type { DefinitionEdit } from '#replay/what-if/definitions.ts';
 import type { AppliedConfig } from '#state/state.ts';
 import { isSameData } from '#state/store/collections.ts';
-import { withSecretsInForce, type Masked } from '#tools/plan/secrets-in-force.ts';
+import {
+  NOT_VALID_WITH_SECRETS,
+  withSecretsInForce,
+  type Masked,
+} from '#tools/plan/secrets-in-force.ts';
 import { withoutSecrets } from './edit-problems.ts';
 
 /**
@@ -77,7 +81,9 @@ export function withEditsInDefinition(
   );
   if (keptText === read.definition.text) return putOf(read.definition);
   const kept = readDefinition(kind, name, keptText, contextOf(applied.source));
-  return putOf((kept.ok ? kept : read).definition);
+  if (!kept.ok)
+    throw new ChangeRefused(`with the edits, ${kind}/${name} ${NOT_VALID_WITH_SECRETS}`);
+  return putOf(kept.definition);
 }
 
 /** Returns the JSON of a definition with the edits applied, and the edits whose paths exist in it. */

@@ -18,7 +18,12 @@ import type { DefinitionEdit } from '#replay/what-if/definitions.ts';
 import { ruleSettingOf, withoutRule } from '#replay/what-if/rule-edits.ts';
 import { withLists } from '#state/config/lists.ts';
 import { withIntakeKeysOf } from '#tools/plan/intake-keys.ts';
-import { sectionsWithSecretsOf } from '#tools/plan/secrets-in-force.ts';
+import { renamableSections, renamesBetween } from '#tools/plan/renames.ts';
+import {
+  NOT_VALID_WITH_SECRETS,
+  redactedSections,
+  sectionsWithSecretsOf,
+} from '#tools/plan/secrets-in-force.ts';
 import { allChecks } from '#views/conditions/check-of-alert.ts';
 import {
   withEditsInDefinition,
@@ -79,29 +84,18 @@ function withEdits(
   }
   const found = new Set<Edit>();
   const { externalUrl, origin, source } = command;
-  const readEdited = (
-    text: string,
-    finish = (edited: Fields, _given: Fields) => edited,
-  ): ReadConfig =>
-    readConfig(text, {
-      file: origin,
-      externalUrl,
-      isRecorded: true,
-      isSimulated: true,
-      prepare: (given) =>
-        finish(
-          edits.reduce((sections, edit) => {
-            const edited = withEdit(sections, edit);
-            if (edited !== null) found.add(edit);
-            return edited ?? sections;
-          }, given),
-          given,
-        ),
-    });
+  const edited = (given: Fields): Fields =>
+    edits.reduce((sections, edit) => {
+      const result = withEdit(sections, edit);
+      if (result !== null) found.add(edit);
+      return result ?? sections;
+    }, given);
+  const readEdited = (text: string, prepare = edited): ReadConfig =>
+    readConfig(text, { file: origin, externalUrl, isRecorded: true, isSimulated: true, prepare });
   const read = readEdited(source);
   if (found.size === 0) return command;
+  const texts = Array.from(found, ({ text }) => text).join(', ');
   if (!read.ok) {
-    const texts = Array.from(found, ({ text }) => text).join(', ');
     const masked = readEdited(redactSecrets(source));
     const problems = withoutSecrets(read.problems, masked.ok ? [] : masked.problems);
     throw new ChangeRefused(`with ${texts}: ${problems.map(problemText).join('; ')}`);
@@ -109,15 +103,20 @@ function withEdits(
   for (const edit of found) applied.add(edit);
   if (!keepsSecrets || edits.every(({ path }) => WITHOUT_SECRETS.has(path[0])))
     return withFilesOf(read.command, command);
-  const kept = readEdited(source, sectionsWithSecretsOf);
-  return withFilesOf((kept.ok ? kept : read).command, command);
+  const kept = readEdited(source, (given) => {
+    // An item that the edits rename, and whose secrets they leave alone, also equals its masked form but for the name.
+    const masked = redactedSections(renamableSections(given));
+    return sectionsWithSecretsOf(edited(given), given, renamesBetween(masked, edited(masked)));
+  });
+  if (!kept.ok) throw new ChangeRefused(`with ${texts}: the file ${NOT_VALID_WITH_SECRETS}`);
+  return withFilesOf(kept.command, command);
 }
 
 /** Adds to a configuration that was read from its text alone what `original` has read from other files. */
 export function withFilesOf(edited: Omit<ApplyConfig, 'kind'>, original: ApplyConfig): ApplyConfig {
   const { templates } = original;
   const withRules = withRuleGroupsOf(edited.config, original.config);
-  const config = withIntakeKeysOf(withRules, original.config);
+  const config = withIntakeKeysOf({ ...edited, config: withRules }, original);
   return { kind: 'config', ...edited, config, ...(templates && { templates }) };
 }
 

@@ -141,7 +141,8 @@ export async function queryOf(
     const file = await fileOf(recording, flags.config, clock, files);
     if (!file.ok) return file;
     const { command: sent, from } = file.value;
-    const inForce = await fileInForce(recording, from ?? end);
+    const inForce =
+      keepsSecrets || from === null ? await fileInForce(recording, from ?? end) : null;
     const command = keepsSecrets && inForce !== null ? withSecretsOf(sent, inForce) : sent;
     if (inForce !== null && from === null) fileEdits = new FileEdits(inForce, command);
     wanted.push({ ...file.value, command, ...(fileEdits && { withEdits: fileEdits.applyTo }) });

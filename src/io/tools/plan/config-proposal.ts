@@ -28,7 +28,7 @@ import { runToCompletion } from '#state/store/interruptible.ts';
 import { editLines } from './edit-lines.ts';
 import { FileEdits, MISFIT } from './file-edits.ts';
 import { NO_PROPOSAL, type Present, type Proposal } from './proposal.ts';
-import { withKeysOf, withSecretsOf } from './secrets-in-force.ts';
+import { notesOnPossibleRenames, withKeysOf, withSecretsOf } from './secrets-in-force.ts';
 import { shardingFileFor, uncheckedOnShards } from './shared-file.ts';
 
 /** A file, and where it and its templates and rule files are read from. */
@@ -61,7 +61,11 @@ export async function proposeConfig(
   const recorded = running === null ? inForce : withFilesOf(running, inForce);
   const base =
     ofBase === undefined ? recorded : withSecretsOf(withFilesOf(ofBase, inForce), inForce);
-  const edited = withSecretsOf({ kind: 'config', ...read.command }, inForce);
+  const edited = withSecretsOf(
+    { kind: 'config', ...read.command },
+    inForce,
+    ofBase?.command.source,
+  );
   const baseText = ofBase?.command.source ?? inForce.source;
   const lines = [...editLines(baseText, read.command.source), ...changesOfOtherFiles(base, edited)];
   const edits = lines.length > 0 ? lines : changesBetween(base, edited);
@@ -73,7 +77,11 @@ export async function proposeConfig(
   const proposal = {
     edits,
     warnings: warningsOfFile(read, ofBase ?? running),
-    notes: [...(isBaseInForce ? [] : [BASE_DIFFERS]), ...uncheckedSecrets(read, ofBase ?? running)],
+    notes: [
+      ...(isBaseInForce ? [] : [BASE_DIFFERS]),
+      ...(ofBase ? [] : notesOnPossibleRenames(edited, inForce)),
+      ...uncheckedSecrets(read, ofBase ?? running),
+    ],
     wanted: [],
   };
   const command = isBaseInForce ? edited : fileEdits.applyTo(inForce);

@@ -86,7 +86,7 @@ export function withSections(recorded: ApplyConfig, sections: Fields): ApplyConf
   const read = readConfig(yamlText(sections), options);
   if (!read.ok) return null;
   const withRules = withRuleGroupsOf(read.command.config, recorded.config);
-  const config = withIntakeKeysOf(withRules, recorded.config);
+  const config = withIntakeKeysOf({ ...read.command, config: withRules }, recorded);
   return { kind: 'config', ...read.command, config, ...(templates && { templates }) };
 }
 

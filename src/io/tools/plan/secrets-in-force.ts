@@ -6,6 +6,7 @@
  */
 
 import { asObject } from '#base/schema/fields.ts';
+import { GLOBAL_DEFAULTS } from '#base/schema/global.ts';
 import { isFields, Scalar, type Fields } from '#base/schema/tree.ts';
 import type { ApplyConfig } from '#commands/config/config.ts';
 import { nameOf, sectionsOf, textOf } from '#config/config-difference.ts';
@@ -14,8 +15,10 @@ import { idsOf, isListOfMaps } from '#config/rebase.ts';
 import { redactSecrets, SECRET } from '#config/redact.ts';
 import { isSecret } from '#config/secret-keys.ts';
 import { labelHash } from '#fold/alerting/notifications/label-hash.ts';
+import { ChangeRefused } from '#replay/what-if/changes.ts';
 import { withSections } from './file-edits.ts';
 import { withIntakeKeysOf } from './intake-keys.ts';
+import { renamableSections, renamesBetween, withKeptItems, type Rename } from './renames.ts';
 
 /** Parsed YAML or plain JSON, and the same value with its secrets masked. */
 export type Masked = readonly [value: unknown, masked: unknown];
@@ -23,27 +26,54 @@ export type Masked = readonly [value: unknown, masked: unknown];
 /** The keys that lead to a value. Each item of a list adds its name or its position, as a list of one element. */
 type Place = readonly (string | readonly [string])[];
 
-/** Returns a file of the client with the secrets of `inForce`. The client's hashes of the keys in files are dropped too. */
-export function withSecretsOf(sent: ApplyConfig, inForce: ApplyConfig): ApplyConfig {
-  const sections = sectionsWithSecretsOf(sectionsOf(sent.source), sectionsOf(inForce.source));
-  const withoutKeys = { ...sent, config: { ...sent.config, intakes: [] } };
-  return withKeysOf(withSections(withoutKeys, sections) ?? sent, inForce);
+/** The end of the refusal of a proposal that is valid only with the client's own secrets. */
+export const NOT_VALID_WITH_SECRETS =
+  'would not be valid with the secrets in force, and a changed secret is never tried (hint: run tocsin what-if on a data directory)';
+
+/**
+ * Returns a file of the client with the secrets of `inForce`. The client's hashes of the keys in files are dropped too.
+ * `base` is the client's previous file, which shows what is renamed. Throws `ChangeRefused` if the result is not valid.
+ */
+export function withSecretsOf(sent: ApplyConfig, inForce: ApplyConfig, base?: string): ApplyConfig {
+  const own = sectionsOf(sent.source);
+  const renames = base === undefined ? [] : renamesBetween(sectionsOf(base), own);
+  const sections = sectionsWithSecretsOf(own, sectionsOf(inForce.source), renames);
+  const read = withSections({ ...sent, config: { ...sent.config, intakes: [] } }, sections);
+  if (read === null) throw new ChangeRefused(`${sent.origin} ${NOT_VALID_WITH_SECRETS}`);
+  return withKeysOf(read, inForce);
+}
+
+/** Returns a note for each item that counts as new, although it may be a renamed item. */
+export function notesOnPossibleRenames(sent: ApplyConfig, inForce: ApplyConfig): readonly string[] {
+  const [before, after] = [inForce, sent].map(({ source }) =>
+    redactedSections(renamableSections(sectionsOf(source))),
+  ) as [Fields, Fields];
+  return renamesBetween(before, after)
+    .filter(({ item }) => textOf(item).includes(SECRET))
+    .map(
+      ({ from, kind, to }) =>
+        `if ${kind}/${to} is ${kind}/${from} under a new name, give the previous file with --base; without that file, a plan takes a new name for a new secret`,
+    );
 }
 
 /** Gives each heartbeat and intake whose `key_file` was not read the key that it has now. */
-export function withKeysOf(command: ApplyConfig, { config: inForce }: ApplyConfig): ApplyConfig {
-  const keys = new Map(inForce.heartbeats?.map(({ keyHash, name }) => [name, keyHash]));
+export function withKeysOf(command: ApplyConfig, inForce: ApplyConfig): ApplyConfig {
+  const keys = new Map(inForce.config.heartbeats?.map(({ keyHash, name }) => [name, keyHash]));
   const heartbeats = command.config.heartbeats?.map((each) => ({
     ...each,
     keyHash: each.keyHash || (keys.get(each.name) ?? ''),
   }));
-  const config = withIntakeKeysOf(command.config, inForce);
+  const config = withIntakeKeysOf(command, inForce);
   return { ...command, config: { ...config, ...(heartbeats && { heartbeats }) } };
 }
 
-export function sectionsWithSecretsOf(own: Fields, inForce: Fields): Fields {
+export function sectionsWithSecretsOf(
+  own: Fields,
+  inForce: Fields,
+  renames: readonly Rename[],
+): Fields {
   const masked = (sections: Fields): Masked => [sections, redactedSections(sections)];
-  return withSecretsInForce(masked(own), masked(inForce)) as Fields;
+  return withSecretsInForce(masked(own), masked(withKeptItems(inForce, own, renames))) as Fields;
 }
 
 export function redactedSections(sections: Fields): Fields {
@@ -56,6 +86,10 @@ export function withSecretsInForce(
   [inForce, shown]: Masked,
   place: Place = [],
 ): unknown {
+  const asOwn = (text: string): unknown => (own instanceof Scalar ? new Scalar(text, false) : text);
+  // Some settings of Slack are valid only with the URL of its API, which is no secret.
+  if (isMask(masked) && isSlackApi(own) && !isSlackApi(inForce))
+    return asOwn(GLOBAL_DEFAULTS.slack_app_url);
   if (masked !== undefined && textOf(masked) === textOf(shown)) return inForce;
   if (isFields(own) && isFields(masked)) {
     const valueAt = (key: string): unknown => {
@@ -72,8 +106,7 @@ export function withSecretsInForce(
     });
   }
   const standIn = isMask(masked) ? standInAt(place) : null;
-  if (standIn === null) return own;
-  return own instanceof Scalar ? new Scalar(standIn, false) : standIn;
+  return standIn === null ? own : asOwn(standIn);
 }
 
 /**
@@ -92,5 +125,8 @@ function child(value: unknown, step: number | string): unknown {
   if (Array.isArray(value)) return typeof step === 'number' ? value[step] : undefined;
   return isFields(value) && Object.hasOwn(value, step) ? value[step] : undefined;
 }
+
+const isSlackApi = (value: unknown): boolean =>
+  String(value instanceof Scalar ? value.text : value).endsWith('/chat.postMessage');
 
 const isMask = (value: unknown): boolean => textOf(value) === textOf(SECRET);
