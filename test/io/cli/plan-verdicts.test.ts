@@ -9,7 +9,7 @@ import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { define } from '../../support/scenario-definitions.ts';
 import { ask, recorded, scenarioWith } from '../replay/incident.ts';
-import { edited, history, planOf, SITE, written } from './plan-site.ts';
+import { edited, history, planOf, reload, SITE, written } from './plan-site.ts';
 import { Captured } from './recording.ts';
 
 const CPU = { 'servers.a.cpu': 95 };
@@ -267,4 +267,27 @@ describe('an error', () => {
         text: expect.stringMatching(/^### ERROR: [^]*none/),
       });
   });
+});
+
+test('a webhook that was removed in the range does not count as a new receiver that replaces another', async () => {
+  const pager = `  - {name: pager, webhook_configs: [{url: 'http://127.0.0.1:1/pager'}]}\n`;
+  const chat = `  - {name: chat, webhook_configs: [{url: 'http://127.0.0.1:1/chat'}]}\n`;
+  const checks = `checks: [{name: HighCpu, series: 'servers.*.cpu', above: 90}]\n`;
+  const routes = 'routes: [{receiver: chat, continue: true}, {receiver: pager}]';
+  const scenario = scenarioWith(
+    `route: {receiver: pager, ${routes}}\nreceivers:\n${pager}${chat}${checks}`,
+  );
+  scenario.at('1:00').readings(CPU).at('9:00').readings({ 'servers.a.cpu': 0 }).at('30:00');
+  reload(scenario, `route: {receiver: pager}\nreceivers:\n${pager}${checks}`).at('40:00');
+  const folder = await recorded(scenario);
+
+  const { code } = await ask(
+    whatIfCommand,
+    folder,
+    '--without',
+    'receiver:pager',
+    '--fail-if-lost',
+  );
+
+  expect(code).toBe(1);
 });
