@@ -17,7 +17,7 @@ import { ChangeRefused, type RequestedChange } from '#replay/what-if/changes.ts'
 import type { DefinitionEdit } from '#replay/what-if/definitions.ts';
 import { ruleSettingOf, withoutRule } from '#replay/what-if/rule-edits.ts';
 import { withLists } from '#state/config/lists.ts';
-import { withIntakeKeysOf } from '#tools/plan/intake-keys.ts';
+import { withIntakeKeysOf } from '#tools/plan/recorded-keys.ts';
 import { renamableSections, renamesBetween } from '#tools/plan/renames.ts';
 import {
   NOT_VALID_WITH_SECRETS,

@@ -12,7 +12,7 @@ import { readConfig } from '#config/read.ts';
 import { rebased } from '#config/rebase.ts';
 import { withRuleGroupsOf } from '#config/rule-files/rule-files.ts';
 import { isSameData } from '#state/store/collections.ts';
-import { withIntakeKeysOf } from './intake-keys.ts';
+import { withIntakeKeysOf } from './recorded-keys.ts';
 
 /** The most results that are kept. A what-if asks for each recorded file several times. */
 const KEPT_MAX = 16;

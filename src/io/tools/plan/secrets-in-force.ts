@@ -17,7 +17,7 @@ import { isSecret } from '#config/secret-keys.ts';
 import { labelHash } from '#fold/alerting/notifications/label-hash.ts';
 import { ChangeRefused } from '#replay/what-if/changes.ts';
 import { withSections } from './file-edits.ts';
-import { withIntakeKeysOf } from './intake-keys.ts';
+import { withIntakeKeysOf } from './recorded-keys.ts';
 import { renamableSections, renamesBetween, withKeptItems, type Rename } from './renames.ts';
 
 /** Parsed YAML or plain JSON, and the same value with its secrets masked. */
