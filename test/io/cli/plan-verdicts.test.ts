@@ -291,3 +291,24 @@ test('a webhook that was removed in the range does not count as a new receiver t
 
   expect(code).toBe(1);
 });
+
+test('a webhook that gets its former name back loses no page', async () => {
+  const fileWith = (name: string) => `route: {receiver: ${name}}
+receivers: [{name: ${name}, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}]
+checks: [{name: HighCpu, series: 'servers.*.cpu', above: 90}]`;
+  const calm = { 'servers.a.cpu': 0 };
+  const scenario = scenarioWith(fileWith('pager'))
+    .at('1:00')
+    .readings(CPU)
+    .at('9:00')
+    .readings(calm);
+  reload(scenario.at('20:00'), fileWith('beeper'))
+    .at('21:00')
+    .readings(CPU)
+    .at('29:00')
+    .readings(calm);
+
+  const plan = await planOf(await recorded(scenario.at('50:00')), fileWith('pager'));
+
+  expect(plan.verdict).toBe('ok');
+});

@@ -263,8 +263,6 @@ export class WhatIf {
     const { alertFilter, from, receiver, to, toleranceMs } = this.#options;
     const range = { from, to };
     const configOfA = this.replay.state?.config?.command.config;
-    // The record may have removed a receiver before its end.
-    const usedByA = new Set(this.#a.messages.all.map(({ integration }) => integration));
     return differencesOf(this.#a.messages.all, this.#b.messages.all, {
       endsAt: this.#last.at,
       range,
@@ -273,7 +271,7 @@ export class WhatIf {
       alerts: alertFilter?.alerts,
       relabelled: this.#second?.relabelled.inB,
       isNewIntegration: (key) =>
-        !usedByA.has(key) && configOfA !== undefined && recipientOf(configOfA, key) === undefined,
+        configOfA !== undefined && recipientOf(configOfA, key) === undefined,
     });
   }
 
