@@ -23,7 +23,7 @@ import { Reader } from './reader.ts';
 import { readRulePatterns, type EmptyPattern, type RulePattern } from './rule-files/rule-files.ts';
 import type { SchedulePosition } from './schedule-gaps.ts';
 import { isSecret } from './secret-keys.ts';
-import { withSecretsOf, withUrlStandIns, type Environment } from './secrets-of-environment.ts';
+import { withSecretsOf, withStandIns, type Environment } from './secrets-of-environment.ts';
 import { ALERTMANAGER_SECTIONS, IGNORED_SECTIONS, SECTIONS } from './sections.ts';
 import { readChecks } from './sections/checks.ts';
 import { withDeliveryFailures } from './sections/delivery-failures.ts';
@@ -124,7 +124,7 @@ export function readConfig(source: string, options: ReadConfigOptions): ReadConf
     isRecorded: options.isRecorded,
     prepare: (sections, found) => {
       const prepared = options.prepare?.(sections) ?? sections;
-      if (options.isSimulated === true) return withUrlStandIns(prepared);
+      if (options.isSimulated === true) return withStandIns(prepared);
       return withSecretsOf(options.environment ?? null, prepared, found);
     },
   });

@@ -32,13 +32,14 @@ export function withSecretsOf(
 }
 
 /**
- * Replaces each secret URL that needs variables with a URL that leads nowhere. A what-if sends nothing, so it can then
- * read a file whose variables it does not have. Other secrets are valid with `${NAME}` in them.
+ * Replaces each secret URL or topic that needs variables with a valid value that leads nowhere. A what-if sends nothing, so
+ * it can then read a file whose variables it does not have. Other secrets are valid with `${NAME}` in them.
  */
-export function withUrlStandIns(sections: Fields): Fields {
+export function withStandIns(sections: Fields): Fields {
   return withEachSecret(sections, (text, path) => {
-    const isUrl = /(^|_)url$/.test(String(path.at(-1)));
-    const isIncomplete = isUrl && text.search(VARIABLE) >= 0 && !URL.canParse(text);
+    const key = String(path.at(-1));
+    if (key === 'topic') return text.replace(VARIABLE, '_$1');
+    const isIncomplete = /(^|_)url$/.test(key) && text.search(VARIABLE) >= 0 && !URL.canParse(text);
     return isIncomplete
       ? `https://variable.invalid/${encodeURIComponent(text.toWellFormed())}`
       : text;
