@@ -258,7 +258,8 @@ export class VirtualLeader {
   #append(at: number, commands: readonly Command[]): void {
     const { log } = this.#modules;
     this.#settled = null;
-    // A deadline takes no time. Otherwise the deadline of a series whose readings were left out could delay a decision.
+    // An entry with only `clock` commands has no commit delay. Otherwise the deadline of a series whose readings
+    // were left out could delay a decision.
     const isOnlyClock = commands.every(({ kind }) => kind === 'clock');
     this.#actsAt = at + (isOnlyClock ? 0 : (this.#options.commitMs ?? 0));
     const begun: OpenAttempt[] = [];

@@ -123,7 +123,7 @@ class SeriesScan {
   readonly id: number;
   readonly #needs: SeriesNeeds;
   /** The segments of the recorded excerpts of windows. */
-  readonly #breaches: ReadonlySet<number>;
+  readonly #breaches = new Set<number>();
   readonly #excerpts: Excerpt[];
   #now: Mark = { segment: 0, count: 0, time: -Infinity };
   /** Two earlier marks. The points between them are enough for the fold, so an excerpt can begin at the older mark. */
@@ -145,11 +145,8 @@ class SeriesScan {
   constructor(id: number, needs: SeriesNeeds, recorded: readonly Excerpt[], excerpts: Excerpt[]) {
     this.id = id;
     this.#needs = needs;
-    this.#breaches = new Set(
-      recorded.flatMap(({ first, last }) =>
-        Array.from({ length: last - first + 1 }, (_, i) => first + i),
-      ),
-    );
+    for (const { first, last } of recorded)
+      for (let segment = first; segment <= last; segment++) this.#breaches.add(segment);
     this.#excerpts = excerpts;
   }
 
