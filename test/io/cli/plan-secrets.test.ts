@@ -7,7 +7,7 @@ import { readConfig } from '../../../src/io/config/read.ts';
 import { withSecretsOf } from '../../../src/io/tools/plan/secrets-in-force.ts';
 import { recorded } from '../replay/incident.ts';
 import { FILE, KEY, site, WITH_KEY_FILE } from '../replay/intake-site.ts';
-import { edited, planOf, SITE, written } from './plan-site.ts';
+import { edited, history, planOf, SITE, written } from './plan-site.ts';
 
 function commandOf(text: string) {
   const read = readConfig(text, { file: 'tocsin.yml', isRecorded: true, isSimulated: true });
@@ -99,4 +99,89 @@ test("a member's --set keeps the key of a renamed intake, unless it also sets th
 
   expect(keepsKey()).toBe(true);
   expect([keepsKey(`intakes.0.key=${KEY}`), keepsKey(`intakes.0.key=x${KEY}`)]).not.toContain(true);
+});
+
+test.for([
+  "ntfy_configs: [{topic: '${V}', token: '${V}'}]",
+  "ntfy_configs: [{topic: 'alerts-${V}'}]",
+  "slack_configs: [{channel: c, api_url: '${V}'}]",
+  "slack_configs: [{channel: c, app_token: '${V}', socket_token: '${W}'}]",
+  "pagerduty_configs: [{routing_key: '${V}'}]",
+  "opsgenie_configs: [{api_key: '${V}'}]",
+  "victorops_configs: [{api_key: '${V}', routing_key: '${V}'}]",
+  "pushover_configs: [{user_key: '${V}', token: '${V}'}]",
+  "telegram_configs: [{bot_token: '${V}', chat_id: 1}]",
+  "msteamsv2_configs: [{webhook_url: '${V}'}]",
+  "incidentio_configs: [{url: 'http://127.0.0.1:1/', alert_source_token: '${V}'}]",
+])('a plan needs no variable for %s', (channel) => {
+  const fileWith = (keys: string) =>
+    commandOf(`route: {receiver: a}\nreceivers: [{name: a, ${keys}}]`);
+
+  const { config } = withSecretsOf(fileWith(channel), fileWith(''));
+
+  expect(config.receivers[0].integrations).toHaveLength(1);
+});
+
+test("a global Slack URL can change from a webhook to Slack's API", () => {
+  const fileWith = (url: string, keys: string) =>
+    commandOf(`global: {slack_api_url: '${url}'}
+route: {receiver: a}
+receivers: [{name: a, slack_configs: [{channel: c, ${keys}}]}]`);
+  const api = 'https://slack.com/api/chat.postMessage';
+
+  const { source } = withSecretsOf(
+    fileWith(api, 'update_message: true'),
+    fileWith('http://127.0.0.1:1/hook', ''),
+  );
+
+  expect(source).toContain(api);
+});
+
+test.for([
+  ['intakes', 'key: ${THE_KEY}'],
+  ['intakes', 'key_file: the.key'],
+  ['heartbeats', 'key: ${THE_KEY}'],
+  ['heartbeats', 'key_file: the.key'],
+])('a renamed item of %s with %s keeps its recorded key', ([kind, key]) => {
+  const fileWith = (name: string, given: string) =>
+    `route: {receiver: a}\nreceivers: [{name: a}]\n${kind}:\n  - name: ${name}\n    ${given}\n${kind === 'heartbeats' ? '    interval: 1h\n    grace: 1m' : ''}`;
+  const inForce = { ...commandOf(fileWith('old', `key: ${KEY}`)), source: fileWith('old', key) };
+
+  const { config } = withSecretsOf(commandOf(fileWith('new', key)), inForce, inForce.source);
+
+  expect(config[kind]).toMatchObject([{ name: 'new', keyHash: inForce.config[kind][0].keyHash }]);
+});
+
+describe('secrets that are also ordinary words of the file', () => {
+  const team = (name: string) =>
+    `  - {name: ${name}, victorops_configs: [{api_key: abcdefgh, api_url: 'http://127.0.0.1:1/', routing_key: ${name}}]}\n`;
+  const FILE_OF_TEAMS = `route: {receiver: none, routes: [{matchers: ['team="database"'], receiver: database}]}
+receivers:
+${team('network')}${team('database')}  - {name: none}
+checks: [{name: HighCpu, series: 'servers.*.cpu', above: 90, labels: {team: database}}]`;
+  const planWith = async (from: string, to: string) =>
+    planOf(await recorded(history(FILE_OF_TEAMS)), edited(FILE_OF_TEAMS, [from, to]));
+
+  test.for([
+    ['team="database"', 'team="network"'],
+    ['{team: database}', '{team: network}'],
+  ])('hide no lost page: %j', async ([from, to]) => {
+    const { edits, verdict } = await planWith(from, to);
+
+    expect(verdict).toBe('lost');
+    expect(edits).toEqual([expect.stringMatching(/database.* → .*network/)]);
+  });
+
+  test.for([
+    [team('network'), team('frontend') + team('network')],
+    [team('network'), ''],
+  ])('refuse no harmless edit: %#', async ([from, to]) => {
+    expect((await planWith(from, to)).verdict).toBe('ok');
+  });
+
+  test('let no guess through if one of them is the name of a section', () => {
+    const guess = `${FILE_OF_TEAMS.replace('abcdefgh', 'intakes')}\nintakes: [{name: a, key: ${KEY}}]`;
+
+    expect(withSecretsOf(commandOf(guess), commandOf(FILE_OF_TEAMS)).source).not.toContain(KEY);
+  });
 });

@@ -8,6 +8,7 @@ import {
   type Config,
   type Route,
 } from '#commands/config/config.ts';
+import { maskedSections } from '#config/definitions/written.ts';
 import { parseEdit, withEdit, type Edit } from '#config/edits.ts';
 import { problemText } from '#config/problems.ts';
 import { readConfig, type ReadConfig } from '#config/read.ts';
@@ -17,13 +18,9 @@ import { ChangeRefused, type RequestedChange } from '#replay/what-if/changes.ts'
 import type { DefinitionEdit } from '#replay/what-if/definitions.ts';
 import { ruleSettingOf, withoutRule } from '#replay/what-if/rule-edits.ts';
 import { withLists } from '#state/config/lists.ts';
-import { withIntakeKeysOf } from '#tools/plan/recorded-keys.ts';
-import { renamableSections, renamesBetween } from '#tools/plan/renames.ts';
-import {
-  NOT_VALID_WITH_SECRETS,
-  redactedSections,
-  sectionsWithSecretsOf,
-} from '#tools/plan/secrets-in-force.ts';
+import { withRecordedKeys } from '#tools/plan/recorded-keys.ts';
+import { renamesBetween } from '#tools/plan/renames.ts';
+import { NOT_VALID_WITH_SECRETS, sectionsWithSecretsOf } from '#tools/plan/secrets-in-force.ts';
 import { allChecks } from '#views/conditions/check-of-alert.ts';
 import {
   withEditsInDefinition,
@@ -104,8 +101,8 @@ function withEdits(
   if (!keepsSecrets || edits.every(({ path }) => WITHOUT_SECRETS.has(path[0])))
     return withFilesOf(read.command, command);
   const kept = readEdited(source, (given) => {
-    // An item that the edits rename, and whose secrets they leave alone, also equals its masked form but for the name.
-    const masked = redactedSections(renamableSections(given));
+    // Edit the masked file too. An item counts as renamed if it still has all its masks, so no secret decides that.
+    const masked = maskedSections(given);
     return sectionsWithSecretsOf(edited(given), given, renamesBetween(masked, edited(masked)));
   });
   if (!kept.ok) throw new ChangeRefused(`with ${texts}: the file ${NOT_VALID_WITH_SECRETS}`);
@@ -116,7 +113,7 @@ function withEdits(
 export function withFilesOf(edited: Omit<ApplyConfig, 'kind'>, original: ApplyConfig): ApplyConfig {
   const { templates } = original;
   const withRules = withRuleGroupsOf(edited.config, original.config);
-  const config = withIntakeKeysOf({ ...edited, config: withRules }, original);
+  const config = withRecordedKeys({ ...edited, config: withRules }, original);
   return { kind: 'config', ...edited, config, ...(templates && { templates }) };
 }
 

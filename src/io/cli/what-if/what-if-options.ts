@@ -20,7 +20,7 @@ import { fileCommandOf } from '#state/config/lists.ts';
 import { entries } from '#state/store/table.ts';
 import { PageHashes } from '#storage/snapshots/root.ts';
 import { FileEdits } from '#tools/plan/file-edits.ts';
-import { withSecretsOf } from '#tools/plan/secrets-in-force.ts';
+import { withKeysOf, withSecretsOf } from '#tools/plan/secrets-in-force.ts';
 import { durationFlag } from '../shared/flag-values.ts';
 import type { Format } from '../shared/render-table.ts';
 import { parseSettings, parseWithout, type WantedEdit } from './what-if-edits.ts';
@@ -141,9 +141,9 @@ export async function queryOf(
     const file = await fileOf(recording, flags.config, clock, files);
     if (!file.ok) return file;
     const { command: sent, from } = file.value;
-    const inForce =
-      keepsSecrets || from === null ? await fileInForce(recording, from ?? end) : null;
-    const command = keepsSecrets && inForce !== null ? withSecretsOf(sent, inForce) : sent;
+    const inForce = await fileInForce(recording, from ?? end);
+    const withRecorded = keepsSecrets ? withSecretsOf : withKeysOf;
+    const command = inForce === null ? sent : withRecorded(sent, inForce);
     if (inForce !== null && from === null) fileEdits = new FileEdits(inForce, command);
     wanted.push({ ...file.value, command, ...(fileEdits && { withEdits: fileEdits.applyTo }) });
   }

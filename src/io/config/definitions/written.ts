@@ -81,23 +81,51 @@ const PUBLIC_KEYS: readonly unknown[] = [
 /** Returns a copy of a definition of the API in which each secret is replaced with `<secret>`. */
 export function hiddenValue(kind: DefinitionKind, json: unknown): unknown {
   if (!hasSecrets(kind)) return json;
-  const hidden = new SecretMasker(secretsIn(treeOf(json), [kind], false));
-  const shown = (value: unknown, keys: readonly string[], isHidden: boolean): unknown => {
-    if (value === null || value === '' || PUBLIC_KEYS.includes(keys[1])) return value;
-    if (Array.isArray(value)) return value.map((item) => shown(item, keys, isHidden));
-    if (isObject(value)) {
-      return asObject(
-        Object.entries(value).map(([key, each]) => {
-          const inner = [...keys, key];
-          return [key, shown(each, inner, isHidden || isSecret(inner))];
-        }),
-      );
-    }
-    if (isHidden) return SECRET;
-    if (typeof value !== 'string') return value;
-    return hidden.replace(withoutUrlSecrets(value, SECRET), SECRET);
-  };
-  return shown(json, keysOfItem([kind], isObject(json) && json['name']), false);
+  return masked(json, [kind], new SecretMasker(secretsIn(treeOf(json), [kind], false)));
+}
+
+/**
+ * Masks the secrets of a parsed file by the rules of {@link hiddenValue}. Unlike the redacted text, the result keeps all keys,
+ * names and matchers, even if a secret is the same word. So two masked files differ wherever their routing differs.
+ */
+export function maskedSections(sections: Fields): Fields {
+  const [all, none] = [new SecretMasker(secretsIn(sections, [], false)), new SecretMasker([])];
+  const isPublic = (key: string): boolean =>
+    key === 'route' ||
+    key === 'inhibit_rules' ||
+    DEFINITION_KINDS.some((kind) => kind === key && !hasSecrets(kind));
+  const pairs = Object.entries(sections).map(
+    ([key, value]) => [key, masked(value, [key], isPublic(key) ? none : all)] as const,
+  );
+  return asObject(pairs) as Fields;
+}
+
+/** Masks the secrets in JSON or parsed YAML. `hidden` finds the repetitions of secrets under other keys. */
+function masked(
+  value: unknown,
+  keys: readonly string[],
+  hidden: SecretMasker,
+  isHidden = false,
+): unknown {
+  if (value === null || value === '' || PUBLIC_KEYS.includes(keys[1])) return value;
+  if (value instanceof Scalar) {
+    const text = masked(value.text, keys, hidden, isHidden) as string;
+    return text === value.text ? value : new Scalar(text, false);
+  }
+  if (Array.isArray(value)) return value.map((item) => masked(item, keys, hidden, isHidden));
+  if (isObject(value)) {
+    const { name } = value;
+    const ownKeys = keysOfItem(keys, name instanceof Scalar ? name.text : name);
+    return asObject(
+      Object.entries(value).map(([key, each]) => {
+        const inner = [...ownKeys, key];
+        return [key, masked(each, inner, hidden, isHidden || isSecret(inner))];
+      }),
+    );
+  }
+  if (isHidden) return SECRET;
+  if (typeof value !== 'string') return value;
+  return hidden.replace(withoutUrlSecrets(value, SECRET), SECRET);
 }
 
 /**

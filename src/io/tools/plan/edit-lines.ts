@@ -10,13 +10,13 @@ import {
   textOf,
   type Difference,
 } from '#config/config-difference.ts';
-import { redactedSections } from './secrets-in-force.ts';
+import { maskedSections } from '#config/definitions/written.ts';
 
 /** The most characters that are shown of a value, which may be a whole section. */
 const VALUE_CHARACTERS = 160;
 
 export function editLines(base: string, edited: string): readonly string[] {
-  const shown = (source: string): Fields => redactedSections(sectionsOf(source));
+  const shown = (source: string): Fields => maskedSections(sectionsOf(source));
   return differencesBetween(shown(base), shown(edited)).flatMap(linesOf);
 }
 

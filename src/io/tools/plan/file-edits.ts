@@ -3,7 +3,7 @@
  * edits change, and not what else was edited in its range.
  */
 
-import type { Fields, Value } from '#base/schema/tree.ts';
+import type { Fields } from '#base/schema/tree.ts';
 import type { ApplyConfig, Config } from '#commands/config/config.ts';
 import { DEFINITION_KINDS, KINDS } from '#commands/config/definitions.ts';
 import { nameOf, sectionsOf } from '#config/config-difference.ts';
@@ -11,8 +11,9 @@ import { yamlText } from '#config/definitions/yaml-text.ts';
 import { readConfig } from '#config/read.ts';
 import { rebased } from '#config/rebase.ts';
 import { withRuleGroupsOf } from '#config/rule-files/rule-files.ts';
+import { itemsOf } from '#config/sharding/written.ts';
 import { isSameData } from '#state/store/collections.ts';
-import { withIntakeKeysOf } from './recorded-keys.ts';
+import { withRecordedKeys } from './recorded-keys.ts';
 
 /** The most results that are kept. A what-if asks for each recorded file several times. */
 const KEPT_MAX = 16;
@@ -86,7 +87,7 @@ export function withSections(recorded: ApplyConfig, sections: Fields): ApplyConf
   const read = readConfig(yamlText(sections), options);
   if (!read.ok) return null;
   const withRules = withRuleGroupsOf(read.command.config, recorded.config);
-  const config = withIntakeKeysOf({ ...read.command, config: withRules }, recorded);
+  const config = withRecordedKeys({ ...read.command, config: withRules }, recorded);
   return { kind: 'config', ...read.command, config, ...(templates && { templates }) };
 }
 
@@ -95,8 +96,6 @@ export function withSections(recorded: ApplyConfig, sections: Fields): ApplyConf
  * name such an item in a file from before the item was added, and an unused item changes no notification.
  */
 export function withReferredItems(sections: Fields, other: Fields): Fields {
-  const itemsOf = (value: Value | undefined): readonly Value[] =>
-    Array.isArray(value) ? value : [];
   const kinds = DEFINITION_KINDS.filter((kind) => KINDS[kind].role === 'is referred to');
   const lists = [...kinds, 'mute_time_intervals'].flatMap((kind) => {
     const own = itemsOf(sections[kind]);

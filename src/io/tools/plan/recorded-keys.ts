@@ -1,36 +1,41 @@
-/** A what-if reads no files of secrets, so the intakes of an edited file take their keys from the recorded file. */
+/** A what-if has no files of secrets and no variables, so it takes such keys of intakes and heartbeats from the record. */
 
-import { isFields, Scalar } from '#base/schema/tree.ts';
+import { isFields, scalarText } from '#base/schema/tree.ts';
 import type { ApplyConfig, Config } from '#commands/config/config.ts';
 import { sectionsOf } from '#config/config-difference.ts';
+import { KEYED_KINDS, type KeyedKind } from '#config/sections/keys.ts';
+import { itemsOf } from '#config/sharding/written.ts';
 
 type File = Pick<ApplyConfig, 'config' | 'source'>;
 
 /**
- * Returns the configuration of `read` with the key hashes of `original`, for the intakes whose `key_file` was not read.
- * Without these hashes, B would take a renamed intake for a removed intake.
+ * Returns the configuration of `read`. Each item whose key was not read gets the key of the item of `recorded` that has
+ * the same name, or else the same variable or `key_file`. Without that key, B would take a renamed item for a removed item.
  */
-export function withIntakeKeysOf(read: File, original: File): Config {
-  const { intakes: former = [] } = original.config;
-  if (read.config.intakes === undefined) return read.config;
-  const hashes = new Map(former.map(({ keyHash, name }) => [name, keyHash]));
-  // Parsing is slow, and only an intake with a new name needs the result.
-  let paths: readonly (readonly string[])[] | undefined;
-  const hashOfSameFile = (position: number): string | undefined => {
-    const [own = [], ofOriginal = []] = (paths ??= [read, original].map(keyFilesIn));
-    return former[ofOriginal.findIndex((path) => path !== '' && path === own[position])]?.keyHash;
-  };
-  const intakes = read.config.intakes.map((intake, i) => ({
-    ...intake,
-    keyHash: intake.keyHash || (hashes.get(intake.name) ?? hashOfSameFile(i) ?? ''),
-  }));
-  return { ...read.config, intakes };
+export function withRecordedKeys(read: File, recorded: File): Config {
+  const lists = KEYED_KINDS.flatMap((kind) => {
+    const [items, former = []] = [read.config[kind], recorded.config[kind]];
+    if (items === undefined) return [];
+    const byName = new Map(former.map(({ keyHash, name }) => [name, keyHash]));
+    // Parsing is slow, and only an item with a new name needs the result.
+    let written: readonly (readonly string[])[] | undefined;
+    const hashOfSameKey = (position: number): string => {
+      written ??= [read, recorded].map((file) => writtenKeysOf(file, kind));
+      const [own = [], ofRecord = []] = written;
+      return former[ofRecord.indexOf(own[position] ?? '')]?.keyHash ?? '';
+    };
+    const withKeys = items.map((item, i) => ({
+      ...item,
+      keyHash: item.keyHash || (byName.get(item.name) ?? hashOfSameKey(i)),
+    }));
+    return [[kind, withKeys] as const];
+  });
+  return { ...read.config, ...Object.fromEntries(lists) };
 }
 
-/** Returns the `key_file` of each intake, or an empty string for an intake without one. */
-function keyFilesIn({ source }: File): readonly string[] {
-  const { intakes } = sectionsOf(source);
-  return (Array.isArray(intakes) ? intakes : []).map((each) =>
-    isFields(each) && each['key_file'] instanceof Scalar ? each['key_file'].text : '',
-  );
+/** Returns for each item how the file gives its key. */
+function writtenKeysOf({ source }: File, kind: KeyedKind): readonly string[] {
+  return itemsOf(sectionsOf(source)[kind])
+    .filter(isFields)
+    .map((item) => JSON.stringify([scalarText(item['key']), scalarText(item['key_file'])]));
 }

@@ -7,6 +7,7 @@
 import { isFields, type Fields } from '#base/schema/tree.ts';
 import { nameOf } from '#config/config-difference.ts';
 import { idsOf } from '#config/rebase.ts';
+import { itemsOf } from '#config/sharding/written.ts';
 
 const KINDS = ['people', 'intakes', 'heartbeats'] as const;
 
@@ -21,7 +22,7 @@ export interface Rename {
 /** Returns the items that differ only in their names. */
 export function renamesBetween(before: Fields, after: Fields): readonly Rename[] {
   return KINDS.flatMap((kind) => {
-    const [former, items] = [itemsOf(before, kind), itemsOf(after, kind)];
+    const [former, items] = [mapsIn(before, kind), mapsIn(after, kind)];
     const ids = idsOf(items, former);
     return items.flatMap((item, i) => {
       const [from, to] = [nameOf(former[ids[i] ?? -1]), nameOf(item)];
@@ -30,14 +31,14 @@ export function renamesBetween(before: Fields, after: Fields): readonly Rename[]
   });
 }
 
-/** Returns `inForce` with these `renames`, and without the other people, intakes and heartbeats that `own` lacks. */
+/** Applies `renames` to the items of `inForce`, and then drops each person, intake and heartbeat that `own` lacks. */
 export function withKeptItems(inForce: Fields, own: Fields, renames: readonly Rename[]): Fields {
   const lists = KINDS.map((kind) => {
-    const ownByName = new Map(itemsOf(own, kind).map((item) => [nameOf(item), item]));
+    const ownByName = new Map(mapsIn(own, kind).map((item) => [nameOf(item), item]));
     const newNames = new Map<string | null, string>(
       renames.filter((each) => each.kind === kind).map(({ from, to }) => [from, to]),
     );
-    const kept = itemsOf(inForce, kind).flatMap((item) => {
+    const kept = mapsIn(inForce, kind).flatMap((item) => {
       const name = ownByName.get(newNames.get(nameOf(item)) ?? nameOf(item))?.['name'];
       return name === undefined ? [] : { ...item, name };
     });
@@ -46,12 +47,6 @@ export function withKeptItems(inForce: Fields, own: Fields, renames: readonly Re
   return { ...inForce, ...Object.fromEntries(lists) };
 }
 
-/** Returns only the sections in which {@link renamesBetween} looks. */
-export function renamableSections(sections: Fields): Fields {
-  return Object.fromEntries(KINDS.map((kind) => [kind, itemsOf(sections, kind)]));
-}
-
-function itemsOf(sections: Fields, kind: Rename['kind']): readonly Fields[] {
-  const list = sections[kind];
-  return Array.isArray(list) ? list.filter(isFields) : [];
+function mapsIn(sections: Fields, kind: Rename['kind']): readonly Fields[] {
+  return itemsOf(sections[kind]).filter(isFields);
 }

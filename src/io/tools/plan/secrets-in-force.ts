@@ -10,15 +10,15 @@ import { GLOBAL_DEFAULTS } from '#base/schema/global.ts';
 import { isFields, Scalar, type Fields } from '#base/schema/tree.ts';
 import type { ApplyConfig } from '#commands/config/config.ts';
 import { nameOf, sectionsOf, textOf } from '#config/config-difference.ts';
-import { yamlText } from '#config/definitions/yaml-text.ts';
+import { maskedSections } from '#config/definitions/written.ts';
 import { idsOf, isListOfMaps } from '#config/rebase.ts';
-import { redactSecrets, SECRET } from '#config/redact.ts';
+import { SECRET } from '#config/redact.ts';
 import { isSecret } from '#config/secret-keys.ts';
 import { labelHash } from '#fold/alerting/notifications/label-hash.ts';
 import { ChangeRefused } from '#replay/what-if/changes.ts';
 import { withSections } from './file-edits.ts';
-import { withIntakeKeysOf } from './recorded-keys.ts';
-import { renamableSections, renamesBetween, withKeptItems, type Rename } from './renames.ts';
+import { withRecordedKeys } from './recorded-keys.ts';
+import { renamesBetween, withKeptItems, type Rename } from './renames.ts';
 
 /** Parsed YAML or plain JSON, and the same value with its secrets masked. */
 export type Masked = readonly [value: unknown, masked: unknown];
@@ -28,7 +28,7 @@ type Place = readonly (string | readonly [string])[];
 
 /** The end of the refusal of a proposal that is valid only with the client's own secrets. */
 export const NOT_VALID_WITH_SECRETS =
-  'would not be valid with the secrets in force, and a changed secret is never tried (hint: run tocsin what-if on a data directory)';
+  'is valid with its own secrets, but not with the secrets in force, which are used in their place (hint: tocsin what-if on a data directory tries your secrets)';
 
 /**
  * Returns a file of the client with the secrets of `inForce`. The client's hashes of the keys in files are dropped too.
@@ -38,7 +38,10 @@ export function withSecretsOf(sent: ApplyConfig, inForce: ApplyConfig, base?: st
   const own = sectionsOf(sent.source);
   const renames = base === undefined ? [] : renamesBetween(sectionsOf(base), own);
   const sections = sectionsWithSecretsOf(own, sectionsOf(inForce.source), renames);
-  const read = withSections({ ...sent, config: { ...sent.config, intakes: [] } }, sections);
+  const read = withSections(
+    { ...sent, config: { ...sent.config, intakes: [], heartbeats: [] } },
+    sections,
+  );
   if (read === null) throw new ChangeRefused(`${sent.origin} ${NOT_VALID_WITH_SECRETS}`);
   return withKeysOf(read, inForce);
 }
@@ -46,25 +49,19 @@ export function withSecretsOf(sent: ApplyConfig, inForce: ApplyConfig, base?: st
 /** Returns a note for each item that counts as new, although it may be a renamed item. */
 export function notesOnPossibleRenames(sent: ApplyConfig, inForce: ApplyConfig): readonly string[] {
   const [before, after] = [inForce, sent].map(({ source }) =>
-    redactedSections(renamableSections(sectionsOf(source))),
+    maskedSections(sectionsOf(source)),
   ) as [Fields, Fields];
   return renamesBetween(before, after)
     .filter(({ item }) => textOf(item).includes(SECRET))
     .map(
       ({ from, kind, to }) =>
-        `if ${kind}/${to} is ${kind}/${from} under a new name, give the previous file with --base; without that file, a plan takes a new name for a new secret`,
+        `if ${kind}/${to} is ${kind}/${from} under a new name, give the previous file with --base; without that file, the plan treats it as a new item with new secrets`,
     );
 }
 
-/** Gives each heartbeat and intake whose `key_file` was not read the key that it has now. */
+/** Gives each heartbeat and intake whose key was not read the key that it has now. */
 export function withKeysOf(command: ApplyConfig, inForce: ApplyConfig): ApplyConfig {
-  const keys = new Map(inForce.config.heartbeats?.map(({ keyHash, name }) => [name, keyHash]));
-  const heartbeats = command.config.heartbeats?.map((each) => ({
-    ...each,
-    keyHash: each.keyHash || (keys.get(each.name) ?? ''),
-  }));
-  const config = withIntakeKeysOf(command, inForce);
-  return { ...command, config: { ...config, ...(heartbeats && { heartbeats }) } };
+  return { ...command, config: withRecordedKeys(command, inForce) };
 }
 
 export function sectionsWithSecretsOf(
@@ -72,12 +69,8 @@ export function sectionsWithSecretsOf(
   inForce: Fields,
   renames: readonly Rename[],
 ): Fields {
-  const masked = (sections: Fields): Masked => [sections, redactedSections(sections)];
+  const masked = (sections: Fields): Masked => [sections, maskedSections(sections)];
   return withSecretsInForce(masked(own), masked(withKeptItems(inForce, own, renames))) as Fields;
-}
-
-export function redactedSections(sections: Fields): Fields {
-  return sectionsOf(redactSecrets(yamlText(sections)));
 }
 
 /** Items of lists are paired by their masked forms, so no secret decides what is paired. A new secret gets a stand-in. */
@@ -86,11 +79,6 @@ export function withSecretsInForce(
   [inForce, shown]: Masked,
   place: Place = [],
 ): unknown {
-  const asOwn = (text: string): unknown => (own instanceof Scalar ? new Scalar(text, false) : text);
-  // Some settings of Slack are valid only with the URL of its API, which is no secret.
-  if (isMask(masked) && isSlackApi(own) && !isSlackApi(inForce))
-    return asOwn(GLOBAL_DEFAULTS.slack_app_url);
-  if (masked !== undefined && textOf(masked) === textOf(shown)) return inForce;
   if (isFields(own) && isFields(masked)) {
     const valueAt = (key: string): unknown => {
       const known = [child(inForce, key), child(shown, key)] as const;
@@ -105,13 +93,18 @@ export function withSecretsInForce(
       return withSecretsInForce([item, masked[i]], known, [...place, [nameOf(item) ?? `${i}`]]);
     });
   }
+  const asOwn = (text: string): unknown => (own instanceof Scalar ? new Scalar(text, false) : text);
+  // Some settings of Slack are valid only with the URL of its API, which is no secret.
+  if (isMask(masked) && isSlackApi(own) && !isSlackApi(inForce))
+    return asOwn(GLOBAL_DEFAULTS.slack_app_url);
+  if (masked !== undefined && textOf(masked) === textOf(shown)) return inForce;
   const standIn = isMask(masked) ? standInAt(place) : null;
   return standIn === null ? own : asOwn(standIn);
 }
 
 /**
- * Returns a valid value that only this place has, if its secret may be compared with others: a URL, a topic, the key of a
- * service, or the key of an intake or heartbeat. Otherwise returns null.
+ * The fold compares URLs, topics and keys to recognize a renamed or repeated item. For such a secret, returns a valid value
+ * that equals no other secret, so that the comparison reveals nothing. Otherwise returns null.
  */
 function standInAt(place: Place): string | null {
   const keys = place.filter((step) => typeof step === 'string');
