@@ -9,7 +9,7 @@ import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { define } from '../../support/scenario-definitions.ts';
 import { ask, recorded, scenarioWith } from '../replay/incident.ts';
-import { edited, history, planOf, reload, SITE, written } from './plan-site.ts';
+import { edited, history, hook, planOf, reload, SITE, written } from './plan-site.ts';
 import { Captured } from './recording.ts';
 
 const CPU = { 'servers.a.cpu': 95 };
@@ -311,4 +311,18 @@ checks: [{name: HighCpu, series: 'servers.*.cpu', above: 90}]`;
   const plan = await planOf(await recorded(scenario.at('50:00')), fileWith('pager'));
 
   expect(plan.verdict).toBe('ok');
+});
+
+test('a page that falls through to a chat is lost, although the record renames that chat later', async () => {
+  const before = edited(
+    SITE,
+    ['escalation: urgent}', 'receiver: pager}'],
+    ['people:\n', `  - {name: pager, ${hook('p')}}\npeople:\n`],
+  );
+  const after = edited(before, ['receiver: chat', 'receiver: talk'], ['name: chat', 'name: talk']);
+  const folder = await recorded(reload(history(before), after).at('59:00'));
+
+  const plan = await planOf(folder, edited(after, ['"critical"', '"critcal"']));
+
+  expect(plan.verdict).toBe('lost');
 });

@@ -262,7 +262,9 @@ export class WhatIf {
     this.#explainB();
     const { alertFilter, from, receiver, to, toleranceMs } = this.#options;
     const range = { from, to };
-    const configOfA = this.replay.state?.config?.command.config;
+    const [ofA, ofB] = [this.replay.state, this.#second?.state].map(
+      (each) => each?.config?.command.config,
+    );
     return differencesOf(this.#a.messages.all, this.#b.messages.all, {
       endsAt: this.#last.at,
       range,
@@ -271,7 +273,10 @@ export class WhatIf {
       alerts: alertFilter?.alerts,
       relabelled: this.#second?.relabelled.inB,
       isNewIntegration: (key) =>
-        configOfA !== undefined && recipientOf(configOfA, key) === undefined,
+        ofA !== undefined &&
+        ofB !== undefined &&
+        recipientOf(ofA, key) === undefined &&
+        recipientOf(ofB, key) !== undefined,
     });
   }
 
