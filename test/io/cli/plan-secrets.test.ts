@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
 import { parseSettings } from '../../../src/io/cli/what-if/what-if-edits.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
+import { editLines } from '../../../src/io/tools/plan/edit-lines.ts';
 import { withSecretsOf } from '../../../src/io/tools/plan/secrets-in-force.ts';
 import { recorded } from '../replay/incident.ts';
 import { FILE, KEY, site, WITH_KEY_FILE } from '../replay/intake-site.ts';
@@ -183,5 +184,34 @@ checks: [{name: HighCpu, series: 'servers.*.cpu', above: 90, labels: {team: data
     const guess = `${FILE_OF_TEAMS.replace('abcdefgh', 'intakes')}\nintakes: [{name: a, key: ${KEY}}]`;
 
     expect(withSecretsOf(commandOf(guess), commandOf(FILE_OF_TEAMS)).source).not.toContain(KEY);
+  });
+});
+
+describe('the list of edits', () => {
+  const FILE_WITH_WORDS = `receivers:
+  - {name: database, ntfy_configs: [{topic: database}], victorops_configs: [{routing_key: storage}]}
+  - {name: network, ntfy_configs: [{topic: network}], victorops_configs: [{routing_key: frontend}]}
+  - {name: mail, email_configs: [{to: database@example.test}]}
+delivery_failures: {receiver: storage}
+inhibit_rules: [{source_matchers: ['a="http://127.0.0.1:1/?key=eu"']}]
+subscriptions: [{name: s, matchers: ['b="http://127.0.0.1:1/?key=eu"']}]
+heartbeats: [{name: backup, key: ${KEY}}]
+checks: [{name: C, annotations: {fix: 'curl /ping/${KEY}'}}]`;
+  const linesOf = (from: string, to: string) =>
+    editLines(FILE_WITH_WORDS, edited(FILE_WITH_WORDS, [from, to]));
+
+  test.for([
+    ['database@', 'network@'],
+    ['receiver: storage', 'receiver: frontend'],
+    ['a="http://127.0.0.1:1/?key=eu', 'a="http://127.0.0.1:1/?key=us'],
+    ['b="http://127.0.0.1:1/?key=eu', 'b="http://127.0.0.1:1/?key=us'],
+  ])('has the edit %j, which only looks like a secret', ([from, to]) => {
+    expect(linesOf(from, to)).toHaveLength(1);
+  });
+
+  test('masks a secret that an annotation quotes', () => {
+    expect(linesOf('curl', 'wget')).toEqual([
+      'checks.C.annotations.fix: curl /ping/<secret> → wget /ping/<secret>',
+    ]);
   });
 });

@@ -101,7 +101,7 @@ function withEdits(
   if (!keepsSecrets || edits.every(({ path }) => WITHOUT_SECRETS.has(path[0])))
     return withFilesOf(read.command, command);
   const kept = readEdited(source, (given) => {
-    // Edit the masked file too. An item counts as renamed if it still has all its masks, so no secret decides that.
+    // Find renamed items by comparing the masked file before and after the edits, so that no secret decides it.
     const masked = maskedSections(given);
     return sectionsWithSecretsOf(edited(given), given, renamesBetween(masked, edited(masked)));
   });

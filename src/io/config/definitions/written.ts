@@ -21,7 +21,7 @@ import {
 import { DEFINITION_KINDS, KINDS, type DefinitionKind } from '#commands/config/definitions.ts';
 import { labelsFrom, labelsText } from '#commands/labels.ts';
 import { parseYaml } from '../files/yaml.ts';
-import { SECRET, withoutUrlSecrets } from '../redact.ts';
+import { isPlainTopic, SECRET, withoutUrlSecrets } from '../redact.ts';
 import { isSecret, keysOfItem } from '../secret-keys.ts';
 import { SecretMasker } from '../secret-masker.ts';
 import { taggedMaskIn, withoutTags, withTags } from './tags.ts';
@@ -89,43 +89,52 @@ export function hiddenValue(kind: DefinitionKind, json: unknown): unknown {
  * names and matchers, even if a secret is the same word. So two masked files differ wherever their routing differs.
  */
 export function maskedSections(sections: Fields): Fields {
-  const [all, none] = [new SecretMasker(secretsIn(sections, [], false)), new SecretMasker([])];
-  const isPublic = (key: string): boolean =>
-    key === 'route' ||
-    key === 'inhibit_rules' ||
-    DEFINITION_KINDS.some((kind) => kind === key && !hasSecrets(kind));
-  const pairs = Object.entries(sections).map(
-    ([key, value]) => [key, masked(value, [key], isPublic(key) ? none : all)] as const,
-  );
-  return asObject(pairs) as Fields;
+  return masked(
+    sections,
+    [],
+    new SecretMasker(secretsIn(sections, [], false, isPlainTopic)),
+  ) as Fields;
 }
 
-/** Masks the secrets in JSON or parsed YAML. `hidden` finds the repetitions of secrets under other keys. */
+/** The sections that have no secrets, besides some kinds of definitions. */
+const PUBLIC_SECTIONS = ['route', 'inhibit_rules', 'mute_time_intervals', 'delivery_failures'];
+
+/** Annotations are never public, because one may quote a secret, such as the URL of a heartbeat. */
+function isPublic([section = '', key]: readonly string[]): boolean {
+  if (key === undefined || key === 'annotations') return false;
+  return (
+    PUBLIC_KEYS.includes(key) ||
+    PUBLIC_SECTIONS.includes(section) ||
+    DEFINITION_KINDS.some((kind) => kind === section && !hasSecrets(kind))
+  );
+}
+
+/** Masks the secrets in JSON or parsed YAML. `masker` finds the repetitions of secrets under other keys. */
 function masked(
   value: unknown,
   keys: readonly string[],
-  hidden: SecretMasker,
+  masker: SecretMasker,
   isHidden = false,
 ): unknown {
-  if (value === null || value === '' || PUBLIC_KEYS.includes(keys[1])) return value;
+  if (value === null || value === '' || isPublic(keys)) return value;
   if (value instanceof Scalar) {
-    const text = masked(value.text, keys, hidden, isHidden) as string;
+    const text = masked(value.text, keys, masker, isHidden) as string;
     return text === value.text ? value : new Scalar(text, false);
   }
-  if (Array.isArray(value)) return value.map((item) => masked(item, keys, hidden, isHidden));
+  if (Array.isArray(value)) return value.map((item) => masked(item, keys, masker, isHidden));
   if (isObject(value)) {
     const { name } = value;
     const ownKeys = keysOfItem(keys, name instanceof Scalar ? name.text : name);
     return asObject(
       Object.entries(value).map(([key, each]) => {
         const inner = [...ownKeys, key];
-        return [key, masked(each, inner, hidden, isHidden || isSecret(inner))];
+        return [key, masked(each, inner, masker, isHidden || isSecret(inner))];
       }),
     );
   }
   if (isHidden) return SECRET;
   if (typeof value !== 'string') return value;
-  return hidden.replace(withoutUrlSecrets(value, SECRET), SECRET);
+  return masker.replace(withoutUrlSecrets(value, SECRET), SECRET);
 }
 
 /**
@@ -141,13 +150,19 @@ export function isMasked(section: string, path: Path, text: string): boolean {
   return withoutUrlSecrets(text, '').split(SECRET).length < text.split(SECRET).length;
 }
 
-function secretsIn(value: Value, keys: readonly string[], isHidden: boolean): readonly string[] {
+function secretsIn(
+  value: Value,
+  keys: readonly string[],
+  isHidden: boolean,
+  skips?: typeof isPlainTopic,
+): readonly string[] {
   if (value === null) return [];
-  if (value instanceof Scalar) return isHidden ? [value.text] : [];
-  if (!isFields(value)) return value.flatMap((item) => secretsIn(item, keys, isHidden));
+  if (value instanceof Scalar)
+    return isHidden && skips?.(keys, value.text) !== true ? [value.text] : [];
+  if (!isFields(value)) return value.flatMap((item) => secretsIn(item, keys, isHidden, skips));
   const ownKeys = keysOfItem(keys, scalarText(value['name']));
   return Object.entries(value).flatMap(([key, each]) =>
-    secretsIn(each, [...ownKeys, key], isHidden || isSecret([...ownKeys, key])),
+    secretsIn(each, [...ownKeys, key], isHidden || isSecret([...ownKeys, key]), skips),
   );
 }
 

@@ -1,4 +1,4 @@
-/** A what-if has no files of secrets and no variables, so it takes such keys of intakes and heartbeats from the record. */
+/** A what-if cannot read the key of an intake or heartbeat from a `key_file` or a variable, so it takes the recorded key. */
 
 import { isFields, scalarText } from '#base/schema/tree.ts';
 import type { ApplyConfig, Config } from '#commands/config/config.ts';

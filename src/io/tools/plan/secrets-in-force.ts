@@ -28,7 +28,7 @@ type Place = readonly (string | readonly [string])[];
 
 /** The end of the refusal of a proposal that is valid only with the client's own secrets. */
 export const NOT_VALID_WITH_SECRETS =
-  'is valid with its own secrets, but not with the secrets in force, which are used in their place (hint: tocsin what-if on a data directory tries your secrets)';
+  'is valid with its own secrets, but not with the secrets in force, which are used in their place (hint: to replay with your own secrets, run tocsin what-if on a data directory)';
 
 /**
  * Returns a file of the client with the secrets of `inForce`. The client's hashes of the keys in files are dropped too.
