@@ -172,6 +172,47 @@ async function randomCase(random: SeededRandom): Promise<Case> {
   };
 }
 
+/** Records senders that drift, pause and lose points under windows, and lowers the threshold of a window. */
+async function driftingCase(random: SeededRandom): Promise<Case> {
+  const value = `${pick(random, 'avg', 'max', 'median')}(series, ${pick(random, '1m', '5m')})`;
+  const checks = (above: number): readonly string[] => [
+    `{name: C0, series: '*.m0', value: '${value}', above: ${above}, for: ${above % 3}m}`,
+    `{name: C1, series: 'h0.m0', value: 'avg(series, 2m)', above: 300}`,
+    `{name: Silent, series: '*.*', missing: 30m}`,
+  ];
+  const scenario = new Scenario({ config: null, skipsInvariants: true });
+  scenario.append(fileOf(checks(9_000), 100, 'series'));
+  const intervalMs = pick(random, 10_000, 30_000, 60_000);
+  const senders = Array.from({ length: 8 }, (_, i) => ({
+    name: `h${i}.m0`,
+    hasTimes: random.next() < 0.7,
+    driftMs: pick(random, 0, 13, -20, 170),
+    lossRate: pick(random, 0, 0.02, 0.3),
+    lagMs: 0,
+    silentUntil: 0,
+    highFrom: [400 * random.next(), 330 + 60 * random.next()].slice(pick(random, 0, 1, 1)),
+  }));
+  for (let round = 0; round < 400; round++) {
+    const beginsAt = scenario.now;
+    for (const each of senders) {
+      scenario.until(scenario.now + pick(random, 0, 1, 300, 1_100));
+      if (random.next() < 0.003) each.silentUntil = round + 20 * random.next();
+      if (random.next() < 0.0005) each.lagMs += pick(random, 30_000, 700_000);
+      if (round < each.silentUntil || random.next() < each.lossRate) continue;
+      const isHigh = each.highFrom.some((from) => round >= from && round < from + 12);
+      const time = beginsAt - 80_000 + round * each.driftMs - each.lagMs;
+      scenario.reading(each.name, isHigh ? 450 : 20, each.hasTimes ? time : undefined);
+    }
+    scenario.until(beginsAt + intervalMs);
+    if (random.next() < 0.002) scenario.dies().wait('3m').leads('node-2');
+  }
+  const folder = await written(scenario, [scenario.log.length]);
+  const command = fileOf(checks(pick(random, 99, 100, 101)), 100, 'series');
+  const from = pick(random, null, null, scenario.now - 300 * intervalMs);
+  const wanted = [{ kind: 'config', command, from, text: 'b.yml' }] as const;
+  return { folder, start: -Infinity, wanted };
+}
+
 /** The kinds of transitions about breaches that have not fired. A quiet series may have such breaches. */
 const UNFIRED = /^(breach|recovered|alertPending|alertCleared)$/;
 
@@ -238,15 +279,17 @@ test('random histories and edits give the same answers with and without their qu
 }, 3_600_000);
 
 test.for([
-  ['the deadline of a quiet window delays no tick, and changes no id', 443_727_774],
+  ['the deadline of a quiet window delays no tick, and changes no id', randomCase, 443_727_774],
   [
     'an unchanged window over a drifting sender has the same values after it has fired',
+    randomCase,
     805_214_124,
   ],
-] as const)('%s', async ([, seed]) => {
+  ['an entry that changes only a quiet series delays no tick', driftingCase, 339_149_149],
+] as const)('%s', async ([, caseOf, seed]) => {
   freezeStates(false);
   onTestFinished(() => freezeStates(true));
-  const given = await randomCase(new SeededRandom(seed));
+  const given = await caseOf(new SeededRandom(seed));
 
   const [full, quick] = [await answerOf(given, false), await answerOf(given, true)];
 
@@ -338,44 +381,7 @@ test('random drifting senders give the same answers when the readings of their l
   const cases = thorough(40, 2);
   const seen = { merges: 0, messages: 0 };
   for (let seed = SEED; seed < SEED + cases; seed++) {
-    const random = new SeededRandom(seed);
-    const value = `${pick(random, 'avg', 'max', 'median')}(series, ${pick(random, '1m', '5m')})`;
-    const checks = (above: number): readonly string[] => [
-      `{name: C0, series: '*.m0', value: '${value}', above: ${above}, for: ${above % 3}m}`,
-      `{name: C1, series: 'h0.m0', value: 'avg(series, 2m)', above: 300}`,
-      `{name: Silent, series: '*.*', missing: 30m}`,
-    ];
-    const scenario = new Scenario({ config: null, skipsInvariants: true });
-    scenario.append(fileOf(checks(9_000), 100, 'series'));
-    const intervalMs = pick(random, 10_000, 30_000, 60_000);
-    const senders = Array.from({ length: 8 }, (_, i) => ({
-      name: `h${i}.m0`,
-      hasTimes: random.next() < 0.7,
-      driftMs: pick(random, 0, 13, -20, 170),
-      lossRate: pick(random, 0, 0.02, 0.3),
-      lagMs: 0,
-      silentUntil: 0,
-      highFrom: [400 * random.next(), 330 + 60 * random.next()].slice(pick(random, 0, 1, 1)),
-    }));
-    for (let round = 0; round < 400; round++) {
-      const beginsAt = scenario.now;
-      for (const each of senders) {
-        scenario.until(scenario.now + pick(random, 0, 1, 300, 1_100));
-        if (random.next() < 0.003) each.silentUntil = round + 20 * random.next();
-        if (random.next() < 0.0005) each.lagMs += pick(random, 30_000, 700_000);
-        if (round < each.silentUntil || random.next() < each.lossRate) continue;
-        const isHigh = each.highFrom.some((from) => round >= from && round < from + 12);
-        const time = beginsAt - 80_000 + round * each.driftMs - each.lagMs;
-        scenario.reading(each.name, isHigh ? 450 : 20, each.hasTimes ? time : undefined);
-      }
-      scenario.until(beginsAt + intervalMs);
-      if (random.next() < 0.002) scenario.dies().wait('3m').leads('node-2');
-    }
-    const folder = await written(scenario, [scenario.log.length]);
-    const command = fileOf(checks(pick(random, 99, 100, 101)), 100, 'series');
-    const from = pick(random, null, null, scenario.now - 300 * intervalMs);
-    const wanted = [{ kind: 'config', command, from, text: 'b.yml' }] as const;
-    const given = { folder, start: -Infinity, wanted };
+    const given = await driftingCase(new SeededRandom(seed));
 
     const [full, quick] = [await answerOf(given, false), await answerOf(given, true)];
 

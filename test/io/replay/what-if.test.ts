@@ -112,7 +112,7 @@ describe('another configuration', () => {
       '03:00.104Z | only B | chat/webhook[0] | HighCpu servers.a.cpu firing' +
         ' | B: first notification; A: no route leads there: HighCpu servers.a.cpu goes to web-pager',
       // The former receiver gets the resolution in both histories.
-      '05:00.106Z | only B | chat/webhook[0] | HighCpu servers.a.cpu resolved' +
+      '05:00.104Z | only B | chat/webhook[0] | HighCpu servers.a.cpu resolved' +
         ' | B: all alerts resolved; A: no route leads there: HighCpu servers.a.cpu goes to web-pager',
     ]);
     expect(talk).toContain('without the change, B matches 2 of 2 recorded snapshots');

@@ -134,7 +134,6 @@ export class VirtualLeader {
   /** The last state in which the leader found nothing to append; `#settledAt` is when it looked. */
   #settled: State | null = null;
   #settledAt = 0;
-  #hasReadings = false;
   /** When the leader will act on the oldest entry that it has not seen yet. */
   #actsAt = -Infinity;
   /** The attempts in progress, in the order in which they will end. */
@@ -180,11 +179,13 @@ export class VirtualLeader {
   }
 
   /**
-   * Makes the leader treat the caller's last entry as new, even if its readings have not changed the state. Otherwise the
-   * leader's timing would depend on whether quiet series are left out.
+   * Shows the leader the entry with the time `at` without a commit delay. That delay depends on whether the entry has changed
+   * the state, and so would depend on whether the readings of quiet series are left out.
    */
-  noteReadings(): void {
-    this.#hasReadings = true;
+  seeAtOnce(at: number): void {
+    this.#now = Math.max(this.#now, at);
+    this.#settled = null;
+    this.#actsAt = Math.max(this.#actsAt, at);
   }
 
   /**
@@ -212,8 +213,7 @@ export class VirtualLeader {
 
   /** Notices the entries that the caller has appended since the last call. Their time is the `until` of that call. */
   #noteEntries(): void {
-    if (this.#modules.log.state === this.#settled && !this.#hasReadings) return;
-    this.#hasReadings = false;
+    if (this.#modules.log.state === this.#settled) return;
     // Do not postpone an action that is already scheduled. A real node acts when an entry is applied, even while later
     // entries are in flight; otherwise it would never act in a busy log.
     if (this.#settled === null && this.#actsAt >= this.#now) return;

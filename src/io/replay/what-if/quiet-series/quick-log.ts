@@ -4,7 +4,7 @@
  */
 
 import { COMMAND_KINDS, readingsIn, tagOf, type Command } from '#commands/command.ts';
-import { timesAt, type Observe } from '#commands/input/observe.ts';
+import { timesAt } from '#commands/input/observe.ts';
 import { labelValue } from '#commands/labels.ts';
 import { batchOf, type PartialEntry } from '#log/by-series/partial-entry.ts';
 import type { SelectedEntry } from '#log/by-series/select.ts';
@@ -29,15 +29,6 @@ export interface Sides {
 
 /** A `clock` command does nothing but give its entry a reason to exist. */
 const TAGS = new Set(COMMAND_KINDS.filter((kind) => kind !== 'clock').map(tagOf));
-
-/** Stands for readings that were left out, because B's leader acts after each entry that has readings. */
-const NO_READINGS: Observe = {
-  kind: 'observe',
-  source: '',
-  names: [],
-  ids: new Int32Array(0),
-  values: new Float64Array(0),
-};
 
 /** What happens to the readings of a series in a segment. */
 const FOLDED = 0;
@@ -110,7 +101,7 @@ export class QuickLog implements PartialLog {
             if (skipped !== null && (!isIdle || this.#leadIn.dueAt < Infinity))
               yield this.#withLeadIn(skipped);
             skipped = null;
-            yield itemOf(entry);
+            yield { kind: 'partial', entry };
             idleUntil = this.#sides.idleUntil();
           }
         }
@@ -133,7 +124,7 @@ export class QuickLog implements PartialLog {
   /** Returns the last skipped entry, with all readings that were held back. */
   #withLeadIn(skipped: PartialEntry): PartialItem {
     const commands = [...skipped.commands.filter(isClock), ...this.#leadIn.release()];
-    return itemOf({ ...skipped, commands });
+    return { kind: 'partial', entry: { ...skipped, commands } };
   }
 
   /** Decides which series are left out of the segment with this number. Call it when all earlier segments are folded. */
@@ -178,14 +169,6 @@ export class QuickLog implements PartialLog {
 
 function isClock({ kind }: Command): boolean {
   return kind === 'clock';
-}
-
-function itemOf(entry: SelectedEntry): PartialItem {
-  const hasLostAll = 'at' in entry && entry.readings > 0 && readingsIn(entry.commands) === 0;
-  return {
-    kind: 'partial',
-    entry: hasLostAll ? { ...entry, commands: [...entry.commands, NO_READINGS] } : entry,
-  };
 }
 
 /** A breach of an expression check also counts during its `cooldown`. */

@@ -214,7 +214,6 @@ export class SecondFold {
     this.#a = after;
     this.relabelled.takeA(batch.at, transitions, { a: after, b: this.state });
     this.#answers.takeA(batch.at, transitions);
-    if (commands.some(({ kind }) => kind === 'observe')) this.#leader.noteReadings();
     if (first?.kind === 'lead') {
       this.#underWay = 0;
       this.#leader.start(batch.at);
@@ -319,6 +318,7 @@ export class SecondFold {
     const before = this.state;
     const transitions = apply();
     this.#at = at;
+    this.#leader.seeAtOnce(at);
     if (isRecorded) {
       this.#index = index;
       this.#ownEntries = 0;
