@@ -286,6 +286,7 @@ test.for([
     805_214_124,
   ],
   ['an entry that changes only a quiet series delays no tick', driftingCase, 339_149_149],
+  ['a reload in a time without a leader fires no missing check', randomCase, 459_552_192],
 ] as const)('%s', async ([, caseOf, seed]) => {
   freezeStates(false);
   onTestFinished(() => freezeStates(true));

@@ -255,7 +255,8 @@ export class SecondFold {
   #add(at: number, actsUntil: number): void {
     for (;;) {
       const [next, ...rest] = this.#additions;
-      if (next === undefined || next.at > at) return;
+      // A change waits for a leader. Otherwise it would fire the timers that the new leader postpones.
+      if (next === undefined || next.at > (next.isSetup === true ? at : actsUntil)) return;
       this.#additions = rest;
       this.#advance(Math.min(next.at, actsUntil));
       this.#modules.onChange();
