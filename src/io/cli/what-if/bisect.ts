@@ -25,6 +25,7 @@ import { parseStrictly } from '#replay/timeline/alert-filter.ts';
 import { findCausingEdits, type Expected } from '#replay/what-if/bisect/search.ts';
 import { QuietSeriesFinder } from '#replay/what-if/quiet-series/quiet-series.ts';
 import { AFTER_MS, type WhatIf } from '#replay/what-if/what-if.ts';
+import { withFilesOf } from '#tools/plan/recorded-files.ts';
 import {
   POINT_HELP,
   rangeOf,
@@ -38,7 +39,6 @@ import { CommandFailed } from '../shared/command-failed.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { truncateToWidth } from '../shared/render-width.ts';
-import { withFilesOf } from './what-if-edits.ts';
 import { allSeriesOption } from './what-if-options.ts';
 import {
   coverageExitOf,

@@ -13,12 +13,11 @@ import { parseEdit, withEdit, type Edit } from '#config/edits.ts';
 import { problemText } from '#config/problems.ts';
 import { readConfig, type ReadConfig } from '#config/read.ts';
 import { redactSecrets } from '#config/redact.ts';
-import { withRuleGroupsOf } from '#config/rule-files/rule-files.ts';
 import { ChangeRefused, type RequestedChange } from '#replay/what-if/changes.ts';
 import type { DefinitionEdit } from '#replay/what-if/definitions.ts';
 import { ruleSettingOf, withoutRule } from '#replay/what-if/rule-edits.ts';
 import { withLists } from '#state/config/lists.ts';
-import { withRecordedKeys } from '#tools/plan/recorded-keys.ts';
+import { withFilesOf } from '#tools/plan/recorded-files.ts';
 import { renamesBetween } from '#tools/plan/renames.ts';
 import { NOT_VALID_WITH_SECRETS, sectionsWithSecretsOf } from '#tools/plan/secrets-in-force.ts';
 import { allChecks } from '#views/conditions/check-of-alert.ts';
@@ -107,14 +106,6 @@ function withEdits(
   });
   if (!kept.ok) throw new ChangeRefused(`with ${texts}: the file ${NOT_VALID_WITH_SECRETS}`);
   return withFilesOf(kept.command, command);
-}
-
-/** Adds to a configuration that was read from its text alone what `original` has read from other files. */
-export function withFilesOf(edited: Omit<ApplyConfig, 'kind'>, original: ApplyConfig): ApplyConfig {
-  const { templates } = original;
-  const withRules = withRuleGroupsOf(edited.config, original.config);
-  const config = withRecordedKeys({ ...edited, config: withRules }, original);
-  return { kind: 'config', ...edited, config, ...(templates && { templates }) };
 }
 
 /** Parses a value of `--without`, such as `inhibition:2`, `interval:nights`, `receiver:team` or `check:HighCpu`. */

@@ -28,7 +28,8 @@ import { runToCompletion } from '#state/store/interruptible.ts';
 import { editLines } from './edit-lines.ts';
 import { FileEdits, MISFIT } from './file-edits.ts';
 import { NO_PROPOSAL, type Present, type Proposal } from './proposal.ts';
-import { notesOnPossibleRenames, withKeysOf, withSecretsOf } from './secrets-in-force.ts';
+import { withKeysOf } from './recorded-files.ts';
+import { notesOnPossibleRenames, withSecretsOf } from './secrets-in-force.ts';
 import { shardingFileFor, uncheckedOnShards } from './shared-file.ts';
 
 /** A file, and where it and its templates and rule files are read from. */
@@ -58,9 +59,9 @@ export async function proposeConfig(
   if (!read.ok) return { ...NO_PROPOSAL, refusals: read.problems.map(problemText) };
   const running = await readRecorded(inForce, now);
   const ofBase = givenBase && (await readBase(givenBase, optionsFor(givenBase)));
-  const recorded = running === null ? inForce : withFilesOf(running, inForce);
+  const recorded = running === null ? inForce : comparable(running, inForce);
   const base =
-    ofBase === undefined ? recorded : withSecretsOf(withFilesOf(ofBase, inForce), inForce);
+    ofBase === undefined ? recorded : withSecretsOf(comparable(ofBase, inForce), inForce);
   const edited = withSecretsOf(
     { kind: 'config', ...read.command },
     inForce,
@@ -158,7 +159,7 @@ async function readRecorded(
 }
 
 /** Returns a configuration to compare with. If it was read without its templates or rule files, it takes them from `inForce`. */
-function withFilesOf({ command, templates: patterns }: Valid, inForce: ApplyConfig): ApplyConfig {
+function comparable({ command, templates: patterns }: Valid, inForce: ApplyConfig): ApplyConfig {
   const hasRules = command.config.monitors.some(({ ruleGroups = [] }) => ruleGroups.length > 0);
   const config = hasRules ? command.config : withRuleGroupsOf(command.config, inForce.config);
   const templates = command.templates ?? (patterns.length > 0 ? inForce.templates : undefined);

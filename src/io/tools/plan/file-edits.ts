@@ -13,7 +13,7 @@ import { rebased } from '#config/rebase.ts';
 import { withRuleGroupsOf } from '#config/rule-files/rule-files.ts';
 import { itemsOf } from '#config/sharding/written.ts';
 import { isSameData } from '#state/store/collections.ts';
-import { withRecordedKeys } from './recorded-keys.ts';
+import { withFilesOf } from './recorded-files.ts';
 
 /** The most results that are kept. A what-if asks for each recorded file several times. */
 const KEPT_MAX = 16;
@@ -82,13 +82,10 @@ function isSameFile(one: ApplyConfig, other: ApplyConfig): boolean {
  * null if the result is not valid. The problems are dropped, because they may quote a recorded secret.
  */
 export function withSections(recorded: ApplyConfig, sections: Fields): ApplyConfig | null {
-  const { externalUrl, origin: file, templates } = recorded;
+  const { externalUrl, origin: file } = recorded;
   const options = { file, externalUrl, isRecorded: true, isSimulated: true };
   const read = readConfig(yamlText(sections), options);
-  if (!read.ok) return null;
-  const withRules = withRuleGroupsOf(read.command.config, recorded.config);
-  const config = withRecordedKeys({ ...read.command, config: withRules }, recorded);
-  return { kind: 'config', ...read.command, config, ...(templates && { templates }) };
+  return read.ok ? withFilesOf(read.command, recorded) : null;
 }
 
 /**

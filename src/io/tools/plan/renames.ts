@@ -47,6 +47,6 @@ export function withKeptItems(inForce: Fields, own: Fields, renames: readonly Re
   return { ...inForce, ...Object.fromEntries(lists) };
 }
 
-function mapsIn(sections: Fields, kind: Rename['kind']): readonly Fields[] {
+export function mapsIn(sections: Fields, kind: Rename['kind']): readonly Fields[] {
   return itemsOf(sections[kind]).filter(isFields);
 }

@@ -17,7 +17,7 @@ import { isSecret } from '#config/secret-keys.ts';
 import { labelHash } from '#fold/alerting/notifications/label-hash.ts';
 import { ChangeRefused } from '#replay/what-if/changes.ts';
 import { withSections } from './file-edits.ts';
-import { withRecordedKeys } from './recorded-keys.ts';
+import { withKeysOf } from './recorded-files.ts';
 import { renamesBetween, withKeptItems, type Rename } from './renames.ts';
 
 /** Parsed YAML or plain JSON, and the same value with its secrets masked. */
@@ -57,11 +57,6 @@ export function notesOnPossibleRenames(sent: ApplyConfig, inForce: ApplyConfig):
       ({ from, kind, to }) =>
         `if ${kind}/${to} is ${kind}/${from} under a new name, give the previous file with --base; without that file, the plan treats it as a new item with new secrets`,
     );
-}
-
-/** Gives each heartbeat and intake whose key was not read the key that it has now. */
-export function withKeysOf(command: ApplyConfig, inForce: ApplyConfig): ApplyConfig {
-  return { ...command, config: withRecordedKeys(command, inForce) };
 }
 
 export function sectionsWithSecretsOf(

@@ -123,7 +123,7 @@ class SeriesScan {
   readonly id: number;
   readonly #needs: SeriesNeeds;
   /** The segments of the recorded excerpts of windows. */
-  readonly #breaches = new Set<number>();
+  readonly #recordedSegments = new Set<number>();
   readonly #excerpts: Excerpt[];
   #now: Mark = { segment: 0, count: 0, time: -Infinity };
   /** Two earlier marks. The points between them are enough for the fold, so an excerpt can begin at the older mark. */
@@ -146,7 +146,7 @@ class SeriesScan {
     this.id = id;
     this.#needs = needs;
     for (const { first, last } of recorded)
-      for (let segment = first; segment <= last; segment++) this.#breaches.add(segment);
+      for (let segment = first; segment <= last; segment++) this.#recordedSegments.add(segment);
     this.#excerpts = excerpts;
   }
 
@@ -163,7 +163,7 @@ class SeriesScan {
   take(segment: number, extent: Extent | null, hasUnseenReadings: boolean): void {
     this.#hasUnseenReadings ||= hasUnseenReadings;
     this.#hasJitter ||= hasUnseenReadings;
-    let isQuiet = !this.#hasUnseenReadings && !this.#breaches.has(segment);
+    let isQuiet = !this.#hasUnseenReadings && !this.#recordedSegments.has(segment);
     let { count, time } = this.#now;
     if (extent !== null) {
       const joined = this.#before.map((earlier) => withGapAfter(earlier, extent));
@@ -180,7 +180,7 @@ class SeriesScan {
     }
     this.#now = { segment: segment + 1, count, time };
     if (!isQuiet) this.#extend();
-    const needsSteps = this.#needs.hasChangedWindow || this.#breaches.size > 0;
+    const needsSteps = this.#needs.hasChangedWindow || this.#recordedSegments.size > 0;
     if (this.#open !== null && this.#hasJitter && needsSteps) {
       this.#open.excerpt.first = 0;
       if (this.#needs.hasOnlyWindows) this.#open.excerpt.leadInUntil = this.#open.leadInUntil;
