@@ -13,10 +13,12 @@ import { buildFromGit, importFromBuild, LAST_RELEASE } from '../../test/released
 import { inScratch } from '../cluster/process.ts';
 import { made } from '../segments/directories.ts';
 import { BEGINS_AT, CACHE, ordinaryHours, SNAPSHOT_AT } from './ordinary-week.ts';
-import { run } from './timed-run.ts';
+import { runBeside, type Run } from './timed-run.ts';
 
 const MAIN = path.resolve('dist/io/bundle/main.js');
 const HOURS = 2.25;
+/** This build's figure is a small difference of two long runs, so it is the median of several turns. */
+const TURNS = 5;
 /** The range ends before the newest segment, which is not packed by series. A week has 1,340 segments, and only one such. */
 const ENDS_AT = BEGINS_AT + HOURS * HOUR_MS - 14 * MINUTE_MS;
 
@@ -62,7 +64,7 @@ export async function compareWhatIfs(only: readonly string[] | undefined): Promi
       // The start lasts until each `missing` timer was due once. `tune` starts with the log, where all series are new.
       const startedAt = SNAPSHOT_AT + (name === 'tune' ? 45 : 12) * MINUTE_MS;
       const range = { from: SNAPSHOT_AT + MINUTE_MS, ends: [startedAt, ENDS_AT] as const };
-      compare(released, {
+      await compare(released, {
         what,
         target: hasMissing ? 2 * target : target,
         args: [...args, directory],
@@ -81,7 +83,7 @@ export async function compareWhatIfs(only: readonly string[] | undefined): Promi
   // The last release has no `plan`, so it runs the what-if of the same edit.
   const releasedArgs = ['what-if', dataDir, '--set=route.group_wait=45s'];
   const args = ['plan', dataDir, edited];
-  compare(released, { what: 'sample', target: 0.3, args, releasedArgs, ...range });
+  await compare(released, { what: 'sample', target: 0.3, args, releasedArgs, ...range });
 }
 
 /** The last release writes the sample, because it cannot read a log with the newest reducer version. */
@@ -94,19 +96,37 @@ function releasedSample(released: string): Promise<string> {
   });
 }
 
-function compare(released: string, measured: Measured): void {
-  const { args, ends, from, releasedArgs, target, what } = measured;
-  const [ours, theirs] = [MAIN, released].map((main) => {
-    const words = main === MAIN ? args : (releasedArgs ?? args);
-    const [start, whole] = ends.map((end) =>
-      run(main, [...words, `--from=${timeText(from)}`, `--to=${timeText(end)}`], [0, 1, 3]),
-    );
-    const [seconds, startSeconds] = [whole?.seconds ?? NaN, start?.seconds ?? NaN];
-    return { seconds: seconds - startSeconds, startSeconds, answer: whole?.answer ?? '' };
-  }) as [Figures, Figures];
+/** Runs the shorter and the whole range at the same time, so that a change of the machine's speed affects both starts alike. */
+async function figuresOf(
+  main: string,
+  args: readonly string[],
+  { ends, from }: Measured,
+): Promise<Figures> {
+  const [start, whole] = (await Promise.all(
+    ends.map((end) =>
+      runBeside(main, [...args, `--from=${timeText(from)}`, `--to=${timeText(end)}`], [0, 1, 3]),
+    ),
+  )) as [Run, Run];
+  return {
+    seconds: whole.seconds - start.seconds,
+    startSeconds: start.seconds,
+    answer: whole.answer,
+  };
+}
+
+async function compare(released: string, measured: Measured): Promise<void> {
+  const { args, releasedArgs, target, what } = measured;
+  const theirs = await figuresOf(released, releasedArgs ?? args, measured);
+  const turns: Figures[] = [];
+  while (turns.length < TURNS) turns.push(await figuresOf(MAIN, args, measured));
+  const ours = turns.toSorted((a, b) => a.seconds - b.seconds)[TURNS >> 1] as Figures;
   const ratio = ours.seconds / theirs.seconds;
   const times = `${ours.seconds.toFixed(2)} s, in ${LAST_RELEASE} ${theirs.seconds.toFixed(2)} s`;
   console.log(`${what}: ${times}: ratio ${ratio.toFixed(3)} (target: ${target})`);
+  console.log(`  the turns: ${turns.map((each) => each.seconds.toFixed(2)).join(', ')} s`);
+  console.log(
+    `  the start: ${ours.startSeconds.toFixed(1)} s, in ${LAST_RELEASE} ${theirs.startSeconds.toFixed(1)} s`,
+  );
   const { seconds, startSeconds } = ours;
   console.log(
     JSON.stringify({ bench: 'quick-what-if', what, seconds, startSeconds, ratio, target }),
