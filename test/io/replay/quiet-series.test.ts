@@ -353,6 +353,28 @@ test('if A does not reproduce the journal, the what-if runs again with more read
   expect(quick.answer.messages.b).not.toEqual([]);
 });
 
+test.for(['above: 90', "value: 'max(series, 30s)', above: 90"])(
+  'a new series is folded only if its first reading might be in breach (%s)',
+  async (condition) => {
+    const entriesWith = async (first: number): Promise<number> => {
+      const scenario = new Scenario({ config: null }).append(
+        fileOf([`{name: C0, series: '*.m0', ${condition}, for: 2m}`]),
+      );
+      for (let round = 0; round < 600; round++)
+        scenario.wait('10s').readings({ 'a.m0': round === 0 ? first : 20 });
+      const folder = await written(scenario, [scenario.log.length]);
+      const given = { folder, start: -Infinity, wanted: [] };
+
+      const [full, quick] = [await answerOf(given, false), await answerOf(given, true)];
+
+      expect(quick).toMatchObject({ isQuick: true, answer: full.answer });
+      return quick.entries;
+    };
+
+    expect(await entriesWith(20)).toBeLessThan((await entriesWith(95)) - 5);
+  },
+);
+
 test('a changed window counts the points of a drifting sender in the same steps as with all readings', async () => {
   freezeStates(false);
   onTestFinished(() => freezeStates(true));

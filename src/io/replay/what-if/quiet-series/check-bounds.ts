@@ -38,6 +38,8 @@ export interface SeriesNeeds {
   readonly memoryMs: number;
   /** One test for each changed check. The journal does not show when such a check would fire. */
   readonly changed: readonly IsQuietIn[];
+  /** One test for each check that the range of the values can clear, whether it is changed or not. */
+  readonly tests: readonly IsQuietIn[];
   readonly hasChangedWindow: boolean;
   /** Whether each check has a window, or is a `missing` check. Any other check depends on when a reading arrives. */
   readonly hasOnlyWindows: boolean;
@@ -96,6 +98,7 @@ function joinedNeeds(all: readonly CheckBounds[]): SeriesNeeds {
     changed: all.flatMap(({ isChanged, isQuietIn }) =>
       isChanged && typeof isQuietIn === 'function' ? isQuietIn : [],
     ),
+    tests: all.flatMap(({ isQuietIn }) => (typeof isQuietIn === 'function' ? isQuietIn : [])),
     hasChangedWindow: all.some(({ hasWindow, isChanged }) => hasWindow && isChanged),
     hasOnlyWindows: all.every(({ hasWindow, isQuietIn }) => hasWindow || isQuietIn === 'missing'),
     windowChecks: new Set(all.filter(({ hasWindow }) => hasWindow).map(({ name }) => name)),

@@ -57,6 +57,24 @@ export function recordedExcerpts(
 }
 
 /**
+ * A reading that comes with the name of its series is always folded, because it may give the series its id. Returns an excerpt
+ * for each such reading that might begin a breach, so that the fold also gets the readings that end the breach.
+ */
+export function namedExcerpts(
+  { ids, segments }: Survey,
+  needs: ReadonlyMap<number, SeriesNeeds>,
+): readonly Excerpt[] {
+  return segments.flatMap(({ named, names }, number) =>
+    [...names].flatMap(([name, position]) => {
+      const id = ids.get(name) ?? -1;
+      const extent = named.of(position);
+      const mayBreach = extent && needs.get(id)?.tests.some((isQuietIn) => !isQuietIn(extent));
+      return mayBreach ? { id, first: number, last: number } : [];
+    }),
+  );
+}
+
+/**
  * Returns the excerpts around all values that a changed check might find in breach, and around the `recorded` breaches of
  * windows. Throws `DamagedSegment`.
  */
@@ -104,7 +122,7 @@ export async function scannedExcerpts(
     for await (const entries of entriesIn(recording, readSeries, { from, to }))
       for (const entry of entries) readEntry(entry, takeReadings);
     // The scan does not see the readings that came with the name of their series.
-    const named = new Set(names.values().map((name) => ids.get(name)));
+    const named = new Set(names.keys().map((name) => ids.get(name)));
     for (const [position, scan] of scans.entries())
       scan.take(number, extents.of(position), named.has(scan.id));
   }

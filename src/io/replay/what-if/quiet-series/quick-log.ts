@@ -142,7 +142,6 @@ export class QuickLog implements PartialLog {
     const select = (name: string): void => void (modes[survey.ids.get(name) ?? -1] = FOLDED);
     for (const { state } of views)
       for (const [, { labels }] of entries(state.alerts)) select(labelValue(labels, 'series'));
-    for (const name of survey.segments[number]?.names ?? []) select(name);
     for (const { first, id, last, leadInUntil = 0 } of excerpts) {
       if (number < first || number > last || modes[id] === FOLDED) continue;
       modes[id] = number > first && number < leadInUntil ? LEAD_IN : FOLDED;

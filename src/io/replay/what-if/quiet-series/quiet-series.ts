@@ -10,7 +10,7 @@ import type { Recording } from '../../recording/recording.ts';
 import { snapshotTables } from '../../recording/state-at.ts';
 import { ChangeRefused, type RequestedChange } from '../changes.ts';
 import { needsOf } from './check-bounds.ts';
-import { recordedExcerpts, scannedExcerpts, type Excerpt } from './excerpts.ts';
+import { namedExcerpts, recordedExcerpts, scannedExcerpts, type Excerpt } from './excerpts.ts';
 import { firingsOf, type Firings } from './firings.ts';
 import { DamagedSegment, surveyOf, type Survey } from './survey.ts';
 
@@ -72,6 +72,7 @@ export class QuietSeriesFinder {
       const recorded = recordedExcerpts(survey, firings, needs);
       const excerpts = [
         ...recorded,
+        ...namedExcerpts(survey, needs),
         ...(await scannedExcerpts(this.#recording, survey, needs, recorded, (index) =>
           onProgress(index, 'scanning'),
         )),

@@ -1,4 +1,4 @@
-/** Reads the entries of a what-if without their readings, to find its segments, its series and all edits of checks. */
+/** Reads the entries of a what-if without the readings of known series, to find its segments, its series and all edits of checks. */
 
 import { tagOf, type Command } from '#commands/command.ts';
 import { MalformedCommand } from '#commands/schema.ts';
@@ -12,6 +12,7 @@ import { readEntry, type ReadingsHandler } from '../../readings/entry-readings.t
 import type { Recording } from '../../recording/recording.ts';
 import { snapshotTables } from '../../recording/state-at.ts';
 import type { LogPosition } from '../change.ts';
+import { Extents } from './extents.ts';
 
 /** These limits bound the memory of a survey. Beyond either limit, the what-if folds all series. */
 const NAMES_MAX = 1_000_000;
@@ -26,13 +27,21 @@ export interface Segment {
   readonly to?: number;
 }
 
+interface SurveyedSegment extends Segment {
+  /** The time of the last entry before the segment. */
+  readonly fromAt: number;
+  /** The names that came with readings, in place of ids. Each name has its position in `named`. */
+  readonly names: Map<string, number>;
+  /** The extents of these readings, by their times of arrival. */
+  readonly named: Extents;
+}
+
 export interface Survey {
   /** The state from which the what-if starts. */
   readonly start: LogPosition & { readonly state: State };
   /** The index of the last entry that the what-if folds. */
   readonly lastIndex: number;
-  /** `fromAt` is the time of the last entry before the segment. `names` came with its readings, in place of ids. */
-  readonly segments: readonly (Segment & { fromAt: number; names: ReadonlySet<string> })[];
+  readonly segments: readonly SurveyedSegment[];
   /** The reloads and the changes of definitions. */
   readonly edits: readonly (LogPosition & { readonly command: Command })[];
   /** The id of each series that a snapshot shows, unless a command has tried to free that id for another series. */
@@ -50,20 +59,27 @@ export async function surveyOf(
   to: number,
   onProgress: (index: number) => void,
 ): Promise<Survey | null> {
-  const segments: Survey['segments'][number][] = [];
+  const segments: SurveyedSegment[] = [];
   const edits: Survey['edits'][number][] = [];
   const forgotten = new Set<number>();
   let { at: lastAt, index } = start;
-  let [names, nameCount, readings] = [new Set<string>(), 0, 0];
+  let nameCount = 0;
+  let readings = 0;
   let version = reducerVersionOf(start.state);
   const handle = (at: number, command: Command): void => {
     if (command.kind === 'config' || command.kind === 'define') edits.push({ index, at, command });
     if (command.kind === 'forgetSeries') for (const id of command.ids) forgotten.add(id);
     if (command.kind === 'reducers') ({ version } = command);
   };
-  const takeNames: ReadingsHandler = (_at, count, _ids, _values, fields) => {
+  const takeNames: ReadingsHandler = (at, count, ids, values, fields) => {
     readings += count;
-    for (const name of fields.names ?? []) names.add(name);
+    if (fields.names === undefined || fields.names.length === 0) return;
+    const { named, names } = segments.at(-1) as SurveyedSegment;
+    const positions = fields.names.map((name) => names.getOrInsert(name, names.size));
+    for (let i = 0; i < count; i++) {
+      const id = ids[i] as number;
+      if (id < 0) named.add(positions[-1 - id] as number, at, values[i] as number);
+    }
   };
   const take = (entry: SelectedEntry): boolean => {
     if (entry.index !== ++index) return false;
@@ -71,17 +87,14 @@ export async function surveyOf(
     lastAt = readEntry(entry, takeNames, { tags: TAGS, handle }) ?? lastAt;
     return readings === 0 || hasRule(version, 'steps');
   };
-  const hasName = (name: string): boolean => {
-    names.add(name);
-    return false;
-  };
-  const readSeries = recording.selectSeries({ ids: () => [], hasName, tags: TAGS });
+  const readSeries = recording.selectSeries({ ids: () => [], hasName: () => true, tags: TAGS });
   try {
     for (const [i, first] of recording.segments.entries()) {
       const next = recording.segments[i + 1];
       if ((next ?? Infinity) <= index + 1 || lastAt > to) continue;
       const segment = { from: Math.max(first, index + 1), ...(next && { to: next - 1 }) };
-      segments.push({ ...segment, fromAt: lastAt, names: (names = new Set()) });
+      const names = new Map<string, number>();
+      segments.push({ ...segment, fromAt: lastAt, names, named: new Extents() });
       for await (const entries of entriesIn(recording, readSeries, segment)) {
         for (const entry of entries) if (lastAt <= to && !take(entry)) return null;
         onProgress(index);
