@@ -209,6 +209,19 @@ checks: [{name: C, annotations: {fix: 'curl /ping/${KEY}'}}]`;
     expect(linesOf(from, to)).toHaveLength(1);
   });
 
+  test.for([
+    `inhibit_rules: [{source_matchers: [MATCHER]}]`,
+    `subscriptions: [{name: s, matchers: [MATCHER]}]`,
+    `route: {routes: [{matchers: [MATCHER], receiver: a}]}`,
+  ])('masks the password of a URL in %s', (section) => {
+    const file = section.replace('MATCHER', `'a="https://me:hunter2@127.0.0.1/?token=hunter2"'`);
+
+    const lines = editLines(file, 'route: {routes: []}').join();
+
+    expect(lines).toContain('https://me:<secret>@');
+    expect(lines).not.toContain('hunter2');
+  });
+
   test('masks a secret that an annotation quotes', () => {
     expect(linesOf('curl', 'wget')).toEqual([
       'checks.C.annotations.fix: curl /ping/<secret> → wget /ping/<secret>',

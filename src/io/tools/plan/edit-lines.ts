@@ -11,6 +11,7 @@ import {
   type Difference,
 } from '#config/config-difference.ts';
 import { maskedSections } from '#config/definitions/written.ts';
+import { SECRET, withoutUrlSecrets } from '#config/redact.ts';
 
 /** The most characters that are shown of a value, which may be a whole section. */
 const VALUE_CHARACTERS = 160;
@@ -20,7 +21,9 @@ export function editLines(base: string, edited: string): readonly string[] {
   return differencesBetween(shown(base), shown(edited)).flatMap(linesOf);
 }
 
-function linesOf({ after, before, name }: Difference): readonly string[] {
+/** Matchers are compared unmasked, so that no edit vanishes. The password of a URL in a matcher is masked only here. */
+function linesOf({ after, before, name: fullName }: Difference): readonly string[] {
+  const name = withoutUrlSecrets(fullName, SECRET);
   if (before === undefined) return [`${name} is new: ${shortText(after ?? null)}`];
   if (after === undefined) return [`${name} is removed: ${shortText(before)}`];
   const whole = [`${name}: ${shortText(before)} → ${shortText(after)}`];
@@ -47,7 +50,7 @@ function shortText(value: Value): string {
 
 function flowText(value: Value): string {
   if (value === null) return 'nothing';
-  if (value instanceof Scalar) return value.text === '' ? "''" : value.text;
+  if (value instanceof Scalar) return withoutUrlSecrets(value.text, SECRET) || "''";
   if (!isFields(value)) return `[${value.map(flowText).join(', ')}]`;
   const pairs = Object.entries(value).map(([key, each]) => `${key}: ${flowText(each)}`);
   return `{${pairs.join(', ')}}`;

@@ -159,7 +159,7 @@ export function differencesOf(
   const lossesAmong = (some: readonly MessageDifference[]): Losses =>
     lossesOf(
       some.flatMap((each) => each.a ?? []),
-      b,
+      { a, b },
       scope,
     );
   // What wakes somebody only in B is what would be lost by going from B to A.
@@ -168,7 +168,9 @@ export function differencesOf(
   return {
     receivers: [...counts.values()],
     paged,
-    newIncidents: lossesOf(ofB, a, { relabelled }).lostIncidents.filter(({ hasWoken }) => hasWoken),
+    newIncidents: lossesOf(ofB, { a: b, b: a }, { relabelled }).lostIncidents.filter(
+      ({ hasWoken }) => hasWoken,
+    ),
     same,
     undecided,
     overdue,

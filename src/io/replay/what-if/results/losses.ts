@@ -41,7 +41,7 @@ export interface LossScope {
   readonly alerts?: ReadonlyMap<string, unknown> | undefined;
   /** For each alert that B has under other labels, its fingerprint there. */
   readonly relabelled?: ReadonlyMap<string, string> | undefined;
-  /** Whether B's last configuration has this integration, and A's lacks it. A renamed receiver has such integrations. */
+  /** Whether A lacks the integration with this key at its end. A receiver with a new name has such integrations. */
   readonly isNewIntegration?: (key: string) => boolean;
 }
 
@@ -57,24 +57,29 @@ interface LostAlert {
 }
 
 /**
- * `a` has the messages of A that differ in B, in time order, and `b` has all messages of B.
+ * `differing` has the messages of A that differ in B, in time order. `a` and `b` have all messages of each side.
  */
 export function lossesOf(
-  a: readonly WhatIfMessage[],
-  b: readonly WhatIfMessage[],
+  differing: readonly WhatIfMessage[],
+  { a, b }: Readonly<Record<'a' | 'b', readonly WhatIfMessage[]>>,
   { alerts: selected, isNewIntegration, relabelled }: LossScope,
 ): Losses {
-  const notifiedInB = notifiedAmong(a.length === 0 ? [] : b);
+  if (differing.length === 0) return { lost: [], lostIncidents: [] };
+  const [notifiedInA, notifiedInB] = [notifiedAmong(a), notifiedAmong(b)];
   const lost = new Set<WhatIfMessage>();
   const alerts = new Map<Episode, LostAlert>();
-  for (const message of a.filter(wasSent)) {
-    const replacesMessage = ([integration, loudness]: Notified): boolean =>
-      loudness === LOUDNESS.mayWake && message.loudness === LOUDNESS.mayWake
-        ? integration === message.integration || isNewIntegration?.(integration) === true
-        : loudness >= message.loudness;
+  for (const message of differing.filter(wasSent)) {
     for (const [i, fingerprint] of message.firing.entries()) {
       if (selected?.has(fingerprint) === false) continue;
       const episode = message.firingEpisodes[i] as Episode;
+      // A may have notified an integration that it has removed since.
+      const isAdded = (key: string): boolean =>
+        isNewIntegration?.(key) === true &&
+        !notifiedInA(fingerprint, episode).some(([integration]) => integration === key);
+      const replacesMessage = ([integration, loudness]: Notified): boolean =>
+        loudness === LOUDNESS.mayWake && message.loudness === LOUDNESS.mayWake
+          ? integration === message.integration || isAdded(integration)
+          : loudness >= message.loudness;
       const otherKey = relabelled?.get(fingerprint) ?? fingerprint;
       const inB = [fingerprint, otherKey].flatMap((key) => notifiedInB(key, episode));
       if (inB.some(replacesMessage)) continue;
