@@ -313,16 +313,38 @@ checks: [{name: HighCpu, series: 'servers.*.cpu', above: 90}]`;
   expect(plan.verdict).toBe('ok');
 });
 
-test('a page that falls through to a chat is lost, although the record renames that chat later', async () => {
-  const before = edited(
+describe('with a webhook that may page', () => {
+  const withReceiver = (name: string) =>
+    ['people:\n', `  - {name: ${name}, ${hook(name)}}\npeople:\n`] as const;
+  const WITH_PAGER = edited(
     SITE,
     ['escalation: urgent}', 'receiver: pager}'],
-    ['people:\n', `  - {name: pager, ${hook('p')}}\npeople:\n`],
+    withReceiver('pager'),
   );
-  const after = edited(before, ['receiver: chat', 'receiver: talk'], ['name: chat', 'name: talk']);
-  const folder = await recorded(reload(history(before), after).at('59:00'));
+  const TYPO = ['"critical"', '"critcal"'] as const;
+  const renamed = (file: string, from: string, to: string) =>
+    edited(file, [`receiver: ${from}`, `receiver: ${to}`], [`name: ${from}`, `name: ${to}`]);
+  const WITH_TALK = renamed(WITH_PAGER, 'chat', 'talk');
+  const WITH_BOTH = renamed(WITH_TALK, 'pager', 'beeper');
+  const WITH_AUDIT = edited(
+    WITH_PAGER,
+    ['  routes:\n', '  routes:\n    - {receiver: audit, continue: true}\n'],
+    withReceiver('audit'),
+  );
 
-  const plan = await planOf(folder, edited(after, ['"critical"', '"critcal"']));
+  test.for([
+    ['the record renames that chat later', WITH_PAGER, WITH_TALK, WITH_TALK],
+    ['the edit renames that chat', WITH_PAGER, WITH_PAGER, WITH_TALK],
+    ['the edit renames the chat and the pager', WITH_PAGER, WITH_PAGER, WITH_BOTH],
+    ['the edit undoes a rename of that chat', WITH_PAGER, WITH_TALK, WITH_PAGER],
+    ['the edit brings back a receiver that heard of it anyway', WITH_AUDIT, WITH_PAGER, WITH_AUDIT],
+  ])(
+    'a page that falls through to a chat is lost, although %s',
+    async ([, first, inForce, file]) => {
+      const folder = await recorded(reload(history(first), inForce).at('59:00'));
 
-  expect(plan.verdict).toBe('lost');
+      expect((await planOf(folder, edited(file, TYPO))).verdict).toBe('lost');
+      expect((await planOf(folder, file)).verdict).not.toBe('lost');
+    },
+  );
 });

@@ -9,7 +9,6 @@
 
 import type { Batch } from '#commands/command.ts';
 import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
-import { recipientOf } from '#fold/alerting/on-call/directory.ts';
 import { waitsUntil } from '#service/queries/why-not/blocker.ts';
 import { firstBlocker, type WhyNotQuery } from '#service/queries/why-not/first-blocker.ts';
 import { INITIAL_STATE } from '#state/initial.ts';
@@ -37,6 +36,7 @@ import {
   type WhatIfMessage,
   type Owed,
 } from './results/messages.ts';
+import { replacementsBetween } from './results/new-integrations.ts';
 import type { EarlyAnswers, TimedAnswer } from './second-fold/answers.ts';
 import { unrecordedRules } from './second-fold/evaluations.ts';
 import { ineffectiveSettings } from './second-fold/intakes.ts';
@@ -272,11 +272,7 @@ export class WhatIf {
       receiver,
       alerts: alertFilter?.alerts,
       relabelled: this.#second?.relabelled.inB,
-      isNewIntegration: (key) =>
-        ofA !== undefined &&
-        ofB !== undefined &&
-        recipientOf(ofA, key) === undefined &&
-        recipientOf(ofB, key) !== undefined,
+      mayReplace: ofA && ofB && replacementsBetween(ofA, ofB),
     });
   }
 

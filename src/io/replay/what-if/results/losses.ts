@@ -12,6 +12,7 @@ import { overlaps } from '../../messages/message.ts';
 import { firstFrom } from '../../messages/pairing.ts';
 import type { Episode } from './episodes.ts';
 import { nameOf, wasSent, type WhatIfMessage } from './messages.ts';
+import type { MayReplace } from './new-integrations.ts';
 
 /** The lost alerts that fired together in one group. */
 export interface LostIncident {
@@ -41,8 +42,8 @@ export interface LossScope {
   readonly alerts?: ReadonlyMap<string, unknown> | undefined;
   /** For each alert that B has under other labels, its fingerprint there. */
   readonly relabelled?: ReadonlyMap<string, string> | undefined;
-  /** Whether A lacks the integration with this key at its end. A receiver with a new name has such integrations. */
-  readonly isNewIntegration?: (key: string) => boolean;
+  /** Whether the change adds an integration that may take the place of another integration. */
+  readonly mayReplace?: MayReplace | undefined;
 }
 
 const ALERTS_NAMED = 20;
@@ -62,7 +63,7 @@ interface LostAlert {
 export function lossesOf(
   differing: readonly WhatIfMessage[],
   { a, b }: Readonly<Record<'a' | 'b', readonly WhatIfMessage[]>>,
-  { alerts: selected, isNewIntegration, relabelled }: LossScope,
+  { alerts: selected, mayReplace, relabelled }: LossScope,
 ): Losses {
   if (differing.length === 0) return { lost: [], lostIncidents: [] };
   const [notifiedInA, notifiedInB] = [notifiedAmong(a), notifiedAmong(b)];
@@ -74,7 +75,7 @@ export function lossesOf(
       const episode = message.firingEpisodes[i] as Episode;
       // A may have notified an integration that it has removed since.
       const isAdded = (key: string): boolean =>
-        isNewIntegration?.(key) === true &&
+        mayReplace?.(key, message.integration) === true &&
         !notifiedInA(fingerprint, episode).some(([integration]) => integration === key);
       const replacesMessage = ([integration, loudness]: Notified): boolean =>
         loudness === LOUDNESS.mayWake && message.loudness === LOUDNESS.mayWake
