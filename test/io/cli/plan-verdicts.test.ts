@@ -326,6 +326,11 @@ describe('with a webhook that may page', () => {
     edited(file, [`receiver: ${from}`, `receiver: ${to}`], [`name: ${from}`, `name: ${to}`]);
   const WITH_TALK = renamed(WITH_PAGER, 'chat', 'talk');
   const WITH_BOTH = renamed(WITH_TALK, 'pager', 'beeper');
+  const WITH_BEEPER = renamed(WITH_PAGER, 'pager', 'beeper');
+  const sorted = (file: string) =>
+    file.replace(/(?<=receivers:\n).*(?=\npeople:)/s, (lines) =>
+      lines.split('\n').sort().join('\n'),
+    );
   const WITH_AUDIT = edited(
     WITH_PAGER,
     ['  routes:\n', '  routes:\n    - {receiver: audit, continue: true}\n'],
@@ -336,15 +341,42 @@ describe('with a webhook that may page', () => {
     ['the record renames that chat later', WITH_PAGER, WITH_TALK, WITH_TALK],
     ['the edit renames that chat', WITH_PAGER, WITH_PAGER, WITH_TALK],
     ['the edit renames the chat and the pager', WITH_PAGER, WITH_PAGER, WITH_BOTH],
+    ['the edit renames both and sorts them', WITH_PAGER, WITH_PAGER, sorted(WITH_BOTH)],
+    [
+      'the edit renames the chat and adds a spare',
+      WITH_PAGER,
+      WITH_PAGER,
+      sorted(edited(WITH_TALK, withReceiver('a-spare'))),
+    ],
+    ['the edit renames the chat, and the record the pager', WITH_PAGER, WITH_BEEPER, WITH_BOTH],
+    [
+      'the edit and the record rename the pager',
+      WITH_PAGER,
+      WITH_BEEPER,
+      renamed(WITH_BEEPER, 'beeper', 'siren'),
+    ],
+    [
+      'the edit renames the pager and deletes a spare',
+      sorted(edited(WITH_PAGER, withReceiver('a-spare'))),
+      null,
+      WITH_BEEPER,
+    ],
     ['the edit undoes a rename of that chat', WITH_PAGER, WITH_TALK, WITH_PAGER],
     ['the edit brings back a receiver that heard of it anyway', WITH_AUDIT, WITH_PAGER, WITH_AUDIT],
   ])(
     'a page that falls through to a chat is lost, although %s',
     async ([, first, inForce, file]) => {
-      const folder = await recorded(reload(history(first), inForce).at('59:00'));
+      const folder = await recorded(reload(history(first), inForce ?? first).at('59:00'));
 
       expect((await planOf(folder, edited(file, TYPO))).verdict).toBe('lost');
       expect((await planOf(folder, file)).verdict).not.toBe('lost');
     },
   );
+
+  test('undoing a rename of the pager loses no alert that fired across that rename', async () => {
+    const firing = scenarioWith(WITH_PAGER).at('1:00').readings(CPU).at('5:00').readings(CPU);
+    const folder = await recorded(reload(firing, WITH_BEEPER).at('59:00'));
+
+    expect((await planOf(folder, WITH_PAGER)).verdict).not.toBe('lost');
+  });
 });

@@ -36,7 +36,7 @@ import {
   type WhatIfMessage,
   type Owed,
 } from './results/messages.ts';
-import { replacementsBetween } from './results/new-integrations.ts';
+import { rolesBetween } from './results/new-integrations.ts';
 import type { EarlyAnswers, TimedAnswer } from './second-fold/answers.ts';
 import { unrecordedRules } from './second-fold/evaluations.ts';
 import { ineffectiveSettings } from './second-fold/intakes.ts';
@@ -272,7 +272,7 @@ export class WhatIf {
       receiver,
       alerts: alertFilter?.alerts,
       relabelled: this.#second?.relabelled.inB,
-      mayReplace: ofA && ofB && replacementsBetween(ofA, ofB),
+      roleOf: ofA && ofB && rolesBetween(ofA, ofB),
     });
   }
 

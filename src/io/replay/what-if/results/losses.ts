@@ -12,7 +12,7 @@ import { overlaps } from '../../messages/message.ts';
 import { firstFrom } from '../../messages/pairing.ts';
 import type { Episode } from './episodes.ts';
 import { nameOf, wasSent, type WhatIfMessage } from './messages.ts';
-import type { MayReplace } from './new-integrations.ts';
+import type { RoleOf } from './new-integrations.ts';
 
 /** The lost alerts that fired together in one group. */
 export interface LostIncident {
@@ -42,8 +42,8 @@ export interface LossScope {
   readonly alerts?: ReadonlyMap<string, unknown> | undefined;
   /** For each alert that B has under other labels, its fingerprint there. */
   readonly relabelled?: ReadonlyMap<string, string> | undefined;
-  /** Whether the change adds an integration that may take the place of another integration. */
-  readonly mayReplace?: MayReplace | undefined;
+  /** Says whose place an integration of B takes. Without it, no integration counts as new. */
+  readonly roleOf?: RoleOf | undefined;
 }
 
 const ALERTS_NAMED = 20;
@@ -63,7 +63,7 @@ interface LostAlert {
 export function lossesOf(
   differing: readonly WhatIfMessage[],
   { a, b }: Readonly<Record<'a' | 'b', readonly WhatIfMessage[]>>,
-  { alerts: selected, mayReplace, relabelled }: LossScope,
+  { alerts: selected, relabelled, roleOf }: LossScope,
 ): Losses {
   if (differing.length === 0) return { lost: [], lostIncidents: [] };
   const [notifiedInA, notifiedInB] = [notifiedAmong(a), notifiedAmong(b)];
@@ -73,10 +73,12 @@ export function lossesOf(
     for (const [i, fingerprint] of message.firing.entries()) {
       if (selected?.has(fingerprint) === false) continue;
       const episode = message.firingEpisodes[i] as Episode;
-      // A may have notified an integration that it has removed since.
-      const isAdded = (key: string): boolean =>
-        mayReplace?.(key, message.integration) === true &&
-        !notifiedInA(fingerprint, episode).some(([integration]) => integration === key);
+      const isAdded = (key: string): boolean => {
+        const role = roleOf?.(key, message);
+        if (role !== 'unrelated') return role === 'successor';
+        // A receiver that the change brings back replaces nothing if it has heard of the alert in A too.
+        return !notifiedInA(fingerprint, episode).some(([integration]) => integration === key);
+      };
       const replacesMessage = ([integration, loudness]: Notified): boolean =>
         loudness === LOUDNESS.mayWake && message.loudness === LOUDNESS.mayWake
           ? integration === message.integration || isAdded(integration)

@@ -1,34 +1,48 @@
 /**
- * Decides whether an integration that a change adds may take the place of another integration. Their URLs are secret, so a
- * renamed chat looks like a new pager. In doubt, an added integration is a removed integration under a new name.
+ * Decides whose place an integration takes that a change adds. URLs are secret, so only the routes tell a renamed chat from
+ * a new pager: a receiver succeeds the receivers that its routes had before.
  */
 
-import { integrationKey, type Config } from '#commands/config/config.ts';
-import { recipientOf } from '#fold/alerting/on-call/directory.ts';
+import type { Config } from '#commands/config/config.ts';
+import { receiverOfKey, recipientOf } from '#fold/alerting/on-call/directory.ts';
+import { routingOf, type RouteNode } from '#state/match/routing.ts';
+import type { WhatIfMessage } from './messages.ts';
 
-/** Both arguments are keys of integrations. */
-export type MayReplace = (added: string, lost: string) => boolean;
+/**
+ * `successor`: the integration is new, and has taken over from the receiver of the message and from no other receiver.
+ * `unrelated`: it is new, and has taken over from no receiver. `other`: it is not new, or has taken over from another receiver.
+ */
+export type RoleOf = (
+  integration: string,
+  lost: WhatIfMessage,
+) => 'successor' | 'unrelated' | 'other';
 
-/** `a` and `b` are the last configurations of the two sides. Added and removed integrations of one type are paired in their order. */
-export function replacementsBetween(a: Config, b: Config): MayReplace {
-  const removed = Map.groupBy(integrationsOnlyIn(a, b), ({ type }) => type);
-  const formerKeys = new Map(
-    integrationsOnlyIn(b, a).map(({ key, type }) => [key, removed.get(type)?.shift()?.key]),
+/** `a` and `b` are the last configurations of the two sides. */
+export function rolesBetween(a: Config, b: Config): RoleOf {
+  const placeOf = ({ key, route }: RouteNode): string => JSON.stringify([key, route.receiver]);
+  const routesOfB = routingOf(b).nodes;
+  const kept = new Set(routesOfB.map(placeOf));
+  const givenUp = Map.groupBy(
+    routingOf(a).nodes.filter((node) => !kept.has(placeOf(node))),
+    ({ key }) => key,
   );
-  return (added, lost) => {
-    if (recipientOf(a, added) !== undefined || recipientOf(b, added) === undefined) return false;
-    // If A has renamed `lost` since, its present name is not known.
-    return (formerKeys.get(added) ?? lost) === lost || recipientOf(a, lost) === undefined;
+  const byReceiver = Map.groupBy(routesOfB, ({ route }) => route.receiver);
+  const formerRoutes = new Map<string, readonly RouteNode[]>();
+  const formerRoutesOf = (receiver: string): readonly RouteNode[] =>
+    [...new Set(byReceiver.get(receiver)?.map(({ key }) => key))].flatMap(
+      (key) => givenUp.get(key) ?? [],
+    );
+  return (integration, { group, receiver }) => {
+    if (recipientOf(a, integration) !== undefined || recipientOf(b, integration) === undefined)
+      return 'other';
+    const routes = formerRoutes.getOrInsertComputed(receiverOfKey(integration), formerRoutesOf);
+    const [first] = routes;
+    if (first === undefined) return 'unrelated';
+    // A may have renamed the receiver since the message, but the key of a group begins with the key of its route.
+    const isSame =
+      first.route.receiver === receiver || routes.some(({ key }) => group.startsWith(`${key}:`));
+    return isSame && routes.every(({ route }) => route.receiver === first.route.receiver)
+      ? 'successor'
+      : 'other';
   };
-}
-
-function integrationsOnlyIn(
-  config: Config,
-  other: Config,
-): readonly Record<'key' | 'type', string>[] {
-  return config.receivers
-    .flatMap(({ integrations, name }) =>
-      integrations.map((each) => ({ key: integrationKey(name, each), type: each.type })),
-    )
-    .filter(({ key }) => recipientOf(other, key) === undefined);
 }
