@@ -375,6 +375,23 @@ test.for(['above: 90', "value: 'max(series, 30s)', above: 90"])(
   },
 );
 
+test('a spike that comes with the name of a known series does not fire in a window that lacks its other points', async () => {
+  const check = `{name: C0, series: '*.m0', value: 'avg(series, 5m)', above: 90}`;
+  const scenario = new Scenario({ config: null }).append(fileOf([check]));
+  const spike = { names: ['a.m0'], ids: Int32Array.of(-1), values: Float64Array.of(195) };
+  for (let round = 0; round < 200; round++) {
+    scenario.wait('30s').readings({ 'a.m0': 20 });
+    if (round % 97 === 96)
+      scenario.wait('10s').append({ kind: 'observe', source: 'carbon', ...spike });
+  }
+  const folder = await written(scenario, [scenario.log.length]);
+  const given = { folder, start: -Infinity, wanted: [] };
+
+  const [full, quick] = [await answerOf(given, false), await answerOf(given, true)];
+
+  expect(quick).toMatchObject({ isQuick: true, answer: full.answer });
+});
+
 test('a changed window counts the points of a drifting sender in the same steps as with all readings', async () => {
   freezeStates(false);
   onTestFinished(() => freezeStates(true));

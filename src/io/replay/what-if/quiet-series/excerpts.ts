@@ -14,6 +14,7 @@ import { summariesOf } from '#fold/sources/windows/summaries.ts';
 import type { State } from '#state/state.ts';
 import { rowAt } from '#state/store/paged-table.ts';
 import type { Track } from '#state/tables/conditions.ts';
+import { firstFrom } from '../../messages/pairing.ts';
 import { readEntry, type ReadingsHandler } from '../../readings/entry-readings.ts';
 import type { Recording } from '../../recording/recording.ts';
 import type { SeriesNeeds } from './check-bounds.ts';
@@ -50,28 +51,34 @@ export function recordedExcerpts(
     if (id === undefined) return [];
     while ((segments[last + 1]?.from ?? Infinity) <= index) last++;
     const beginsAt = (segments[last]?.fromAt ?? 0) - lastedMs - (needs.get(id)?.memoryMs ?? 0);
-    let first = last;
-    while (first > 0 && (segments[first]?.fromAt ?? 0) > beginsAt) first--;
+    const first = segmentAt(segments, beginsAt);
     return [{ id, first, last, hasWindow: needs.get(id)?.windowChecks.has(check) === true }];
   });
 }
 
 /**
  * A reading that comes with the name of its series is always folded, because it may give the series its id. Returns an excerpt
- * for each such reading that might begin a breach, so that the fold also gets the readings that end the breach.
+ * around each such reading that might begin a breach. Alone in its window, or without the reading that ends the breach, it would fire.
  */
 export function namedExcerpts(
   { ids, segments }: Survey,
   needs: ReadonlyMap<number, SeriesNeeds>,
 ): readonly Excerpt[] {
-  return segments.flatMap(({ named, names }, number) =>
+  return segments.flatMap(({ named, names }) =>
     [...names].flatMap(([name, position]) => {
       const id = ids.get(name) ?? -1;
       const extent = named.of(position);
-      const mayBreach = extent && needs.get(id)?.tests.some((isQuietIn) => !isQuietIn(extent));
-      return mayBreach ? { id, first: number, last: number } : [];
+      const { memoryMs = 0, tests = [] } = needs.get(id) ?? {};
+      if (extent === null || tests.every((isQuietIn) => isQuietIn(extent))) return [];
+      const first = segmentAt(segments, extent.firstTime - memoryMs);
+      return { id, first, last: segmentAt(segments, extent.lastTime + memoryMs) };
     }),
   );
+}
+
+/** Returns the position of the last segment that begins by the time `at`, or 0. */
+function segmentAt(segments: Survey['segments'], at: number): number {
+  return Math.max(0, firstFrom(segments, at + 1, ({ fromAt }) => fromAt) - 1);
 }
 
 /**
