@@ -2,11 +2,13 @@
 
 import { readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
+import { planCommand } from '../../../src/io/cli/what-if/plan.ts';
+import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { parseSettings } from '../../../src/io/cli/what-if/what-if-edits.ts';
 import { readConfig } from '../../../src/io/config/read.ts';
 import { editLines } from '../../../src/io/tools/plan/edit-lines.ts';
 import { withSecretsOf } from '../../../src/io/tools/plan/secrets-in-force.ts';
-import { recorded } from '../replay/incident.ts';
+import { ask, recorded } from '../replay/incident.ts';
 import { FILE, KEY, site, WITH_KEY_FILE } from '../replay/intake-site.ts';
 import { edited, history, planOf, SITE, written } from './plan-site.ts';
 
@@ -227,4 +229,20 @@ checks: [{name: C, annotations: {fix: 'curl /ping/${KEY}'}}]`;
       'checks.C.annotations.fix: curl /ping/<secret> → wget /ping/<secret>',
     ]);
   });
+});
+
+test('no answer shows the password of a URL in the matcher of a route whose page is lost', async () => {
+  const matcher = `'instance!="https://me:hunter3@127.0.0.1/"'`;
+  const folder = await recorded(history(edited(SITE, [`"critical"'`, `"critical"', ${matcher}`])));
+  const file = await written(edited(SITE, ['"critical"', '"critcal"']));
+
+  const answers = [
+    await ask(planCommand, folder, file, '-o', 'json'),
+    await ask(whatIfCommand, folder, '--config', file, '-o', 'json'),
+  ];
+
+  for (const { talk, text } of answers) {
+    expect(text).toContain('https://me:<secret>@');
+    expect(text + talk).not.toContain('hunter3');
+  }
 });

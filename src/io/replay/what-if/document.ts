@@ -9,7 +9,7 @@ import { requestedChangeText, type RequestedChange } from './changes.ts';
 import type { Outage } from './outcome-models.ts';
 import type { OutcomeModel } from './receivers.ts';
 import type { Differences, MessageDifference } from './results/differences.ts';
-import { isCarried, nameOf, type WhatIfMessage } from './results/messages.ts';
+import { isCarried, nameOf, shownGroup, type WhatIfMessage } from './results/messages.ts';
 import { peopleOf } from './results/people.ts';
 import type { WhatIf } from './what-if.ts';
 
@@ -70,7 +70,7 @@ export function documentOf(
     ],
     proof: {
       nullRoots: { ...run.proof },
-      firstDifference: first === null ? null : { ...first, at: timeText(first.at) },
+      firstDifference: first && { ...first, at: timeText(first.at), group: shownGroup(first) },
       rootB: run.rootOfB,
       ...(run.seriesLeftOut > 0 && { seriesLeftOut: run.seriesLeftOut }),
     },
@@ -131,7 +131,7 @@ function differenceOf(run: WhatIf, difference: MessageDifference): WhatIfDocumen
     what,
     at: timeText(at),
     integration: message.integration,
-    group: message.group,
+    group: shownGroup(message),
     firing: namesIn(message, 'firing'),
     resolved: namesIn(message, 'resolved'),
     a: a === null ? null : sideOf(run, a, b),
@@ -179,7 +179,7 @@ function sideOf(run: WhatIf, message: WhatIfMessage, other: WhatIfMessage | null
   const through = contextText(message.onCall);
   const unrecovered = new Set(message.unrecovered);
   return {
-    group: message.group,
+    group: shownGroup(message),
     firing: namesIn(message, 'firing'),
     resolved: namesIn(message, 'resolved'),
     ...(unrecovered.size > 0 && {

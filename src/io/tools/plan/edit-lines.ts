@@ -1,6 +1,6 @@
 /**
  * Lists the edits between two texts of a configuration, such as `checks.HighCpu.for: 1m → 5m`. No line shows a secret, or
- * tells whether a secret has changed.
+ * tells whether a secret has changed. A matcher is no secret, because it decides who is paged, so each edit of it has a line.
  */
 
 import { isFields, Scalar, type Fields, type Value } from '#base/schema/tree.ts';
@@ -26,6 +26,8 @@ function linesOf({ after, before, name: fullName }: Difference): readonly string
   const name = withoutUrlSecrets(fullName, SECRET);
   if (before === undefined) return [`${name} is new: ${shortText(after ?? null)}`];
   if (after === undefined) return [`${name} is removed: ${shortText(before)}`];
+  if (flowText(before) === flowText(after))
+    return [`${name} is edited in a part that is not shown`];
   const whole = [`${name}: ${shortText(before)} → ${shortText(after)}`];
   if (!Array.isArray(before) || !Array.isArray(after)) return whole;
   if (Math.max(flowText(before).length, flowText(after).length) <= VALUE_CHARACTERS) return whole;

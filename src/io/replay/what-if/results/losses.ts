@@ -11,7 +11,7 @@ import { LOUDNESS } from '../../messages/loudness.ts';
 import { overlaps } from '../../messages/message.ts';
 import { firstFrom } from '../../messages/pairing.ts';
 import type { Episode } from './episodes.ts';
-import { nameOf, wasSent, type WhatIfMessage } from './messages.ts';
+import { nameOf, shownGroup, wasSent, type WhatIfMessage } from './messages.ts';
 import type { RoleOf } from './new-integrations.ts';
 
 /** The lost alerts that fired together in one group. */
@@ -135,7 +135,7 @@ function incidentsOf(alerts: Iterable<LostAlert>): readonly LostIncident[] {
     const continued = before !== undefined && episode.from <= before.endsAt ? before : undefined;
     const incident = continued?.incident ?? {
       at,
-      group,
+      group: shownGroup(loudest),
       alerts: [],
       alertCount: 0,
       receivers: [],

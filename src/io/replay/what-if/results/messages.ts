@@ -9,6 +9,7 @@ import { withCommas } from '#base/lib/text/counted.ts';
 import { INTAKE_ID_LABEL, INTAKE_LABEL } from '#commands/input/intakes.ts';
 import { labelsText, labelValue, type Labels } from '#commands/labels.ts';
 import { isNotice } from '#commands/notifications/decisions.ts';
+import { SECRET, withoutUrlSecrets } from '#config/redact.ts';
 import type { BlockedAlert } from '#service/queries/why-not/first-blocker.ts';
 import { unrecoveredAmong } from '#service/queries/wording/endings.ts';
 import type { Notification, NotifiedAlert, State } from '#state/state.ts';
@@ -52,6 +53,11 @@ export interface WhatIfMessage extends Delivery {
   isModelled: boolean;
   /** Why the other side had no such message at that time. Null if it had one, or if that was not checked. */
   because: BlockedAlert | null;
+}
+
+/** Returns the key of a group for an answer. It quotes the matchers of its route, and a matcher may hold a URL with a password. */
+export function shownGroup({ group }: { readonly group: string }): string {
+  return withoutUrlSecrets(group, SECRET);
 }
 
 /** Returns whether one of the message's alerts was already firing when the what-if began. */
