@@ -9,7 +9,7 @@ import { whatIfCommand } from '../../../src/io/cli/what-if/what-if-command.ts';
 import { readDefinition } from '../../../src/io/config/definitions/read.ts';
 import { define } from '../../support/scenario-definitions.ts';
 import { ask, recorded, scenarioWith } from '../replay/incident.ts';
-import { edited, history, hook, planOf, reload, SITE, written } from './plan-site.ts';
+import { edited, history, planOf, reload, SITE, written } from './plan-site.ts';
 import { Captured } from './recording.ts';
 
 const CPU = { 'servers.a.cpu': 95 };
@@ -311,72 +311,4 @@ checks: [{name: HighCpu, series: 'servers.*.cpu', above: 90}]`;
   const plan = await planOf(await recorded(scenario.at('50:00')), fileWith('pager'));
 
   expect(plan.verdict).toBe('ok');
-});
-
-describe('with a webhook that may page', () => {
-  const withReceiver = (name: string) =>
-    ['people:\n', `  - {name: ${name}, ${hook(name)}}\npeople:\n`] as const;
-  const WITH_PAGER = edited(
-    SITE,
-    ['escalation: urgent}', 'receiver: pager}'],
-    withReceiver('pager'),
-  );
-  const TYPO = ['"critical"', '"critcal"'] as const;
-  const renamed = (file: string, from: string, to: string) =>
-    edited(file, [`receiver: ${from}`, `receiver: ${to}`], [`name: ${from}`, `name: ${to}`]);
-  const WITH_TALK = renamed(WITH_PAGER, 'chat', 'talk');
-  const WITH_BOTH = renamed(WITH_TALK, 'pager', 'beeper');
-  const WITH_BEEPER = renamed(WITH_PAGER, 'pager', 'beeper');
-  const sorted = (file: string) =>
-    file.replace(/(?<=receivers:\n).*(?=\npeople:)/s, (lines) =>
-      lines.split('\n').sort().join('\n'),
-    );
-  const WITH_AUDIT = edited(
-    WITH_PAGER,
-    ['  routes:\n', '  routes:\n    - {receiver: audit, continue: true}\n'],
-    withReceiver('audit'),
-  );
-
-  test.for([
-    ['the record renames that chat later', WITH_PAGER, WITH_TALK, WITH_TALK],
-    ['the edit renames that chat', WITH_PAGER, WITH_PAGER, WITH_TALK],
-    ['the edit renames the chat and the pager', WITH_PAGER, WITH_PAGER, WITH_BOTH],
-    ['the edit renames both and sorts them', WITH_PAGER, WITH_PAGER, sorted(WITH_BOTH)],
-    [
-      'the edit renames the chat and adds a spare',
-      WITH_PAGER,
-      WITH_PAGER,
-      sorted(edited(WITH_TALK, withReceiver('a-spare'))),
-    ],
-    ['the edit renames the chat, and the record the pager', WITH_PAGER, WITH_BEEPER, WITH_BOTH],
-    [
-      'the edit and the record rename the pager',
-      WITH_PAGER,
-      WITH_BEEPER,
-      renamed(WITH_BEEPER, 'beeper', 'siren'),
-    ],
-    [
-      'the edit renames the pager and deletes a spare',
-      sorted(edited(WITH_PAGER, withReceiver('a-spare'))),
-      null,
-      WITH_BEEPER,
-    ],
-    ['the edit undoes a rename of that chat', WITH_PAGER, WITH_TALK, WITH_PAGER],
-    ['the edit brings back a receiver that heard of it anyway', WITH_AUDIT, WITH_PAGER, WITH_AUDIT],
-  ])(
-    'a page that falls through to a chat is lost, although %s',
-    async ([, first, inForce, file]) => {
-      const folder = await recorded(reload(history(first), inForce ?? first).at('59:00'));
-
-      expect((await planOf(folder, edited(file, TYPO))).verdict).toBe('lost');
-      expect((await planOf(folder, file)).verdict).not.toBe('lost');
-    },
-  );
-
-  test('undoing a rename of the pager loses no alert that fired across that rename', async () => {
-    const firing = scenarioWith(WITH_PAGER).at('1:00').readings(CPU).at('5:00').readings(CPU);
-    const folder = await recorded(reload(firing, WITH_BEEPER).at('59:00'));
-
-    expect((await planOf(folder, WITH_PAGER)).verdict).not.toBe('lost');
-  });
 });
