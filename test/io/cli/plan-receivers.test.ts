@@ -86,6 +86,9 @@ checks:
   - {name: DiskFull, series: disk, above: 90, severity: critical}`;
 }
 
+const MISSPELT = `matchers: ['severity="critcal"']`;
+const ANY_SEVERITY = `matchers: ['severity=~".+"']`;
+const ONLY_PAGER = fileOf(`{${CRITICAL}, receiver: pager}`, 'pager');
 const toBoth = (chat: string, pager: string, continues = true) =>
   fileOf(
     `{${CRITICAL}, receiver: ${chat}, continue: ${continues}}, {${CRITICAL}, receiver: ${pager}}`,
@@ -126,11 +129,70 @@ test.for([
     byTeam('one', 'other'),
     byTeam('gateway', 'gateway'),
   ],
+  ['adds a route to a new webhook for one team', 'ok', ONLY_PAGER, byTeam('own', 'pager')],
   [
-    'adds a route to a new webhook for one team',
+    'renames the chat, changes its matchers and misspells the matcher of the pager',
+    'lost',
+    fileOf(
+      `{${CRITICAL}, receiver: pager}, {matchers: ['team="db"'], receiver: chat}`,
+      'pager',
+      'chat',
+    ),
+    fileOf(`{${MISSPELT}, receiver: pager}, {${ANY_SEVERITY}, receiver: talk}`, 'pager', 'talk'),
+  ],
+  [
+    'adds a chat and misspells the matcher of the pager',
+    'lost',
+    ONLY_PAGER,
+    fileOf(
+      `{${ANY_SEVERITY}, receiver: chat, continue: true}, {${MISSPELT}, receiver: pager}`,
+      'pager',
+      'chat',
+    ),
+  ],
+  [
+    'adds a chat in front of the pager, and forgets continue',
+    'lost',
+    ONLY_PAGER,
+    toBoth('chat', 'pager', false),
+  ],
+  [
+    'adds a chat for warnings, and turns the checks into warnings',
+    'lost',
+    ONLY_PAGER,
+    fileOf(
+      `{${CRITICAL}, receiver: pager}, {matchers: ['severity="warning"'], receiver: chat}`,
+      'pager',
+      'chat',
+    ).replaceAll('severity: critical', 'severity: warning'),
+  ],
+  [
+    'renames the chat, and points the route of the pager at it',
+    'lost',
+    ONLY_PAGER,
+    ONLY_PAGER.replaceAll('rest', 'talk').replace('receiver: pager', 'receiver: talk'),
+  ],
+  [
+    'renames the chat, and drops the receiver of the route of the pager',
+    'lost',
+    ONLY_PAGER,
+    ONLY_PAGER.replaceAll('rest', 'talk').replace(', receiver: pager', ''),
+  ],
+  [
+    'renames the pager, and widens its matchers',
     'ok',
-    fileOf(`{${CRITICAL}, receiver: pager}`, 'pager'),
-    byTeam('own', 'pager'),
+    ONLY_PAGER,
+    fileOf(`{${ANY_SEVERITY}, receiver: beeper}`, 'beeper'),
+  ],
+  [
+    'gives one team a new webhook below the route of the pager',
+    'ok',
+    ONLY_PAGER,
+    fileOf(
+      `{${CRITICAL}, receiver: pager, routes: [{matchers: ['team="db"'], receiver: own}]}`,
+      'pager',
+      'own',
+    ),
   ],
 ])('an edit that %s is %s', async ([, verdict, before, after]) => {
   expect((await planOf(await withIncident(scenarioWith(before)), after)).verdict).toBe(verdict);

@@ -3,7 +3,7 @@
  * message of A. So an alert that paged somebody is lost even if a chat still hears of it.
  *
  * One webhook may lead to a paging service, and another to a chat. So a message that may wake somebody is replaced only by a
- * page, or by a message to the same integration or to an integration that the change adds.
+ * page, or by a message to the same integration or to a new integration that takes its place.
  */
 
 import { addToList } from '#state/store/collections.ts';
@@ -75,7 +75,7 @@ export function lossesOf(
       const episode = message.firingEpisodes[i] as Episode;
       const isAdded = (key: string): boolean => {
         const role = roleOf?.(key, message);
-        if (role !== 'unrelated') return role === 'successor';
+        if (role !== 'stand-in') return role === 'successor';
         // A receiver that the change brings back replaces nothing if it has heard of the alert in A too.
         return !notifiedInA(fingerprint, episode).some(([integration]) => integration === key);
       };
