@@ -112,7 +112,8 @@ function usOf(run: () => void, rounds = ROUNDS): number {
 }
 
 function foldCosts(): readonly Stage[] {
-  let [fresh, again] = [Infinity, Infinity];
+  let fresh = Infinity;
+  let again = Infinity;
   for (let round = 0; round < ROUNDS; round++) {
     const projection = new Projection(INITIAL_STATE);
     let index = 0;

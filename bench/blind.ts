@@ -20,7 +20,8 @@ const MINUTE_MS = 60_000;
 
 const projection = new Projection(INITIAL_STATE);
 const watch = new ClusterWatch();
-let [index, now] = [0, Date.parse('2026-01-05T00:00:00Z')];
+let index = 0;
+let now = Date.parse('2026-01-05T00:00:00Z');
 
 freezeStates(false);
 fold({ kind: 'reducers', version: REDUCERS_MAX }, configuration());
@@ -49,7 +50,8 @@ function configuration(): Command {
 }
 
 function measure(phase: string, minutes: number, problem: string | null, expected: number): void {
-  let [searchMs, longestMs] = [0, 0];
+  let searchMs = 0;
+  let longestMs = 0;
   for (const end = now + minutes * MINUTE_MS; now < end; now += LOOK_EVERY_MS) {
     if (now % MINUTE_MS === 0) poll(problem);
     longestMs = Math.max(longestMs, longestPiece(folding({ kind: 'clock' })));

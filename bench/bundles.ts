@@ -63,7 +63,8 @@ function measureStorm(problems: number): { readonly ms: number; readonly pieceMs
     generatorUrl: '',
   }));
   const projection = new Projection(INITIAL_STATE);
-  let [index, carried] = [0, 0];
+  let index = 0;
+  let carried = 0;
   const setUp: readonly Command[] = [
     { kind: 'reducers', version: REDUCERS_MAX },
     { kind: 'config', ...read.command },
@@ -124,7 +125,8 @@ async function measureSinglePages(main: string): Promise<number> {
       for (let i = 0; i < PEOPLE; i++) {
         const body = JSON.stringify([{ labels: { alertname: 'HostDown', team: `t${i}` } }]);
         const headers = { 'content-type': 'application/json' };
-        const [pushedAt, arrived] = [performance.now(), once(server, 'request')];
+        const pushedAt = performance.now();
+        const arrived = once(server, 'request');
         await (await fetch(`${url}/api/v2/alerts`, { method: 'POST', headers, body })).text();
         await arrived;
         times.push(performance.now() - pushedAt);

@@ -124,7 +124,8 @@ async function latency(): Promise<void> {
       await pause(1_000);
       const urls = cluster.members.map(({ url }) => url);
       const tookMs = await probe(urls, MEASURE_MS);
-      const [p50Ms, p99Ms] = [percentile(tookMs, 0.5), percentile(tookMs, 0.99)];
+      const p50Ms = percentile(tookMs, 0.5);
+      const p99Ms = percentile(tookMs, 0.99);
       const perSecond = load * readingsPerSecond;
       row(percent(load), whole(perSecond), ms(p50Ms), ms(p99Ms), whole(tookMs.length));
       json({ part: 'latency', load, perSecond, p50Ms, p99Ms, writes: tookMs.length });

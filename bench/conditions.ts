@@ -104,10 +104,12 @@ function report(
 
 /** A plain check on points with times and on points without. The two take turns, and the best round of each counts. */
 function costOfTimes(): { readonly speedRatio: number; readonly bytes: number } {
-  const [timed, untimed] = [new History(null, SERIES), new History(null, SERIES)];
+  const timed = new History(null, SERIES);
+  const untimed = new History(null, SERIES);
   untimed.hasTimes = false;
   for (const history of [timed, untimed]) runToCompletion(history.create());
-  let [timedNs, untimedNs] = [Infinity, Infinity];
+  let timedNs = Infinity;
+  let untimedNs = Infinity;
   for (let round = 0; round < 10; round++) {
     timedNs = Math.min(timedNs, timed.nsPerReading(MEASURED_STEPS * SERIES));
     untimedNs = Math.min(untimedNs, untimed.nsPerReading(MEASURED_STEPS * SERIES));

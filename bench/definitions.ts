@@ -101,7 +101,8 @@ async function stream(node: Member, size: Size): Promise<() => void> {
 
 /** Null deletes the check. */
 async function change(node: Member, name: string, check: object | null): Promise<Cost> {
-  const [began, coreBefore] = [performance.now(), mainThreadMs(node.child)];
+  const began = performance.now();
+  const coreBefore = mainThreadMs(node.child);
   const headers = { 'content-type': 'application/json' };
   const answer = await fetch(
     `${node.url}/tocsin/v1/checks/${name}`,
@@ -157,7 +158,8 @@ async function defineEarly(node: Member, { checks }: Size): Promise<() => Promis
 
 function measure(owner: string, size: Size): Promise<Result> {
   return inScratch(async (folder) => {
-    const [config, notes] = [path.join(folder, 'tocsin.yml'), path.join(folder, 'stalls')];
+    const config = path.join(folder, 'tocsin.yml');
+    const notes = path.join(folder, 'stalls');
     const checks = Array.from({ length: owner === 'file' ? size.checks : 0 }, (_, i) =>
       otherCheck(i),
     );

@@ -126,7 +126,8 @@ async function measureStart(): Promise<void> {
     return;
   }
   const cached = await installationWith({});
-  const [whole, short]: [RunningNode[], RunningNode[]] = [[], []];
+  const whole: RunningNode[] = [];
+  const short: RunningNode[] = [];
   while (whole.length < rounds) {
     whole.push(await startWithJournalOf(cached, Infinity));
     short.push(await startWithJournalOf(cached, shortDays));
@@ -142,7 +143,8 @@ async function measureStart(): Promise<void> {
         nodes.map((node) => node[key]),
         0.5,
       );
-    const [old, young] = [median(whole), median(short)];
+    const old = median(whole);
+    const young = median(short);
     row(`${what}: ${old.toFixed(1)} to ${young.toFixed(1)}`, old / young, START_RATIO_MAX);
   }
 }

@@ -30,7 +30,8 @@ function sizeOf(name: string, usual: number): number {
   return refuse(`--${name} needs a whole number from 1, such as --${name}=${usual}`);
 }
 
-const [requests, alerts] = [sizeOf('requests', 1_000), sizeOf('alerts', 100_000)];
+const requests = sizeOf('requests', 1_000);
+const alerts = sizeOf('alerts', 100_000);
 const parts = {
   costs: () => compareCosts(requests, flag('release') !== undefined),
   stalls: () => measureStalls(alerts),

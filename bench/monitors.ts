@@ -37,11 +37,11 @@ async function addressOf(server: net.Server): Promise<string> {
 
 async function configuration(folder: string): Promise<string> {
   const { cert, certFile, key } = await webCertificate(folder, 'probed');
-  const [plain, secure, web] = [
-    await addressOf(net.createServer((socket) => socket.resume())),
-    await addressOf(tls.createServer({ cert, key }, (socket) => socket.on('error', () => 0))),
-    await addressOf(http.createServer((_, response) => response.end())),
-  ];
+  const plain = await addressOf(net.createServer((socket) => socket.resume()));
+  const secure = await addressOf(
+    tls.createServer({ cert, key }, (socket) => socket.on('error', () => 0)),
+  );
+  const web = await addressOf(http.createServer((_, response) => response.end()));
   const kinds = [
     `tcp: {address: '${plain}'}`,
     `tcp: {address: '${secure}', tls: true, tls_config: {ca_file: '${certFile}'}}`,

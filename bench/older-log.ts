@@ -32,11 +32,9 @@ const WARM_UP_MS = 5_000;
 const NTFY_CONFIRMATION = '{"id":"1","event":"message"}';
 
 const { isFresh, options, own } = readAgedFlags(['pairs', 'seconds', 'connections', 'from']);
-const [pairs, seconds, connections] = [
-  count('pairs', 5),
-  count('seconds', 10),
-  count('connections', 1),
-];
+const pairs = count('pairs', 5);
+const seconds = count('seconds', 10);
+const connections = count('connections', 1);
 const from = own('from');
 let round = 0;
 
@@ -98,7 +96,8 @@ async function measure(folder: string): Promise<void> {
       `alerts a second: ${without.toFixed(0)} without a copy, ${during.toFixed(0)} during a copy`,
     );
   }
-  const [ratio, elections] = [percentile(ratios, 0.5), (await statusOf(first)).term - term];
+  const ratio = percentile(ratios, 0.5);
+  const elections = (await statusOf(first)).term - term;
   load.stop();
   await Promise.all([first, second, third].map(({ child }) => kill(child)));
   console.log(
@@ -118,7 +117,8 @@ async function alertsPerSecond(
     members.map(({ url }) => url),
     { alertsPerRequest: 64, connections },
   );
-  let [pushed, tookMs] = [0, 0];
+  let pushed = 0;
+  let tookMs = 0;
   while (tookMs < ms && (await goesOn())) {
     const range = { from: 0, count: ALERTS, round: round++ };
     pushes.prepare(range);

@@ -119,7 +119,8 @@ async function push(url: string, count: number, labelsOf: (i: number) => object)
 /** Presses the buttons in Slack between the first and the last of these times. */
 async function pressDuring(times: readonly number[]): Promise<PressFigures | undefined> {
   if (slack === undefined) return undefined;
-  const [from, to] = [Math.min(...times), Math.max(...times)];
+  const from = Math.min(...times);
+  const to = Math.max(...times);
   await until(() => Date.now() >= from);
   return pressAll(slack, slack.messages, Math.max(0, to - Date.now()));
 }
@@ -141,7 +142,8 @@ async function measure(cluster: Cluster, notes: string): Promise<void> {
   const { child, url } = await cluster.leader();
   const term = async (): Promise<number> =>
     Math.max(...(await cluster.metrics('tocsin_raft_term')));
-  const [termBefore, startedAt] = [await term(), Date.now()];
+  const termBefore = await term();
+  const startedAt = Date.now();
   if (slack !== undefined) {
     await push(url, CHAT_GROUPS, (i) => ({ alertname: `c${i}`, team: 'chat' }));
     await slack.until(() => slack.messages.length === CHAT_GROUPS);

@@ -27,7 +27,8 @@ interface Side {
 }
 
 await inScratch(async (folder) => {
-  const [theirSink, ourSink] = [await Sink.start(), await Sink.start()];
+  const theirSink = await Sink.start();
+  const ourSink = await Sink.start();
   const theirs = await startAlertmanager(
     folder,
     configuration(theirSink.url),
@@ -132,9 +133,11 @@ function byGroup(heard: readonly Heard[], start: number): Groups {
 function compare(theirs: Groups, ours: Groups): readonly string[] {
   const lines: string[] = [];
   for (const key of new Set([...theirs.keys(), ...ours.keys()])) {
-    const [a, b] = [theirs.get(key) ?? [], ours.get(key) ?? []];
+    const a = theirs.get(key) ?? [];
+    const b = ours.get(key) ?? [];
     for (let i = 0; i < Math.max(a.length, b.length); i++) {
-      const [their, our] = [a[i], b[i]];
+      const their = a[i];
+      const our = b[i];
       const isSame = their?.text === our?.text;
       if (isSame && Math.abs((their?.at ?? 0) - (our?.at ?? 0)) <= APART_MAX_S) continue;
       lines.push(`${key}\n  Alertmanager ${textOf(their)}\n  Tocsin       ${textOf(our)}`);

@@ -84,7 +84,8 @@ function compare(row: Row, theirMain: string, hour: string): void {
       pairs.map(([ours, theirs]) => of(ours.seconds, theirs.seconds)),
       0.5,
     );
-  const [seconds, ratio] = [median((ours) => ours), median((ours, theirs) => ours / theirs)];
+  const seconds = median((ours) => ours);
+  const ratio = median((ours, theirs) => ours / theirs);
   const isSame = pairs.every(([ours, theirs]) => ours.answer === theirs.answer);
   const verdict = `≤ ${target}${ratio > target ? ' MISSED' : ''}${isSame ? '' : ', ANSWERS DIFFER'}`;
   printRow(

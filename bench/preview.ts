@@ -47,7 +47,8 @@ const { values } = parseArgs({
     kind: { type: 'string' },
   },
 });
-const [others, every] = [Number(values.others), Number(values.every)];
+const others = Number(values.others);
+const every = Number(values.every);
 const names = Array.from({ length: SERIES + others }, (_, i) =>
   i < SERIES ? `web.h${i}.cpu` : `db.h${i}.load`,
 );
@@ -110,7 +111,8 @@ async function record(): Promise<void> {
 }
 
 async function timed(previewer: Previewer, written: Record<string, unknown>): Promise<object> {
-  const [beganMs, used] = [performance.now(), process.cpuUsage()];
+  const beganMs = performance.now();
+  const used = process.cpuUsage();
   const { state } = projection;
   const context = { applied: configOf(state).command, classicNames: false };
   const read = readPreviewed({ check: written }, context);

@@ -131,7 +131,8 @@ async function compare(theirMain: string): Promise<void> {
       pairs.map(({ ours, theirs }) => ours[key] / theirs[key]),
       0.5,
     );
-  const [ratio, cpuRatio] = [median('perSecond'), median('cpuNs')];
+  const ratio = median('perSecond');
+  const cpuRatio = median('cpuNs');
   console.log(`medians: ${ratio.toFixed(2)} × the rate, ${cpuRatio.toFixed(2)} × the CPU time`);
   const pushes = { freshRatio: median('fresh'), refreshedRatio: median('refreshed') };
   const [fresh, refreshed] = Object.values(pushes).map((each) => each.toFixed(2));

@@ -71,7 +71,8 @@ const { values } = parseArgs({
   options: { pairs: TEXT, only: TEXT, dir: TEXT, hours: TEXT, 'all-vary': { type: 'boolean' } },
   strict: false,
 });
-const [pairs, hours] = [Number(values.pairs ?? 3), Number(values.hours ?? 6)];
+const pairs = Number(values.pairs ?? 3);
+const hours = Number(values.hours ?? 6);
 if (!Number.isInteger(pairs) || pairs < 1 || !(hours >= 0.5)) {
   process.stderr.write('--pairs needs a whole number from 1, and --hours a number from 0.5\n');
   process.exit(2);
@@ -106,7 +107,8 @@ async function timesOf(directory: string): Promise<Times> {
 
 /** Runs a command, and leaves out the time in which the program loads that command. */
 function withoutStart(main: string, command: string, ...args: readonly string[]): Run {
-  const [whole, start] = [run(main, [command, ...args]), run(main, [command, '--help'])];
+  const whole = run(main, [command, ...args]);
+  const start = run(main, [command, '--help']);
   const elapsedSeconds = whole.elapsedSeconds - start.elapsedSeconds;
   return { answer: whole.answer, seconds: whole.seconds - start.seconds, elapsedSeconds };
 }
@@ -123,7 +125,8 @@ async function compareBytes({ bySeries, original }: Directories, times: Times): 
   const days = (times.openAt - times.firstAt) / DAY_MS;
   const gbADay = async (directory: string): Promise<number> =>
     (await closedBytesIn(directory)) / days / 1e9;
-  const [ours, theirs] = [await gbADay(bySeries), await gbADay(original)];
+  const ours = await gbADay(bySeries);
+  const theirs = await gbADay(original);
   const row = {
     what: 'bytes of closed segments, GB a day',
     against: 'compressed',

@@ -56,7 +56,8 @@ function printRatios(ourFold: Fold, theirFold: Fold, checks: number): void {
       pairs.map(({ ours, theirs }) => ours[phase].perSecond / theirs[phase].perSecond),
       0.5,
     );
-  const [namesRatio, firstRatio] = [medianRatio('learnt'), medianRatio('first')];
+  const namesRatio = medianRatio('learnt');
+  const firstRatio = medianRatio('first');
   console.log(
     `${checks} checks, against ${LAST_RELEASE}: ${namesRatio.toFixed(2)} × the rate of new names, ` +
       `${firstRatio.toFixed(2)} × the rate of first readings`,

@@ -68,7 +68,8 @@ checks: [{name: High, series: 'servers.*.cpu.*', above: 90, for: 1h${keys}}]`,
     3,
     main,
   );
-  const [port, file] = [await freePort(), path.join(folder, 'relay.conf')];
+  const port = await freePort();
+  const file = path.join(folder, 'relay.conf');
   await writeFile(
     file,
     `listen type linemode 127.0.0.1:${port} proto tcp;

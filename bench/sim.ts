@@ -163,7 +163,8 @@ async function measure(each: Case): Promise<Speed> {
   const time = new VirtualTime();
   const process = await begin(time);
   await runFor(MEASURE_MS, each, time, process);
-  const [simulatedMs, tasks] = [time.nowMs, time.tasksRun];
+  const simulatedMs = time.nowMs;
+  const tasks = time.tasksRun;
   const realMs = await runFor(MEASURE_MS, each, time, process);
   if (process.failures.length > 0) throw new Error('the node gave up', { cause: process.failures });
   return {

@@ -125,7 +125,8 @@ async function onCluster(folder: string, storm: Storm): Promise<ClusterFigures> 
   };
   try {
     await inTime('the preparation', storm.prepare?.(system));
-    const [startedAt, term] = [Date.now(), await termOf(cluster)];
+    const startedAt = Date.now();
+    const term = await termOf(cluster);
     const children = cluster.members.map(({ child }) => child);
     const figures = await withCpu(children, () => inTime('the storm', storm.run(system)));
     const elections = (await termOf(cluster)) - term;
@@ -142,7 +143,8 @@ async function withCpu(
   run: () => Promise<StormFigures>,
 ): Promise<Measured> {
   const used = (): number => children.reduce((sum, child) => sum + cpuSeconds(child), 0);
-  const [before, startedAtMs] = [used(), performance.now()];
+  const before = used();
+  const startedAtMs = performance.now();
   const figures = await run();
   const wholeMs = performance.now() - startedAtMs;
   return { ...figures, wholeMs, cpuMs: Math.round((used() - before) * 1_000) };

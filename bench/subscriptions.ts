@@ -40,7 +40,8 @@ function measure(subscriptions: number): Promise<PushFigures> {
   });
 }
 
-const [plain, subscribed]: [PushFigures[], PushFigures[]] = [[], []];
+const plain: PushFigures[] = [];
+const subscribed: PushFigures[] = [];
 for (let round = 0; round < ROUNDS; round++) {
   plain.push(await measure(0));
   subscribed.push(await measure(SUBSCRIPTIONS));

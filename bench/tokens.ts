@@ -43,18 +43,21 @@ async function compare(node: Member, key: string): Promise<void> {
     ms: 0,
     entries: 0,
   });
-  const [file, api] = [sideOf(FILE_TOKEN), sideOf(stored)];
+  const file = sideOf(FILE_TOKEN);
+  const api = sideOf(stored);
   let round = 0;
   for (let i = -WARM_ROUNDS; i < ROUNDS; i++) {
     for (const side of i % 2 === 0 ? [file, api] : [api, file]) {
-      const [indexBefore, msBefore] = [await index(), mainThreadMs(node.child)];
+      const indexBefore = await index();
+      const msBefore = mainThreadMs(node.child);
       await side.pushes.push({ from: 0, count: PUSHES_PER_ROUND, round: round++ });
       if (i < 0) continue;
       side.ms += mainThreadMs(node.child) - msBefore;
       side.entries += (await index()) - indexBefore;
     }
   }
-  const [ratio, entries] = [api.ms / file.ms, api.entries / file.entries];
+  const ratio = api.ms / file.ms;
+  const entries = api.entries / file.entries;
   console.log(
     `a token of the API takes ${ratio.toFixed(2)} of the time, and writes ${entries.toFixed(2)} of the entries`,
   );
@@ -64,7 +67,8 @@ async function compare(node: Member, key: string): Promise<void> {
 }
 
 await inScratch(async (folder) => {
-  const [config, web] = [path.join(folder, 'tocsin.yml'), path.join(folder, 'web.yml')];
+  const config = path.join(folder, 'tocsin.yml');
+  const web = path.join(folder, 'web.yml');
   await writeFile(config, 'route: {receiver: nobody, group_wait: 1h}\nreceivers: [{name: nobody}]');
   await writeFile(path.join(folder, 'token'), FILE_TOKEN, { mode: 0o600 });
   await writeFile(web, 'tokens: [{name: file, scopes: [push], token_file: token}]');

@@ -39,7 +39,8 @@ const UPDATED = 100;
 
 const main = await programToMeasure();
 const figures: Record<string, number> = {};
-let [updates, failed] = [0, 0];
+let updates = 0;
+let failed = 0;
 
 row('WHAT', 'MEASURED', 'TARGET', 'BARE TABLE', 'RATIO', '');
 await inScratch(async (folder) => {
@@ -71,13 +72,15 @@ if (failed > 0) process.exitCode = 1;
 
 async function measurePages(browser: Browser, url: string): Promise<void> {
   const bare = await serveBareTable(url);
-  const [ours, theirs] = [await firstRows(browser, `${url}/`), await firstRows(browser, bare.url)];
+  const ours = await firstRows(browser, `${url}/`);
+  const theirs = await firstRows(browser, bare.url);
   report('first rows of a first visit', ours, 1_500, theirs);
 
   const page = await MeasuredPage.open(browser, `${url}/`);
   const table = await MeasuredPage.open(browser, bare.url);
   await pause(2_000);
-  const [keys, bareKeys] = [await page.type('web-99'), await table.type('web-99')];
+  const keys = await page.type('web-99');
+  const bareKeys = await table.type('web-99');
   await table.close();
   bare.close();
   report('a key to its rows, slowest of 6', keys.ms, 50, bareKeys.ms);
@@ -87,7 +90,8 @@ async function measurePages(browser: Browser, url: string): Promise<void> {
 
   const fresh = await MeasuredPage.open(browser, `${url}/`);
   await pause(SETTLE_MS);
-  const [idle, updated]: [number[], number[]] = [[], []];
+  const idle: number[] = [];
+  const updated: number[] = [];
   for (let round = 0; round < ROUNDS; round++) {
     idle.push(await mainThreadMsOf(fresh, async () => undefined));
     updated.push(await mainThreadMsOf(fresh, () => update(url, UPDATED)));
@@ -137,7 +141,8 @@ async function serverShare(cluster: Cluster, url: string): Promise<number> {
 /** The share of a core that the node uses while alerts change. */
 async function shareOfRound({ members }: Cluster, url: string): Promise<number> {
   const used = (): number => members.reduce((sum, { child }) => sum + cpuSeconds(child), 0);
-  const [beganAt, before] = [performance.now(), used()];
+  const beganAt = performance.now();
+  const before = used();
   for (let change = 0; performance.now() - beganAt < MEASURE_MS; change++) {
     await update(url, 1);
     await pause(beganAt + ((change + 1) * 1_000) / CHANGES_PER_SECOND - performance.now());

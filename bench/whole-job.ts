@@ -69,7 +69,8 @@ for (const [key, what, digits] of FIGURES) {
 console.log(JSON.stringify({ bench: 'whole-job', ratios, pairs }));
 
 async function measurePair(folder: string): Promise<Pair> {
-  const [ourHook, peerHook] = [await Receiver.start(), await Receiver.start()];
+  const ourHook = await Receiver.start();
+  const peerHook = await Receiver.start();
   const { members } = await Cluster.start(folder, configFor(ourHook), [], 1, main);
   const node = {
     children: members.map(({ child }) => child),

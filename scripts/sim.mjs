@@ -28,7 +28,10 @@ async function runAll() {
     stretches.push({ firstSeed: seed + first, seeds: Math.min(STRETCH, seeds - first) });
   }
   const cores = Math.min(jobs, stretches.length);
-  let [failed, done, simulatedMs, startedAt] = [0, 0, 0, 0];
+  let failed = 0;
+  let done = 0;
+  let simulatedMs = 0;
+  let startedAt = 0;
   let coverage;
 
   const take = (stretch, result) => {

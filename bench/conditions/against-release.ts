@@ -66,7 +66,8 @@ export async function compareWithRelease(): Promise<void> {
 
 function compare(row: Row, released: Build): void {
   const { name, target } = row;
-  const [ours, theirs] = [filled(row), filled(row, released)];
+  const ours = filled(row);
+  const theirs = filled(row, released);
   const pairs = Array.from({ length: PAIRS }, (_, pair) => {
     // The builds take turns at beginning a pair.
     const early = pair % 2 === 0 ? null : nsOfTurn(theirs);
@@ -74,7 +75,8 @@ function compare(row: Row, released: Build): void {
   });
   const medianOf = (figureOf: (pair: (typeof pairs)[number]) => number): number =>
     percentile(pairs.map(figureOf), 0.5);
-  const [ns, releaseNs] = [medianOf((pair) => pair.ours), medianOf((pair) => pair.theirs)];
+  const ns = medianOf((pair) => pair.ours);
+  const releaseNs = medianOf((pair) => pair.theirs);
   const ratio = medianOf((pair) => pair.ours / pair.theirs);
   const isMet = ratio <= target;
   if (!isMet) process.exitCode = 1;

@@ -99,14 +99,13 @@ export class History {
 
   /** The next entry of points, with values a little over `base`. Log time moves to the arrival of its last point. */
   nextPoints(base: number): Observe {
-    const [ids, values, times] = [
-      new Int32Array(READINGS),
-      new Float64Array(READINGS),
-      new Float64Array(READINGS),
-    ];
+    const ids = new Int32Array(READINGS);
+    const values = new Float64Array(READINGS);
+    const times = new Float64Array(READINGS);
     const { losesPoints, sendsSpikes, swapsRounds } = this.senders;
     for (let i = 0; i < READINGS; this.#sent++) {
-      const [step, id] = [1 + Math.floor(this.#sent / this.series), this.#sent % this.series];
+      const step = 1 + Math.floor(this.#sent / this.series);
+      const id = this.#sent % this.series;
       if (losesPoints && isLost(id, step)) continue;
       const host = Math.floor(id / SERIES_PER_HOST);
       const sentAt = this.#startsAt + STEP_MS * (step + (host * SERIES_PER_HOST) / this.series);
@@ -152,6 +151,9 @@ export class History {
   }
 
   *encode(): Interruptible<void> {
-    for (const page of pagesOf(this.projection.state)) yield void encodeCanonical(storedPage(page));
+    for (const page of pagesOf(this.projection.state)) {
+      encodeCanonical(storedPage(page));
+      yield;
+    }
   }
 }

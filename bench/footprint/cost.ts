@@ -39,7 +39,8 @@ export async function costOfLoad(
   try {
     await pause(WARM_UP_MS);
     load.latenciesMs.length = 0;
-    const [before, beganMs] = [await Promise.all(members.map(countersOf)), performance.now()];
+    const before = await Promise.all(members.map(countersOf));
+    const beganMs = performance.now();
     const residentMb = await meanResidentMb(members, measureMs);
     const after = await Promise.all(members.map(countersOf));
     const seconds = (performance.now() - beganMs) / SECOND_MS;

@@ -54,7 +54,8 @@ export function compareAcks(): Promise<boolean> {
           turns.slice(1).map((turn) => figure(...turn)),
           0.5,
         );
-      const [heldMs, plainMs] = [medianOf((held) => held), medianOf((_, plain) => plain)];
+      const heldMs = medianOf((held) => held);
+      const plainMs = medianOf((_, plain) => plain);
       const ratio = medianOf((held, plain) => held / plain);
       console.log('ALERTS  WITH ACK_HOLD MS  WITHOUT MS  RATIO');
       const times = heldMs.toFixed(0).padEnd(18) + plainMs.toFixed(0).padEnd(12);

@@ -57,7 +57,8 @@ export async function compareCosts(requestsPerTurn: number, toRelease: boolean):
       for (const phase of PHASES) {
         const medianOf = (figure: (turn: Turn) => number): number =>
           percentile(turns[phase].map(figure), 0.5);
-        const [eventUs, pushedUs] = [medianOf(([us]) => us), medianOf(([, us]) => us)];
+        const eventUs = medianOf(([us]) => us);
+        const pushedUs = medianOf(([, us]) => us);
         const ratio = medianOf(([event, pushed]) => event / pushed);
         const names = format.padEnd(11) + `${connections}`.padEnd(13) + phase.padEnd(10);
         const times = eventUs.toFixed(0).padEnd(10) + pushedUs.toFixed(0).padEnd(11);

@@ -14,7 +14,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster, type Member } from '../cluster/members.ts';
 import { inScratch, mainThreadMs, percentile, until } from '../cluster/process.ts';
 
-const [SMALL, LARGE] = [100, 10_000];
+const SMALL = 100;
+const LARGE = 10_000;
 const RATIO_MAX = 2;
 /** A turn measures this many acknowledgements at the start of its group, and as many at the end. */
 const ACKS = 45;
@@ -49,7 +50,9 @@ async function post(url: string, body: unknown): Promise<void> {
 /** Fires a new group, and returns the main thread's time for one acknowledgement in it, in milliseconds. */
 async function costOf(node: Member, size: number, policy: string, turn: number): Promise<number> {
   const { child, url } = node;
-  const [alertname, pagesBefore, now] = [`${policy}${turn}`, pages, Date.now()];
+  const alertname = `${policy}${turn}`;
+  const pagesBefore = pages;
+  const now = Date.now();
   const alerts = Array.from({ length: size }, (_, i) => ({
     labels: { alertname, policy, host: `web-${i}` },
     startsAt: new Date(now - size + i).toISOString(),

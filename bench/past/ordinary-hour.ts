@@ -95,9 +95,12 @@ export function senders({
   let turn = 0;
   return (at) => {
     const names: string[] = [];
-    const [ids, values, times]: [number[], number[], number[]] = [[], [], []];
+    const ids: number[] = [];
+    const values: number[] = [];
+    const times: number[] = [];
     for (; sentAt(turn) < at; turn++) {
-      const [host, round] = [turn % HOSTS, Math.floor(turn / HOSTS)];
+      const host = turn % HOSTS;
+      const round = Math.floor(turn / HOSTS);
       for (const [i, value] of hostValues.next(host, round).entries()) {
         if (isLost(host * METRICS.length + i, round)) continue;
         const isNew = round === 0;

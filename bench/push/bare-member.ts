@@ -20,7 +20,9 @@ const log = await open(logFile, 'a');
 const followers: Socket[] = [];
 /** The number of pushes that each follower has on its disk. */
 const acknowledged = new Map<Socket, number>();
-let [received, synced, committed] = [0, 0, 0];
+let received = 0;
+let synced = 0;
+let committed = 0;
 let response: ServerResponse | null = null;
 
 async function persist(line: string): Promise<void> {

@@ -147,7 +147,8 @@ export class RecordWriter implements VirtualLog {
     this.#waiting = [];
     this.#bytes = 0;
     for (let first = 0; first < waiting.length;) {
-      let [next, bytes] = [first, 0];
+      let next = first;
+      let bytes = 0;
       while (next < waiting.length && bytes < BYTES_WAITING_MAX) {
         bytes += (waiting[next++] as Waiting).entry.data.length;
       }

@@ -31,13 +31,11 @@ export async function runTool(
   const child = launch(process.execPath, ['--import', USAGE, BUNDLED_MAIN, ...args], {
     stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
   });
-  let [firstLineSeconds, firstLineCpuSeconds, outputBytes, said, used] = [
-    Infinity,
-    Infinity,
-    0,
-    '',
-    '',
-  ];
+  let firstLineSeconds = Infinity;
+  let firstLineCpuSeconds = Infinity;
+  let outputBytes = 0;
+  let said = '';
+  let used = '';
   child.stdout?.on('data', (bytes: Buffer) => {
     if (outputBytes === 0) {
       firstLineSeconds = (performance.now() - began) / 1_000;

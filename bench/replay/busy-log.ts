@@ -125,7 +125,8 @@ export async function writeBusyLog(
 /** Returns a function that gives the readings of the next entry. */
 function senders(): (at: number) => Command {
   const random = new SeededRandom(1);
-  const [counters, highUntil] = [new Float64Array(SERIES), new Float64Array(SERIES)];
+  const counters = new Float64Array(SERIES);
+  const highUntil = new Float64Array(SERIES);
   let sent = 0;
   return (at) => {
     if (at % 30_000 === 0)

@@ -78,7 +78,8 @@ async function measure(
 ): Promise<void> {
   const termOf = async (): Promise<number> =>
     ((await (await fetch(`${leader.url}/tocsin/v1/status`)).json()) as { term: number }).term;
-  const [term, endMs] = [await termOf(), performance.now() + PHASE_MS];
+  const term = await termOf();
+  const endMs = performance.now() + PHASE_MS;
   // Two clients keep the member busy, because one waits for its turn while the other starts again.
   const clients = asked === undefined ? [] : commands.map((each) => askUntil(asked, each, endMs));
   const pushes: Promise<unknown>[] = [];

@@ -111,7 +111,9 @@ const ALERTS = Array.from({ length: PUSHED_ALERTS }, (_, i) => ({
 
 /** Prometheus pushes its alerts once a minute. The log has each repetition as a refresh. */
 function pushesAt(at: number): readonly Command[] {
-  const [source, endsAt, sinceMs] = ['prometheus', at + 4 * MINUTE_MS, at - BEGINS_AT - ENTRY_MS];
+  const source = 'prometheus';
+  const endsAt = at + 4 * MINUTE_MS;
+  const sinceMs = at - BEGINS_AT - ENTRY_MS;
   if (sinceMs % MINUTE_MS >= ENTRY_MS) return [];
   if (sinceMs === 0)
     return [{ kind: 'alerts', source, alerts: ALERTS.map((each) => ({ ...each, endsAt })) }];

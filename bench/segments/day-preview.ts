@@ -102,7 +102,8 @@ export async function previewDay(directory: string, check: object): Promise<DayP
   const opened = await openRecording(directory);
   if (typeof query === 'string' || !opened.ok) throw new Error('there is nothing to preview');
   const { at: now, index: appliedIndex } = await endOf(opened.recording);
-  const [beganMs, used] = [performance.now(), process.cpuUsage()];
+  const beganMs = performance.now();
+  const used = process.cpuUsage();
   const elapsedMs = (): number => {
     const { system, user } = process.cpuUsage(used);
     return (user + system) / 1_000;
@@ -113,7 +114,8 @@ export async function previewDay(directory: string, check: object): Promise<DayP
     query,
     moment,
   );
-  const [seconds, processorSeconds] = [(performance.now() - beganMs) / 1_000, elapsedMs() / 1_000];
+  const seconds = (performance.now() - beganMs) / 1_000;
+  const processorSeconds = elapsedMs() / 1_000;
   await opened.recording.close();
   if (!result.ok) throw new Error(result.message);
   const { from, series, to, truncated } = result.preview;

@@ -17,7 +17,8 @@ export function firstPlot(main: string, directory: string, query: string): Promi
       return answer.text();
     };
     await plot('series=none&from=-1s');
-    const [before, beganMs] = [cpuSeconds(child), performance.now()];
+    const before = cpuSeconds(child);
+    const beganMs = performance.now();
     const answer = await plot(query);
     const elapsedSeconds = (performance.now() - beganMs) / 1_000;
     return { seconds: cpuSeconds(child) - before, elapsedSeconds, answer };
@@ -44,7 +45,8 @@ function onCopy(
   }: { readonly awaitsIdle?: boolean; readonly prepare?: Prepare } = {},
 ): Promise<Run> {
   return inScratch(async (folder) => {
-    const [dataDir, configFile] = [path.join(folder, 'data'), path.join(folder, 'tocsin.yml')];
+    const dataDir = path.join(folder, 'data');
+    const configFile = path.join(folder, 'tocsin.yml');
     await cp(directory, dataDir, { recursive: true });
     await prepare?.(dataDir);
     const receiver = await Receiver.start();

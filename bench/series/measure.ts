@@ -78,7 +78,8 @@ class History {
     const at = STARTS_AT + 10 * this.#index;
     const task = this.#projection.foldInterruptibly(++this.#index, { at, commands: [command] });
     for (let isDone = false; !isDone;) {
-      const [processBefore, threadBefore] = [cpuMs(), coreMs()];
+      const processBefore = cpuMs();
+      const threadBefore = coreMs();
       isDone = task.next().done === true;
       // Only the main thread holds the event loop. The threads of the compiler and the garbage collector do not.
       this.longestMs = Math.max(this.longestMs, coreMs() - threadBefore);

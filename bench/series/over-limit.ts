@@ -51,10 +51,11 @@ async function writeLog(directory: string): Promise<void> {
     { disk: await createRealDisk({ directory }), digest: nodeDigest, compressor: brotliCompressor },
   );
   if (!opened.ok) throw new Error(opened.refusal.message);
-  for (let [from, index] = [0, 1]; from < SERIES; from += NAMES_PER_ENTRY, index++) {
+  for (let from = 0, index = 1; from < SERIES; from += NAMES_PER_ENTRY, index++) {
     const length = Math.min(NAMES_PER_ENTRY, SERIES - from);
     const names = Array.from({ length }, (_, i) => nameOf(from + i));
-    const [ids, values] = [Int32Array.from(names, (_, i) => -1 - i), new Float64Array(length)];
+    const ids = Int32Array.from(names, (_, i) => -1 - i);
+    const values = new Float64Array(length);
     const commands = [{ kind: 'observe', source: 'bench', names, ids, values }] as const;
     const data = encodeBatch({ at: Date.now(), commands });
     const hardState = { term: 1, vote: null, commit: index };

@@ -55,7 +55,8 @@ export class Load {
     const socket = connect({ host: '127.0.0.1', port: this.#node.carbonPort, signal });
     socket.on('error', (error) => this.#noteFailure(error));
     void this.#repeat(FLEET_INTERVAL_MS / FLEET_WRITES, (round) => {
-      const [turn, part] = [Math.floor(round / FLEET_WRITES), round % FLEET_WRITES];
+      const turn = Math.floor(round / FLEET_WRITES);
+      const part = round % FLEET_WRITES;
       const from = Math.floor((part * series) / FLEET_WRITES);
       const to = Math.floor(((part + 1) * series) / FLEET_WRITES);
       const seconds = Math.floor(Date.now() / SECOND_MS);

@@ -73,7 +73,8 @@ export async function breachesAmongNames(system: System, names: number): Promise
     const at = sentAt.get(series);
     if (at !== undefined) took[kind as keyof typeof took].push(performance.now() - at);
   };
-  const [before, beganAt] = [await seriesOf(system), performance.now()];
+  const before = await seriesOf(system);
+  const beganAt = performance.now();
   const state = { isLearnt: false };
   const pushes: Promise<void>[] = [];
   const probe = async (): Promise<void> => {
@@ -102,8 +103,10 @@ export async function breachesAmongNames(system: System, names: number): Promise
   while (done() < sentAt.size && performance.now() < endMs) await pause(50);
   firing.destroy();
   learning.destroy();
-  const [medianMs, ms] = [percentile(took.probe, 0.5), percentile(took.probe, 0.99)];
-  const [pushedMedianMs, pushedMs] = [percentile(took.pushed, 0.5), percentile(took.pushed, 0.99)];
+  const medianMs = percentile(took.probe, 0.5);
+  const ms = percentile(took.probe, 0.99);
+  const pushedMedianMs = percentile(took.pushed, 0.5);
+  const pushedMs = percentile(took.pushed, 0.99);
   progress(
     `p50 and p99 in ms: new series ${medianMs.toFixed(0)} and ${ms.toFixed(0)}, pushed alerts ` +
       `${pushedMedianMs.toFixed(0)} and ${pushedMs.toFixed(0)}; ratio ${(ms / pushedMs).toFixed(2)}`,
@@ -155,7 +158,8 @@ interface Way {
 
 /** The 99th percentiles. */
 function slowestOf(ways: readonly Way[]): readonly [ms: number, coreMs: number] {
-  const [ms, coreMs] = [ways.map((way) => way.ms), ways.map((way) => way.coreMs)];
+  const ms = ways.map((way) => way.ms);
+  const coreMs = ways.map((way) => way.coreMs);
   return [percentile(ms, 0.99), percentile(coreMs, 0.99)];
 }
 
@@ -192,7 +196,8 @@ async function learn(
   isOver: (sent: number) => boolean,
 ): Promise<number> {
   const before = await seriesOf(system);
-  let [sent, learnt] = [0, 0];
+  let sent = 0;
+  let learnt = 0;
   while (!isOver(sent)) {
     while (sent < learnt + NAMES_UNDER_WAY) {
       const lines = Array.from(

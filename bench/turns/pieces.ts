@@ -15,7 +15,9 @@ const bytes = Buffer.alloc(96);
 
 /** Does the work, and returns the milliseconds of its longest piece. */
 export function longestPiece(work: Iterator<unknown>): number {
-  let [pieceBegan, clock, longestMs] = [coreMs(), performance.now(), 0];
+  let pieceBegan = coreMs();
+  let clock = performance.now();
+  let longestMs = 0;
   for (let isDone = false; !isDone;) {
     isDone = work.next().done === true;
     if (!isDone && performance.now() - clock < PIECE_MS) continue;

@@ -73,7 +73,8 @@ export class MeasuredPage {
 
   /** The longest time from a key to its rows, and the most that one took of the main thread. */
   async type(text: string): Promise<{ readonly ms: number; readonly threadMs: number }> {
-    let [ms, threadMs] = [0, 0];
+    let ms = 0;
+    let threadMs = 0;
     for (const character of text) {
       const before = await this.mainThreadMs();
       const key = `(${TYPE})(${JSON.stringify(character)})`;

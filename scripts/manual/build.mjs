@@ -84,7 +84,8 @@ class Library {
       picture: (href) => {
         const target = resolve(href);
         if (!PICTURE.test(target) || !this.sources.includes(target)) return null;
-        const [name, bytes] = [path.basename(target), readFileSync(path.join(root, target))];
+        const name = path.basename(target);
+        const bytes = readFileSync(path.join(root, target));
         // With the size from the header of the PNG, a page does not jump when the picture arrives.
         return { file: name, width: bytes.readUInt32BE(16), height: bytes.readUInt32BE(20) };
       },

@@ -47,7 +47,8 @@ export async function packDeb(payload, release) {
   ]);
   const folder = mkdtempSync(path.join(tmpdir(), 'tocsin-deb-'));
   try {
-    const [staged, deb] = [path.join(folder, 'root'), path.join(folder, 'tocsin.deb')];
+    const staged = path.join(folder, 'root');
+    const deb = path.join(folder, 'tocsin.deb');
     writeTree(staged, new Map([...tree, ...below('DEBIAN', controlFiles(tree, payload, release))]));
     // dpkg-deb only lowers later times to the epoch.
     execute('find', [staged, '-exec', 'touch', '-h', '-d', `@${release.epoch}`, '{}', '+']);

@@ -27,7 +27,8 @@ export function debianRoot(name) {
 
 export async function ensureDebianRoots() {
   for (const [name, packages] of Object.entries(ROOTS)) {
-    const [folder, unfinished] = [debianRoot(name), path.join(cache, `${name}.tar`)];
+    const folder = debianRoot(name);
+    const unfinished = path.join(cache, `${name}.tar`);
     if (existsSync(folder)) continue;
     const mirror = await mirrorOfThisMachine();
     if (mirror === undefined)

@@ -125,7 +125,8 @@ export function encodeCanonical(value: unknown): Uint8Array {
  */
 export function isSameData(a: unknown, b: unknown): boolean {
   if (a === b || a === undefined || b === undefined) return a === b;
-  const [one, other] = [pack(a), pack(b)];
+  const one = pack(a);
+  const other = pack(b);
   return one.length === other.length && one.every((byte, i) => byte === other[i]);
 }
 

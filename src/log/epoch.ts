@@ -27,6 +27,7 @@ export function nextEpoch(clusterId: string): string {
 
 /** Whether `clusterId` is a later epoch of the same cluster as `old`. */
 export function isLaterEpoch(clusterId: string, old: string): boolean {
-  const [after, before] = [epochOf(clusterId), epochOf(old)];
+  const after = epochOf(clusterId);
+  const before = epochOf(old);
   return after.origin === before.origin && after.epoch > before.epoch;
 }

@@ -15,7 +15,8 @@ import { decodeBatch, encodeBatch } from '../../src/log/codec.ts';
 const NOW = Date.parse('2026-01-05T00:00:00Z');
 
 function pointsAt(times: readonly number[]): Observe {
-  const [ids, values] = [new Int32Array(times.length), new Float64Array(times.length)];
+  const ids = new Int32Array(times.length);
+  const values = new Float64Array(times.length);
   return { kind: 'observe', source: 'carbon', names: [], ids, values, ...timesField(times) };
 }
 

@@ -53,7 +53,8 @@ const HISTORY: readonly (readonly [what: string, step: (log: Log) => Promise<unk
 const moments: Moment[] = [];
 
 beforeAll(async () => {
-  const [disk, witness] = [createSimulatedDisk(), createSimulatedDisk()];
+  const disk = createSimulatedDisk();
+  const witness = createSimulatedDisk();
   const opened = await openLog(SMALL, { ...on(disk), witness });
   if (!opened.ok) throw new Error(opened.refusal.message);
   const { log } = opened;

@@ -332,7 +332,8 @@ describe('a damaged log', () => {
   test('that lacks acknowledged entries is healing from then on, across restarts, until it is healed', async () => {
     const disk = diskOf(store);
     const log = await open(disk);
-    const [lastIndex, vote] = [log.lastIndex, log.hardState];
+    const lastIndex = log.lastIndex;
+    const vote = log.hardState;
     await Promise.all([log.markHealing(), log.markHealing()]);
     await log.close();
     const again = await open(disk, { create: false });

@@ -150,10 +150,8 @@ class Cluster {
       const known = this.#projection.seriesId(name);
       return known >= 0 ? known : -names.push(name);
     });
-    const [values, generation] = [
-      Float64Array.from(series, value),
-      seriesGenerationOf(this.state.facts),
-    ];
+    const values = Float64Array.from(series, value);
+    const generation = seriesGenerationOf(this.state.facts);
     const times = timesField(series.map(() => this.now));
     return { kind: 'observe', source: 'carbon', generation, names, ids, values, ...times };
   }

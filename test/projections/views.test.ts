@@ -58,7 +58,8 @@ describe('an alert', () => {
 
   it('is listed in the order of fingerprints, whatever the order of the pushes', () => {
     const names = ['A', 'B', 'C', 'D', 'E'];
-    const [there, back] = [new Scenario(), new Scenario()];
+    const there = new Scenario();
+    const back = new Scenario();
     for (const alertname of names) there.push({ alertname });
     for (const alertname of names.toReversed()) back.push({ alertname });
     const order = there.firing().map(({ fingerprint }) => fingerprint);

@@ -32,7 +32,8 @@ it(
   { timeout: 600_000 },
   async ({ skip }) => {
     const released = await lastReleaseBuild(skip);
-    const [folder, team] = [await scratch(), await Receiver.listen()];
+    const folder = await scratch();
+    const team = await Receiver.listen();
     const config = await configFile(
       folder,
       `route: {receiver: team, group_wait: 100ms}\nreceivers: [{name: team, webhook_configs: [{url: '${team.url}'}]}]`,
@@ -51,7 +52,8 @@ it(
     await until(async () => (await notifiedAt(first)).length > 0);
     const told = await notifiedAt(first);
 
-    const [backup, dataDir] = [`${folder}/backup`, `${folder}/restored`];
+    const backup = `${folder}/backup`;
+    const dataDir = `${folder}/restored`;
     const run = (...args: readonly string[]) => command(process.execPath, ...args);
     expect(await run(TODAY, 'backup', '--url', first.url(''), backup)).toMatchObject({ code: 0 });
     await first.kill('SIGTERM');

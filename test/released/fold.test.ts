@@ -69,8 +69,10 @@ async function releasedFold(skip: TestContext['skip']): Promise<ReleasedFold> {
 
 /** Folds a log with both builds, and compares all pages after every `nth` entry and after the last one. */
 function expectSameFold(old: ReleasedFold, log: readonly Entry[], nth = 1): void {
-  const [before, today] = [new old.Projection(old.INITIAL_STATE), new Projection(INITIAL_STATE)];
-  const [pagesBefore, pagesToday] = [pageReader(old), pageReader(TODAY)];
+  const before = new old.Projection(old.INITIAL_STATE);
+  const today = new Projection(INITIAL_STATE);
+  const pagesBefore = pageReader(old);
+  const pagesToday = pageReader(TODAY);
   for (const [i, { index, data }] of log.entries()) {
     before.apply(index, old.decodeBatch(data));
     today.apply(index, decodeBatch(data));

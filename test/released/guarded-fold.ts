@@ -55,7 +55,8 @@ function withPlaces(text: string, guards: Guard[]): string {
   if (!text.includes('hasRule(')) return text;
   const source = ts.createSourceFile('module.js', text, ts.ScriptTarget.Latest, true);
   const counts = new Map<string, number>();
-  let [result, copiedTo] = ['', 0];
+  let result = '';
+  let copiedTo = 0;
   for (const { node, name } of callsIn(source, 'the top level')) {
     const rules = Object.keys(FOLD_RULES).filter((rule) => node.getText().includes(`"${rule}"`));
     const count = (counts.get(`${name} ${rules.join()}`) ?? 0) + 1;

@@ -85,7 +85,8 @@ export function* statesOf(
 }
 
 export function rootsOf(states: Iterable<State>, fold = TODAY): Roots {
-  const [pageHashes, all] = [new fold.PageHashes(), createHash('sha256')];
+  const pageHashes = new fold.PageHashes();
+  const all = createHash('sha256');
   let last = '';
   let hashed: State | undefined;
   for (const state of states) {

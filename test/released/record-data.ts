@@ -56,7 +56,8 @@ const CONFIG = {
 const FLAGS = ['--retention', '8MB', '--external-url', 'http://tocsin.example.com'];
 
 export async function recordData(main: string, archive: string): Promise<void> {
-  const [folder, pager] = [await scratch(), await Receiver.listen()];
+  const folder = await scratch();
+  const pager = await Receiver.listen();
   const config = await configFile(folder, JSON.stringify(CONFIG, null, 2));
   const dataDir = `${folder}/data`;
   await writeFile(`${folder}/pager.url`, pager.url);

@@ -24,7 +24,8 @@ it.skipIf(!hasTool('faketime'))(
     const { dataDir, recorded } = stored;
     await mkdir(`${dataDir}/readings`, { recursive: true });
     const events = rowsOf(recorded.timeline);
-    const [from, to] = [events[0].at, events.at(-1).lastAt];
+    const from = events[0].at;
+    const to = events.at(-1).lastAt;
     const logged = async (...flags: readonly string[]): Promise<string> =>
       (await inProcess('log', dataDir, '--to', to, '-o', 'jsonl', ...flags)).stdout;
     const answers = async () => ({

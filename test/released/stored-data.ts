@@ -84,7 +84,8 @@ export class StoredData {
   }
 
   static async unpack(name: string): Promise<StoredData> {
-    const [folder, pager] = [await scratch(), await Receiver.listen()];
+    const folder = await scratch();
+    const pager = await Receiver.listen();
     const unpacked = await command('tar', '--no-same-owner', '-xzf', archiveOf(name), '-C', folder);
     expect(unpacked).toMatchObject({ code: 0 });
     await writeFile(`${folder}/pager.url`, pager.url);

@@ -143,7 +143,8 @@ async function factsOfHelp(help: Help, words: string[]): Promise<string[]> {
 }
 
 async function factsOfUse(main: string, runner: Runner): Promise<string[]> {
-  const [folder, receiver] = [await scratch(), await Receiver.listen()];
+  const folder = await scratch();
+  const receiver = await Receiver.listen();
   const places: Record<string, string> = {
     FOLDER: folder,
     CONFIG: path.join(folder, 'tocsin.yml'),
@@ -183,7 +184,8 @@ async function factsOfUse(main: string, runner: Runner): Promise<string[]> {
 
   await ask('POST', '/-/reload');
   const matchers = [{ name: 'alertname', value: 'Muted', isRegex: false }];
-  const [startsAt, endsAt] = [new Date(), new Date(Date.now() + 3_600_000)];
+  const startsAt = new Date();
+  const endsAt = new Date(Date.now() + 3_600_000);
   const silence = { matchers, startsAt, endsAt, createdBy: 'ops', comment: 'known' };
   places['SILENCE'] = JSON.parse(await ask('POST', '/api/v2/silences', silence)).silenceID;
   places['URL'] = node.url('');

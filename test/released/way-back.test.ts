@@ -32,7 +32,8 @@ it.for(thorough([3, 1], [3]))(
     const old = await lastReleaseBuild(skip);
     // A release with today's reducer version has nothing to finalize, and can always read today's data.
     const isOlder = RELEASED_VERSION < REDUCERS_MAX;
-    const [team, late] = [await Receiver.listen(), await Receiver.listen()];
+    const team = await Receiver.listen();
+    const late = await Receiver.listen();
     late.answers.push(...Array.from({ length: 10_000 }, () => 503));
     const cluster = await Cluster.create(old, size, configOf(team, late));
     const { daemons } = cluster;

@@ -11,10 +11,8 @@ export async function signedCertificate(
   commonName: string,
   ...extensions: readonly string[]
 ): Promise<WebCertificate> {
-  const [certFile, keyFile] = [
-    `${ca.certFile}-${commonName}.crt`,
-    `${ca.certFile}-${commonName}.key`,
-  ];
+  const certFile = `${ca.certFile}-${commonName}.crt`;
+  const keyFile = `${ca.certFile}-${commonName}.key`;
   await promisify(execFile)('openssl', [
     ...'req -x509 -days 36500 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256'.split(' '),
     ...['basicConstraints=CA:FALSE', ...extensions].flatMap((line) => ['-addext', line]),

@@ -53,7 +53,8 @@ export function composeYaml(source: string, lines?: LineCounter): Composed {
  * is already standard YAML it is returned unchanged; otherwise its comments are lost.
  */
 export function standardYaml(source: string): string {
-  const [standard, composed] = [composeStandard(source), composeYaml(source)];
+  const standard = composeStandard(source);
+  const composed = composeYaml(source);
   if (standard.ok && standard.documents.length === 1 && !hasErrors(standard)) return source;
   const [first] = composed.ok && !hasErrors(composed) ? composed.documents : [];
   return first?.toString({ lineWidth: 0 }) ?? source;

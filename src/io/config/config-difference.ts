@@ -88,10 +88,12 @@ function compareLists(
       return compareValues(item, after[i], within(place, i, nameOf(item) ?? String(i)));
     });
   }
-  const [old, current] = [byKey(before), byKey(after)];
+  const old = byKey(before);
+  const current = byKey(after);
   if (old === null || current === null) return null;
   return [...new Set([...old.keys(), ...current.keys()])].flatMap((key) => {
-    const [was, is] = [old.get(key), current.get(key)];
+    const was = old.get(key);
+    const is = current.get(key);
     const at = is === undefined ? 0 : after.indexOf(is);
     return compareValues(was, is, within(place, { key, at }, key));
   });

@@ -214,7 +214,8 @@ const CLASSIC = /^([a-zA-Z_:][a-zA-Z0-9_:]*)[\t\n\f\r ]*(=~|=|!=|!~)([^]*)$/;
 
 /** Trims the characters that `\s` matches in Go. Unlike `trim()`, it keeps a byte order mark and non-ASCII spaces. */
 function trimGoSpace(text: string): string {
-  let [start, end] = [0, text.length];
+  let start = 0;
+  let end = text.length;
   while (start < end && GO_SPACE.includes(text.charAt(start))) start++;
   while (end > start && GO_SPACE.includes(text.charAt(end - 1))) end--;
   return text.slice(start, end);

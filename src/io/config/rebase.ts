@@ -40,7 +40,8 @@ function mergeMaps(base: Fields, edited: Fields, onto: Fields): unknown {
 
 function mergeLists(base: Items, edited: Items, onto: Items): readonly unknown[] {
   // An id is the position of an item in `base`. The items that `base` lacks get higher ids.
-  const [editedIds, ontoIds] = [idsOf(edited, base), idsOf(onto, base)];
+  const editedIds = idsOf(edited, base);
+  const ontoIds = idsOf(onto, base);
   const newIds = new Map<string, number>();
   const byId = (items: Items, ids: readonly (number | undefined)[]): Map<number, Fields> => {
     const counts = new Map<string, number>();
@@ -51,12 +52,15 @@ function mergeLists(base: Items, edited: Items, onto: Items): readonly unknown[]
     };
     return new Map(items.map((item, i) => [ids[i] ?? idOfNew(item), item]));
   };
-  const [ofEdited, ofOnto] = [byId(edited, editedIds), byId(onto, ontoIds)];
+  const ofEdited = byId(edited, editedIds);
+  const ofOnto = byId(onto, ontoIds);
   const kept = editedIds.filter((id) => id !== undefined);
   const isReordered = kept.some((id, i) => id < (kept[i - 1] ?? 0));
   const order = isReordered ? interleaved(ofEdited, ofOnto) : interleaved(ofOnto, ofEdited);
   return order.flatMap((id) => {
-    const [was, is, own] = [base[id], ofEdited.get(id), ofOnto.get(id)];
+    const was = base[id];
+    const is = ofEdited.get(id);
+    const own = ofOnto.get(id);
     if (was === undefined) return [is ?? own];
     return is === undefined || own === undefined ? [] : [merge(was, is, own)];
   });

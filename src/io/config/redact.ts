@@ -50,7 +50,8 @@ class SecretFinder {
   /** Returns the replacement text for each scalar that holds a secret. */
   replacements(source: string): ReadonlyMap<Scalar, string> {
     const urls = Array.from(this.#urls, (scalar) => {
-      const [text, written] = [scalarText(scalar), source.slice(...rangeOf(scalar))];
+      const text = scalarText(scalar);
+      const written = source.slice(...rangeOf(scalar));
       const shown = withoutUrlSecrets(text, SECRET);
       // If escapes or line breaks make the source differ from the value, write the whole value anew as a quoted string.
       const isAsWritten = written.includes(text) && !written.endsWith('\n');

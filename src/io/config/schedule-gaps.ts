@@ -236,7 +236,8 @@ class GapSearch {
   #clockChange(zone: string, from: number, to: number): number {
     const offset = offsetAt(from, zone, this.#timeIn);
     if (offsetAt(to, zone, this.#timeIn) === offset) return to;
-    let [low, high] = [Math.floor(from / MINUTE_MS), Math.floor(to / MINUTE_MS)];
+    let low = Math.floor(from / MINUTE_MS);
+    let high = Math.floor(to / MINUTE_MS);
     while (high - low > 1) {
       const middle = Math.floor((low + high) / 2);
       if (offsetAt(middle * MINUTE_MS, zone, this.#timeIn) === offset) low = middle;

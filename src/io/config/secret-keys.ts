@@ -50,7 +50,8 @@ export function isSecret(path: readonly string[]): boolean {
     return keys.slice(1).join() === 'http,url' || isSecret(keys.with(0, 'monitors'));
   let top = cached?.deref();
   if (top === undefined) cached = new WeakRef((top = rootNode()));
-  let [node, lastNamed]: [SchemaNode, SchemaNode] = [top, top];
+  let node: SchemaNode = top;
+  let lastNamed: SchemaNode = top;
   let isNamed = false;
   for (const key of keys) {
     const next = node.named.get(key)?.();

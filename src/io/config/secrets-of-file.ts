@@ -29,7 +29,9 @@ export function secretsOfFile(source: string, environment: Environment): FileSec
     prepare: (sections, found) => withSecretsOf(environment, sections, found),
   });
   if (reader.problems.length > 0) return null;
-  const [values, files, settings]: [string[], string[], string[]] = [[], [], []];
+  const values: string[] = [];
+  const files: string[] = [];
+  const settings: string[] = [];
   const walk = (value: Value, keys: readonly string[]): void => {
     if (isFields(value)) {
       const own = keysOfItem(keys, value['name'] instanceof Scalar && value['name'].text);

@@ -283,7 +283,8 @@ export function readWebFile(source: string, file: string): ReadWebFile {
   const isOpen = users.size === 0 && !read.tokens?.length && !read.oidc && !read.proxy_auth;
   for (const user of scopesOf.keys()) {
     if (users.has(user)) continue;
-    const [path, message] = [['basic_auth_scopes', user], `there is no user "${user}"`];
+    const path = ['basic_auth_scopes', user];
+    const message = `there is no user "${user}"`;
     // A leftover entry is only a warning, because a refusal would keep the removed password working. The file is
     // refused if the entry may be a misspelling that gives a user other scopes, or if nobody has to authenticate.
     const near = didYouMean(user, unlisted);

@@ -76,7 +76,10 @@ export function* maskedList<Item extends object>(
   const known = cache.get(items);
   if (known !== undefined) return known as readonly Item[];
   for (const item of items)
-    if (!cache.has(item)) yield void cache.set(item, { ...item, ...maskedFields(item) });
+    if (!cache.has(item)) {
+      cache.set(item, { ...item, ...maskedFields(item) });
+      yield;
+    }
   const masked = items.map((item) => cache.get(item) as Item);
   cache.set(items, masked);
   return masked;

@@ -30,12 +30,15 @@ export interface Block {
 }
 
 export function encodeBlock(series: Iterable<Series>): Block {
-  const [table, schedules, records] = [new ByteWriter(), new ByteWriter(), new ByteWriter()];
+  const table = new ByteWriter();
+  const schedules = new ByteWriter();
+  const records = new ByteWriter();
   let slot = 0;
   /** The offset of the last schedule that was stored. */
   let storedAt = 0;
   for (const each of series) {
-    const [schedulesBefore, recordsBefore] = [schedules.length, records.length];
+    const schedulesBefore = schedules.length;
+    const recordsBefore = records.length;
     writeSchedule(schedules, each, slot++);
     const { written } = schedules;
     // A schedule of no bytes means that the series has the same schedule as the series before it.

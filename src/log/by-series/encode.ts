@@ -71,13 +71,16 @@ interface Cuts {
 
 function cutsOf({ image, scan }: LoadedSegment): Cuts {
   const view = viewOf(image);
-  const [entries, cuts, times]: [OutlinedEntry[], Cut[], Observe['times'][]] = [[], [], []];
+  const entries: OutlinedEntry[] = [];
+  const cuts: Cut[] = [];
+  const times: Observe['times'][] = [];
   const names = new Map<number, readonly string[]>();
   const origins = new Map<string, Origin>();
   for (const offset of scan.frames) {
     const entry = entryAt(image, view, offset);
     const batch = batchOf(entry);
-    const [firstCut, dataAt] = [cuts.length, offset + entryFrameBytes(0)];
+    const firstCut = cuts.length;
+    const dataAt = offset + entryFrameBytes(0);
     for (const { command, idsEnd, valuesEnd } of batch ? observesIn(entry.data, batch) : []) {
       const { generation = 0, replaces = false, source } = command;
       const key = `${generation} ${replaces} ${source}`;
@@ -199,7 +202,8 @@ class SortedReadings {
   *series(first: number, end: number): Generator<Series> {
     let values = new Float64Array(0);
     for (let rank = first; rank < Math.min(end, this.ids.length); rank++) {
-      const [from, to] = [this.#starts[rank] as number, this.#starts[rank + 1] as number];
+      const from = this.#starts[rank] as number;
+      const to = this.#starts[rank + 1] as number;
       const cuts = this.#all.cuts.subarray(from, to);
       const positions = this.#all.positions.subarray(from, to);
       if (values.length < cuts.length) values = new Float64Array(cuts.length);

@@ -135,7 +135,8 @@ export class SeriesFile {
     const label = await source.read(labelAt, LABEL_BYTES);
     if (!isLabel(label)) return null;
     const field = (offset: number): number => viewOf(label).getUint32(offset, true);
-    const [bytes, plainBytes] = [field(LABEL_AT.packedBytes), field(LABEL_AT.plainBytes)];
+    const bytes = field(LABEL_AT.packedBytes);
+    const plainBytes = field(LABEL_AT.plainBytes);
     if (plainBytes > OUTLINE_BYTES_MAX) return null;
     const at = which === 'outline' ? labelAt + LABEL_BYTES : labelAt - bytes;
     const part = { bytes, crc: field(LABEL_AT.crc), packedBytes: bytes, plainBytes };
@@ -164,7 +165,8 @@ export class SeriesFile {
 
   async block(number: number): Promise<BlockReader | null> {
     const { blocks, cuts, ids } = this.outline;
-    const [at, part] = [this.blocksAt[number] as number, blocks[number] as Part];
+    const at = this.blocksAt[number] as number;
+    const part = blocks[number] as Part;
     const read = await readPart(this.#source, at, part, this.#codec);
     if (read === null) return null;
     const seriesCount = Math.min(BLOCK_SERIES, ids.length - number * BLOCK_SERIES);

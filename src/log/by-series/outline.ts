@@ -96,7 +96,8 @@ export function encodeOutline(outline: Outline): Uint8Array {
     out.unsigned(Number(replaces));
   }
   out.unsigned(entries.length);
-  let [position, lastAt] = [HEADER_BYTES, 0];
+  let position = HEADER_BYTES;
+  let lastAt = 0;
   const moveTo = (offset: number, bytes: number): void => {
     out.unsigned(offset - position);
     position = offset + bytes;
@@ -146,7 +147,8 @@ export async function decodeOutline(bytes: Uint8Array, pause: Pause): Promise<Ou
   const remainderBytes = from.unsigned(IMAGE_BYTES_MAX);
   const origins: Origin[] = [];
   for (let left = from.unsigned(); left > 0; left--) {
-    const [source, generation] = [from.text(), from.unsigned()];
+    const source = from.text();
+    const generation = from.unsigned();
     origins.push({ source, generation, replaces: from.unsigned(1) === 1 });
   }
   const { cuts, entries } = await readEntries(from, imageBytes, origins, pause);
@@ -172,7 +174,9 @@ async function readEntries(
   let pausedAt = 0;
   const entries: OutlinedEntry[] = [];
   const cuts: Cut[] = [];
-  let [position, lastAt, readingsBefore] = [HEADER_BYTES, 0, 0];
+  let position = HEADER_BYTES;
+  let lastAt = 0;
+  let readingsBefore = 0;
   const nextOffset = (bytes: number): number => {
     position += from.unsigned(imageBytes - position - bytes) + bytes;
     return position - bytes;
@@ -213,7 +217,8 @@ function readIds(from: ByteReader, readings: number): Int32Array {
 }
 
 function readPart(from: ByteReader, plainBytesMax: number): Part {
-  const [bytes, crc] = [from.unsigned(IMAGE_BYTES_MAX), from.unsigned()];
+  const bytes = from.unsigned(IMAGE_BYTES_MAX);
+  const crc = from.unsigned();
   return {
     bytes,
     crc,
@@ -237,7 +242,8 @@ export function decodeNames(bytes: Uint8Array, { cuts }: Outline): Names {
   const from = new ByteReader(bytes);
   const names = new Map<number, readonly string[]>();
   while (from.left > 0) {
-    const [cut, length] = [from.unsigned(cuts.length - 1), from.unsigned(LIMITS.namesPerCommand)];
+    const cut = from.unsigned(cuts.length - 1);
+    const length = from.unsigned(LIMITS.namesPerCommand);
     const own = Array.from({ length }, () => from.text());
     names.set(cut, own);
   }

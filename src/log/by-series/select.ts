@@ -186,7 +186,9 @@ function readSeries(
   for (const { block, slot } of wanted) total += block.counts[slot] ?? 0;
   if (total > Math.min(readingsMax, readingsUpTo(cuts))) return null;
   const floats = (): Float64Array => largeArray(Float64Array, total, codec);
-  const [values, times, keys] = [floats(), floats(), floats()];
+  const values = floats();
+  const times = floats();
+  const keys = floats();
   const ids = largeArray(Int32Array, total, codec);
   // If all readings are selected, each key goes straight to its place, so the keys need no sorting.
   const hasAll = total === readingsUpTo(cuts);
@@ -212,7 +214,8 @@ function readSeries(
 
 /** Returns the position of `id` in the ascending `ids`, or -1. */
 function rankOf(ids: Int32Array, id: number): number {
-  let [low, high] = [0, ids.length];
+  let low = 0;
+  let high = ids.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if ((ids[middle] as number) < id) low = middle + 1;
@@ -328,7 +331,8 @@ function skippedFrom(found: Found, first: number, last: number, wantedAt: number
 function observeOf(found: Found, cut: number, from: number, to: number): Observe {
   const { readings } = found;
   const { generation, replaces, source } = (found.outline.cuts[cut] as Cut).origin;
-  const [ids, values] = [new Int32Array(to - from), new Float64Array(to - from)];
+  const ids = new Int32Array(to - from);
+  const values = new Float64Array(to - from);
   const times = new Float64Array(to - from);
   const total = readings.keys.length;
   for (let i = 0; i < ids.length; i++) {

@@ -41,11 +41,9 @@ function scratchArray(which: 0 | 1 | 2, length: number): Float64Array {
 
 /** Writes the record of the first `count` values. `count` is at least 1. */
 export function writeRecord(out: ByteWriter, values: Float64Array, count: number): void {
-  const [isRepeat, changes, wholes] = [
-    scratchArray(0, count),
-    scratchArray(1, count),
-    scratchArray(2, count),
-  ];
+  const isRepeat = scratchArray(0, count);
+  const changes = scratchArray(1, count);
+  const wholes = scratchArray(2, count);
   let changeCount = 0;
   for (let i = 0; i < count; i++) {
     isRepeat[i] = i > 0 && Object.is(values[i], values[i - 1]) ? 1 : 0;
@@ -127,7 +125,11 @@ function toDecimals(values: Float64Array, count: number, wholes: Float64Array): 
  */
 function writeColumn(out: ByteWriter, numbers: Float64Array, count: number): void {
   const first = numbers[0] as number;
-  let [min, max, differenceMin, differenceMax, step] = [first, first, Infinity, -Infinity, 0];
+  let min = first;
+  let max = first;
+  let differenceMin = Infinity;
+  let differenceMax = -Infinity;
+  let step = 0;
   for (let i = 1; i < count; i++) {
     const number = numbers[i] as number;
     const difference = number - (numbers[i - 1] as number);
@@ -146,7 +148,8 @@ function writeColumn(out: ByteWriter, numbers: Float64Array, count: number): voi
   if (isDifferences) out.signed(first);
   out.signed(base);
   if (step > 1) out.unsigned(step);
-  let [pending, pendingBits] = [0, 0];
+  let pending = 0;
+  let pendingBits = 0;
   for (let i = Number(isDifferences); i < count; i++) {
     const before = isDifferences ? (numbers[i - 1] as number) : 0;
     let rest = ((numbers[i] as number) - before - base) / step;
@@ -171,7 +174,8 @@ function readColumn(from: ByteReader, numbers: Float64Array, count: number): voi
   if (isDifferences) numbers[0] = from.signed();
   const base = from.signed();
   const step = (first & COLUMN.hasStep) === 0 ? 1 : from.unsigned();
-  let [pending, pendingBits] = [0, 0];
+  let pending = 0;
+  let pendingBits = 0;
   for (let i = Number(isDifferences); i < count; i++) {
     let distance = 0;
     for (let left = width, weight = 1; left > 0; left -= PIECE_BITS, weight *= PIECE) {

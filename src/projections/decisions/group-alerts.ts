@@ -56,7 +56,8 @@ export function* alertsNow(
   let notified: ReadonlySet<string> | undefined;
   const isNotified = (key: string): boolean =>
     (notified ??= notifiedAsFiring(state, group)).has(key);
-  let [visited, replaced] = [0, 0];
+  let visited = 0;
+  let replaced = 0;
   // A route that only forwards ignores muting. Muted alerts are forwarded too, so the decision must not list them as
   // muted.
   const mutes = !onlyForwards(configOf(state).command.config, routeOfGroup(state, group).route);

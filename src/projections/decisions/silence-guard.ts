@@ -90,7 +90,8 @@ export class SilenceGuard implements LoneGuard {
     const compiled = checkWithId(expressionChecksOf(state), checkId);
     const seriesOf = seriesOfInputs(rowsOfState(state), compiled, instance);
     const shares = compiled.formula.inputs.map((_, input) => {
-      let [heard, unheard] = [0, 0];
+      let heard = 0;
+      let unheard = 0;
       for (const [id, samples] of seriesOf(input)) {
         if (this.hasHeard(id)) heard++;
         else if ((samples[READ_AT] ?? 0) >= this.#since - compiled.check.staleAfterMs) unheard++;
@@ -174,7 +175,8 @@ type Operation = Extract<Term, { kind: 'binary' }>;
 
 /** The sign of an input is not known. Totals are of counts and amounts, so inputs are taken to be positive. */
 function driftOfOperation(term: Operation, formula: Formula): Drift {
-  const [left, right] = [driftOf(term.left, formula), driftOf(term.right, formula)];
+  const left = driftOf(term.left, formula);
+  const right = driftOf(term.right, formula);
   const isNegative = [term.left, term.right].some((each) => each.kind === 'negate');
   switch (term.operator) {
     case '+':
@@ -207,7 +209,8 @@ function driftOfOperation(term: Operation, formula: Formula): Drift {
 
 /** An input that is not heard keeps its last value. So it drifts away from another input, as in `produced - consumed`. */
 function driftOfLastValues({ left, operator, right }: Operation, formula: Formula): Drift {
-  const [a, b] = [inputsOf(left, formula), inputsOf(right, formula)];
+  const a = inputsOf(left, formula);
+  const b = inputsOf(right, formula);
   if (['&&', '||', '+'].includes(operator) || a === 0 || b === 0) return NO_DRIFT;
   return eitherWay({ falls: (a | b) << UNLESS_EVEN, rises: 0 });
 }

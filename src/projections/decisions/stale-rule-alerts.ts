@@ -15,10 +15,8 @@ import { listeningTime } from '#state/time/gaps.ts';
  * count.
  */
 export function isRuleStale(state: State, ruleId: string, now: number): boolean {
-  const [configured, row] = [
-    ruleIndexOf(state).rules.get(ruleId),
-    get(state.alertingRules, ruleId),
-  ];
+  const configured = ruleIndexOf(state).rules.get(ruleId);
+  const row = get(state.alertingRules, ruleId);
   if (configured === undefined || row === undefined || row.sets.length === 0) return false;
   return (
     listeningTime(state.facts, now) - row.resultAt > KEPT_INTERVALS * configured.group.intervalMs

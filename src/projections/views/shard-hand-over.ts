@@ -51,7 +51,8 @@ export interface HandOver {
 
 /** Returns the data to hand over with an alert, or undefined unless the alert has a series that this shard owns. */
 export function handOverOf(state: State, alert: Alert): HandOver | undefined {
-  const [shard, { origin }] = [shardOf(state), alert];
+  const shard = shardOf(state);
+  const { origin } = alert;
   if (shard === undefined || origin === null) return undefined;
   const isPlain = origin.kind === undefined;
   if (!isPlain && origin.kind !== 'expression') return undefined;

@@ -17,7 +17,8 @@ function site(file = FILE): Promise<string> {
 }
 
 async function tocsin(name: string, ...args: readonly string[]) {
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   let code = -1;
   const finish = (given: number): void => void (code = given);
   const command = await commandList({ stdout, stderr, finish }, finish)[name]?.();
@@ -75,10 +76,8 @@ describe.each(['explain', 'replay', 'incidents'])('%s', (tool) => {
   test('says what it has read only with --verbose', async () => {
     const args = [await site(), 'HighCpu', '--from', '4'];
 
-    const [quiet, verbose] = [
-      await tocsin(tool, ...args),
-      await tocsin(tool, ...args, '--verbose'),
-    ];
+    const quiet = await tocsin(tool, ...args);
+    const verbose = await tocsin(tool, ...args, '--verbose');
 
     expect(quiet.talk).toMatch(tool === 'replay' ? /^from the log: replayed .*\n$/ : /^$/);
     expect(verbose.talk).toMatch(/the state was taken from the snapshot at 2\n[^]*replayed/);

@@ -9,7 +9,8 @@ afterEach(() => void vi.unstubAllEnvs());
 test('reads the file of credentials that TOCSIN_WEB_CLIENT_CONFIG names, unless the flag names another', async () => {
   vi.stubEnv('TOCSIN_WEB_CLIENT_CONFIG', 'absent-variable.yml');
   const errorOf = async (...flags: readonly string[]) => {
-    const [stdout, stderr] = [new Captured(), new Captured()];
+    const stdout = new Captured();
+    const stderr = new Captured();
     await askTool(['noise', '--url', 'http://127.0.0.1:1', ...flags], { stdout, stderr });
     return stderr.text;
   };

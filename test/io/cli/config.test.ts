@@ -51,7 +51,8 @@ async function incident(): Promise<string> {
 }
 
 async function run(...args: readonly string[]) {
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   let exit = -1;
   const command = configCommand({ stdout, stderr, finish: (code) => (exit = code) });
   await command.exitOverride().parseAsync([...args], { from: 'user' });
@@ -73,7 +74,7 @@ describe('tocsin config', () => {
   });
 
   it('says what changed with the words of the configuration file', () => {
-    const [{ checks, route: root }] = [OLD];
+    const { checks, route: root } = OLD;
     const [first] = checks;
     if (first === undefined) throw new Error('there is a check');
     const condition = { ...first.condition, high: 95, recoverHigh: 80 };

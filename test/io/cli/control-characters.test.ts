@@ -36,7 +36,8 @@ describe('a list', () => {
 });
 
 test('data keeps its bytes, except on a terminal', async () => {
-  const [pipe, terminal] = [new Captured(), new Captured({ isTTY: true })];
+  const pipe = new Captured();
+  const terminal = new Captured({ isTTY: true });
   for (const stream of [pipe, terminal]) await new Output(stream).data(TEXT);
   expect(pipe.text).toBe(TEXT);
   expect(terminal.text).not.toMatch(RAW);

@@ -27,7 +27,8 @@ async function open(): Promise<ApiHarness> {
 
 async function run(harness: ApiHarness, ...args: readonly string[]) {
   let code = -1;
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   const command = definitionCommand({ stdout, stderr, finish: (exit) => void (code = exit) });
   await command.parseAsync([...args, '--url', harness.url, '--timeout', '1m'], { from: 'user' });
   return { code, out: stdout.lines, err: stderr.lines };
@@ -172,7 +173,8 @@ describe('apply', () => {
   });
 
   it('needs only the scope define for a check, and more for a receiver', async () => {
-    const [harness, token] = [await open(), 'token-of-the-pipeline'];
+    const harness = await open();
+    const token = 'token-of-the-pipeline';
     const hash = createHash('sha256').update(token).digest('hex');
     harness.use({ ...OPEN, tokens: new Map([[hash, { name: 'ci', scopes: ['define'] }]]) });
     const source = 'receivers: [{name: web}]\nchecks: [{name: A, series: a, above: 1}]';
@@ -183,7 +185,8 @@ describe('apply', () => {
   });
 
   it('points at the key `team` or `name` that ownership forbids', async () => {
-    const [harness, token] = [await open(), 'token-of-the-pipeline'];
+    const harness = await open();
+    const token = 'token-of-the-pipeline';
     const ana = "{name: ana, webhook_configs: [{url: 'http://127.0.0.1:1/hook'}]}";
     expect((await apply(harness, `people: [${ana}]\nteams: [{name: pay}]`)).code).toBe(0);
     const hash = createHash('sha256').update(token).digest('hex');

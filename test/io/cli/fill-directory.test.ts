@@ -12,7 +12,8 @@ const writeLog = (folder: string) => writeFile(path.join(folder, 'log'), 'new');
 
 it('fills a volume through a link, keeps lost+found, and writes nothing beside the volume', async () => {
   const parent = await scratch();
-  const [volume, link] = [path.join(parent, 'volume'), path.join(parent, 'link')];
+  const volume = path.join(parent, 'volume');
+  const link = path.join(parent, 'link');
   await mkdir(path.join(volume, 'lost+found'), { recursive: true, mode: 0o755 });
   await symlink(volume, link);
   const { ino } = await stat(volume);
@@ -42,7 +43,8 @@ it('leaves a directory as it was after a failure', async () => {
 it.each(['writing', 'moving'])(
   'starts no node after a kill while %s, and can be repeated',
   async (step) => {
-    const [first, killed] = [await scratch(), await scratch()];
+    const first = await scratch();
+    const killed = await scratch();
     await fillDirectory(first, async (folder) => {
       await writeLog(folder);
       await cp(first, killed, { recursive: true });

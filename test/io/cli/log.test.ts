@@ -147,11 +147,9 @@ describe('the commands', () => {
   test('end quietly, and without reading on, when the reader leaves', async () => {
     const batch = encodeBatch({ at: Date.parse(time('00:00')), commands: [{ kind: 'clock' }] });
     const { folder } = await written(Array.from({ length: 5_000 }, () => batch));
-    const [stderr, finish, checkpoint] = [
-      new Captured(),
-      vi.fn<() => void>(),
-      vi.fn<() => undefined>(),
-    ];
+    const stderr = new Captured();
+    const finish = vi.fn<() => void>();
+    const checkpoint = vi.fn<() => undefined>();
     const io = { stdout: new Leaving(), stderr, finish, checkpoint };
     await logCommand(io).parseAsync([folder], { from: 'user' });
     expect([stderr.text, finish.mock.calls]).toEqual(['', [[0]]]);
@@ -278,11 +276,10 @@ describe('the readings of a series', () => {
 
   test('are the same in an export, and in directories that complete each other', async () => {
     const scenario = steady();
-    const [whole, cut] = [
-      await recorded(scenario, [8]),
-      await recorded(scenario, [8], scenario.log.length - 4),
-    ];
-    const [out, from] = [path.join(await temporaryFolder(), 'export'), ['--from', time('10:00')]];
+    const whole = await recorded(scenario, [8]);
+    const cut = await recorded(scenario, [8], scenario.log.length - 4);
+    const out = path.join(await temporaryFolder(), 'export');
+    const from = ['--from', time('10:00')];
     await ask(exportCommand, whole, '--with-secrets', '--out', out, ...from);
     const { values } = await readings(whole, 'a.cpu', ...from);
     expect(values).toHaveLength(11);
@@ -294,10 +291,8 @@ describe('the readings of a series', () => {
 describe('what the log lacks', () => {
   test('is unknown before and after the log, but only if the range reaches there', async () => {
     const scenario = steady();
-    const [whole, cut] = [
-      await recorded(scenario),
-      await recorded(scenario, [], scenario.log.length - 4),
-    ];
+    const whole = await recorded(scenario);
+    const cut = await recorded(scenario, [], scenario.log.length - 4);
     for (const [folder, range, code, talk] of [
       [cut, [], 3, /^unknown: entries 1 to \d+ are not in this log; the gap ends at 2026/],
       [cut, ['--to', '2'], 3, /^unknown: entries 1 to \d+ are not/],

@@ -8,7 +8,8 @@ import { openHarness } from '../daemon/http/harness.ts';
 import { Captured } from './recording.ts';
 
 async function members(harness: { url: string }, ...args: readonly string[]) {
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   let code = -1;
   const io = { stdout, stderr, finish: (exit: number) => void (code = exit) };
   await membersCommand(io).parseAsync([...args, '--url', harness.url, '--timeout', '1m'], {

@@ -131,7 +131,8 @@ test.for([
     ['--url', 'localhost', '--web-client-config', 'nowhere.yml'],
   ],
 ] as const)('a node that cannot be asked is named with the flag: %s', async ([problem, flags]) => {
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   expect(await askTool(['replay', ...flags], { stdout, stderr })).toBe(2);
   expect(stderr.text).toContain(`error: ${problem}`);
   expect(stdout.text).toBe('');

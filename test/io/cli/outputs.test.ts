@@ -84,7 +84,8 @@ describe('a time line', () => {
 
   test('has all that matters on a narrow terminal, too', async () => {
     const folder = await incident();
-    const [wide, narrow] = [await shownOn(200, folder), await shownOn(70, folder)];
+    const wide = await shownOn(200, folder);
+    const narrow = await shownOn(70, folder);
     expect(wide.join('\n')).toMatch(/ firing +Disk on db-7 +it fired · pushed by/);
     expect(narrow.join('\n')).toMatch(/ firing +Disk on db-7\n {7}it fired · pushed by/);
     expect(narrow.filter((line) => line.length > 70)).toEqual([]);

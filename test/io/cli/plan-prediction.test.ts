@@ -58,11 +58,9 @@ function play(seed: number, [first, ...later]: readonly Settings[]): Scenario {
     scenario.at(`${minute}:00`).wait(`${1 + Math.floor(random.next() * 50_000)}ms`);
     if (minute % 15 === 0) reload(scenario, fileOf(later.shift())).wait('333ms');
     scenario.readings({ [`servers.${pick('a', 'b')}.cpu`]: 70 + random.next() * 30 });
-    const [alertname, severity, team] = [
-      pick('HostDown', 'Slow'),
-      pick('critical', 'warning'),
-      pick('db', 'web'),
-    ];
+    const alertname = pick('HostDown', 'Slow');
+    const severity = pick('critical', 'warning');
+    const team = pick('db', 'web');
     if (random.next() < 0.3) scenario.wait('77ms').push({ alertname, severity, team });
   }
   scenario.at(`${MINUTES}:00`).readings({ 'servers.a.cpu': 75, 'servers.b.cpu': 75 });
@@ -89,13 +87,11 @@ test.for(SEEDS)('the plan of seed %i predicts what each channel gets', async (se
   const middle = { ...oldest, ...some(0.2) };
   const files = [oldest, middle, { ...middle, ...some(0.2) }];
   const edits = { ...some(0.25, files[2]), groupWait: '9s' };
-  const [real, second] = [
-    play(seed, files),
-    play(
-      seed,
-      files.map((each) => ({ ...each, ...edits })),
-    ),
-  ];
+  const real = play(seed, files);
+  const second = play(
+    seed,
+    files.map((each) => ({ ...each, ...edits })),
+  );
 
   const { history, incomplete } = await planOf(
     await recorded(real),

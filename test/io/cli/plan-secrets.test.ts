@@ -64,10 +64,8 @@ describe('an intake that has paged, and whose name changes', () => {
   });
 
   test('is not lost if --base has the same key, and the plan asks for --base', async () => {
-    const [without, withBase] = [
-      await planWith(FILE, FILE, false),
-      await planWith(FILE, FILE, true),
-    ];
+    const without = await planWith(FILE, FILE, false);
+    const withBase = await planWith(FILE, FILE, true);
 
     expect(without.notes).toEqual([
       expect.stringMatching(/intakes.nagios is intakes.zabbix.*--base/),

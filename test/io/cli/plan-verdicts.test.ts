@@ -100,12 +100,11 @@ checks:
     scenario.at('1:10').readings({ 'cpu.e': 95 }).at('1:30').readings({ 'cpu.e': 0 });
     return scenario.at('9:00').readings({ disk: 95 });
   };
-  const [folder, path] = [await recorded(play(file)), await written(withCheck)];
+  const folder = await recorded(play(file));
+  const path = await written(withCheck);
 
-  const [plan, whatIf] = [
-    await ask(planCommand, folder, path),
-    await ask(whatIfCommand, folder, '--config', path),
-  ];
+  const plan = await ask(planCommand, folder, path);
+  const whatIf = await ask(whatIfCommand, folder, '--config', path);
 
   // A real run with the new check confirms that the page about cpu.e is never sent.
   const sentWith = (source: string) => JSON.stringify(play(source).notifications);
@@ -236,7 +235,8 @@ describe('an error', () => {
     onTestFinished(() => void server.close());
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    const [stdout, stderr] = [new Captured(), new Captured()];
+    const stdout = new Captured();
+    const stderr = new Captured();
     const args = ['plan', await written(SITE), '--url', url, ...flags];
     return { code: await askTool(args, { stdout, stderr }), text: stdout.text, talk: stderr.text };
   }
@@ -256,7 +256,8 @@ describe('an error', () => {
   });
 
   test('about a data directory or a file becomes the comment too', async () => {
-    const [folder, file] = [await recorded(history()), await written(SITE)];
+    const folder = await recorded(history());
+    const file = await written(SITE);
 
     for (const args of [
       [`${folder}/none`, file],

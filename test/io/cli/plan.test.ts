@@ -68,7 +68,8 @@ test('a misspelt matcher fails with the verdict first, and says who would not ha
 });
 
 describe('only the edits count', () => {
-  const [older, newer] = [edited(SITE, ['above: 90', 'above: 80']), SITE];
+  const older = edited(SITE, ['above: 90', 'above: 80']);
+  const newer = SITE;
   /** HighCpu fired only because the threshold was lower then. */
   const week = () => {
     const scenario = scenarioWith(older).at('1:00').readings({ 'servers.a.cpu': 85 });
@@ -84,7 +85,8 @@ describe('only the edits count', () => {
   });
 
   test('what-if compares with the file at the end of its range, and takes the whole file from a point on', async () => {
-    const [folder, file] = [await recorded(week()), await written(SITE)];
+    const folder = await recorded(week());
+    const file = await written(SITE);
     const whatIf = async (...flags: readonly string[]) =>
       (await ask(whatIfCommand, folder, ...flags)).code;
 
@@ -138,7 +140,8 @@ describe('only the edits count', () => {
   });
 
   test('with --base, what the base has changed is not judged', async () => {
-    const [folder, base] = [await recorded(history()), await written(TYPO)];
+    const folder = await recorded(history());
+    const base = await written(TYPO);
 
     const plan = await planOf(folder, edited(TYPO, ['above: 50', 'above: 60']), '--base', base);
 
@@ -204,7 +207,8 @@ test('a range that the log has lost in part is incomplete', async () => {
 
 test('--strict fails on a new warning in plan, and on any warning in check config', async () => {
   const text = edited(SITE, [', escalation: urgent', '']);
-  const [folder, file] = [await recorded(history(text)), await written(text)];
+  const folder = await recorded(history(text));
+  const file = await written(text);
   const check = async (...flags: readonly string[]) =>
     (await ask(checkCommand, 'config', ...flags)).code;
 
@@ -227,16 +231,12 @@ test('a review comment has at most 40 lines, and keeps the texts of users as tex
     { length: 50 },
     (_, i) => `  - {name: C${i}, series: 'no.${i}', above: 1, annotations: {a: "${nasty}"}}\n`,
   );
-  const [folder, file] = [
-    await recorded(scenario.at('42:00')),
-    await written(TYPO + checks.join('')),
-  ];
+  const folder = await recorded(scenario.at('42:00'));
+  const file = await written(TYPO + checks.join(''));
 
-  const [comment, screen, whole] = [
-    await ask(planCommand, folder, file, '-o', 'md'),
-    await ask(planCommand, folder, file),
-    await ask(planCommand, folder, file, '--verbose'),
-  ];
+  const comment = await ask(planCommand, folder, file, '-o', 'md');
+  const screen = await ask(planCommand, folder, file);
+  const whole = await ask(planCommand, folder, file, '--verbose');
 
   expect([comment.lines.length, screen.lines.length]).toEqual([40, 40]);
   expect(whole.lines.length).toBeGreaterThan(150);
@@ -302,7 +302,8 @@ describe('with --sharding-config', () => {
   }
 
   test('the notifying cluster judges its part, and says if the part of the shards may differ', async () => {
-    const [folder, base] = [await clusterWith('keep_checks: [Swapping]'), await written(SITE)];
+    const folder = await clusterWith('keep_checks: [Swapping]');
+    const base = await written(SITE);
     const planWith = (from: string, to: string) =>
       planOf(folder, edited(SITE, [from, to]), '--base', base);
 
@@ -415,7 +416,8 @@ describe('on a member', () => {
 
   test('only the route for what-ifs runs a plan, and it finds the file among the flags', async () => {
     const { node, plan } = await memberWith(history());
-    const [file, base] = [await written(TYPO), await written(SITE)];
+    const file = await written(TYPO);
+    const base = await written(SITE);
 
     expect(runTool(['plan', file], node).status).toBe(400);
     expect(await plan('--from', '2026-01-05', '--base', base, '--strict', file)).toMatch(
@@ -440,10 +442,8 @@ describe('on a member', () => {
       { args, config: sent(`${SITE}templates: ['${own}']`) },
     ])
       expect(await send(body)).toContain('is not among the files of the request');
-    const [existing, absent] = [
-      await send({ args, config: withFile(own) }),
-      await send({ args, config: withFile(`${own}x`) }),
-    ];
+    const existing = await send({ args, config: withFile(own) });
+    const absent = await send({ args, config: withFile(`${own}x`) });
     expect(absent.replaceAll(`${own}x`, own)).toBe(existing);
   });
 
@@ -486,7 +486,8 @@ describe('on a member', () => {
         return (await send({ args, config: sent(fileOf(guess)), base })).replaceAll(guess, 'GUESS');
       };
 
-      const [right, wrong] = [await answerTo('hunter2'), await answerTo('hunter3')];
+      const right = await answerTo('hunter2');
+      const wrong = await answerTo('hunter3');
 
       expect(right).toContain('"exit":0');
       expect(right).toBe(wrong);
@@ -531,7 +532,8 @@ checks: [{name: HighCpu, series: 'servers.*.cpu', above: 90}]`;
         return (await send({ args, config: { files } })).replaceAll(guess, 'GUESS');
       };
 
-      const [right, wrong] = [await answerTo('hunter2'), await answerTo('hunter3')];
+      const right = await answerTo('hunter2');
+      const wrong = await answerTo('hunter3');
 
       expect(right).toMatch(/"exit":[01]/);
       expect(right).toBe(wrong);

@@ -138,7 +138,8 @@ describe('a range that needs the log', () => {
   }
 
   async function replayed(folder: string, ...args: readonly string[]) {
-    const [stdout, stderr] = [new Captured(), new Captured()];
+    const stdout = new Captured();
+    const stderr = new Captured();
     let exit = -1;
     const command = replayCommand({ stdout, stderr, finish: (code) => (exit = code) });
     await command.exitOverride().parseAsync([folder, '-o', 'jsonl', ...args], { from: 'user' });

@@ -19,7 +19,8 @@ test.for([
   for (let i = 0; i < 100; i++) scenario.push({ alertname: 'Disk', round: String(i % 2) });
   const [name, ...args] = line.replace('DIR', await recorded(scenario)).split(' ');
   const run = async (isTTY: boolean) => {
-    const [stdout, stderr] = [new Captured(), new Captured({ isTTY })];
+    const stdout = new Captured();
+    const stderr = new Captured({ isTTY });
     const finish = (): void => undefined;
     const command = await COMMANDS[name].load({ stdout, stderr, finish }, finish);
     await command.exitOverride().parseAsync(args, { from: 'user' });
@@ -27,7 +28,8 @@ test.for([
   };
   slowClock();
 
-  const [piped, shown] = [await run(false), await run(true)];
+  const piped = await run(false);
+  const shown = await run(true);
 
   expect(shown.err).toMatch(/\r\[[#.<=>]{30}\] entry \d+/);
   expect(piped.err).not.toContain('\r');

@@ -156,7 +156,8 @@ const CODEC = { digest: nodeDigest, compressor: brotliCompressor };
 
 /** Packs a segment by series even if that makes it larger, as it does with the small segments of tests. */
 async function repackAnySize(file: Uint8Array): Promise<Repacked> {
-  const [decoded, { image }] = [decodeHeader(file, nodeDigest), await unpack(file, CODEC)];
+  const decoded = decodeHeader(file, nodeDigest);
+  const { image } = await unpack(file, CODEC);
   if (!decoded.ok) throw new Error(decoded.what);
   const { header } = decoded;
   const scan = await scanSegment(image, header, CODEC);

@@ -38,7 +38,8 @@ async function nodeThatIs(state: 'waiting' | 'working' | 'stuck') {
 }
 
 function ask(url: string, ...flags: readonly string[]) {
-  const [stdout, stderr] = [new Captured(), new Captured({ isTTY: true })];
+  const stdout = new Captured();
+  const stderr = new Captured({ isTTY: true });
   return { stdout, stderr, exit: askTool(['replay', '--url', url, ...flags], { stdout, stderr }) };
 }
 
@@ -94,11 +95,9 @@ test.for([
 });
 
 test('a client leaves a busy member for the next, and waits if all are busy', async () => {
-  const [busy, other, free] = [
-    await nodeThatIs('waiting'),
-    await nodeThatIs('waiting'),
-    await nodeThatIs('working'),
-  ];
+  const busy = await nodeThatIs('waiting');
+  const other = await nodeThatIs('waiting');
+  const free = await nodeThatIs('working');
   free.finish();
   slowClock(30_000);
 
@@ -150,7 +149,8 @@ test('the steps of a tool go only to a client that asks for them, and draw its b
 test('a client whose pager does not read for a minute keeps its connection', async () => {
   const harness = await openHarness();
   const piece = Buffer.from(`${JSON.stringify({ out: 'x'.repeat(1_000_000) })}\n`);
-  let [sent, isLeft] = [0, false];
+  let sent = 0;
+  let isLeft = false;
   harness.askHistory = (_query, gone) => {
     gone.addEventListener('abort', () => (isLeft = true));
     const pull = (controller): void => {

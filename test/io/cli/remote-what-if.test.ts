@@ -53,7 +53,8 @@ monitors: [{name: p, prometheus: {url: 'http://127.0.0.1:1', rule_files: ['./rul
 });
 
 test('a member reads no file of its own that a request names', async () => {
-  const [{ ask }, folder] = [await memberWith(), await temporaryFolder()];
+  const { ask } = await memberWith();
+  const folder = await temporaryFolder();
   const own = `${folder}/own.yml`;
   await writeFile(own, '{{ content_of_the_member');
   const withFile = (text: string, patterns = []) =>
@@ -104,7 +105,8 @@ test('an error about a definition of the API does not quote its secret, and othe
     (await ask({ args: ['what-if', `--set=receivers.api.webhook_configs[0].max_alerts=${value}`] }))
       .text;
 
-  const [valid, invalid] = [await withAlerts('1'), await withAlerts('many')];
+  const valid = await withAlerts('1');
+  const invalid = await withAlerts('many');
 
   expect(valid).toContain('webhook_configs[0].url: is not valid; the reason is not shown');
   expect(invalid).toContain('max_alerts: \\"many\\" is not a whole number');
@@ -151,7 +153,8 @@ test.for(['plan', 'what-if', 'tune', 'incidents', 'review', 'noise', 'explain'])
 );
 
 test('the client and the member refuse a request over the limit', async () => {
-  const [folder, harness] = [await temporaryFolder(), await openHarness()];
+  const folder = await temporaryFolder();
+  const harness = await openHarness();
   // JSON needs six bytes for each control character, and two for each quotation mark.
   for (const name of 'abcd') await writeFile(`${folder}/${name}.tmpl`, '\x01'.repeat(250_000));
   await writeFile(`${folder}/new.yml`, `${FILE}templates: ['*.tmpl']\n# ${'"'.repeat(1_500_000)}`);

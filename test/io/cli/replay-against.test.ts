@@ -29,7 +29,8 @@ const EVERYTHING = {
 } as const;
 
 async function compared(a: string, b: string, args: Partial<AgainstArgs> = {}) {
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   const code = await replayAgainst({ a, b, ...EVERYTHING, ...args }, { stdout, stderr });
   const lines = stdout.lines.map((line) =>
     line.replace(/ {2,}/g, ' | ').replaceAll('2026-01-05T', ''),
@@ -92,7 +93,8 @@ describe('the same decisions', () => {
   });
 
   test('a notification at the end of the range is paired with one beyond it', async () => {
-    const [a, b] = [evening(), evening(USUAL, '2026-01-05T00:00:07Z')];
+    const a = evening();
+    const b = evening(USUAL, '2026-01-05T00:00:07Z');
     const folders = [await recorded(a), await recorded(b, [2, 5])] as const;
 
     const first = await compared(...folders, { from: at('00:01:15'), to: at('00:02:00') });
@@ -112,7 +114,8 @@ describe('other decisions', () => {
     silenced.at('1:00').push({ alertname: 'Disk', host: 'a' }).at('2:00');
     const plain = new Scenario({ config: USUAL });
     plain.at('1:00').push({ alertname: 'Disk', host: 'a' }).at('2:00');
-    const [a, b] = [await recorded(plain), await recorded(silenced)];
+    const a = await recorded(plain);
+    const b = await recorded(silenced);
 
     const forth = await compared(a, b);
     const back = await compared(b, a);
@@ -149,7 +152,8 @@ describe('other decisions', () => {
 
   test('another group_wait: the notification comes later', async () => {
     const patient = config({ route: route({ wait: '90s', interval: '1m' }) });
-    const [a, b] = [await recorded(evening()), await recorded(evening(patient))];
+    const a = await recorded(evening());
+    const b = await recorded(evening(patient));
 
     const { code, lines } = await compared(a, b);
     const lenient = await compared(a, b, { toleranceMs: 120_000 });
@@ -167,7 +171,8 @@ describe('other decisions', () => {
   test('another repeat_interval: only the repeats that one side left out are listed, not all that follow', async () => {
     const every = (repeat: string): Config =>
       config({ checks: [check()], route: route({ wait: '10s', interval: '1m', repeat }) });
-    const [often, seldom] = [every('1h'), every('2h')];
+    const often = every('1h');
+    const seldom = every('2h');
     const night = (model: Config): Scenario =>
       new Scenario({ config: model }).reading('servers.a.cpu', 99).at('4:30:00');
 
@@ -213,7 +218,8 @@ describe('other decisions', () => {
   test('a log that ends early: notifications after its end are counted in a note', async () => {
     const short = new Scenario({ config: USUAL });
     short.at('1:00').push({ alertname: 'Disk', host: 'a' }).at('2:00');
-    const [a, b] = [await recorded(evening()), await recorded(short)];
+    const a = await recorded(evening());
+    const b = await recorded(short);
 
     const all = await compared(a, b);
     const shared = await compared(a, b, { to: at('00:01:10') });
@@ -236,7 +242,8 @@ describe('other decisions', () => {
       .at('1:00:00');
     const loud = new Scenario({ config: USUAL }).at('40:00').push({ alertname: 'Disk' });
     loud.at('59:00').push({ alertname: 'Load' }).at('1:00:00');
-    const [a, b] = [await recorded(quiet, [1]), await recorded(loud, [1])];
+    const a = await recorded(quiet, [1]);
+    const b = await recorded(loud, [1]);
 
     const { lines, verdict } = await compared(a, b, { from: at('00:30:00') });
 
@@ -409,7 +416,8 @@ describe('the clusters of the two logs', () => {
   );
 
   test('two unrelated clusters: refused, and compared only with --other-cluster', async () => {
-    const [a, b] = [await of('c1'), await of('c2')];
+    const a = await of('c1');
+    const b = await of('c2');
 
     const refused = await compared(a, b);
     const asked = await compared(a, b, { isOtherCluster: true });
@@ -441,7 +449,8 @@ describe('the formats', () => {
     silenced.silence('s1', ['alertname=Disk'], { until: '30:00' });
     silenced.at('1:00').push({ alertname: 'Disk' }).at('2:00');
     const plain = new Scenario({ config: USUAL }).at('1:00').push({ alertname: 'Disk' }).at('2:00');
-    const [a, b] = [await recorded(plain), await recorded(silenced)];
+    const a = await recorded(plain);
+    const b = await recorded(silenced);
     const out = async (format: 'json' | 'jsonl'): Promise<string> => {
       const stdout = new Captured();
       await replayAgainst({ a, b, ...EVERYTHING, format }, { stdout, stderr: new Captured() });

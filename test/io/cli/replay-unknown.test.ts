@@ -101,7 +101,8 @@ interface Line extends Readonly<Record<string, unknown>> {
 }
 
 async function replayed(folder: string, args: Partial<ReplayArgs> = {}) {
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   const all = { from: null, to: null, alert: null, format: 'jsonl', color: false } as const;
   const code = await replay({ directory: folder, ...all, ...args }, { stdout, stderr });
   const lines = stdout.lines.map((line) => JSON.parse(line) as Line);
@@ -323,7 +324,8 @@ describe('another hole', () => {
 
 describe('two logs, one of them cut', () => {
   const compared = async (a: string, b: string, args: Partial<AgainstArgs> = {}) => {
-    const [stdout, stderr] = [new Captured(), new Captured()];
+    const stdout = new Captured();
+    const stderr = new Captured();
     const usual = {
       from: null,
       to: null,

@@ -381,7 +381,8 @@ describe('the proof', () => {
   });
 
   test('detects a snapshot folder that belongs to another log', async () => {
-    const [here, there] = [await temporaryFolder(), await temporaryFolder()];
+    const here = await temporaryFolder();
+    const there = await temporaryFolder();
     await record(here, { batches: incident().log });
     const other = new Scenario({ config: config({ checks: [check()] }) });
     other.reading('servers.x.cpu', 91).at('3:00');
@@ -687,7 +688,8 @@ describe('output', () => {
     for (let i = 0; i < 200; i++) scenario.commit(...crossing(i));
     await record(folder, { batches: scenario.log });
     const run = async (isTTY: boolean, color: boolean) => {
-      const [stdout, stderr] = [new Captured({ isTTY }), new Captured({ isTTY })];
+      const stdout = new Captured({ isTTY });
+      const stderr = new Captured({ isTTY });
       await replay({ directory: folder, ...EVERYTHING, color }, { stdout, stderr });
       return { stdout: stdout.text, stderr: stderr.text };
     };

@@ -46,10 +46,8 @@ it("sends the incident's title and its id, for any address of a member", async (
 it('pages for an unknown id only with a summary, and tells the user in both cases', async () => {
   const harness = await nodeWith(missing('incident-unknown'));
 
-  const [without, withSummary] = [
-    await page(harness, '--incident', ID),
-    await page(harness, 'Help', '--incident', ID),
-  ];
+  const without = await page(harness, '--incident', ID);
+  const withSummary = await page(harness, 'Help', '--incident', ID);
 
   expect([without.code, withSummary.code]).toEqual([1, 0]);
   expect(without.talk).toContain('nobody was paged: no such incident');

@@ -78,7 +78,8 @@ describe('a read', () => {
   });
 
   it('takes a refusal as final', async () => {
-    const [a, b] = [await member(answers(403, 'no')), await member(answers(200, []))];
+    const a = await member(answers(403, 'no'));
+    const b = await member(answers(200, []));
     expect(await inProcess('silence', 'ls', '--url', `${a.url},${b.url}`)).toMatchObject({
       code: 1,
     });
@@ -88,7 +89,8 @@ describe('a read', () => {
   it.each([['silence', 'ls'], ['status'], ['members', 'list'], ['noise'], ['backup', '-']])(
     'names each member with its reason, and no password, if all fail: %s',
     async (...args) => {
-      const [a, b] = [await stopped(), (await member(answers(503, 'no leader'))).url];
+      const a = await stopped();
+      const b = (await member(answers(503, 'no leader'))).url;
       const urls = `${a},${b}`.replaceAll('//', '//ana:hunter2@');
       const { code, stderr } = await inProcess(...args, '--url', urls);
       expect(code).toBe(4);
@@ -116,7 +118,8 @@ describe('a change', () => {
     ['sends the code not-applied', answers(503, { detail: 'busy', code: 'not-applied' }), false],
     ['sends parts without that code', answers(503, { detail: 'not accepted in time' }), true],
   ])('goes to no second member if the first gets it and %s', async (_, listener, isUnknown) => {
-    const [a, b] = [await member(listener), await member(answers(200, {}))];
+    const a = await member(listener);
+    const b = await member(answers(200, {}));
     const { code, stderr } = await inProcess(...SILENCE, ...SHORT, '--url', `${a.url},${b.url}`);
     expect([code, a.requests, b.requests]).toEqual([4, ['POST /api/v2/silences'], []]);
     expect(stderr.includes('the outcome is unknown')).toBe(isUnknown);
@@ -128,7 +131,8 @@ describe('a change', () => {
   });
 
   it('stays with the member that answered the first request of the command', async () => {
-    const [a, b] = [await member(resets), await member(answers(200, {}))];
+    const a = await member(resets);
+    const b = await member(answers(200, {}));
     await inProcess('members', 'remove', 'n3', '--url', `${a.url},${b.url}`);
     expect(a.requests).toEqual(['GET /tocsin/v1/status']);
     expect(b.requests.at(-1)).toBe('DELETE /tocsin/v1/members/n3');
@@ -143,7 +147,8 @@ describe('a change', () => {
 
 describe('a stream', () => {
   it('comes from the next member if the first is silent for --timeout', async () => {
-    const [a, b] = [await member(hangs), await member(prints)];
+    const a = await member(hangs);
+    const b = await member(prints);
     expect(await inProcess('replay', ...SHORT, '--url', `${a.url},${b.url}`)).toEqual({
       code: 0,
       stdout: 'all\n',
@@ -152,7 +157,8 @@ describe('a stream', () => {
   });
 
   it('comes from a member that is not ready only if no member is ready', async () => {
-    const [a, b] = [await member(prints, answers(503, 'no leader')), await member(prints)];
+    const a = await member(prints, answers(503, 'no leader'));
+    const b = await member(prints);
     await inProcess('replay', '--url', `${a.url},${b.url}`);
     expect(a.requests).toEqual([]);
     b.stop();
@@ -168,7 +174,8 @@ describe('a stream', () => {
   });
 
   it('into a file begins again with the next member', async () => {
-    const [a, b] = [await member(answers(200, 'part')), await member(answers(200, 'part'))];
+    const a = await member(answers(200, 'part'));
+    const b = await member(answers(200, 'part'));
     const folder = await temporaryFolder();
     const { code } = await inProcess('backup', `${folder}/file`, '--url', `${a.url},${b.url}`);
     expect([code, b.requests, await readdir(folder)]).toEqual([4, ['GET /tocsin/v1/backup'], []]);

@@ -29,7 +29,8 @@ function rootsOf({ log }: Scenario): readonly string[] {
 const show = (...args: readonly string[]) => snapshot('show', ...args);
 
 async function snapshot(...args: readonly string[]) {
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   let exit = -1;
   const command = snapshotCommand({ stdout, stderr, finish: (code) => (exit = code) });
   await command.exitOverride().parseAsync(args, { from: 'user' });

@@ -8,7 +8,8 @@ import { Captured, record, temporaryFolder } from './recording.ts';
 
 let folder = '';
 /** Where a snapshot is, and an entry without one that has the same alerts. */
-let [stored, folded] = [0, 0];
+let stored = 0;
+let folded = 0;
 
 beforeEach(async () => {
   const scenario = new Scenario({
@@ -28,7 +29,8 @@ beforeEach(async () => {
 });
 
 async function snapshot(...args: readonly string[]) {
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   let exit = -1;
   const command = snapshotCommand({ stdout, stderr, finish: (code) => (exit = code) });
   const all = [command, ...command.commands];

@@ -68,7 +68,8 @@ const answering =
   };
 
 async function asked(url: string, args: Partial<StatusFlags> = {}) {
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   const code = await status(
     { url: parseUrl(url), timeout: 60_000, output: 'table', ...args },
     { stdout, stderr },

@@ -76,7 +76,8 @@ describe('a time that looks ahead', () => {
 
   test('a weekday as the end follows the start, and notes give both dates', () => {
     setNow('2026-10-24T10:00Z');
-    const [start, end] = [timeParser('start')('friday 18:00'), timeParser('end')('monday 08:00')];
+    const start = timeParser('start')('friday 18:00');
+    const end = timeParser('end')('monday 08:00');
     expect(periodOf({ start, end, tz: BERLIN }).notes).toEqual([
       'note: --start friday 18:00 is read as 2026-10-30T17:00:00.000Z',
       'note: --end monday 08:00 is read as 2026-11-02T07:00:00.000Z',

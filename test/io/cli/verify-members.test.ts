@@ -30,7 +30,8 @@ async function cluster(...sketches: readonly Sketch[]) {
   const members: { name: string; nodeId: string; httpAddress: string }[] = [];
   const stops: (() => void)[] = [];
   for (const { batches = LOG, appliedIndex = batches.length, prunedTo, ...sketch } of sketches) {
-    const [directory, name] = [await temporaryFolder(), `n${members.length + 1}`];
+    const directory = await temporaryFolder();
+    const name = `n${members.length + 1}`;
     const log = await record(directory, { batches, segmentBytesMax: 1_000, ...sketch });
     if (prunedTo !== undefined) await log.prune(prunedTo);
     const { clusterId = 'c' } = sketch;

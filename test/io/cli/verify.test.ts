@@ -19,7 +19,8 @@ function busyScenario(last = 'end'): Scenario {
 const SMALL = { segmentBytesMax: 1_000 };
 
 async function run(...args: readonly string[]) {
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   let exit = -1;
   const command = verifyCommand({ stdout, stderr, finish: (code) => (exit = code) });
   await command.exitOverride().parseAsync(args, { from: 'user' });
@@ -31,7 +32,8 @@ async function folders(count: number): Promise<readonly string[]> {
 }
 
 async function replayed(directory: string) {
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   const args = { from: null, to: null, alert: null, format: 'table', color: false } as const;
   const code = await replay({ directory, ...args }, { stdout, stderr });
   return { code, lines: stdout.lines, talk: stderr.text };
@@ -144,7 +146,8 @@ describe('several directories as one', () => {
     const [a = '', b = ''] = await folders(2);
     await record(a, { batches: busyScenario().log, snapshotsAt: [4] });
     await record(b, { batches: busyScenario().log, snapshotsAt: [8] });
-    const [stdout, stderr] = [new Captured(), new Captured()];
+    const stdout = new Captured();
+    const stderr = new Captured();
     let exit = -1;
     const command = snapshotCommand({ stdout, stderr, finish: (code) => (exit = code) });
     await command.exitOverride().parseAsync(['ls', `${a},${b}`], { from: 'user' });

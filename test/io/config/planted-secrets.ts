@@ -49,7 +49,8 @@ export type Tree = Record<string, unknown>;
 
 /** What a map needs beside the planted key, by the key of the map. The first form that is valid counts. */
 function companions(mock: string): Readonly<Record<string, readonly Tree[]>> {
-  const [api_url, text] = [mock, 'plain'];
+  const api_url = mock;
+  const text = 'plain';
   const twilio = { api_url, account_sid: `AC${'0'.repeat(32)}`, from: 'me', to: '+15550100' };
   const sigv4 = { region: 'eu-west-1', access_key: text, secret_key: text };
   const login = { authorization: { credentials: text } };

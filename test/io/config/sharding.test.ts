@@ -83,7 +83,8 @@ checks:
   - {name: Kept, series: 'servers.*.cpu', above: 95}
   - {name: RulesFailing, series: prom.failing_rules, above: 0, for: 5m}`;
     const keep = 'keep_checks: [Kept]\n';
-    const [notifier, shard] = [partOf(shared, keep), partOf(shared, SHARD + keep)];
+    const notifier = partOf(shared, keep);
+    const shard = partOf(shared, SHARD + keep);
     expect(notifier).toEqual(configOf(shared.replace(/.*name: Cpu.*\n/, '')));
     expect(checkNames(shard)).toEqual(['Cpu']);
     expect(shard).toMatchObject({

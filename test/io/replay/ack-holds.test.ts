@@ -117,7 +117,8 @@ test('a what-if with an ack_timeout of the policy pages again for the acknowledg
 });
 
 test('a redacted export that begins during the hold names nobody, and holds the same alerts', async () => {
-  const [own, out] = [await recorded(), path.join(await temporaryFolder(), 'export')];
+  const own = await recorded();
+  const out = path.join(await temporaryFolder(), 'export');
   const from = ['--from', '2026-01-05T00:05:00Z'];
   expect((await ask(exportCommand, own, ...from, '--redact', '--out', out)).code).toBe(0);
   const replay = async (folder: string) =>

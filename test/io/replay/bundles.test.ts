@@ -126,10 +126,8 @@ test.each([
 test.each(['00:00:00', '00:00:30', '00:01:30'])(
   'a redacted export from %s has the same bundle',
   async (time) => {
-    const [own, out] = [
-      await recorded(incident().at('6:00')),
-      path.join(await temporaryFolder(), 'export'),
-    ];
+    const own = await recorded(incident().at('6:00'));
+    const out = path.join(await temporaryFolder(), 'export');
     const { code, talk } = await ask(
       exportCommand,
       own,

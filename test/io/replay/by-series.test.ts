@@ -171,10 +171,8 @@ describe('a damaged block', () => {
   it('is named once by verify and by a replay, and no entry counts as missing', async () => {
     const { damage, folder } = await withDamagedBlock();
 
-    const [verified, replayed] = [
-      await ask(verifyCommand, folder),
-      await ask(replayCommand, folder, '--prove'),
-    ];
+    const verified = await ask(verifyCommand, folder);
+    const replayed = await ask(replayCommand, folder, '--prove');
 
     for (const { code, talk, text } of [verified, replayed]) {
       expect(code).toBe(5);
@@ -184,8 +182,10 @@ describe('a damaged block', () => {
   });
 
   it('does not disturb a query about a series of another block', async () => {
-    const [{ folder }, intact] = [await withDamagedBlock(), await plain()];
-    const [recording, original] = [await opened(folder), await opened(intact)];
+    const { folder } = await withDamagedBlock();
+    const intact = await plain();
+    const recording = await opened(folder);
+    const original = await opened(intact);
 
     expect(await logOf(folder, 'servers.h5.cpu')).toEqual(await logOf(intact, 'servers.h5.cpu'));
     expect(await plotOf(recording, 'servers.h5.cpu')).toEqual(
@@ -236,7 +236,8 @@ describe('a damaged block', () => {
   });
 
   it('costs nothing if the directory of another member is given too', async () => {
-    const [{ folder }, intact] = [await withDamagedBlock(), await plain()];
+    const { folder } = await withDamagedBlock();
+    const intact = await plain();
 
     const found = await logOf(`${folder},${intact}`, 'servers.h290.cpu');
 
@@ -246,16 +247,12 @@ describe('a damaged block', () => {
 });
 
 it('a copy of the older log keeps a segment by series as it is, and refuses a damaged block', async () => {
-  const [target, [from = 0, next = 0]] = [
-    await temporaryFolder(),
-    (await opened(await plain())).segments.slice(1),
-  ];
+  const target = await temporaryFolder();
+  const [from = 0, next = 0] = (await opened(await plain())).segments.slice(1);
   const name = `0000000002-${String(from).padStart(16, '0')}.logz`;
   const store = async (folder: string): Promise<Buffer> => {
-    const [file, bytes] = [
-      path.join(target, 'arrived'),
-      await readFile(path.join(folder, 'log', name)),
-    ];
+    const file = path.join(target, 'arrived');
+    const bytes = await readFile(path.join(folder, 'log', name));
     await writeFile(file, bytes);
     await storeSegment({ file, from, to: next - 1, sequence: null, chainsAt: [] }, () => undefined);
     return bytes;

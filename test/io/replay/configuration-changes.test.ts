@@ -127,7 +127,8 @@ describe('a reload of the same text', () => {
   }
 
   async function reported(directory: string): Promise<string> {
-    const [stdout, stderr] = [new Captured(), new Captured()];
+    const stdout = new Captured();
+    const stderr = new Captured();
     await report({ directory, range: { from: null, to: null }, output: 'md' }, { stdout, stderr });
     return stdout.text.replaceAll('\\', '');
   }

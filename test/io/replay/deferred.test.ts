@@ -40,7 +40,8 @@ function storm(): Scenario {
 describe('a redacted export', () => {
   test('follows a reload that changes only a limit', async () => {
     const out = path.join(await temporaryFolder(), 'incident');
-    const [stdout, stderr] = [new Captured(), new Captured()];
+    const stdout = new Captured();
+    const stderr = new Captured();
     const range = { from: null, to: null };
     const args = { directory: await recorded(storm()), range, out, keptLabels: [] };
     expect(await exportTo(args, { stdout, stderr })).toBe(0);
@@ -62,7 +63,8 @@ describe('a redacted export', () => {
       actor: { kind: 'user', name: secret },
     });
     const out = path.join(await temporaryFolder(), 'incident');
-    const [stdout, stderr] = [new Captured(), new Captured()];
+    const stdout = new Captured();
+    const stderr = new Captured();
     const range = { from: null, to: null };
     const args = { directory: await recorded(scenario), range, out, keptLabels: [] };
     expect(await exportTo(args, { stdout, stderr })).toBe(0);
@@ -82,7 +84,8 @@ async function reported(
   output: 'md' | 'json',
   clock?: string,
 ): Promise<string> {
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   const at = Date.parse(`2026-01-05T00:${clock ?? ''}Z`);
   const range = { from: clock === undefined ? null : ({ kind: 'time', at } as const), to: null };
   await report({ directory: await recorded(scenario), range, output }, { stdout, stderr });

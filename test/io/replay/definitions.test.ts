@@ -53,7 +53,9 @@ const BACKUP = {
 let scenario: Scenario;
 let folder = '';
 /** Entries: before and after the threshold was changed, and a snapshot between them. */
-let [created, snapshot, changed] = [0, 0, 0];
+let created = 0;
+let snapshot = 0;
+let changed = 0;
 
 function save(kind: DefinitionKind, name: string, value: object, expected = 0): number {
   const { command: applied, index } = configOf(scenario.state);

@@ -43,20 +43,23 @@ async function exported(
   keptLabels: readonly string[] | null = null,
 ) {
   const out = path.join(await temporaryFolder(), 'incident');
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   const code = await exportTo({ directory, range, out, keptLabels }, { stdout, stderr });
   return { out, code, talk: stderr.text };
 }
 
 async function replayed(directory: string, range: Partial<typeof RANGE> = {}) {
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   const args = { ...EVERYTHING, ...range, alert: null, format: 'jsonl', color: false } as const;
   const code = await replay({ directory, ...args }, { stdout, stderr });
   return { code, events: stdout.lines.slice(0, -1), talk: stderr.text };
 }
 
 async function reported(directory: string, range: Partial<typeof RANGE> = {}): Promise<string> {
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   await report({ directory, range: { ...EVERYTHING, ...range } }, { stdout, stderr });
   return stdout.text;
 }
@@ -84,7 +87,8 @@ describe('tocsin export', () => {
       [snapshotCommand, 'ls', out],
       [verifyCommand, out],
     ] as const) {
-      const [stdout, stderr] = [new Captured(), new Captured()];
+      const stdout = new Captured();
+      const stderr = new Captured();
       await commandOf({ stdout, stderr, finish: () => undefined }).parseAsync(args, {
         from: 'user',
       });
@@ -99,7 +103,8 @@ describe('tocsin export', () => {
   it('is one record with the node, by the hash chain', async () => {
     const node = await stored();
     const { out } = await exported(node);
-    const [stdout, stderr] = [new Captured(), new Captured()];
+    const stdout = new Captured();
+    const stderr = new Captured();
     let exit = -1;
     const command = verifyCommand({ stdout, stderr, finish: (code) => (exit = code) });
     await command.exitOverride().parseAsync([node, out], { from: 'user' });
@@ -108,7 +113,8 @@ describe('tocsin export', () => {
   });
 
   it('writes nothing where entries are missing, and all where another member has them', async () => {
-    const [damaged, whole] = [await stored({ segmentBytesMax: 20_000 }), await stored()];
+    const damaged = await stored({ segmentBytesMax: 20_000 });
+    const whole = await stored();
     for (let segment = 2; segment < 5; segment++)
       await flipByte(path.join(damaged, 'log'), segment);
     const failed = await exported(damaged, EVERYTHING);
@@ -121,9 +127,11 @@ describe('tocsin export', () => {
   });
 
   it('fills a new volume, and keeps its lost+found', async () => {
-    const [directory, out] = [await stored(), await temporaryFolder()];
+    const directory = await stored();
+    const out = await temporaryFolder();
     await mkdir(path.join(out, 'lost+found'));
-    const [stdout, stderr] = [new Captured(), new Captured()];
+    const stdout = new Captured();
+    const stderr = new Captured();
     const args = { directory, range: RANGE, out, keptLabels: null };
     expect(await exportTo(args, { stdout, stderr })).toBe(0);
     expect(await readdir(out)).toEqual(expect.arrayContaining(['export.json', 'lost+found']));
@@ -131,7 +139,8 @@ describe('tocsin export', () => {
 
   it('does not touch a folder that holds something', async () => {
     const node = await stored();
-    const [stdout, stderr] = [new Captured(), new Captured()];
+    const stdout = new Captured();
+    const stderr = new Captured();
     const code = await exportTo(
       { directory: node, range: RANGE, out: node, keptLabels: null },
       { stdout, stderr },
@@ -147,7 +156,8 @@ describe('tocsin export --redact', () => {
     const { code, out, talk } = await exported(node, RANGE, ['alertname']);
     expect(talk).toContain('with the state before them');
     expect(code).toBe(0);
-    const [was, is] = [await replayed(node, RANGE), await replayed(out)];
+    const was = await replayed(node, RANGE);
+    const is = await replayed(out);
     expect(is.code).toBe(0);
     expect(is.talk).toContain('labels, names and texts are replaced');
     expect(is.talk).toContain('1 of 1 root hashes match');
@@ -195,7 +205,8 @@ describe('tocsin export --redact', () => {
       expect(readConfig(file.command.source, { file: 'x' })).toMatchObject({ ok: true });
     }
     await opened.recording.close();
-    const [was, is] = [await reported(node), await reported(out)];
+    const was = await reported(node);
+    const is = await reported(out);
     const figures = (text: string) => /<dl.*<\/dl>/.exec(text)?.[0];
     expect(figures(is)).toBe(figures(was));
   });
@@ -241,7 +252,8 @@ monitors:
       scenario.push({ alertname: 'Probe', instance, api_key: SECRET });
     scenario.at('2:00').readings({ 'servers.web1.cpu': 95, 'servers.web2.cpu': 85 });
     scenario.at('4:00').reading('servers.web1.cpu', 96);
-    const [node, out] = [await temporaryFolder(), path.join(await temporaryFolder(), 'out')];
+    const node = await temporaryFolder();
+    const out = path.join(await temporaryFolder(), 'out');
     await record(node, { batches: scenario.log });
     const done = await ask(exportCommand, node, '--from', from, '--out', out);
     expect(done).toMatchObject({ code: 0, talk: expect.stringContaining('--with-secrets keeps') });
@@ -263,10 +275,8 @@ monitors:
     'from %s has the names, and no planted secret',
     async (from) => {
       const { node, out } = await exportedFrom(from);
-      const [original, text] = [
-        (await everythingIn(node)).join(),
-        (await everythingIn(out)).join(),
-      ];
+      const original = (await everythingIn(node)).join();
+      const text = (await everythingIn(out)).join();
       for (const mark of [SECRET, HASH_MARK]) {
         expect(original).toContain(mark);
         expect(text).not.toContain(mark);
@@ -301,10 +311,8 @@ monitors:
       ['--config', lower],
     ]) {
       const asked = [...change, '--alert', 'HighCpu', ...range];
-      const [is, was] = [
-        await ask(whatIfCommand, out, ...asked),
-        await ask(whatIfCommand, node, ...asked),
-      ];
+      const is = await ask(whatIfCommand, out, ...asked);
+      const was = await ask(whatIfCommand, node, ...asked);
       expect(differencesIn(is.text)).not.toEqual([]);
       expect(differencesIn(is.text)).toEqual(differencesIn(was.text));
     }

@@ -256,7 +256,8 @@ describe('a what-if', () => {
 });
 
 test('a report has the time that an alert was pending before its range, and the values of its inputs', async () => {
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   const range = { from: { kind: 'time', at: Date.parse(at('01:05')) }, to: null } as const;
 
   await report({ directory: await recorded(SCENARIO), range, output: 'md' }, { stdout, stderr });
@@ -346,7 +347,8 @@ describe('a redacted export', () => {
   /** The events of the export, and all that its log and its states hold. */
   async function redacted(from: string | null, keptLabels: readonly string[]) {
     const out = path.join(await temporaryFolder(), 'incident');
-    const [stdout, stderr] = [new Captured(), new Captured()];
+    const stdout = new Captured();
+    const stderr = new Captured();
     const range = {
       from: from === null ? null : ({ kind: 'time', at: Date.parse(at(from)) } as const),
       to: null,

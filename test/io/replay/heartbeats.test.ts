@@ -154,7 +154,8 @@ tests:
     expect:
       pages: [{to: team, at: 2m10s, firing: [mirror]}]
 `;
-  const [good, bad] = [path.join(own, 'good.yml'), path.join(own, 'bad.yml')];
+  const good = path.join(own, 'good.yml');
+  const bad = path.join(own, 'bad.yml');
   await writeFile(good, tests);
   await writeFile(bad, tests.replace('heartbeat: mirror', 'heartbeat: miror'));
   const passed = await ask(testCommand, path.join(own, 'all.yml'), good);

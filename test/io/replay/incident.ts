@@ -99,7 +99,8 @@ export async function ask(
   readonly text: string;
   readonly talk: string;
 }> {
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   let code = -1;
   const io = { stdout, stderr, finish: (given: number) => void (code = given) };
   const command = commandOf(io);

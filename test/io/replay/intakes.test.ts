@@ -76,7 +76,8 @@ describe('the history', () => {
   });
 
   test('calls no alert resolved that was closed, has expired, or has ended with its intake', async () => {
-    const [fan, load] = [await story('fan'), await story('load')];
+    const fan = await story('fan');
+    const load = await story('load');
     expect(fan).toMatch(/, closed 05:00[^]*that it was closed · all alerts ended/);
     expect(load).toMatch(/, expired 26:00[^]*that it expired · all alerts ended/);
     expect(fan + load).not.toMatch(/resol/);
@@ -93,10 +94,8 @@ describe('the history', () => {
 
   test('replay, --against and what-ifs say that such an alert has ended', async () => {
     const closed = site().sends('trigger', 'fan').at('1:00').closesByHand('fan').at('9:00');
-    const [data, empty] = [
-      await recorded(closed),
-      await recorded(site().at('9:00').sends('close', 'x')),
-    ];
+    const data = await recorded(closed);
+    const empty = await recorded(site().at('9:00').sends('close', 'x'));
     const timeline = await ask(replayCommand, data, '--what', 'notify');
     const whatIf = await ask(whatIfCommand, data, '--without', 'intake:zabbix');
     const against = await ask(replayCommand, data, '--against', empty);
@@ -137,12 +136,10 @@ describe('the history', () => {
 
   test("names alerts by their summaries, and a sender's text stays text", async () => {
     const texts = async (...args: Parameters<typeof ask>) => (await ask(...args)).text;
-    const [markdown, html, table, fan] = [
-      await texts(reportCommand, folder, '-o', 'md'),
-      await texts(reportCommand, folder, '-o', 'html'),
-      await texts(explainCommand, folder, 'zabbix'),
-      await texts(explainCommand, folder, 'intake_id=private-fan'),
-    ];
+    const markdown = await texts(reportCommand, folder, '-o', 'md');
+    const html = await texts(reportCommand, folder, '-o', 'html');
+    const table = await texts(explainCommand, folder, 'zabbix');
+    const fan = await texts(explainCommand, folder, 'intake_id=private-fan');
     expect(markdown).toContain('| chat | private disk is full (zabbix, critical) |');
     expect(markdown).toContain('{{ 1 }} \\<script\\> \\|');
     expect(html).toContain('{{ 1 }} &');
@@ -191,7 +188,8 @@ test('a report tells equal summaries apart by their hosts', async () => {
 });
 
 test('verify proves a log with intakes, and --against names the alert that only one log has', async () => {
-  const [a, b] = [site().sends('trigger', 'disk'), site().sends('trigger', 'disk')];
+  const a = site().sends('trigger', 'disk');
+  const b = site().sends('trigger', 'disk');
   a.at('1:00').sends('trigger', 'fan');
   for (const scenario of [a, b]) scenario.at('10:00').sends('close', 'unknown');
   const data = await recorded(a, [a.log.length - 1]);

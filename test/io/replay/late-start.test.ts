@@ -55,7 +55,9 @@ afterAll(() => rmSync(shared, { recursive: true }));
 async function writeLogs() {
   const { cutBefore, scenario, snapshot } = history();
   const beside = (name: string): string => path.join(shared, name);
-  const [whole, cut, exported] = [beside('whole'), beside('cut'), beside('export')];
+  const whole = beside('whole');
+  const cut = beside('cut');
+  const exported = beside('export');
   await rename(await recorded(scenario), whole);
   await rename(await recorded(scenario, [snapshot], cutBefore), cut);
   await ask(
@@ -112,7 +114,8 @@ test('explain and the report suggest another member for the entries that the log
 
 test('bisect and config give what the whole log gives', async () => {
   const { whole, cut, exported } = await logs();
-  const [a, b] = [path.join(whole, '../a.yml'), path.join(whole, '../b.yml')];
+  const a = path.join(whole, '../a.yml');
+  const b = path.join(whole, '../b.yml');
   await writeFile(a, FILE);
   await writeFile(b, FILE.replace('team="web"', 'team="db"').replace('1h', '2h'));
 
@@ -209,11 +212,9 @@ test('--alert shows a recorded notification whose alerts are gone, and says that
   const shown = (alert: string): ReturnType<typeof ask> =>
     ask(replayCommand, folder, '--alert', alert, '--what', 'notify');
 
-  const [named, open, other] = [
-    await shown('HighCpu'),
-    await shown('team=web'),
-    await shown('Disk'),
-  ];
+  const named = await shown('HighCpu');
+  const open = await shown('team=web');
+  const other = await shown('Disk');
 
   expect(named.lines.filter((line) => line.includes('| notify |'))).toHaveLength(2);
   expect(named.talk).not.toMatch(/may be about it|no matching alert/);

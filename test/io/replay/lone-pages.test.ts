@@ -163,7 +163,8 @@ describe.each(['log', 'journal'])('from the %s', (source) => {
 });
 
 it('a journal that has no space for all events keeps the pages', async () => {
-  const [folder, { log }] = [await temporaryFolder(), recordedTwice()];
+  const folder = await temporaryFolder();
+  const { log } = recordedTwice();
   await writeJournal(folder, log, { dayBytesMax: 1 });
   const { files } = await listJournal([folder]);
   const thin = files.filter(({ detail }) => detail === 'pages');

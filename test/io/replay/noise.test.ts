@@ -40,7 +40,8 @@ async function week(): Promise<string> {
 }
 
 async function noise(folder: string, ...args: readonly string[]) {
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   let exit = -1;
   const command = noiseCommand({ stdout, stderr, finish: (code) => (exit = code) });
   command.exitOverride().configureOutput({ writeErr: () => undefined });

@@ -29,7 +29,8 @@ export function nullWhatIf(
   integrationTypes: ReadonlySet<string>,
 ): NullResult {
   const differences: string[] = [];
-  let [decisions, rootsCompared] = [0, 0];
+  let decisions = 0;
+  let rootsCompared = 0;
   const fold = new Fold();
   const second = new SecondFold(
     { index: 0, at: 0, state: INITIAL_STATE },

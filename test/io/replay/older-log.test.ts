@@ -46,14 +46,16 @@ const youngMember = copiesOf(async (folder) => {
 
 /** Returns a member with the whole log, and a member whose own log begins at entry 301 and who has these copies. */
 async function members(...copies: readonly (readonly [from: number, to: number])[]) {
-  const [old, young] = [await oldMember(), await youngMember()];
+  const old = await oldMember();
+  const young = await youngMember();
   const copy = (name: string) => path.join(young, OLDER_LOG_FOLDER, name);
   for (const [from, to] of copies) await exportInto(copy(`${from}-${to}`), old, from, to);
   return { old, young, copy };
 }
 
 async function replayed(directory: string, from: number | null = null) {
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   const range = { from: from === null ? null : index(from), to: null };
   const args = { ...range, alert: null, format: 'jsonl', color: false } as const;
   const code = await replay({ directory, ...args }, { stdout, stderr });
@@ -102,7 +104,8 @@ describe('copies of the older log', () => {
 
   it('can be loaded by segment, and are no part of the own log', async () => {
     const { young } = await members([101, 250], [251, 320]);
-    const [joined, own] = [await opened(young), await opened(young, openOwnRecording)];
+    const joined = await opened(young);
+    const own = await opened(young, openOwnRecording);
     expect([joined.segments, own.segments]).toEqual([[101, 251, 301], [301]]);
     const indexes: number[] = [];
     (await joined.load({ from: 251, to: 300 }))?.((entry) => indexes.push(entry.index));

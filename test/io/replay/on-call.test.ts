@@ -102,7 +102,8 @@ async function fileWith(text: string, name = 'tocsin.yml'): Promise<string> {
   return file;
 }
 
-const [NIGHT, STORM] = [night(), storm()];
+const NIGHT = night();
+const STORM = storm();
 
 describe('the record', () => {
   test('has each step, who was reached and who acknowledged', async () => {
@@ -419,7 +420,8 @@ describe('a what-if', () => {
 test.each(['00:01:00', '00:03:00', '00:16:00'])(
   'a redacted export from %s names nobody, and has the same decisions',
   async (clock) => {
-    const [own, out] = [await recorded(STORM), path.join(await temporaryFolder(), 'export')];
+    const own = await recorded(STORM);
+    const out = path.join(await temporaryFolder(), 'export');
     const from = ['--from', `2026-01-05T${clock}Z`];
     const made = await ask(exportCommand, own, ...from, '--redact', '--out', out);
     expect(made.talk).not.toContain('error');
@@ -431,7 +433,8 @@ test.each(['00:01:00', '00:03:00', '00:16:00'])(
         all: moments.map((each) => `${each.what} ${'reason' in each ? String(each.reason) : ''}`),
       };
     };
-    const [before, after] = [await events(own, ...from), await events(out, ...from)];
+    const before = await events(own, ...from);
+    const after = await events(out, ...from);
     expect(after.all.toSorted()).toEqual(before.all.toSorted());
     const secret =
       /anabel|benedict|cyrus|frontline|operations|chatroom|mailbox|classified|Disk|Load/;
@@ -495,7 +498,8 @@ describe('a chain of rotations, and overrides with several people or nobody', ()
   });
 
   test.each(['00:01:00', '00:06:00'])('survive a redacted export from %s', async (clock) => {
-    const [own, out] = [await recorded(overridden()), path.join(await temporaryFolder(), 'export')];
+    const own = await recorded(overridden());
+    const out = path.join(await temporaryFolder(), 'export');
     const from = ['--from', `2026-01-05T${clock}Z`];
     expect((await ask(exportCommand, own, ...from, '--redact', '--out', out)).code).toBe(0);
     const opened = await openRecording(out);
@@ -542,7 +546,8 @@ describe('the notice of changed shifts', () => {
   });
 
   test.each(['00:01:30', '00:04:00'])('survives a redacted export from %s', async (clock) => {
-    const [own, out] = [await recorded(edited()), path.join(await temporaryFolder(), 'export')];
+    const own = await recorded(edited());
+    const out = path.join(await temporaryFolder(), 'export');
     const from = `2026-01-05T${clock}Z`;
     expect((await ask(exportCommand, own, '--from', from, '--redact', '--out', out)).code).toBe(0);
     const opened = await openRecording(out);
@@ -601,7 +606,8 @@ describe('a request for the next step, and a page by hand', () => {
   });
 
   test.each(['00:02:00', '00:05:00'])('survive a redacted export from %s', async (clock) => {
-    const [own, out] = [await recorded(byHand()), path.join(await temporaryFolder(), 'export')];
+    const own = await recorded(byHand());
+    const out = path.join(await temporaryFolder(), 'export');
     const from = ['--from', `2026-01-05T${clock}Z`];
     expect((await ask(exportCommand, own, ...from, '--redact', '--out', out)).code).toBe(0);
     const replay = async (folder: string) =>

@@ -50,7 +50,8 @@ describe.each(['nearest', { earlierWithinMs: 5 }] as const)('preferring %j', (pr
 });
 
 test('a constant delay leaves nothing single only if the earlier neighbour is preferred', () => {
-  const [as, bs] = [at(0, 20), at(19, 39)];
+  const as = at(0, 20);
+  const bs = at(19, 39);
   expect(paired(as, bs, { prefer: { earlierWithinMs: 30 } })).toEqual(['0=19', '20=39']);
   expect(paired(as, bs, { prefer: 'nearest' })).toEqual(['0=', '20=19', '=39']);
 });

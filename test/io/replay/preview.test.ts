@@ -353,7 +353,8 @@ describe('a preview', () => {
     const scenario = scenarioWith();
     for (let i = 0; i < 200; i++)
       scenario.wait('1m').reading('servers.a.cpu', i % 2 === 0 ? 95 : 5);
-    const [folder, previewer] = [await written(scenario), new Previewer()];
+    const folder = await written(scenario);
+    const previewer = new Previewer();
     for (const allowed of [1, 50]) {
       let calls = 0;
       const elapsedMs = (): number => {

@@ -86,7 +86,8 @@ test('quick work shows no bar, and long work without steps shows its time', asyn
 
 test('the bar fits a narrow terminal, and overwrites no output', async () => {
   const screen = Object.assign(openScreen(), { columns: 36 });
-  const [bar, out] = [barOn(screen), new Output(screen)];
+  const bar = barOn(screen);
+  const out = new Output(screen);
 
   for (const text of ['half a ', 'row\n', 'last row\n']) {
     vi.advanceTimersByTime(2_000);
@@ -99,7 +100,8 @@ test('the bar fits a narrow terminal, and overwrites no output', async () => {
 });
 
 test('a long run of events has checkpoints, and is read no further than its reader', async () => {
-  let [made, checkpoints] = [0, 0];
+  let made = 0;
+  let checkpoints = 0;
   function* events() {
     while (made < 2_345) yield ++made;
   }

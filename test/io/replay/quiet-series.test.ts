@@ -37,7 +37,8 @@ function randomCheck(random: SeededRandom, position: number): string {
   const metric = (random.next() < 0.85 ? METRICS[position] : undefined) ?? pick(random, 'm0', 'm1');
   const name = metric === 'counter' ? 'rate' : pick(random, 'avg', 'avg', 'min', 'max', 'median');
   const window = pick(random, '2m', '5m', '10m');
-  const [single, named] = [`series: '*.${metric}'`, `series: {x: '<host>.${metric}'}`];
+  const single = `series: '*.${metric}'`;
+  const named = `series: {x: '<host>.${metric}'}`;
   const windowed = `${single}, value: '${name}(series, ${window})'`;
   const threshold = pick(random, 'above: 60', 'above: 90', 'above: 90, recover: 26', 'above: 150');
   const wait = pick(random, '0s', '1m', '150s', '2 of 3');
@@ -94,7 +95,8 @@ async function written({ log }: Scenario, snapshotsAt: readonly number[]): Promi
 async function randomCase(random: SeededRandom): Promise<Case> {
   const checks = METRICS.map((_, i) => randomCheck(random, i));
   if (random.next() < 0.4) checks.push(`{name: Silent, series: '*.*', missing: 10m}`);
-  const [maxAlerts, groupBy] = [pick(random, 2, 4, 100), pick(random, '', 'alertname', 'series')];
+  const maxAlerts = pick(random, 2, 4, 100);
+  const groupBy = pick(random, '', 'alertname', 'series');
   const editedFile = (): ApplyConfig => {
     const edited = checks.map((each, i) => (random.next() < 0.3 ? randomCheck(random, i) : each));
     return fileOf(edited, maxAlerts, groupBy);
@@ -102,7 +104,8 @@ async function randomCase(random: SeededRandom): Promise<Case> {
   const scenario = new Scenario({ config: null, skipsInvariants: true });
   scenario.append(fileOf(checks, maxAlerts, groupBy));
   // Incidents cluster, so that alerts inhibit and defer each other.
-  const [worst, rounds] = [random.next() * ROUNDS, { length: ROUNDS }];
+  const worst = random.next() * ROUNDS;
+  const rounds = { length: ROUNDS };
   const spell = (chance: number, length = 20): readonly boolean[] => {
     const begins = pick(random, worst, ROUNDS * random.next()) - 10 * random.next();
     const from = random.next() < chance ? begins : Infinity;
@@ -264,7 +267,8 @@ test('random histories and edits give the same answers with and without their qu
   for (let seed = SEED; seed < SEED + cases; seed++) {
     const given = await randomCase(new SeededRandom(seed));
 
-    const [full, quick] = [await answerOf(given, false), await answerOf(given, true)];
+    const full = await answerOf(given, false);
+    const quick = await answerOf(given, true);
 
     expect(quick.answer, `seed ${seed}`).toEqual(full.answer);
     if (!quick.isQuick) continue;
@@ -292,7 +296,8 @@ test.for([
   onTestFinished(() => freezeStates(true));
   const given = await caseOf(new SeededRandom(seed));
 
-  const [full, quick] = [await answerOf(given, false), await answerOf(given, true)];
+  const full = await answerOf(given, false);
+  const quick = await answerOf(given, true);
 
   expect(quick).toMatchObject({ isQuick: true, answer: full.answer });
 });
@@ -316,7 +321,8 @@ test('what-ifs that share the fold of the record give the same answers as each a
       onProgress: () => undefined,
     };
     const variants = [{ wanted: [] }, { wanted }];
-    const [alone, together] = [[], []];
+    const alone = [];
+    const together = [];
     const answer = ({ differences, run }) => [differences, run.messages, run.deferred, run.fault];
 
     for (const each of variants) alone.push(await whatIfOver(recording, { ...options, ...each }));
@@ -347,7 +353,8 @@ test('if A does not reproduce the journal, the what-if runs again with more read
   await writeJournal(folder, history(96).log, { clusterId: 'cluster' });
   const given = { folder, start: -Infinity, wanted: [] };
 
-  const [full, quick] = [await answerOf(given, false), await answerOf(given, true)];
+  const full = await answerOf(given, false);
+  const quick = await answerOf(given, true);
 
   expect(quick).toEqual({ ...full, refutations: 2 });
   expect(quick.answer.messages.b).not.toEqual([]);
@@ -365,7 +372,8 @@ test.for(['above: 90', "value: 'max(series, 30s)', above: 90"])(
       const folder = await written(scenario, [scenario.log.length]);
       const given = { folder, start: -Infinity, wanted: [] };
 
-      const [full, quick] = [await answerOf(given, false), await answerOf(given, true)];
+      const full = await answerOf(given, false);
+      const quick = await answerOf(given, true);
 
       expect(quick).toMatchObject({ isQuick: true, answer: full.answer });
       return quick.entries;
@@ -387,7 +395,8 @@ test('a spike that comes with the name of a known series does not fire in a wind
   const folder = await written(scenario, [scenario.log.length]);
   const given = { folder, start: -Infinity, wanted: [] };
 
-  const [full, quick] = [await answerOf(given, false), await answerOf(given, true)];
+  const full = await answerOf(given, false);
+  const quick = await answerOf(given, true);
 
   expect(quick).toMatchObject({ isQuick: true, answer: full.answer });
 });
@@ -409,7 +418,8 @@ test('a changed window counts the points of a drifting sender in the same steps 
   const folder = await written(scenario, [scenario.log.length]);
   const given = { folder, start: -Infinity, wanted: settings.value.map((each) => each.wanted) };
 
-  const [full, quick] = [await answerOf(given, false), await answerOf(given, true)];
+  const full = await answerOf(given, false);
+  const quick = await answerOf(given, true);
 
   expect(quick).toMatchObject({ isQuick: true, answer: full.answer });
   expect(full.answer.messages.b).not.toEqual([]);
@@ -423,7 +433,8 @@ test('random drifting senders give the same answers when the readings of their l
   for (let seed = SEED; seed < SEED + cases; seed++) {
     const given = await driftingCase(new SeededRandom(seed));
 
-    const [full, quick] = [await answerOf(given, false), await answerOf(given, true)];
+    const full = await answerOf(given, false);
+    const quick = await answerOf(given, true);
 
     expect(quick.answer, `seed ${seed}`).toEqual(full.answer);
     if (quick.isQuick && quick.entries < 0.9 * full.entries) seen.merges++;
@@ -447,7 +458,8 @@ test('a sum over the counters of statsd needs all series, because other readings
 
 test('over a million readings, the commands say what they left out, unless a flag asks for the proof', async () => {
   const scenario = scenarioWith().readings({ 'servers.a.cpu': 20, 'servers.b.cpu': 95 });
-  const [ids, values] = [new Int32Array(50_000), new Float64Array(50_000)];
+  const ids = new Int32Array(50_000);
+  const values = new Float64Array(50_000);
   for (let i = 0; i < 20; i++)
     scenario.wait('5s').append({ kind: 'observe', source: 'carbon', names: [], ids, values });
   const folder = await recorded(scenario, [scenario.log.length]);
@@ -475,12 +487,11 @@ test('over a million readings, the commands say what they left out, unless a fla
   const bisect = (...flags: readonly string[]) =>
     ask(bisectCommand, folder, ...files, '--expect', 'to=team', ...flags);
 
-  const [quick, full, guard] = [
-    await whatIf(),
-    await whatIf('--all-series'),
-    await whatIf('--fail-if-lost'),
-  ];
-  const [quickTune, fullTune] = [await tune(), await tune('--all-series')];
+  const quick = await whatIf();
+  const full = await whatIf('--all-series');
+  const guard = await whatIf('--fail-if-lost');
+  const quickTune = await tune();
+  const fullTune = await tune('--all-series');
 
   expect(quick).toMatchObject({ code: 1, pages: full.pages });
   expect(quick.proof).toMatchObject({ seriesLeftOut: 2, rootB: null, nullRoots: { compared: 0 } });

@@ -17,7 +17,8 @@ import { ask, FILE, incident, recorded } from './incident.ts';
 
 test.for(['99999', '2030-01-01T00:00:00Z'])('--to %s ends with the log', async (to) => {
   const folder = await recorded(incident(), [9]);
-  const [a, b] = [path.join(folder, '../a.yml'), path.join(folder, '../b.yml')];
+  const a = path.join(folder, '../a.yml');
+  const b = path.join(folder, '../b.yml');
   await writeFile(a, FILE);
   await writeFile(b, FILE.replace('above: 90', 'above: 99'));
   for (const [command, ...flags] of [

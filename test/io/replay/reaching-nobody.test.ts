@@ -23,7 +23,8 @@ subscriptions:
   - {name: critical, matchers: ['severity="${severity}"'], escalation: urgent}
   - {name: warnings, matchers: ['severity="warning"'], escalation: can-wait}
 `;
-const [RIGHT, TYPO] = [fileWith('critical'), fileWith('critcal')];
+const RIGHT = fileWith('critical');
+const TYPO = fileWith('critcal');
 const DOWN = { alertname: 'Down', severity: 'critical' };
 
 function reload(scenario: Scenario, source: string): Scenario {

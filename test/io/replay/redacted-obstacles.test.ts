@@ -62,7 +62,8 @@ escalations: [{name: ops, steps: [{notify: [anabel], wait: 30m}]}]`;
 test.for(CHANNELS.flatMap((each) => ['00:00', '03:00'].map((from) => [...each, from] as const)))(
   'exports a refused token of %s (%s) from %s',
   async ([type, settings, from]) => {
-    const [own, out] = [await temporaryFolder(), path.join(await temporaryFolder(), 'export')];
+    const own = await temporaryFolder();
+    const out = path.join(await temporaryFolder(), 'export');
     const batches = incident(type, settings).log;
     await record(own, { batches, snapshotsAt: [] });
     const range = ['--from', `2026-01-05T00:${from}Z`];

@@ -181,7 +181,8 @@ test('the members wrote refreshes, and no copies', () => {
 });
 
 test('every tool answers as if all pushes were in the log', { timeout: 120_000 }, async () => {
-  const [written, full] = [await stored(logs.written), await stored(logs.full)];
+  const written = await stored(logs.written);
+  const full = await stored(logs.full);
   const answers = await answersOf(written);
 
   for (const [name, text] of Object.entries(await answersOf(full))) {

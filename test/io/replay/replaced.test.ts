@@ -12,7 +12,8 @@ import { ask, recorded } from './incident.ts';
 
 const load = (team: string) => checks(`name: Load, series: a, above: 5, labels: {team: ${team}}`);
 const labels = (team: string) => ({ alertname: 'Load', series: 'a', team });
-const [OLD, NEW] = [keyOf(labels('web')), keyOf(labels('db'))];
+const OLD = keyOf(labels('web'));
+const NEW = keyOf(labels('db'));
 
 /** It fires at 0:10, is acknowledged, is edited at 1:00, and recovers at 5:10. */
 function edited(): Promise<string> {

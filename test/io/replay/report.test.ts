@@ -25,7 +25,8 @@ async function stored(scenario: Scenario, snapshotsAt: readonly number[] = []): 
 }
 
 async function written(directory: string, args: Partial<ReportArgs> = {}) {
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   const everything = { from: null, to: null };
   const code = await report({ directory, range: everything, ...args }, { stdout, stderr });
   return { code, text: stdout.text, talk: stderr.text };
@@ -75,7 +76,8 @@ describe('a report of a staged incident', () => {
   });
 
   it('says what each silence and each reload did, the same from every directory', async () => {
-    const [one, other] = [await stored(INCIDENT), await stored(INCIDENT, [20, 300])];
+    const one = await stored(INCIDENT);
+    const other = await stored(INCIDENT, [20, 300]);
     const range = { from: at('03:05:00'), to: at('03:50:00') };
     const { text } = await written(one, { range, output: 'md', whatIf: true });
     const rows = rowsOf(text, 'What would have happened');

@@ -45,7 +45,8 @@ async function commandOf(rules: string, file = FILE): Promise<ApplyConfig> {
   return { kind: 'config', ...read.command };
 }
 
-const [A, B] = [{ 'private-a': 0 }, { 'private-b': 0 }];
+const A = { 'private-a': 0 };
+const B = { 'private-b': 0 };
 /** One for each minute: a is down for five with a failed query among them, and b twice for two. */
 const RESULTS: readonly RuleResultSketch[] = [
   A,

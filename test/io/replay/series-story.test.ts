@@ -72,7 +72,8 @@ describe('the three causes of a missing page', () => {
   const NAMES = [DISK, 'servers.db1.disk_pct', 'servers.db4.disk'];
 
   it('get three answers, with a journal and without, and with --why-not', async () => {
-    const [folder, answers] = [await journaled(site), [] as string[]];
+    const folder = await journaled(site);
+    const answers = [] as string[];
     for (const name of NAMES) answers.push(await toldIn(folder, name));
     expect(answers.join('\n')).toBe(`\
 3 readings of the series servers.db3.disk arrived, from 01:00 to 03:00: lowest 80, highest 94, last 90
@@ -340,10 +341,8 @@ it('keeps the exit code 2 for words that are no valid matchers, and still explai
   const name = 'servers./var.disk';
   const folder = await recorded(send(watched({ above: 95 }, []), [80], name));
 
-  const [series, slip] = [
-    await ask(explainCommand, folder, name),
-    await ask(explainCommand, folder, 'host~web.example.com'),
-  ];
+  const series = await ask(explainCommand, folder, name);
+  const slip = await ask(explainCommand, folder, 'host~web.example.com');
 
   expect([series.code, slip.code]).toEqual([2, 2]);
   expect(series.talk).toMatch(/^error: no alert has this name\n[^]*15 short of the threshold/);

@@ -58,7 +58,8 @@ export async function predictShadow(
   toleranceMs: number,
 ): Promise<OracleResult> {
   const random = new SeededRandom(seed);
-  const [usual, other] = [randomConfig(random), randomConfig(random)];
+  const usual = randomConfig(random);
+  const other = randomConfig(random);
   const production = await begin(seed, usual);
   const shadow = await begin(seed, other);
   await play([production, shadow], random, lengthMs);

@@ -16,7 +16,8 @@ async function explained(scenario: Scenario, ...args: readonly string[]) {
 }
 
 async function explainedIn(folder: string, ...args: readonly string[]) {
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   let exit = -1;
   const command = explainCommand({ stdout, stderr, finish: (code) => (exit = code) });
   command.exitOverride().configureOutput({ writeErr: () => undefined });

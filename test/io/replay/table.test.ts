@@ -54,10 +54,8 @@ test('-o md --full has a row for each event of a repetition', async () => {
 test('--text finds the words of the table, and --what shows a decision that was delivered', async () => {
   const folder = await recorded(incident());
 
-  const [told, due] = [
-    await ask(replayCommand, folder, '--text', 'was told'),
-    await ask(replayCommand, folder, '--what', 'notify'),
-  ];
+  const told = await ask(replayCommand, folder, '--text', 'was told');
+  const due = await ask(replayCommand, folder, '--what', 'notify');
 
   expect(told.lines.slice(1)).toEqual([expect.stringContaining('web-pager was told by webhook')]);
   expect(due.lines[1]).toMatch(

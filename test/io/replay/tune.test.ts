@@ -59,7 +59,8 @@ describe('tocsin tune', () => {
     const tune = (values: string) =>
       ask(tuneCommand, folder, '--check', 'HighCpu', '--for', values);
 
-    const [many, few] = [await tune('1s,2s,3s,4s,5s,15s,5m'), await tune('5s,15s,5m')];
+    const many = await tune('1s,2s,3s,4s,5s,15s,5m');
+    const few = await tune('5s,15s,5m');
 
     expect(many.lines.toSpliced(2, 4)).toEqual(few.lines);
   });

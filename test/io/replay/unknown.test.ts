@@ -51,7 +51,8 @@ async function stores(): Promise<Stores> {
   await rm(path.join(hole, 'log', segments.sort()[1] ?? ''));
   await writeFile(path.join(folder, 'other.yml'), FILE.replace('for: 10s', 'for: 11s'));
   await writeFile(path.join(folder, 'same.yml'), FILE);
-  const [whole, cut] = [await recorded(incident(), [9]), await recorded(incident(), [9], 8)];
+  const whole = await recorded(incident(), [9]);
+  const cut = await recorded(incident(), [9], 8);
   return { folder, directories: { WHOLE: whole, CUT: cut, HOLE: hole, OUT: `${folder}/out` } };
 }
 

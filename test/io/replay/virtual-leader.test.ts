@@ -87,7 +87,8 @@ const push = fc
 const silence = fc
   .tuple(fc.constantFrom('HighCpu', 'Pushed', 'Other'), fc.uuid(), fc.nat(PLAY_MS))
   .map(([name, freshId, forMs]): Command => {
-    const [startsAt, endsAt] = [EPOCH_MS, EPOCH_MS + 1_000 + forMs];
+    const startsAt = EPOCH_MS;
+    const endsAt = EPOCH_MS + 1_000 + forMs;
     const said = { createdBy: 'ann', comment: '', annotations: [] };
     const about = matchers(`alertname=${name}`);
     return { kind: 'silence', id: '', freshId, matchers: about, startsAt, endsAt, ...said };
@@ -543,9 +544,11 @@ function linesOf(log: FoldedLog['entries'] | readonly AppliedEntry[]): readonly 
 function apart(real: readonly string[], virtual: readonly string[]): readonly string[] {
   // What a reload overtakes between a decision and its commit has no effect; the virtual leader is never overtaken.
   const effects = real.filter((line) => !timed(line).text.startsWith('ignored'));
-  const [a, b] = [timesByText(effects), timesByText(virtual)];
+  const a = timesByText(effects);
+  const b = timesByText(virtual);
   return [...new Set([...a.keys(), ...b.keys()])].flatMap((text) => {
-    const [ofReal, ofVirtual] = [a.get(text) ?? [], b.get(text) ?? []];
+    const ofReal = a.get(text) ?? [];
+    const ofVirtual = b.get(text) ?? [];
     const isSame =
       ofReal.length === ofVirtual.length &&
       ofReal.every((at, i) => Math.abs(at - (ofVirtual[i] ?? 0)) <= SYNCS_MS);

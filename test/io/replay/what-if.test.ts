@@ -195,7 +195,8 @@ describe('receivers', () => {
 });
 
 test('the document has the schema that is published', async () => {
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   const io = { stdout, stderr, finish: () => undefined };
   const flags = [folder, '--without', 'silence:s-1', '-o', 'json'];
   await whatIfCommand(io).parseAsync(flags, { from: 'user' });

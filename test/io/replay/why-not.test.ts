@@ -112,7 +112,8 @@ describe('`explain` and the API', () => {
     ['notified', 'notified', () => breached().at('0:20')],
   ])('agree on %s (%$)', async (kind, stage, scenarioOf) => {
     const scenario = scenarioOf();
-    const [told, served] = [await whyNot(scenario), blockerOfApi(scenario)];
+    const told = await whyNot(scenario);
+    const served = blockerOfApi(scenario);
     expect([told, served]).toMatchObject([
       { kind, stage },
       { kind, stage },

@@ -9,7 +9,8 @@ import { bannerLine, expectUsableOnScreens, textOf } from './expectations.ts';
 import { controlsOf } from './team.ts';
 
 it.skipIf(CHROMIUM === '')('the page warns for as long as Slack refuses the socket', async () => {
-  const [slack, folder] = [await started(new SlackMock()), await scratch()];
+  const slack = await started(new SlackMock());
+  const folder = await scratch();
   slack.intercept = ({ method }) =>
     method === 'apps.connections.open' ? { body: { ok: false, error: 'invalid_auth' } } : undefined;
   const config = await configFile(

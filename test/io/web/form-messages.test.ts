@@ -205,7 +205,8 @@ function caseOfWarnings(heading: unknown, path: string, messages: readonly FormM
 }
 
 async function allCases(): Promise<readonly Case[]> {
-  const [company, withProvider] = [await openCompany(), await openWithProvider()];
+  const company = await openCompany();
+  const withProvider = await openWithProvider();
   const cases: Case[] = [];
   for (const change of [...REFUSED, ...REFUSED_WITH_PROVIDER]) {
     const asked = REFUSED.includes(change) ? company : withProvider;

@@ -127,7 +127,8 @@ people: [{name: ben, login: ben, twilio_configs: [{to: '+15005550010'}]}]`;
 it.skipIf(CHROMIUM === '')(
   'the setup gives the user of a password a person with that login',
   async () => {
-    const [folder, ntfy] = [await scratch(), await Receiver.listen()];
+    const folder = await scratch();
+    const ntfy = await Receiver.listen();
     await writeFile(`${folder}/web.yml`, WEB);
     const daemon = await start({
       config: await configFile(folder, 'route: {receiver: team}\nreceivers: [{name: team}]'),

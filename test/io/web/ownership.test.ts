@@ -12,7 +12,8 @@ route: {receiver: nobody}
 receivers: [{name: nobody}]
 people: [{name: gita, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}]
 `;
-const [ADMIN, LEAD] = ['token-of-the-admin-0123456789', 'token-of-the-lead-0123456789'];
+const ADMIN = 'token-of-the-admin-0123456789';
+const LEAD = 'token-of-the-lead-0123456789';
 const digest = (token: string): string => createHash('sha256').update(token).digest('hex');
 const WEB = `
 tokens:

@@ -108,10 +108,8 @@ it.runIf(CHROMIUM !== '')(
     const member = (name: string, ...flags: string[]) =>
       start({ config, name, dataDir: `${folder}/${name}`, flags });
     const a = await member('a');
-    const [b, c] = [
-      await member('b', '--join', a.addresses.peer),
-      await member('c', '--join', a.addresses.peer),
-    ];
+    const b = await member('b', '--join', a.addresses.peer);
+    const c = await member('c', '--join', a.addresses.peer);
     await together([a, b, c]);
     const status = async (daemon: Daemon): Promise<string> => (await ask(daemon, 'status')).stdout;
     await expect.poll(() => status(a), PATIENT).toMatch(/\b3 of 3\b.*\b1 more\b/);

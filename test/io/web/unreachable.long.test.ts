@@ -16,7 +16,8 @@ import { CHROMIUM, openBrowser, openPage, visit } from './browser.ts';
 import { bannerLine, expectUsableOnScreens, textOf } from './expectations.ts';
 
 it.skipIf(CHROMIUM === '')('every view shows a STOP until a test gets through', async () => {
-  const [twilio, folder] = [await new TwilioMock().start(), await scratch()];
+  const twilio = await new TwilioMock().start();
+  const folder = await scratch();
   onTestFinished(() => twilio.stop());
   const config = await configFile(
     folder,

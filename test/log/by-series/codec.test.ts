@@ -235,7 +235,8 @@ describe('a segment by series', () => {
   });
 
   it('refuses to select all readings if two of them claim one position', async () => {
-    const [ids, values] = [Int32Array.of(1, 0), Float64Array.of(11, 10)];
+    const ids = Int32Array.of(1, 0);
+    const values = Float64Array.of(11, 10);
     const commands = [{ kind: 'observe', source: 'carbon', names: [], ids, values } as const];
     const segment = await segmentOf([payloadOf({ at: BEGIN, commands })]);
     // The block's table is compressed first. It ends with the position and the time of the last reading.

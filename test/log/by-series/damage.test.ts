@@ -24,7 +24,8 @@ function flipped(bytes: Uint8Array, offset: number): Uint8Array {
 
 /** Returns the damage that a reader of whole entries reports, and the batches that it gets, whole or not. */
 async function readWhole(bytes: Uint8Array) {
-  const [damages, batches] = [new Set<string>(), [] as Batch[]];
+  const damages = new Set<string>();
+  const batches = [] as Batch[];
   const whole = new Map<number, Uint8Array>();
   for await (const item of readLog({}, modulesWith(bytes))) {
     if (item.kind === 'damage') damages.add(item.damage.what);

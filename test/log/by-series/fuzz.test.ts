@@ -52,7 +52,8 @@ function mutated(file: Uint8Array, random: SeededRandom): Uint8Array {
   const somewhere = (): number =>
     [256 + below(200), bytes.length - below(900), below(bytes.length)][below(3)] as number;
   for (let changes = 1 + below(3); changes > 0; changes--) {
-    const [at, kind] = [somewhere(), below(4)];
+    const at = somewhere();
+    const kind = below(4);
     if (kind === 0) bytes[at] = below(256);
     else if (kind === 1) bytes[at] = (bytes[at] ?? 0) ^ (1 << below(8));
     // Bytes with the high bit make a number large.

@@ -69,7 +69,8 @@ async function expectWholeLog(disk: Disk): Promise<Log> {
 it('the file gets smaller under the same name, and a restart finds the same entries', async () => {
   const disk = createSimulatedDisk({}, FILES);
   const log = await open(disk);
-  const [before, bytesBefore] = [log.segments(), log.bytes];
+  const before = log.segments();
+  const bytesBefore = log.bytes;
 
   const outcomes = [
     await log.repack(2),

@@ -75,7 +75,8 @@ export async function compressed({ image }: LoadedSegment, codec = BROTLI): Prom
 export function fleet(series: number, rounds: number): readonly Payload[] {
   const payloads: Payload[] = [];
   for (let turn = 0; turn < 3 * rounds; turn++) {
-    const [round, at] = [Math.floor(turn / 3), BEGIN + 3_333 * turn];
+    const round = Math.floor(turn / 3);
+    const at = BEGIN + 3_333 * turn;
     const [from, to] = [0, 1].map((end) => Math.floor((((turn % 3) + end) * series) / 3));
     const own = Array.from({ length: Number(to) - Number(from) }, (_, i) => Number(from) + i);
     const observe: Observe = {

@@ -14,7 +14,8 @@ import { get } from '../../../src/projections/fold/state/store/table.ts';
 export function expandRefresh(state: Pick<State, 'alerts'>, refresh: RefreshAlerts): PushAlerts {
   const { ends, fingerprints, offsetMs, source } = refresh;
   const alerts = fingerprints.flatMap((key, i) => {
-    const [row, endsAt] = [get(state.alerts, key), ends[i] as number];
+    const row = get(state.alerts, key);
+    const endsAt = ends[i] as number;
     return row !== undefined && acceptsRefresh(row, endsAt) ? [pushOf(row, endsAt)] : [];
   });
   return { kind: 'alerts', source, alerts, ...(offsetMs === undefined ? {} : { offsetMs }) };

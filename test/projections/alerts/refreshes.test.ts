@@ -61,7 +61,8 @@ it('a refresh gives the state and the transitions of the full push, and of its e
   let refreshes = 0;
   await fc.assert(
     fc.property(fc.array(fc.tuple(pauses, alerts, offsets), { minLength: 4 }), (steps) => {
-      let [state, at] = [EMPTY, START];
+      let state = EMPTY;
+      let at = START;
       for (const [pauseMs, alert, offsetMs] of steps) {
         state = folded(state, (at += pauseMs), []).state;
         const full = folded(state, at, [push(alert, offsetMs)]);
@@ -91,7 +92,8 @@ it('a refresh neither creates nor revives an alert', () => {
 
 it('a refresh takes nine bytes for each alert of one evaluation', () => {
   const bytesFor = (count: number): number => {
-    const [fingerprints, ends] = [Array(count).fill(KEY), Array(count).fill(START)];
+    const fingerprints = Array(count).fill(KEY);
+    const ends = Array(count).fill(START);
     return encodeBatch({ at: START, commands: [{ ...refresh(0), fingerprints, ends }] }).length;
   };
   expect(bytesFor(200) - bytesFor(100)).toBe(900);
@@ -109,7 +111,10 @@ it('an entry without its copies gives the alert that the whole entry gives', asy
   let dropped = 0;
   await fc.assert(
     fc.property(fc.tuple(alerts, alerts), fc.array(entry, { minLength: 3 }), (two, entries) => {
-      let [state, known, at, next] = [EMPTY, EMPTY, START, 0];
+      let state = EMPTY;
+      let known = EMPTY;
+      let at = START;
+      let next = 0;
       let inFlight: EntryInFlight[] = [];
       for (const { hasGap, isFolded, offsetMs, pauseMs, requests } of entries) {
         const gap: Command[] = hasGap ? [{ kind: 'lead', node: 'a', previousAt: at }] : [];
@@ -130,7 +135,8 @@ it('an entry without its copies gives the alert that the whole entry gives', asy
         next += requests.length;
         dropped += all.length - kept.length;
 
-        const [whole, short] = [folded(state, at, all), folded(state, at, kept)];
+        const whole = folded(state, at, all);
+        const short = folded(state, at, kept);
         expect(short.transitions).toEqual(whole.transitions);
         const [wanted, row] = [whole, short].map((each) => get(each.state.alerts, KEY));
         expect({ ...row, updatedAt: 0 }).toEqual({ ...wanted, updatedAt: 0 });

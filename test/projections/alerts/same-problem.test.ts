@@ -44,7 +44,8 @@ function pairOf(text: string): [Alert, Alert] {
 
 const verdictsOn = (text: string) => [isHeld(...pairOf(text)), isBundled(...pairOf(text))];
 
-const [POD, NEXT_POD] = ['shop-7d9f8b6c5d-x2k4l', 'shop-5f6d7c8b9-bcdfg'];
+const POD = 'shop-7d9f8b6c5d-x2k4l';
+const NEXT_POD = 'shop-5f6d7c8b9-bcdfg';
 
 it.for([
   'host=web-1|web-12',

@@ -104,7 +104,8 @@ describe('a page without news', () => {
   });
 
   it('gives its line to news, although news has more alerts and came last', () => {
-    const [scenario, news] = [stormScenario(), { alertname: 'New' }];
+    const scenario = stormScenario();
+    const news = { alertname: 'New' };
     for (const first of [0, 5])
       for (let i = 0; i < 5; i++) storm(scenario, first + i, first + i + 1, { alertname: `P${i}` });
     storm(scenario, 100, 102, news).at('1:00');

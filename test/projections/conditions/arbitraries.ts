@@ -131,7 +131,8 @@ const levels: fc.Arbitrary<ExpressionCheck['levels']> = fc
   .map(({ kind, margin, middle, severities }) =>
     severities.map((severity, i) => {
       const distance = 2 * i + (kind === 'outside' ? 1.5 : 0);
-      const [low, high] = [middle - distance, middle + distance];
+      const low = middle - distance;
+      const high = middle + distance;
       const recover = { recoverLow: low + margin, recoverHigh: high - margin };
       const threshold: Condition = { kind, low, high, ...recover, missingMs: 0 };
       return { severity, threshold };

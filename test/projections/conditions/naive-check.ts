@@ -315,7 +315,8 @@ function overTime(
   let edge = (all.at(-1)?.logTime ?? 0) - ms;
   for (const [i, { at, before, logTime }] of [...all.entries()].reverse()) {
     if (before === undefined || logTime <= edge || (name !== 'sum' && name !== 'count')) break;
-    const [step, silentMs] = [stepOf(readings.slice(0, i), input), logTime - before.logTime];
+    const step = stepOf(readings.slice(0, i), input);
+    const silentMs = logTime - before.logTime;
     if (silentMs > at - before.at && step > 0 && silentMs > 1.5 * step) edge -= silentMs - step;
   }
   const steps = all.filter(({ logTime }) => logTime > edge);
@@ -329,7 +330,8 @@ function overTime(
     if (before === undefined) return [];
     // A counter also rises while no node listens.
     const fell = name === 'rate' && value < before.value;
-    const [rise, spanMs] = [fell ? value : value - before.value, logTime - before.logTime];
+    const rise = fell ? value : value - before.value;
+    const spanMs = logTime - before.logTime;
     const step = stepOf(readings.slice(0, readings.indexOf(before) + 1), input);
     const isHole = spanMs > at - before.at && step > 0 && spanMs > 1.5 * step;
     const isCut = name === 'delta' && isHole && before.logTime < edge;
@@ -349,7 +351,8 @@ function aggregate(name: Aggregate, values: readonly number[]): Value {
   if (name === 'min') return Math.min(...values);
   if (name === 'max') return Math.max(...values);
   if (name === 'median') {
-    const [ordered, middle] = [values.toSorted((a, b) => a - b), (values.length - 1) / 2];
+    const ordered = values.toSorted((a, b) => a - b);
+    const middle = (values.length - 1) / 2;
     return (ordered[Math.floor(middle)] as number) / 2 + (ordered[Math.ceil(middle)] as number) / 2;
   }
   const sum = values.reduce((a, b) => a + b, 0);

@@ -148,7 +148,8 @@ function compare(sketch: Sketch, all: readonly Step[], version: number): number 
     const [[, row] = []] = [...entries(history.projection.state.instances)].filter(
       ([, each]) => each.checkId === checkId && each.captures.join() === key,
     );
-    const [before, after] = [judgedAt.get(key) ?? 0, row?.judgedAt ?? NaN];
+    const before = judgedAt.get(key) ?? 0;
+    const after = row?.judgedAt ?? NaN;
     judgedAt.set(key, after);
     if (after !== before && after < before + 1_000) throw new Error(`${key} is judged too often`);
     return after !== before || history.now >= after + 1_000;

@@ -210,10 +210,8 @@ it('counts that are carried through changes equal the counts of a new process, a
     fc.record({ names: fc.subarray(NAMES), value: fc.constantFrom(0, 95) }),
   );
   const census = (state: State) => {
-    const [series, alerts] = [
-      runToCompletion(seriesCounts(state)),
-      runToCompletion(alertCounts(state)),
-    ];
+    const series = runToCompletion(seriesCounts(state));
+    const alerts = runToCompletion(alertCounts(state));
     const counts = [...checksByName(state).values()].flat().map((each) => {
       const own = runToCompletion(seriesCountOf(each, state.series));
       expect(series(each.id).all).toBe(own.all);

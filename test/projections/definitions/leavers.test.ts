@@ -113,7 +113,8 @@ describe('when ana leaves, and cem is her successor', () => {
       name: 'primary',
       value: parse('rotations: [{people: [ben], start: 2026-01-05T00:00, shift: 1w}]'),
     });
-    const [startsAt, endsAt] = [site.now, site.now + 3_600_000];
+    const startsAt = site.now;
+    const endsAt = site.now + 3_600_000;
     const times = { startsAt, endsAt, forgetAt: endsAt + 30 * 86_400_000 };
     site.append({
       kind: 'override',

@@ -309,7 +309,8 @@ it('a change acts as a reload of its part, ends are told, and members agree', as
 it('a file that takes over the export sends nothing', async () => {
   const law = (steps: readonly Step[]): void => {
     const scenario = calmed(play(new Scenario({ config: FILE }), steps)).wait('20m');
-    const [count, firing] = [scenario.notifications.length, scenario.firing().length];
+    const count = scenario.notifications.length;
+    const firing = scenario.firing().length;
     scenario.append(reload(exported(scenario.state))).wait('5m');
     expect(scenario.state.definitions.size).toBe(0);
     expect(scenario.firing()).toHaveLength(firing);

@@ -40,7 +40,8 @@ export function runsOfCron(
   instants: readonly number[],
 ): readonly (readonly number[])[] {
   const folder = fs.mkdtempSync(path.join(tmpdir(), 'tocsin-cron-'));
-  const [clock, runs] = [path.join(folder, 'clock'), path.join(folder, 'runs')];
+  const clock = path.join(folder, 'clock');
+  const runs = path.join(folder, 'runs');
   const jobs = schedules.map(
     (schedule, i) => `${schedule} root read now < ${clock}; echo ${i} $now >> ${runs}\n`,
   );

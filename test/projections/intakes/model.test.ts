@@ -206,7 +206,8 @@ it.each([
   const property = fc.property(definitions, steps, (definition, all) => {
     // An urgent policy would keep an unanswered alert beyond close_after, which the model does not know.
     const quiet = edited(BASE, ['name: ops,', 'name: ops, urgency: low,']);
-    const [site, model] = [new (isCrowded ? CrowdedTools : Tools)(owner, [], quiet), new Model()];
+    const site = new (isCrowded ? CrowdedTools : Tools)(owner, [], quiet);
+    const model = new Model();
     // The acknowledgement of a deferred alert is not stored.
     const withAcks = !isCrowded;
     for (const step of [{ definition }, ...all, { waitMs: 6 * MINUTE_MS }]) {

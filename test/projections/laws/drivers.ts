@@ -70,7 +70,8 @@ export interface Driver {
   readonly shownOk: ((scenario: Scenario, definition: Definition) => readonly Host[]) | null;
 }
 
-const [HIGH, LOW] = [9, 0];
+const HIGH = 9;
+const LOW = 0;
 
 function check({ labels, name, routes, summary }: Definition, condition: Fields): Written {
   const { severity: _severity, ...others } = labels;

@@ -47,7 +47,8 @@ const phases = fc.array(
 function play(world: World, all: readonly Phase[], hasChanges: boolean) {
   const { scenario } = world.run(1);
   return all.map(({ after, broken, change, isDuringDecision }) => {
-    const [start, known] = [scenario.now, world.news().length];
+    const start = scenario.now;
+    const known = world.news().length;
     const changedAt = world.run(after, broken).scenario.now;
     const act = (): void => (hasChanges ? CHANGES[change](world) : undefined);
     if (isDuringDecision && !change.includes('failover')) scenario.decidesWhile(act);
@@ -78,7 +79,8 @@ describe.each(DRIVERS)('the pages of "%s"', (_, driver) => {
       const hasUpgrade = all.some(({ change }) => change === 'an upgrade');
       const calm = new World(driver, setup);
       const changed = new World(driver, setup, hasUpgrade ? 8 : undefined);
-      const [expected, got] = [play(calm, all, false), play(changed, all, true)];
+      const expected = play(calm, all, false);
+      const got = play(changed, all, true);
       const story = `${calm.story()}\nwith the changes:\n${changed.story()}`;
       for (const [i, times] of expected.entries()) {
         const own = got[i] as typeof times;

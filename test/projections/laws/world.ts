@@ -93,7 +93,8 @@ export class World {
 
   /** Changes the setup, by a reload or through the API, depending on where the changed parts are. */
   edit(change: Partial<Setup>): void {
-    const [filesBefore, written] = [JSON.stringify(this.#files()), this.driver.write(this.setup)];
+    const filesBefore = JSON.stringify(this.#files());
+    const written = this.driver.write(this.setup);
     const groupingBefore = this.#grouping();
     this.setup = { ...this.setup, ...change };
     if (this.#grouping() !== groupingBefore) this.regroupings++;

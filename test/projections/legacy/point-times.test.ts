@@ -487,7 +487,8 @@ describe('law 3: arrival does not matter', () => {
               ['b', b, 2 + 2 * i],
             ] as const,
         );
-        const [ordered, shuffled] = [new Checked(sketch), new Checked(sketch).at(100)];
+        const ordered = new Checked(sketch);
+        const shuffled = new Checked(sketch).at(100);
         for (const point of points) ordered.at(point[2]).get([point]);
         const draw = (): number => random.next().value as number;
         const left = points.map((point) => ({ point, key: draw() })).sort((x, y) => x.key - y.key);

@@ -458,7 +458,8 @@ describe('a successor', () => {
     // Each delivery is an entry, so the short form checks the invariants only before and after the edit.
     const options = { config: checks(FORMS.captures), skipsInvariants: thorough(false, true) };
     const scenario = feed(new Scenario(options), values, 1).wait('5s');
-    const [index, base] = [scenario.log.length, reloaded(scenario.state)];
+    const index = scenario.log.length;
+    const base = reloaded(scenario.state);
     scenario.config(checks("name: Load, series: {x: '*.load'}, value: max(x), above: 5"));
     expect(firing(scenario)).toEqual(['{alertname="Load"}']);
     expect(pageBytes(fold(scenario.log, index, base).state)).toEqual(pageBytes(scenario.state));

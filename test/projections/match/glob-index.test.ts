@@ -89,7 +89,8 @@ it('an index of patterns gives what each pattern gives alone, in their order', a
 });
 
 it('also for patterns that are too large for the index', () => {
-  const [long, deep] = ['x'.repeat(400), 'a.'.repeat(70)];
+  const long = 'x'.repeat(400);
+  const deep = 'a.'.repeat(70);
   const braces = '{a,b,c,d}'.repeat(5);
   const texts = [`a${braces}`, `*${long}`, `${deep}*`, `a;x=b${braces}`, 'a*', `${braces}.b`];
   const globs = texts.map(globOf);

@@ -176,7 +176,8 @@ describe('patterns that freeze a matcher which backtracks', () => {
     (piece) => {
       const pattern = globOf(`${piece.repeat(8)}c`);
       // Twice the name, about twice the steps; a backtracking matcher takes 2^8 times as many.
-      const [short, long] = [stepsFor(pattern, 500), stepsFor(pattern, 1_000)];
+      const short = stepsFor(pattern, 500);
+      const long = stepsFor(pattern, 1_000);
       expect(long / short).toBeLessThan(2.5);
     },
   );

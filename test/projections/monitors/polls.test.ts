@@ -88,7 +88,8 @@ describe('the status of a monitor', () => {
   }
 
   it('has the time of its last readings, from version 8', () => {
-    const [now, before] = [scenarioWith(monitor('db')), scenarioWith(monitor('db'), 7)];
+    const now = scenarioWith(monitor('db'));
+    const before = scenarioWith(monitor('db'), 7);
     expect(now.status().lastPollAt).toBeNull();
     now.observe();
     expect(now.status().lastPollAt).toBe(lastAt(now.scenario));

@@ -653,7 +653,8 @@ describe('two leaders in a row', () => {
   it('decide the same tick: the second decision changes nothing', () => {
     const scenario = new Scenario();
     scenario.push(down('a'), LONG).at('0:29').dies().at('0:30');
-    const [first, second] = [scenario.decisions(), scenario.decisions()];
+    const first = scenario.decisions();
+    const second = scenario.decisions();
     scenario.commit(...first);
     const before = scenario.state;
     scenario.commit(...second);

@@ -109,7 +109,8 @@ describe('a resolved alert whose end one of two webhooks never accepts', () => {
 it('resolved alerts leave a group that has more muted alerts than a decision names', () => {
   const scenario = new Scenario().silence('all', ['alertname="Down"'], LASTING);
   const half = LIMITS.causesPerDecision / 2;
-  const [now, never] = [scenario.now, scenario.now + span('9d')];
+  const now = scenario.now;
+  const never = scenario.now + span('9d');
   scenario.append(
     crowd(half, now, never, 'a'),
     crowd(half, now, never, 'b'),

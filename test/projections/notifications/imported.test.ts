@@ -82,7 +82,8 @@ describe('a notification that Alertmanager has sent', () => {
 
   it('lists its alerts as earlier builds do, after two reloads and a refresh in one entry', () => {
     const hosts = ['h1', 'h2', 'h3', 'h4', 'h5'].map((host) => ({ ...HIGH_CPU, host }));
-    const [byHost, byName] = [config({ route: route({ by: ['host'] }) }), config()];
+    const byHost = config({ route: route({ by: ['host'] }) });
+    const byName = config();
     const scenario = new Scenario({ config: byHost, reducers: 5 });
     scenario.append(imported(scenario, { firing: hosts.map(hashOf) }));
     for (const labels of hosts) scenario.push(labels);

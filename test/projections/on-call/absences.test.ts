@@ -175,7 +175,8 @@ it('lists shifts that agree with who is on call at each instant', async () => {
     fc.property(fc.array(change, { maxLength: 6 }), (changes) => {
       const scenario = scenarioOf(config);
       for (const [i, [schedule, who, other, start, length]] of changes.entries()) {
-        const [from, to] = [start / 4, (start + length) / 4];
+        const from = start / 4;
+        const to = (start + length) / 4;
         const command =
           schedule === ABSENCES
             ? away(other, who, from, to)

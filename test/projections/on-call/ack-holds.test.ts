@@ -20,7 +20,9 @@ import {
 } from './scenario.ts';
 
 const host = (name: string, more = {}) => ({ alertname: 'Down', host: name, ...more });
-const [H1, H2, H3] = [host('h1'), host('h2'), host('h3')];
+const H1 = host('h1');
+const H2 = host('h2');
+const H3 = host('h3');
 
 /** What people got after the first page. A resolved host has a minus sign. */
 function messages(scenario: Scenario): readonly string[] {
@@ -47,19 +49,22 @@ const acknowledged = (config = holding()) => ack(new Scenario({ config }).push(H
 const withHeld = (config?: Config) => acknowledged(config).at('2:00').push(H2).at('4:00');
 
 describe('the environment of a hold', () => {
-  const [STAGING, PRODUCTION] = [{ env: 'staging' }, { env: 'production' }];
+  const STAGING = { env: 'staging' };
+  const PRODUCTION = { env: 'production' };
   const heldAfter = (first: object, second: object, reducers = 11) => {
     const scenario = new Scenario({ config: holding(), reducers })
       .push(host('h1', first))
       .at('1:00');
     return ack(scenario, host('h1', first)).push(host('h2', second)).at('4:00');
   };
-  const [PAGED, HELD] = ['3:00 ana | escalation step | h1 h2', '3:00 ana | covered | h1 h2'];
+  const PAGED = '3:00 ana | escalation step | h1 h2';
+  const HELD = '3:00 ana | covered | h1 h2';
 
   it.for(['env', 'environment', 'stage', 'cluster', 'namespace', 'region'])(
     'is named by the label %s, and a missing label is a value',
     (name) => {
-      const [a, b] = [{ [name]: 'a' }, { [name]: 'b' }];
+      const a = { [name]: 'a' };
+      const b = { [name]: 'b' };
       expect(messages(heldAfter(a, a))).toEqual([HELD]);
       for (const scenario of [heldAfter(a, b), heldAfter(a, {}), heldAfter({}, b)])
         expect(messages(scenario)).toEqual([PAGED]);
@@ -172,10 +177,8 @@ describe('the same problem on another machine', () => {
   });
 
   it('is all that a running hold keeps at the switch to version 12', () => {
-    const [wiki, checkout] = [
-      { job: 'wiki', env: 'prod' },
-      { job: 'checkout', env: 'prod' },
-    ];
+    const wiki = { job: 'wiki', env: 'prod' };
+    const checkout = { job: 'checkout', env: 'prod' };
     const scenario = new Scenario({ config: holding(), reducers: 11 })
       .push(host('h1', wiki))
       .at('1:00');

@@ -49,7 +49,7 @@ function coverOf(
   slot: number,
   despite: readonly string[] = [],
 ): string {
-  for (let [name, steps] = [person, 0]; steps <= IDS.length; steps++) {
+  for (let name = person, steps = 0; steps <= IDS.length; steps++) {
     const absence = absenceOf(world, name, slot);
     if (absence === undefined || despite.includes(absence.id)) return name;
     if (!world.people.includes(absence.person)) break;
@@ -79,7 +79,8 @@ function seatOf(world: World, schedule: string, slot: number) {
 }
 
 function onCall(world: World, schedule: string, slot: number): string | undefined {
-  const [own, primary] = [seatOf(world, schedule, slot), seatOf(world, 'primary', slot)];
+  const own = seatOf(world, schedule, slot);
+  const primary = seatOf(world, 'primary', slot);
   if (schedule !== 'backup' || own === undefined || own.person !== primary?.person)
     return own?.person;
   const unavailable = [own.person, ...own.relieved, ...primary.relieved];
@@ -174,7 +175,8 @@ function apply(scenario: Scenario, world: World, each: Edit, now: number): void 
     return;
   }
   if (kind === 'override' || kind === 'absence') {
-    const [from, to] = [now + ahead, now + ahead + slots];
+    const from = now + ahead;
+    const to = now + ahead + slots;
     const span = { startsAt: START + from * SLOT_MS, endsAt: START + to * SLOT_MS };
     const command = override(id, nameIn(world, person), span.startsAt, span.endsAt);
     const despite = world.entries.filter((one) => one.away === person).map((one) => one.id);
@@ -213,7 +215,8 @@ it('tells each person exactly how their eight weeks differ, and tells nobody els
       const world: World = { people: [...IDS], turns, entries: [], names: {} };
       const scenario = scenarioWithPhones(configOf(world)).wait('1h');
       for (const { edits, pause } of rounds) {
-        const [before, first] = [structuredClone(world), scenario.notifications.length];
+        const before = structuredClone(world);
+        const first = scenario.notifications.length;
         const slotOf = (at: number): number => Math.floor((at - START) / SLOT_MS);
         const now = slotOf(scenario.now);
         for (const each of edits) apply(scenario.wait('1s'), world, each, now);

@@ -13,7 +13,8 @@ import { override, rotation } from '../../support/schedules.ts';
 import { company, noticesOf, scenarioWithPhones, withPhone } from './changed-shifts-team.ts';
 import { MINUTE, START } from './scenario.ts';
 
-const [HOUR, DAY] = [60 * MINUTE, 1_440 * MINUTE];
+const HOUR = 60 * MINUTE;
+const DAY = 1_440 * MINUTE;
 const PEOPLE = ['ana', 'ben', 'cy'].map((name) => withPhone(name));
 
 /** Returns a schedule in which ana and ben take weeks, from Monday 5 January at 0:00 on. */

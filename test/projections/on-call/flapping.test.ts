@@ -50,7 +50,8 @@ function override(
   fromMinute: number,
   toMinute: number,
 ): Scenario {
-  const [startsAt, endsAt] = [START + fromMinute * MINUTE, START + toMinute * MINUTE];
+  const startsAt = START + fromMinute * MINUTE;
+  const endsAt = START + toMinute * MINUTE;
   const terms = { author: name, comment: '', forgetAt: endsAt + 600 * MINUTE };
   return scenario.append({
     kind: 'override',

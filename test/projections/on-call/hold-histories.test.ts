@@ -219,7 +219,8 @@ class History {
     const before = this.#stretches;
     this.#stretches = new Map();
     for (const { causes, fingerprint, labels } of this.scenario.firing()) {
-      const [host, ack] = [hostOf(labels['series']), get(state.acks, fingerprint)];
+      const host = hostOf(labels['series']);
+      const ack = get(state.acks, fingerprint);
       let status: Stretch['status'] = ack === undefined ? 'open' : 'held';
       if (causes.length > 0 || (ack !== undefined && ack.isHeld !== true)) status = 'dealt with';
       // A person who acknowledges at the instant at which a hold ends begins a new hold.

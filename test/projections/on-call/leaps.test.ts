@@ -17,7 +17,8 @@ const BOTH = ['away', 'swap'];
 /** Ana is away, and Cy has an override, both for a week. */
 function withOverrides(reducers = REDUCERS_MAX): Scenario {
   const scenario = new Scenario({ reducers, config: onCall() });
-  const [startsAt, endsAt] = [scenario.now, scenario.now + span('7d')];
+  const startsAt = scenario.now;
+  const endsAt = scenario.now + span('7d');
   const absence = { person: 'ana', startsAt, endsAt };
   return scenario.append(
     {

@@ -133,7 +133,8 @@ it('withdraws a comment from the notes, the acknowledgement and the hold, and ch
       sent: scenario.at('3:00:00').notified(),
     };
   };
-  const [kept, withdrawn] = [run(false), run(true)];
+  const kept = run(false);
+  const withdrawn = run(true);
   expect(kept.copies).toBe(4);
   expect(withdrawn).toEqual({ copies: 0, notes: ['ana: looking'], sent: kept.sent });
 });

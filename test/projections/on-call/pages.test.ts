@@ -176,7 +176,8 @@ describe('a page by hand', () => {
   });
 
   it('takes the routing tree if its person is removed, and returns with the person', () => {
-    const [before, after] = [onlyPeople({ ben: '{"url":"b"}' }), onlyPeople({})];
+    const before = onlyPeople({ ben: '{"url":"b"}' });
+    const after = onlyPeople({});
     const scenario = page(scenarioOf(before), 'ben').at('1:00').config(after).at('20:00');
     expect(sent(scenario.config(before).at('21:00'))).toEqual([
       '0:00 ben | escalation step | firing',

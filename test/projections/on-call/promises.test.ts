@@ -10,12 +10,10 @@ import { config, matchers, receiver, route, span } from '../../support/scenario-
 import { Scenario, type Answer } from '../../support/scenario.ts';
 import { thorough } from '../../support/thorough.ts';
 
-const [A, B, C, D] = [
-  { alertname: 'A' },
-  { alertname: 'B' },
-  { alertname: 'C' },
-  { alertname: 'D' },
-];
+const A = { alertname: 'A' };
+const B = { alertname: 'B' };
+const C = { alertname: 'C' };
+const D = { alertname: 'D' };
 const DEAD: readonly Answer[] = Array.from({ length: 10_000 }, () => 503);
 const ALWAYS = { resolvesAlways: true };
 
@@ -151,7 +149,8 @@ describe('resolved_contract: always', () => {
   });
 
   it('tells it under an inhibition and in a time interval, which unless_muted does not', () => {
-    const [source, target] = [matchers('alertname=B'), matchers('alertname=A')];
+    const source = matchers('alertname=B');
+    const target = matchers('alertname=A');
     const inhibitRules = [{ sourceMatchers: source, targetMatchers: target, equal: [] }];
     const dates = { weekdays: [], daysOfMonth: [], months: [], years: [], zone: 'UTC' };
     const timeIntervals = [{ name: 'quiet', parts: [{ ...dates, times: [{ from: 5, to: 60 }] }] }];
@@ -184,7 +183,8 @@ describe('resolved_contract: always', () => {
       '30:45 team | all alerts resolved | resolved A',
       '1:01:00 mail | all alerts resolved | resolved A',
     ]);
-    const [first, last] = [rowOf(scenario, 0), rowOf(scenario, 2)];
+    const first = rowOf(scenario, 0);
+    const last = rowOf(scenario, 2);
     expect([last.groupText, last.groupLabels]).toEqual([first.groupText, first.groupLabels]);
     expect(rows(scenario) + scenario.state.alerts.size).toBe(0);
   });
@@ -414,7 +414,8 @@ describe('whatever is held, muted, rerouted or fails', () => {
     const property = fc.property(story, fc.boolean(), (events, hasDigest) => {
       const team = { ...ALWAYS, ...fallback('mail'), ...(hasDigest ? digest(1) : {}) };
       const scenario = scenarioOf(team, roots['A']);
-      const [firing, held] = [new Set<string>(), new Set<string>()];
+      const firing = new Set<string>();
+      const held = new Set<string>();
       const fire = (alertname: string) => firing.add(alertname) && scenario.push({ alertname });
       for (const [i, [[what, alertname], seconds]] of events.entries()) {
         if (what === 'push') fire(alertname);

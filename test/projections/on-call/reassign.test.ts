@@ -99,10 +99,8 @@ describe('a reassigned alert', () => {
   });
 
   it('is not taken by an earlier hold, and ends the hold that its acknowledgement began', () => {
-    const [one, two] = [
-      { ...A, host: '1' },
-      { ...A, host: '2' },
-    ];
+    const one = { ...A, host: '1' };
+    const two = { ...A, host: '2' };
     const held = () =>
       ack(scenarioOf(withTeams(holding())).push(one).at('1:00'), one)
         .push(two)

@@ -71,7 +71,9 @@ describe('with a revoked token that two people share', () => {
       [`[${PUSH}, ${CALL}]`, `[${PUSH}], ${sms('ana', ofAna)}`],
       ['people:\n', `people:\n  - {name: doris, ${sms('doris', ofDoris)}}\n`],
     );
-  const [OLD, NEW, IN_FILE] = ['auth_token: old', 'auth_token: new', 'auth_token_file: token'];
+  const OLD = 'auth_token: old';
+  const NEW = 'auth_token: new';
+  const IN_FILE = 'auth_token_file: token';
 
   /** Ana's push is delivered at 0:00, and her SMS is refused. */
   function refusedSms(token: string, reducers?: number): Site {
@@ -89,7 +91,8 @@ describe('with a revoked token that two people share', () => {
       .at('9:00')
       .messages.filter(({ integration }) => integration.startsWith('ana/'))
       .map(({ at, integration }) => `${site.clock(at)} ${integration}`);
-  const [PUSHED, RESENT] = [`0:00 ${ANA}`, `2:00 ${SMS}`];
+  const PUSHED = `0:00 ${ANA}`;
+  const RESENT = `2:00 ${SMS}`;
 
   it('a refused SMS is sent again when only its own copy of the token is replaced', () => {
     const site = refusedSms(OLD).reload(fileWith(NEW, OLD)).at('3:00').reload(fileWith(NEW));
@@ -110,7 +113,8 @@ describe('with a revoked token that two people share', () => {
 });
 
 describe('a step of low urgency, for a person who has a channel with urgency: high', () => {
-  const [SMS, QUIET] = [hook('ana-sms', ', urgency: high'), login('wrong')];
+  const SMS = hook('ana-sms', ', urgency: high');
+  const QUIET = login('wrong');
   const fileWith = (...channels: string[]) =>
     edited(
       FILE,

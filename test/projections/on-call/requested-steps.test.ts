@@ -31,7 +31,8 @@ const outlook = (scenario: Scenario, labels: object = A) =>
 
 /** Escalates an alert, and checks that the query foretold whom the step notifies. */
 function escalate(scenario: Scenario, labels: object = A): Scenario {
-  const [foretold, count] = [outlook(scenario, labels), toPeople(scenario).length];
+  const foretold = outlook(scenario, labels);
+  const count = toPeople(scenario).length;
   scenario.append(escalateCommand(labels));
   const paged = toPeople(scenario)
     .slice(count)

@@ -7,7 +7,8 @@ import { Scenario } from '../../support/scenario.ts';
 
 export const MINUTE = 60_000;
 export const START = Date.parse('2026-01-05T00:00:00Z');
-export const [A, B] = [{ alertname: 'A' }, { alertname: 'B' }];
+export const A = { alertname: 'A' },
+  B = { alertname: 'B' };
 
 export function person(name: string, afterMs?: number): Receiver {
   const { integrations } = receiver(name);

@@ -20,7 +20,9 @@ import { Scenario } from '../../support/scenario.ts';
 import { override, PEOPLE, rotation } from '../../support/schedules.ts';
 import { thorough } from '../../support/thorough.ts';
 
-const [MINUTE, HOUR, DAY] = [span('1m'), span('1h'), span('1d')];
+const MINUTE = span('1m');
+const HOUR = span('1h');
+const DAY = span('1d');
 const utc = (text: string): number => Date.parse(`${text}Z`);
 
 function rosterOf(
@@ -82,7 +84,8 @@ describe('shifts', () => {
   });
 
   it('take work by their number, not by the length of the range', () => {
-    const [from, to] = [utc('2027-01-01T00:00'), utc('2027-01-01T00:00') + 400 * DAY];
+    const from = utc('2027-01-01T00:00');
+    const to = utc('2027-01-01T00:00') + 400 * DAY;
     const alone = rosterOf('Europe/Berlin', [rotation({ people: ['ana', 'ana'], shiftMs: 1_000 })]);
     expect([...partsOf(alone, from, to)]).toEqual([
       { people: ['ana'], startsAt: from, endsAt: to },

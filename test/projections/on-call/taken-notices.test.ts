@@ -226,7 +226,9 @@ describe('the channel of the notice', () => {
     settings: JSON.stringify({ type: 'sms', ...settings, name: type }),
     ...more,
   });
-  const [sms, push, mail] = [channel('twilio'), channel('ntfy'), channel('email')];
+  const sms = channel('twilio');
+  const push = channel('ntfy');
+  const mail = channel('email');
   const call = channel('twilio', { position: 1 }, { type: 'call' });
 
   it.for([

@@ -149,10 +149,8 @@ describe('an alert that needs no further page', () => {
   });
 
   it('expires if it is held, once its hold has been announced', () => {
-    const [first, second] = [
-      { ...A, instance: 'web-1' },
-      { ...A, instance: 'web-2' },
-    ];
+    const first = { ...A, instance: 'web-1' };
+    const second = { ...A, instance: 'web-2' };
     const played = site().push(first, { until: '1:00:00' }).at('1:00').acknowledge(first);
     played.push(second, { until: '2:00' }).at('20:00');
     expect(played.ledger('ana covered')).toHaveLength(1);
@@ -162,7 +160,8 @@ describe('an alert that needs no further page', () => {
   it('expires if it is silenced, before or after the end of its reports', () => {
     const silenced = (each: Site): Site =>
       each.silence('s', ['alertname=A'], { until: '1:00:00' }).at('2:00:00');
-    const [before, after] = [silenced(site().push(A)), silenced(site().push(A).at('7:00'))];
+    const before = silenced(site().push(A));
+    const after = silenced(site().push(A).at('7:00'));
     expect([...ends(before), ...ends(after)]).toEqual(['5:00 A expired', '11:00 A expired']);
     expect([...pages(before), ...pages(after)]).toEqual(['0:30 ana']);
   });

@@ -116,7 +116,8 @@ class RuleScenario extends Scenario {
   }
 }
 
-const [A, B] = [{ host: 'a' }, { host: 'b' }];
+const A = { host: 'a' };
+const B = { host: 'b' };
 
 describe.each<[string, Sketch, readonly Pairs[]]>([
   ['another label', { labels: { severity: 'ticket' } }, [A]],
@@ -237,7 +238,8 @@ it('links many alerts to many successors without their product', () => {
 });
 
 describe('a rule goes on as the rule that is most like it', () => {
-  const [warning, critical] = [{ severity: 'warning' }, { severity: 'critical' }];
+  const warning = { severity: 'warning' };
+  const critical = { severity: 'critical' };
   const rule = (name: string, expr: string, labels: Pairs = warning) => ({ name, expr, labels });
   const results = (expr: string) => (expr.includes('99') ? [] : [expr.startsWith('b') ? B : A]);
   const cpu = rule('Cpu', 'c>80');

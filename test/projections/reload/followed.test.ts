@@ -6,7 +6,8 @@ import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { keyOf } from '../life-cycle/scenario.ts';
 import { critical, edited, EVERYTHING, FILE, renamed, Site } from './site.ts';
 
-const [A, B] = [critical('A'), critical('B')];
+const A = critical('A');
+const B = critical('B');
 const APART = edited(FILE, ['{name: chat,', '{name: chat, deliver_within: 5m, fallback: mail,']);
 const TOGETHER = edited(APART, ['group_by: [alertname]', 'group_by: [severity]']);
 

@@ -7,7 +7,8 @@ import { runToCompletion } from '../../../src/projections/fold/state/store/inter
 import { keyOf } from '../life-cycle/scenario.ts';
 import { critical, edited, EVERYTHING, FILE, renamed, Site } from './site.ts';
 
-const [A, B] = [critical('A'), critical('B')];
+const A = critical('A');
+const B = critical('B');
 const APART = edited(FILE, ['group_wait: 0s', 'group_wait: 5s']);
 const TOGETHER = edited(APART, ['group_by: [alertname]', 'group_by: [severity]']);
 

@@ -18,7 +18,8 @@ import {
   Site,
 } from './site.ts';
 
-const [A, B] = [critical('A'), critical('B')];
+const A = critical('A');
+const B = critical('B');
 const MATCHER = ['severity=critical', 'severity=~critical|page'] as const;
 const PARENT = [PAGING_ROUTE, `{matchers: ['env!=test'], routes: [${PAGING_ROUTE}]}`] as const;
 const TOGETHER = ['group_by: [alertname]', 'group_by: [severity]'] as const;

@@ -5,7 +5,8 @@ import { notifiedAndTried } from '../../../src/io/service/queries/on-call/acks.t
 import { entries } from '../../../src/projections/fold/state/store/table.ts';
 import { critical, edited, FILE, hook, PUSH, Site } from './site.ts';
 
-const [OLD, NEW] = [critical('A', { pod: 'old' }), critical('A', { pod: 'new' })];
+const OLD = critical('A', { pod: 'old' });
+const NEW = critical('A', { pod: 'new' });
 const people = ({ state }: Site) =>
   [...entries(state.groups)].map(([, group]) => notifiedAndTried(group));
 

@@ -12,7 +12,8 @@ import { Scenario, type ReceivedNotification } from '../../support/scenario.ts';
 import { keyOf } from '../life-cycle/scenario.ts';
 
 export const hook = (path: string, more = '') => `{url: 'http://127.0.0.1:1/${path}'${more}}`;
-export const [PUSH, CALL] = [hook('ana-push'), hook('ana-call', ', after: 3m')];
+export const PUSH = hook('ana-push'),
+  CALL = hook('ana-call', ', after: 3m');
 export const PAGING_ROUTE = "{matchers: ['severity=critical'], escalation: ops}";
 
 /** Step 1 is ana, who is called after three minutes. Step 2 follows after ten minutes, and round 2 after forty. */

@@ -42,7 +42,8 @@ describe('the value of an alert', () => {
   });
 
   it('is the first reading before version 8, and adds no event to the time line', () => {
-    const [before, after] = [story(7), story(REDUCERS_MAX)];
+    const before = story(7);
+    const after = story(REDUCERS_MAX);
     expect(before.notifications.map(({ alerts }) => alerts[0]?.value)).toEqual([92.5, 92.5, 92.5]);
     const kinds = ['breach', 'firing', 'resolved', 'decision', 'notification'] as const;
     expect(after.timeline(...kinds)).toHaveLength(before.timeline(...kinds).length);

@@ -61,7 +61,8 @@ it.each(['above: 5', 'missing: 1m'])(
   (keys) => {
     const check = `series: 'cpu;host=<host>', ${keys}`;
     expect(warningsOf(fileWith(check))).toEqual([expect.stringMatching(/further tags/)]);
-    const [healthy, bad] = ['cpu;core=1;host=a', 'cpu;core=2;host=a'];
+    const healthy = 'cpu;core=1;host=a';
+    const bad = 'cpu;core=2;host=a';
     const watch = new Watch([check]).live(3, 10, () => ({ [healthy]: 1, [bad]: 9 }));
     expect(firingIn(watch.live(9, 10, () => ({ [healthy]: 1 })))).toEqual([`series=${bad}`]);
   },

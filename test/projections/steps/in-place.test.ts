@@ -64,7 +64,8 @@ class Folds {
 
   /** Folds an entry, and calls `meanwhile` wherever the fold yields. Returns whether the first window changed in place, and stayed in its row. */
   fold(at, commands, meanwhile = () => undefined) {
-    const [batch, before] = [{ at: (this.at = at), commands }, this.samples];
+    const batch = { at: (this.at = at), commands };
+    const before = this.samples;
     const text = String(before);
     this.log.push(batch);
     const steps = this.inPlace.foldInterruptibly(++this.index, batch);
@@ -137,7 +138,8 @@ test('a state that is kept at any point of an entry is the state before that ent
   for (let yields = 0, isReached = true; isReached; yields++) {
     const folds = calmFolds();
     const root = rootOf(folds.copying.keep());
-    let [kept, passed] = [null, 0];
+    let kept = null;
+    let passed = 0;
 
     folds.reading(1, () => passed++ === yields && (kept = folds.inPlace.keep()));
     for (const value of [2, 3]) folds.reading(value);
@@ -150,7 +152,8 @@ test('a state that is kept at any point of an entry is the state before that ent
 test('a state that is kept while a point removes the dip of a counter still has the dip', () => {
   const folds = calmFolds([{ value: 'rate(series, 1m)', above: 90 }], 1_000);
   folds.reading(0);
-  const [{ samples }, root] = [folds, rootOf(folds.copying.keep())];
+  const { samples } = folds;
+  const root = rootOf(folds.copying.keep());
   let kept;
 
   folds.reading(1_000, () => samples.at(-1) === 1_000 && (kept ??= folds.inPlace.keep()));
@@ -239,11 +242,10 @@ const sketches = fc
 /** Returns a function that makes the next readings. The first series is a gauge or a counter, and the second the other kind. */
 function senders(random, startsAt, intervalMs) {
   const happens = (share) => random.next() < share;
-  const [jitterMs, counter] = [
-    happens(0.8) ? Math.min(1_000, intervalMs / 5) : 0,
-    Number(happens(0.7)),
-  ];
-  let [time, total] = [startsAt + 1_000 * Math.floor(random.next() * 10), 1e4];
+  const jitterMs = happens(0.8) ? Math.min(1_000, intervalMs / 5) : 0;
+  const counter = Number(happens(0.7));
+  let time = startsAt + 1_000 * Math.floor(random.next() * 10);
+  let total = 1e4;
   const valueOf = (name) => {
     if (name === counter) return happens(0.03) ? 0 : (total += 50 * random.next());
     return happens(0.02) ? 400 * (random.next() - 0.5) : 10 + 70 * random.next();
@@ -274,9 +276,12 @@ function foldRandomHistory(first, edited, intervalMs, reducers, seed) {
   const happens = (share) => random.next() < share;
   const [begun, reloaded] = [first, edited].map((each) => beginning(each, reducers));
   const reloads = [begun, reloaded].map((batches) => batches.at(-1).commands[0]);
-  const [folds, hashes, kept] = [new Folds(begun), new PageHashes(), []];
+  const folds = new Folds(begun);
+  const hashes = new PageHashes();
+  const kept = [];
   const readings = senders(random, folds.at, intervalMs);
-  let [time, inPlace] = [0, 0];
+  let time = 0;
+  let inPlace = 0;
   const other = () => {
     if (happens(0.5)) return reloads[Number(happens(0.5))];
     if (happens(0.3)) return { kind: 'reducers', version: REDUCERS_MAX };

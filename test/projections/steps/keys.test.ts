@@ -35,7 +35,8 @@ it('warns of a step that is longer than a window', () => {
 });
 
 it('marks a `stale_after` that is written with its default value', () => {
-  const [written, absent] = [read(`${WINDOW}, stale_after: 10m`), read(WINDOW)];
+  const written = read(`${WINDOW}, stale_after: 10m`);
+  const absent = read(WINDOW);
   if (!written.ok || !absent.ok) throw new Error('the checks are valid');
   expect(written.command.config.expressionChecks).toMatchObject([{ keepsLastValue: true }]);
   expect(absent.command.config.expressionChecks?.[0]).not.toHaveProperty('keepsLastValue');

@@ -12,7 +12,8 @@ it.each(allLives().filter((_, i) => i % NTH === SEED % NTH))('%s', (_, build) =>
 });
 
 describe('a story', () => {
-  const [HOUR, DAY] = [3_600, 86_400];
+  const HOUR = 3_600;
+  const DAY = 86_400;
   const each = (seconds: number, series: string, values: readonly number[]) =>
     values.map((value, i) => ({ series, value, stamp: 7 + i * seconds, at: 7 + i * seconds }));
   const twenty = (value: number) => Array<number>(20).fill(value);

@@ -175,7 +175,8 @@ describe('a point', () => {
             ...each,
             sent: [i % 2 === 0 ? 'a' : 'b', each.value, 2 + 10 * (i >> 1)] as const,
           }));
-          const [ordered, shuffled] = [new Checked(sketch), new Checked(sketch).at(500)];
+          const ordered = new Checked(sketch);
+          const shuffled = new Checked(sketch).at(500);
           for (const { sent } of points) ordered.at(sent[2]).gets([sent]);
           let batch = [];
           for (const [i, { isLast, sent }] of points

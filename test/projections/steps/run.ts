@@ -50,7 +50,8 @@ export function pagesUnder(
 ): Page[] {
   const projection = new Projection(INITIAL_STATE);
   const pages: Page[] = [];
-  let [index, now] = [0, msOf(Math.min(arrivals[0]?.at ?? 0, upgradeAt ?? Infinity) - 1)];
+  let index = 0;
+  let now = msOf(Math.min(arrivals[0]?.at ?? 0, upgradeAt ?? Infinity) - 1);
   const append = (...commands: Command[]): void => {
     for (const { kind } of projection.apply(++index, { at: now, commands })) {
       if (kind === 'firing' || kind === 'resolved') pages.push({ kind, at: (now - START) / 1_000 });

@@ -11,7 +11,8 @@ import type { Arrival } from './run.ts';
 
 export const INTERVALS = [10, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600];
 const ROUNDS = 60;
-const [BAD, GOOD] = [20, 40];
+const BAD = 20;
+const GOOD = 40;
 const HOSTS = 4;
 /** A page may come this many intervals after its cause, plus the window, `for`, and the time between two batches. */
 const DELAY_INTERVALS = 7;
@@ -89,7 +90,8 @@ export function fleetOf(name: SubjectName, interval: number, seed: number): Life
     const jitter = pick([0, 0.02, 0.2, 0.5, 0.5]);
     const phase = pick([0.5, 0.5 + random()]);
     const counter = subject.isCounter && counterOf(pick(FALLS), pick([10, 30, 50]));
-    let [lostAt, previous] = [0, 0];
+    let lostAt = 0;
+    let previous = 0;
     for (let round = 0; round < ROUNDS; round++) {
       const stamp = Math.floor(interval * (round + phase + jitter * (2 * random() - 1)));
       const isBad = stamp >= BAD * interval && stamp < GOOD * interval;
@@ -107,7 +109,8 @@ export function fleetOf(name: SubjectName, interval: number, seed: number): Life
   const check = { ...subject.check(`${3 * interval}s`), for: `${lasts}s` };
   const window = check.value?.includes(`${3 * interval}s`) === true ? 3 * interval : 60;
   const delay = DELAY_INTERVALS * interval + window + batch;
-  const [bad, good] = [BAD * interval, GOOD * interval];
+  const bad = BAD * interval;
+  const good = GOOD * interval;
   const wanted: Wanted[] = [
     ['firing', bad + lasts, bad + lasts + delay],
     ['resolved', good, good + delay],

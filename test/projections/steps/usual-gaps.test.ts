@@ -377,7 +377,8 @@ describe.each([
   [59, 60, 179, 180, 299, 300],
   [19, 39, 59, 79, 140, 200, 260, 301],
 ])('after points at %d, %d, %d, %d and so on', (...times) => {
-  const [first, last] = [Math.min(...times), Math.max(...times)];
+  const first = Math.min(...times);
+  const last = Math.max(...times);
   const points = [
     ...times.flatMap((at) => host('1', at, at, [1])),
     ...host('1', last + 60, 600, [60]),

@@ -86,7 +86,8 @@ describe('an alertname that is only the name of an intake', () => {
       reducers,
     });
   };
-  const [CRITICAL, WARNING] = [ofIntake('1', 'critical'), ofIntake('2', 'warning')];
+  const CRITICAL = ofIntake('1', 'critical');
+  const WARNING = ofIntake('2', 'warning');
   const namesake = (severity: string) => ({ alertname: 'zabbix', host: 'db1', severity });
 
   it.each([

@@ -6,7 +6,10 @@ import { readConfig } from '../../../src/io/config/read.ts';
 import { ask, recorded } from '../../io/replay/incident.ts';
 import { Scenario } from '../../support/scenario.ts';
 
-const [FINE, WARNING, CRITICAL, FATAL] = [0, 6, 11, 21];
+const FINE = 0;
+const WARNING = 6;
+const CRITICAL = 11;
+const FATAL = 21;
 const HOOK = { url: 'http://127.0.0.1:1/' };
 const WEBHOOK = { webhook_configs: [HOOK] };
 const SLACK = { slack_configs: [{ api_url: HOOK.url, channel: '#ops' }] };

@@ -40,7 +40,8 @@ describe('an exhaustive search over three nodes', () => {
 describe('what the search leaves out for speed', () => {
   const worlds: Bounds[] = [NONE, { ...NONE, crashes: 1 }, { ...NONE, proposals: 1 }];
   test.for(worlds)('adds nothing that is not reached without it: %j', (bounds) => {
-    const [thorough, reduced] = [settled(bounds, true), settled(bounds, false)];
+    const thorough = settled(bounds, true);
+    const reduced = settled(bounds, false);
     expect(thorough.size).toBeGreaterThan(10);
     expect(reduced).toEqual(thorough);
   });

@@ -74,7 +74,8 @@ export class SeenStates {
   }
 
   #makeRoomForMoves(): void {
-    const [before, by] = [this.#before, this.#by];
+    const before = this.#before;
+    const by = this.#by;
     this.#before = new Int32Array(2 * before.length);
     this.#before.set(before);
     this.#by = new Uint32Array(2 * by.length);

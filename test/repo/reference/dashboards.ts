@@ -85,7 +85,9 @@ function variablesOf(source: Source): readonly object[] {
 
 /** Yields the rows and their panels, which fill the grid from left to right. */
 function* panelsOf(source: Source): Generator<object> {
-  let [x, y, bottom] = [0, 0, 0];
+  let x = 0;
+  let y = 0;
+  let bottom = 0;
   const place = (w: number, h: number): object => {
     if (x + w > GRID_WIDTH) [x, y] = [0, bottom];
     const gridPos = { h, w, x, y };

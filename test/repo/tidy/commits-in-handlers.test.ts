@@ -50,7 +50,8 @@ it('no further HTTP handler commits a change itself', () => {
       ]),
   );
   const problems = [...new Set([...counts.keys(), ...Object.keys(ALLOWED)])].flatMap((file) => {
-    const [found, allowed] = [counts.get(file) ?? 0, ALLOWED[file] ?? 0];
+    const found = counts.get(file) ?? 0;
+    const allowed = ALLOWED[file] ?? 0;
     if (found === allowed) return [];
     const fix =
       found > allowed

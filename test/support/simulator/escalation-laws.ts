@@ -269,7 +269,8 @@ export class EscalationLaws {
    * a channel may work again before the next step.
    */
   #noteSkippedWait({ escalation, group }: Flush, at: number): void {
-    const [next, running] = [escalation?.next ?? null, this.#running.get(group)];
+    const next = escalation?.next ?? null;
+    const running = this.#running.get(group);
     if (next === null || running === undefined || next.nextAt > at) return;
     if (this.#reachesNoPerson(next, running))
       this.#running.set(group, { ...running, nextAt: next.nextAt });

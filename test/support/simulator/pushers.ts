@@ -117,7 +117,8 @@ export class Pushers {
 
   #send(host: Host, alerts: readonly PushedAlert[]): void {
     const { cluster, count, guard } = this.#modules;
-    const [from, number] = [this.#log.length - 1, ++this.#sent];
+    const from = this.#log.length - 1;
+    const number = ++this.#sent;
     if (!cluster.living().includes(host)) return;
     void host.process?.node
       .propose([{ kind: 'alerts', source: 'Prometheus', alerts }])

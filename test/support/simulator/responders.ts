@@ -89,7 +89,8 @@ export class Responders {
   #commands(labels: Labels, now: number, seenIndex: number): readonly Command[] {
     const alerts = [fingerprint(labels)];
     const spanMs = 1_000 + Math.floor(this.#random.next() * 8_000);
-    const [fire, end] = [push(labels, now, now + FIRES_MS), push(labels, now - 1, now - 1)];
+    const fire = push(labels, now, now + FIRES_MS);
+    const end = push(labels, now - 1, now - 1);
     const ack: Command = {
       kind: 'ack',
       alerts,

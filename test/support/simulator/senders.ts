@@ -280,7 +280,8 @@ export class Senders {
     if (this.#senders.size === 0 || state === undefined) return null;
     const firing = [...entries(state.alerts)].flatMap(([, row]) => (row.resolved ? [] : [row]));
     for (const { generatorUrl, labels } of firing) {
-      const [name, sender] = [labelValue(labels, 'alertname'), senderOf(generatorUrl)];
+      const name = labelValue(labels, 'alertname');
+      const sender = senderOf(generatorUrl);
       if (sender !== null && sender !== 'dies' && !this.#lasting.has(name))
         return new LawBroken('an alert that no sender has ends', `${name} of ${sender}`);
       if (name === SHARD_DOWN && labelValue(labels, 'shard') !== 'dies')

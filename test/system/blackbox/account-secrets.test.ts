@@ -16,7 +16,8 @@ import { configFile, isReady, scratch, start, until } from './program.ts';
 const FILE = 'route: {receiver: nobody}\nreceivers: [{name: nobody}]\n';
 const CHANNEL = { webhook_configs: [{ url: 'http://127.0.0.1:1/' }] };
 const ADMIN = 'a-token-that-administers';
-const [PASSWORD, WRONG_PASSWORD] = ['a planted password', 'a mistyped password'];
+const PASSWORD = 'a planted password';
+const WRONG_PASSWORD = 'a mistyped password';
 /** Matches the start of a bcrypt hash. */
 const PASSWORD_HASH = /\$2[aby]\$\d\d\$/;
 
@@ -46,7 +47,8 @@ it('only the log, the snapshots and backups have the hashes, and nothing has the
   const at = (name: string): string => path.join(folder, name);
   await writeFile(at('admin'), ADMIN);
   await writeFile(at('web.yml'), 'tokens: [{name: admin, scopes: [admin], token_file: admin}]');
-  const [config, dataDir] = [await configFile(folder, FILE), at('data')];
+  const config = await configFile(folder, FILE);
+  const dataDir = at('data');
   const flags = ['--accounts', '--web-config', at('web.yml'), '--log-level', 'debug'];
   const daemon = await start({ config, dataDir, flags });
   await until(() => isReady(daemon));
@@ -76,7 +78,8 @@ it('only the log, the snapshots and backups have the hashes, and nothing has the
   const keys = [secret, await invited(), token, ...cookies];
   await change('POST', '/definitions/people/privat-ana/rename', { name: 'privat-anna' });
   await change('POST', '/people/privat-ben/invitation', { createPerson: true });
-  const [secrets, hashes] = [[...keys, PASSWORD, WRONG_PASSWORD], keys.map(keyHashOf)];
+  const secrets = [...keys, PASSWORD, WRONG_PASSWORD];
+  const hashes = keys.map(keyHashOf);
   const inspect = (source: string, text: string): void => {
     // Tools cut long values, so the start of a value counts too.
     expect

@@ -19,7 +19,8 @@ import { configFile, scratch, start, until } from './program.ts';
 
 it('a node records the user, token or signal that acted; replay shows the same, and no secret', async () => {
   const folder = await scratch();
-  const [config, dataDir] = [await configFile(folder, CONFIG), `${folder}/data`];
+  const config = await configFile(folder, CONFIG);
+  const dataDir = `${folder}/data`;
   const daemon = await start({ config, dataDir, flags: ['--web-config', await webConfig(folder)] });
 
   const id = await silence(daemon, ANN);

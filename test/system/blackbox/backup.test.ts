@@ -69,7 +69,8 @@ test.for([
   ['sends no proof of the key', false, 'has not proved'],
 ] as const)('a server that %s is taken for a load balancer', async ([, hasProof, problem]) => {
   const folder = await scratch();
-  const [keyFile, key] = [path.join(folder, BACKUP_KEY_FILE), 'a'.repeat(64)];
+  const keyFile = path.join(folder, BACKUP_KEY_FILE);
+  const key = 'a'.repeat(64);
   await writeFile(keyFile, `${key}\n`);
   let hasGotKey = false;
   // Behind a load balancer, the second request reaches a member that has another key.
@@ -182,7 +183,8 @@ test(
       (await to.post(`/in/webhook/${key}`, { alert_uid: 'disk', title: 'Disk full', state }))
         .status;
     expect(await send(daemon, 'alerting')).toBe(200);
-    const [file, dataDir] = [path.join(folder, 'backup'), path.join(folder, 'restored')];
+    const file = path.join(folder, 'backup');
+    const dataDir = path.join(folder, 'restored');
     expect((await inProcess('backup', '--url', daemon.url(''), file)).code).toBe(0);
     await daemon.kill('SIGKILL');
 

@@ -6,7 +6,8 @@ import { longIt } from '../../support/long.ts';
 import { configFile, isReady, Receiver, scratch, start, tocsin, until } from './program.ts';
 
 it('a check of the API pages, and reloads and starts respect it', async () => {
-  const [folder, hook] = [await scratch(), await Receiver.listen()];
+  const folder = await scratch();
+  const hook = await Receiver.listen();
   const head = (user: string, smtp = "smtp_smarthost: '127.0.0.1:1'"): string =>
     `global: {smtp_from: a@example.test, ${smtp}, http_config: {basic_auth: {username: ${user}}}}\n` +
     'route: {receiver: team, group_wait: 0s}\n';

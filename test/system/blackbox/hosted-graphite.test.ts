@@ -23,7 +23,9 @@ async function graphite(): Promise<{ readonly url: string; readonly targets: rea
 }
 
 it('a script creates a channel and a composite alert, is notified, mutes it and reads its history', async () => {
-  const [folder, receiver, render] = [await scratch(), await Receiver.listen(), await graphite()];
+  const folder = await scratch();
+  const receiver = await Receiver.listen();
+  const render = await graphite();
   await writeFile(`${folder}/api.key`, `${KEY}\n`);
   await writeFile(
     `${folder}/web.yml`,

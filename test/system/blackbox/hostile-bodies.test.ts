@@ -107,7 +107,8 @@ const CAPS = [
 it.each(thorough(CAPS, CAPS.slice(0, 1)))(
   'a node with $title survives costly bodies on each route without a credential, and then pages',
   async (cap) => {
-    const [folder, receiver] = [await scratch(), await Receiver.listen()];
+    const folder = await scratch();
+    const receiver = await Receiver.listen();
     const config = await configFile(
       folder,
       `

@@ -46,7 +46,8 @@ it('a node with the file of tocsin init applies an odd account, and the old keys
     { webhook_configs: [{ url: `${receiver.url}\${name}?key=\${secret}` }] },
   );
   const folder = await scratch();
-  const [config, file] = [path.join(folder, 'tocsin.yml'), path.join(folder, 'definitions.yml')];
+  const config = path.join(folder, 'tocsin.yml');
+  const file = path.join(folder, 'definitions.yml');
   await writeFile(file, definitionsText(conversion, 'Opsgenie', FETCHED_AT));
   await tocsin('init', config);
   const daemon = await start({ config, dataDir: path.join(folder, 'data') });

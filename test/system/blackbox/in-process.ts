@@ -22,7 +22,8 @@ export function foldWithoutFreezing(): void {
 /** Like `tocsin` of program.ts, for commands that start no node and need no signal, umask or standard input. */
 export async function inProcess(...args: readonly string[]): Promise<Finished> {
   const [name = ''] = args;
-  const [stdout, stderr] = [new Captured(), new Captured()];
+  const stdout = new Captured();
+  const stderr = new Captured();
   let code: number | null = null;
   const finish = (exit: number): void => void (code = exit);
   const io = { stdout, stderr, finish };

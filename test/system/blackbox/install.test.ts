@@ -69,7 +69,8 @@ function run(cwd: string, args: readonly string[], env = {}) {
 
 /** An HTTPS webhook whose certificate, `authority`, no machine knows. */
 async function privateReceiver(folder: string) {
-  const [key, authority] = [path.join(folder, 'key.pem'), path.join(folder, 'authority.pem')];
+  const key = path.join(folder, 'key.pem');
+  const authority = path.join(folder, 'authority.pem');
   const options = '-x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=hooks';
   const names = ['-addext', 'subjectAltName=IP:127.0.0.1'];
   await execute('openssl', [

@@ -33,7 +33,8 @@ it('a person applies an intake, sees that it is full, and closes its alert', asy
   await daemon.post('/api/v2/alerts', [{ labels: { alertname: 'Pushed' } }]);
 
   expect((await run('definition', 'ls', 'intakes')).stdout).toMatch(/zabbix .* FULL +1 open/);
-  const [status, list] = [await run('status'), await run('alert', 'ls')];
+  const status = await run('status');
+  const list = await run('alert', 'ls');
   expect(status.stdout).toContain('1 intake is at max_open, and refuses new alerts: zabbix');
   expect(status).toMatchObject({
     code: 0,

@@ -42,7 +42,8 @@ it('alert ls loads under 600 kB of the bundle, no other package, and neither TLS
 it('a node with a long file loads under 4.5 MB of the bundle, and starts no worker thread', async () => {
   const comments = '# A comment makes the file long.\n'.repeat(300);
   const text = `${comments}route: {receiver: team}\nreceivers: [{name: team}]\n`;
-  const [config, coverage] = [await configFile(await scratch(), text), await scratch()];
+  const config = await configFile(await scratch(), text);
+  const coverage = await scratch();
   const env = { NODE_V8_COVERAGE: coverage };
   const daemon = await start({ config, dataDir: `${await scratch()}/data`, env });
   await until(() => isReady(daemon));

@@ -36,7 +36,8 @@ it.skipIf(!['prometheus', 'carbon-c-relay', 'faketime'].every(hasTool))(
   async () => {
     // Given a node that gets a Watchdog from Prometheus, and readings through the relay.
     const receiver = await Receiver.listen();
-    const [config, dataDir] = [await initialFileWith(receiver.url), await scratch()];
+    const config = await initialFileWith(receiver.url);
+    const dataDir = await scratch();
     const env = { LD_PRELOAD: libfaketime(), FAKETIME: `-10m x${SPEED}` };
     const node = await start({ config, dataDir, env });
     const [prometheusPort = 0, relayPort = 0] = await freePorts(2);

@@ -170,7 +170,8 @@ checks: [{name: Hi, series: '*', above: 9, annotations: {description: '${descrip
 
 it('a reload whose groups do not fit is refused, also at a start, until the heap is larger', async () => {
   // given
-  const [folder, dataDir] = [await scratch(), `${await scratch()}/data`];
+  const folder = await scratch();
+  const dataDir = `${await scratch()}/data`;
   const config = await configFile(folder, CONFIG);
   const env = { NODE_OPTIONS: '--max-old-space-size=96' };
   const daemon = await start({ config, dataDir, env });

@@ -106,7 +106,8 @@ const POISONS: Readonly<Record<string, readonly [Request, RegExp]>> = {
 };
 
 async function setUp() {
-  const [folder, hook] = [await scratch(), await Receiver.listen()];
+  const folder = await scratch();
+  const hook = await Receiver.listen();
   const config = await configFile(
     folder,
     `route: {receiver: team, group_by: [alertname], group_wait: 0s}

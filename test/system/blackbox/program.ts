@@ -135,7 +135,8 @@ export class Daemon {
   ): Promise<{ readonly status: number; readonly text: string }> {
     for (let looks = 0; ; looks++) {
       const answer = await fetch(this.url(path), init);
-      const [status, text] = [answer.status, await answer.text()];
+      const status = answer.status;
+      const text = await answer.text();
       if (status !== 503 || !text.includes('this node is not ready')) return { status, text };
       await pauseAfter(looks);
     }

@@ -37,7 +37,8 @@ function isRouted({ path: [section, list] }: Planted): boolean {
 }
 
 it('no route of the scope read, no tool and no log line shows a planted secret', async () => {
-  const [folder, mock] = [await scratch(), await echoingMock()];
+  const folder = await scratch();
+  const mock = await echoingMock();
   const planted = plantedItems(mock);
   const itemsOf = (section: string) =>
     planted.filter((each) => each.section === section).map(({ item }) => item);
@@ -66,7 +67,8 @@ it('no route of the scope read, no tool and no log line shows a planted secret',
   };
   for (const [name, text] of Object.entries(files)) await writeFile(path.join(folder, name), text);
   const least = { route: { receiver: 'nobody' }, receivers: [{ name: 'nobody' }] };
-  const [config, dataDir] = [await configFile(folder, stringify(least)), path.join(folder, 'data')];
+  const config = await configFile(folder, stringify(least));
+  const dataDir = path.join(folder, 'data');
   const flags = ['--web-config', path.join(folder, 'web.yml')];
   const daemon = await start({ config, dataDir, flags });
   await until(() => isReady(daemon));

@@ -94,7 +94,8 @@ it.skipIf(!['collectd', 'carbon-c-relay'].every(hasTool))(
   { timeout: RUN_MS + 180_000 },
   async () => {
     const [relayPort = 0, nodePort = 0] = await freePorts(2);
-    const [inbox, folder] = [await Receiver.listen(), await scratch()];
+    const inbox = await Receiver.listen();
+    const folder = await scratch();
     const relayFile = await written(`
       listen type linemode 127.0.0.1:${relayPort} proto tcp;
       cluster tocsin forward 127.0.0.1:${nodePort};

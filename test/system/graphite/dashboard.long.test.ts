@@ -63,7 +63,8 @@ it.skipIf(!hasPrograms)(
   { timeout: 600_000 },
   async () => {
     const { relayPort, url } = await startGraphite(10, 'ops', []);
-    const [folder, receiver] = [await scratch(), await Receiver.listen()];
+    const folder = await scratch();
+    const receiver = await Receiver.listen();
     const config = await configFile(
       folder,
       `route: {receiver: team, group_wait: 0s}\nreceivers: [{name: team, webhook_configs: [{url: '${receiver.url}'}]}]`,

@@ -57,7 +57,8 @@ async function poll(
   const now = (): number => T + (times[count] ?? 0);
   const server = createServer((request, response) => {
     const query = new URLSearchParams(request.url?.split('?')[1]);
-    const [from, targets] = [query.get('from') ?? '', query.getAll('target')];
+    const from = query.get('from') ?? '';
+    const targets = query.getAll('target');
     asked.push(`${from} ${targets.join(' ')}`);
     const series = targets.flatMap(
       (each) => answers[each]?.(now() - fromMsOf(from) / 1_000, now()) ?? [],

@@ -21,9 +21,12 @@ import { startCollectd, startStatsd } from './senders.ts';
 const STEP_SECONDS = 5;
 const STEPS = 40;
 /** The steps at which one host of each fleet is replaced, a counter is reset, and points are lost. */
-const [DEPLOY, RESET, LOSS] = [8, 18, 28];
+const DEPLOY = 8;
+const RESET = 18;
+const LOSS = 28;
 /** The lengths of the shortened windows, in steps. */
-const [SHORT, LONG] = [6, 12];
+const SHORT = 6;
+const LONG = 12;
 
 const POLLED = 'HalfOfLastWeek';
 
@@ -227,7 +230,8 @@ it.skipIf(![GRAPHITE, 'carbon-cache', 'carbon-c-relay', 'collectd'].every(hasToo
     };
     await Promise.all([watch(), live()]);
 
-    const [unlisted, causes] = [[] as string[], new Set<string>()];
+    const unlisted = [] as string[];
+    const causes = new Set<string>();
     for (const { name, target } of CASES) {
       const rendered = await drawn(url, target, first);
       // The shifted windows of the last step would lie in the future.

@@ -9,7 +9,9 @@ import { RECIPES } from './recipes.ts';
 
 /** All times are in seconds. */
 const INTERVAL = 10;
-const [BAD, GOOD, END] = [1_800, 4_200, 6_000];
+const BAD = 1_800;
+const GOOD = 4_200;
+const END = 6_000;
 /** A disturbance strikes before the incident, while the alert fires, and after the alert has resolved. */
 const STRIKES = [900, 3_900, 5_400];
 const GB = 1e9;

@@ -13,7 +13,9 @@ import type { ExpressionSketch } from '../../support/scenario-config.ts';
 import { until } from '../blackbox/program.ts';
 import { GRAPHITE, render, startGraphite } from './real-graphite.ts';
 
-const [STEPS, HOSTS, FOR_STEPS] = [36, 3, 3];
+const STEPS = 36;
+const HOSTS = 3;
+const FOR_STEPS = 3;
 
 /** Returns the value of a host in a step, or null if the host sends nothing. */
 type Measure = (step: number, host: number, seconds: number) => number | null;
@@ -87,7 +89,8 @@ async function graphsOf(targets: readonly string[], stepSeconds: number, all: re
 }
 
 function longestBreach(graph: readonly (number | null)[], { above, below }: Threshold): number {
-  let [run, longest] = [0, 0];
+  let run = 0;
+  let longest = 0;
   for (const value of graph) {
     const isBreach =
       value !== null && (value > (above ?? Infinity) || value < (below ?? -Infinity));

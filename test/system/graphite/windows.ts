@@ -44,7 +44,8 @@ export function differences(
     .filter(({ series }) => series === 'app.latency' || series === 'app.errors')
     .flatMap(({ series }) => {
       const [, values] = Object.entries(graphite).find(([name]) => name.includes(series)) ?? [];
-      const [actual, expected] = [rounded(own[series]), rounded(values?.[step])];
+      const actual = rounded(own[series]);
+      const expected = rounded(values?.[step]);
       const isSame = actual !== null && expected !== null && Math.abs(actual - expected) < 1e-4;
       return isSame
         ? []

@@ -70,7 +70,8 @@ export class Company {
 
   /** Saves the setup's step Team. The first of `people` takes the running shift. */
   async saveTurns(team: Team, people: readonly string[]): Promise<void> {
-    const [cluster, now] = [this.#clusterOf(team), this.#harness.clock.now()];
+    const cluster = this.#clusterOf(team);
+    const now = this.#harness.clock.now();
     const change = MIDNIGHT + team.changeOfShifts;
     const { turns, wait } = newTeam(cluster, now);
     const shift = { start: now < change ? change - WEEK : change, location: 'UTC' };
@@ -139,7 +140,8 @@ export class Company {
   /** Returns what the setup would have read in a browser. */
   #clusterOf(team: Team): Cluster {
     const target = team.name === CATCH_ALL ? {} : { team: team.name };
-    const [people, teams] = [this.#items('people'), this.#items('teams')];
+    const people = this.#items('people');
+    const teams = this.#items('teams');
     const lists = {
       policies: this.#items('escalations'),
       schedules: this.#items('schedules'),

@@ -64,7 +64,8 @@ const misleadingLabels: Writer = (episode) =>
 /** Somebody answers the first host of a bad release. The release reaches further hosts, and the first host recovers. */
 function firstHostRecovers(episode: Episode): void {
   const { at, dice } = episode;
-  const [shape, problem] = [dice.pick(Object.values(UNLABELLED)), episode.problem()];
+  const shape = dice.pick(Object.values(UNLABELLED));
+  const problem = episode.problem();
   const recoversAt = at + dice.minutes(10, 14);
   episode.firesAs(shape, problem, [{ from: at, until: recoversAt }]);
   const answeredAt = episode.answers(problem, at);
@@ -142,7 +143,8 @@ function cancelledOverride(episode: Episode): void {
   const role = dice.pick(['primary', 'primary', 'secondary'] as const);
   const relieved = present[role === 'primary' ? 0 : 1];
   const others = present.filter((each) => each !== relieved);
-  const [person, cancelledAt] = [dice.pick(others), at + dice.minutes(4, 12)];
+  const person = dice.pick(others);
+  const cancelledAt = at + dice.minutes(4, 12);
   const period = { from: at, until: at + dice.minutes(30, 50), cancelledAt };
   episode.events.push({ kind: 'override', at, team: team.name, role, person, ...period });
   episode.away(at + dice.minutes(1, 3), relieved, dice.pick(others));

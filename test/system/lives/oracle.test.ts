@@ -74,7 +74,8 @@ test('the oracle finds that reducer version 12 does not tell a woken person who 
  * she gets her first page `minutes` after the alert.
  */
 function failureIfPagedAfter(minutes, refusedUntil) {
-  const [start, until] = [9 * HOUR, 9 * HOUR + 12 * MINUTE];
+  const start = 9 * HOUR;
+  const until = 9 * HOUR + 12 * MINUTE;
   const team = {
     name: CATCH_ALL,
     people: ['lea', 'ben'],
@@ -114,7 +115,8 @@ function failureIfPagedAfter(minutes, refusedUntil) {
 }
 
 test('a phone that works again while its call is due does not move the deadline', () => {
-  const [duringTheAlert, muchLater] = [9 * HOUR + 3 * MINUTE, 12 * HOUR];
+  const duringTheAlert = 9 * HOUR + 3 * MINUTE;
+  const muchLater = 12 * HOUR;
   for (const refusedUntil of [duringTheAlert, muchLater]) {
     expect(failureIfPagedAfter(6, refusedUntil)).toBeUndefined();
     expect(failureIfPagedAfter(9, refusedUntil)).toMatch(

@@ -100,7 +100,8 @@ export class Oracle {
 
   /** Yields an alert at each tick at which it is open. */
   *whileOpen(alert: Alert): Generator<OpenAlert> {
-    const [life, { problem }] = [this.#life, alert];
+    const life = this.#life;
+    const { problem } = alert;
     const pages = this.#pagesFor(problem);
     const answers = this.#ledger.answers.filter(({ page }) => names(life, page, problem));
     const holds = answers.map((answer) => ({
@@ -142,10 +143,13 @@ export class Oracle {
   /** Checks the first two laws. */
   #missedDeadline(alert: Alert): Failure | undefined {
     // For how long each law has been unmet. A dip restarts the first clock, and only pauses the second clock.
-    let [withoutFirst, withoutSecond, previous] = [0, 0, 0];
+    let withoutFirst = 0;
+    let withoutSecond = 0;
+    let previous = 0;
     // The longest delay that was allowed while each clock ran. A phone that works again does not undo the time that
     // Tocsin spent on trying it.
-    let [delayOfFirst, delayOfSecond] = [0, 0];
+    let delayOfFirst = 0;
+    let delayOfSecond = 0;
     for (const open of this.whileOpen(alert)) {
       const { at, paged, pagedInFiring, responders } = open;
       if (at !== previous + TICK) withoutFirst = 0;
@@ -251,7 +255,8 @@ export class Oracle {
   }
 
   #dutiesOf(team: string, at: number): readonly Duty[] {
-    const [life, minute] = [this.#life, Math.floor(at / MINUTE)];
+    const life = this.#life;
+    const minute = Math.floor(at / MINUTE);
     const duties =
       this.#duties.get(minute) ??
       new Map(life.teams.map((each) => [each.name, dutiesOf(life, each, at)]));
@@ -260,7 +265,9 @@ export class Oracle {
   }
 
   #causeOf({ alert, at, owner, paged, respondingTeam }: OpenAlert): Cause {
-    const [life, { answers }, { problem }] = [this.#life, this.#ledger, alert];
+    const life = this.#life;
+    const { answers } = this.#ledger;
+    const { problem } = alert;
     const pages = this.#pagesFor(problem).filter((page) => isFiring(alert, page.at));
     if (pages.some((page) => page.at <= at && absenceOf(life, page.to, page.at) !== undefined))
       return 'a person who is away was paged';

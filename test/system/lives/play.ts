@@ -193,7 +193,8 @@ class Player {
 
   /** Uses the key, the code or the button of a page. Resolves to Tocsin's reply. */
   async #acknowledge(page: Message): Promise<string> {
-    const [harness, phones] = [this.#harness, this.#phones];
+    const harness = this.#harness;
+    const phones = this.#phones;
     if (page.channel === 'call')
       return String(await phones.twilio.press(phones.callOf(page), '1', harness.url));
     if (page.channel === 'SMS') {

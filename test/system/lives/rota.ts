@@ -105,7 +105,8 @@ function dutyOf(
   const override = overrideOf(life, team, role, at);
   const named = override?.person ?? inTurn;
   if (named === undefined) return undefined;
-  const [absence, covers] = [absenceOf(life, named, at), coversOf(life, named, at)];
+  const absence = absenceOf(life, named, at);
+  const covers = coversOf(life, named, at);
   const reasons: Reason[] = covers.length > 2 ? ['the cover of a cover'] : [];
   if (absence !== undefined && override === undefined) {
     if (absence.at < (editOf(life, team, at)?.at ?? 0))

@@ -130,7 +130,8 @@ export class Kubernetes {
 
   /** The folder with the chart of a commit. */
   async #chartOf(commit: string): Promise<string> {
-    const [folder, archive] = [this.#path(commit), this.#path(`${commit}.tar`)];
+    const folder = this.#path(commit);
+    const archive = this.#path(`${commit}.tar`);
     if ((await mkdir(folder, { recursive: true })) !== undefined) {
       const paths = ['packaging/chart', 'examples'];
       succeeded(await command('git', '-C', ROOT, 'archive', '-o', archive, commit, ...paths));

@@ -104,7 +104,8 @@ describe('chart: shards', () => {
     const all = await render({ ...SHARDED, config, sharding: { keepChecks: ['Cold'] } });
     const { file } = await filesOf(all, `${NAME}-shard-01`);
     expect(await readFile(file, 'utf8')).toBe(config);
-    const [notifier, shard] = [await configOf(all, NAME), await configOf(all, `${NAME}-shard-01`)];
+    const notifier = await configOf(all, NAME);
+    const shard = await configOf(all, `${NAME}-shard-01`);
     const names = ({ checks, expressionChecks = [] }: Config): string =>
       [...checks, ...expressionChecks].map(({ name }) => name).join(' ');
     expect(names(shard)).toBe('Silent Silent Paid Load Busy');
@@ -128,7 +129,8 @@ describe('chart: shards', () => {
 
   it('apply what they did with the chart of 0.2.0, so an upgrade changes no alert or group', async () => {
     const values = { ...SHARDED, sharding: { keepChecks: ['Cold'] } };
-    const [before, after] = [await render(values, { release: RELEASE }), await render(values)];
+    const before = await render(values, { release: RELEASE });
+    const after = await render(values);
     for (const cluster of [NAME, `${NAME}-shard-02`]) {
       const folder = await secretFolder(before, `${cluster}-config`);
       const old = await readConfigFile({ file: path.join(folder, 'tocsin.yml') });
@@ -187,7 +189,9 @@ describe('chart: shards', () => {
 
   it('have a relay that keeps names, and copies the series of unsharded checks', async () => {
     const all = await render({ ...SHARDED, shards: 1, listenAddress: '127.0.0.1' });
-    const [shard, notifier, port] = [await sink(), await sink(), await freePort()];
+    const shard = await sink();
+    const notifier = await sink();
+    const port = await freePort();
     const config = (await relayConfig(all))
       .replace(`${NAME}-shard-00.dry.svc:2003`, shard.address)
       .replace(`${NAME}-copies.dry.svc:2003`, notifier.address)

@@ -49,7 +49,8 @@ it('installs, serves as its unit says, reloads, upgrades, and keeps the data whe
   // What systemd would do with the unit's settings.
   const unit = await readFile(`${root}/${UNIT}`, 'utf8');
   const setting = (name: string) => new RegExp(`^${name}=-?(.*)`, 'm').exec(unit)?.[1] ?? '';
-  const [user, state] = [setting('User'), `/var/lib/${setting('StateDirectory')}`];
+  const user = setting('User');
+  const state = `/var/lib/${setting('StateDirectory')}`;
   await asRoot(`install -d -m ${setting('StateDirectoryMode')} -o ${user} -g ${user} ${state}`);
   await asRoot(`sed -i 's/^ARGS=""/ARGS="--name from-default"/' /etc/default/tocsin`);
   const backups = setting('ReadWritePaths');

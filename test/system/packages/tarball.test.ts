@@ -47,7 +47,8 @@ it('starts by any name, from any folder, and without a PATH', async () => {
 
 it('notifies through an authority of the system, stops on SIGTERM, and its tools read the data', async () => {
   const folder = await scratch();
-  const [key, certificate] = [`${folder}/key.pem`, `${folder}/hook.pem`];
+  const key = `${folder}/key.pem`;
+  const certificate = `${folder}/hook.pem`;
   const request =
     'req -x509 -newkey rsa:2048 -nodes -subj /CN=hook -addext subjectAltName=DNS:localhost';
   await output('openssl', ...request.split(' '), '-keyout', key, '-out', certificate);

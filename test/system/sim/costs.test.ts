@@ -72,7 +72,8 @@ test.each([
   const { cluster, leader } = await watchedCluster();
   const calm = Object.fromEntries(Array.from({ length: count }, (__, i) => [`web${i}.cpu`, 1]));
   await cluster.time.until(leader.propose([observed(leader, calm)]));
-  const [readings, before] = [{ ...observed(leader, calm), source: 'g' }, leader.view().index];
+  const readings = { ...observed(leader, calm), source: 'g' };
+  const before = leader.view().index;
   let lost = 0;
   // when
   for (let ms = 0; ms < 250; ms += 5) {

@@ -68,7 +68,8 @@ describe('frames that no correct member sends', () => {
     const last = { kind: 'time' as const, at: 2 ** 47 - 1, offsetMs: 0 };
     for (const { nodeId: to, process } of [follower, leader]) {
       // What a correct member would not encode: the frame is changed afterwards.
-      const [sound, wire] = [encodeFrame(sender, to, 0, last), 2 ** 47];
+      const sound = encodeFrame(sender, to, 0, last);
+      const wire = 2 ** 47;
       const beyond = withLogTime(sound, wire);
       expect(process?.node.onFrame(nodeId, beyond, incarnation)?.isAbsurd).toBe(true);
       if (to === nodeId) {

@@ -17,7 +17,8 @@ function three() {
 
 test('a follower has each commit after a read, also while earlier reads are in flight', async () => {
   const { cluster, hosts } = await three();
-  const [leader, follower] = [nodeOf(hosts[0]), nodeOf(hosts[1])];
+  const leader = nodeOf(hosts[0]);
+  const follower = nodeOf(hosts[1]);
   const missing: Promise<boolean>[] = [];
   for (let count = 1; count <= 20; count++) {
     await cluster.time.until(leader.propose([alert(`Alert${count}`)]));

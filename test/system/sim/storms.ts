@@ -130,7 +130,9 @@ class StormRun implements Witness {
       if (latestMs[speed] <= this.#boundMs(speed)) continue;
       this.#problem ??= `a notification to the ${speed} receiver came ${latestMs[speed]} ms late`;
     }
-    const [seed, storm, problem] = [this.#seed, this.#storm, this.#problem];
+    const seed = this.#seed;
+    const storm = this.#storm;
+    const problem = this.#problem;
     return { seed, storm, problem, simulatedMs: time.nowMs, latestMs };
   }
 

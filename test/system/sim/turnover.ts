@@ -68,7 +68,8 @@ export const SCENARIOS = {
   },
 
   async 'each old machine is stopped as soon as the last new machine is ready'(run: Turnover) {
-    const [old, arrived] = [await run.form(3), []];
+    const old = await run.form(3);
+    const arrived = [];
     for (const host of old) {
       await run.stop(host);
       await run.pass(1_500);

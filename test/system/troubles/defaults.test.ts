@@ -78,7 +78,8 @@ describe('Prometheus', () => {
     const watch = await Watch.start();
     const sends = (cluster: string, pod: string) =>
       watch.every(MINUTE, () => watch.pushes({ ...WATCHDOG, cluster, pod }));
-    const [stopEu, stopUs] = [sends('eu', 'a'), sends('us', 'b')];
+    const stopEu = sends('eu', 'a');
+    const stopUs = sends('us', 'b');
     await watch.pass(3 * MINUTE);
     stopEu();
     expect(await passes(watch, 12 * MINUTE)).toHaveLength(1);

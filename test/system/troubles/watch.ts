@@ -113,7 +113,8 @@ export class Watch {
   /** Commits readings, by default as the carbon port does. */
   reads(readings: Readonly<Record<string, number>>, source = 'carbon'): void {
     const names = Object.keys(readings);
-    const [ids, values] = [Int32Array.from(names, (_, i) => -1 - i), Object.values(readings)];
+    const ids = Int32Array.from(names, (_, i) => -1 - i);
+    const values = Object.values(readings);
     this.fold({ kind: 'observe', source, names, ids, values: Float64Array.from(values) });
   }
 

@@ -98,7 +98,8 @@ checks: [{name: DiskFull, series: '*.disk', above: 90}]`;
     );
 
   async function until(minute: number): Promise<void> {
-    const [{ clock }, end] = [harness, NOON + minute * MINUTE];
+    const { clock } = harness;
+    const end = NOON + minute * MINUTE;
     while (clock.now() < end) {
       const recoveryAt = Math.min(...recoveries.keys());
       clock.advance(Math.max(1, Math.min(end, leader.wakeAt, recoveryAt) - clock.now()));
@@ -121,7 +122,8 @@ checks: [{name: DiskFull, series: '*.disk', above: 90}]`;
   async function open(text: string): Promise<string> {
     const address = parseIncidentAddress(/#\/incidents\/([\w-]+)/.exec(text)?.[1] ?? '');
     if (address === null) return 'no link';
-    const [folder, log] = [await temporaryFolder(), logOf(harness.node)];
+    const folder = await temporaryFolder();
+    const log = logOf(harness.node);
     await writeJournal(folder, log);
     const recording = await withTimes(recordingOf(log, [folder]));
     const { incident } = await findIncident(recording, address, { onProgress: () => undefined });

@@ -211,7 +211,9 @@ export class Week {
   }
 
   async #setUp(): Promise<void> {
-    const [harness, team, setup] = [this.#harness, this.#team, this.#setup];
+    const harness = this.#harness;
+    const team = this.#team;
+    const setup = this.#setup;
     if (setup.isGuided === true) {
       const provider = setup.hasNoTwilio === true ? '' : team.twilioProvider();
       const file = [await initialFile(), provider, setup.sections ?? ''].join('\n');
@@ -275,7 +277,8 @@ export class Week {
 
   /** Replies with the code of the person's newest SMS. */
   async repliesBySms(person: string): Promise<void> {
-    const [from, sentAt] = [numberOf(person), this.#harness.clock.now()];
+    const from = numberOf(person);
+    const sentAt = this.#harness.clock.now();
     const sms = { id: `SM${sentAt}`, from, sentAt, text: this.#team.twilio.codeOf(from) };
     const reply = await takeSms(this.#leader.answerModules, sms);
     this.#note(`${person} replies with the code, and reads: ${reply?.text ?? '(no answer)'}`);
@@ -435,7 +438,8 @@ export class Week {
         .replace(/\n.*Acknowledge: [^]*/, '')
         .split('\n');
     };
-    const [belowTitle, whole] = [await linesWith({}), await linesWith({ title: 'Own' })];
+    const belowTitle = await linesWith({});
+    const whole = await linesWith({ title: 'Own' });
     for (const [type, text] of await onOtherChannels(this.#notifiers, delivery)) {
       if (type === 'email' && this.#setup.recordsMail === true)
         this.#record({ to: delivery.notification.receiver, channel: 'mail', text });

@@ -185,7 +185,8 @@ function withoutBreaks({ text, from, to }: Traced): Traced {
 /** Undoes one layer of escaping. */
 function unescapeOnce({ text, from, to }: Traced): Traced {
   let plain = '';
-  const [plainFrom, plainTo]: [number[], number[]] = [[], []];
+  const plainFrom: number[] = [];
+  const plainTo: number[] = [];
   /** Appends `meaning` as the decoded form of the characters from `at` to `end`. */
   const put = (meaning: string, at: number, end: number): void => {
     plain += meaning;

@@ -32,7 +32,8 @@ export function secretsOfUrl(url: URL): readonly string[] {
  * `user:password`.
  */
 export function secretsOfUser({ username, password }: URL): readonly string[] {
-  const [user, secret] = [decodedPart(username), decodedPart(password)];
+  const user = decodedPart(username);
+  const secret = decodedPart(password);
   return [username, password, user, secret, `${user}:${secret}`];
 }
 

@@ -64,7 +64,8 @@ export function topicButtonOf(
   id: string,
   notification: Notification,
 ): TopicButton | undefined {
-  const [topic, key] = [answerTopicOf(state), topicKeyOf(state)];
+  const topic = answerTopicOf(state);
+  const key = topicKeyOf(state);
   if (topic === undefined || key === undefined || !hasLink(notification)) return undefined;
   return { topic, token: tokenSignedWith(key, id, notification) };
 }

@@ -28,7 +28,8 @@ export function interactionOf(
   const config = state.config?.command.config;
   const integration = config && rememberedIntegrations(config).get(notification.integration);
   if (integration === undefined || !isAnswerable(notification)) return undefined;
-  const [key, token] = [linkKeyOf(state), tokenOf(state, id, notification)];
+  const key = linkKeyOf(state);
+  const token = tokenOf(state, id, notification);
   if (key === undefined || token === undefined) return undefined;
   if (integration.type === 'pushover') {
     if (get(state.messages, id) === undefined) return undefined;

@@ -109,7 +109,8 @@ export function byBytes(a: string, b: string): number {
   if (a === b) return 0;
   const end = Math.min(a.length, b.length);
   for (let at = 0; at < end; at++) {
-    const [x, y] = [a.charCodeAt(at), b.charCodeAt(at)];
+    const x = a.charCodeAt(at);
+    const y = b.charCodeAt(at);
     if (x !== y) return x < 0xd800 || y < 0xd800 ? x - y : rank(x) - rank(y);
   }
   return a.length - b.length;

@@ -70,7 +70,8 @@ function bodyWith(dialect: Dialect, details: string, isRedefined: IsRedefined): 
   const { lineBreak, link, linkBesideButton, onCall, why } = dialect;
   const besideButton = linkBesideButton === undefined ? '' : linkBesideButton + lineBreak;
   const ack = `{{ with .Tocsin.AckURL }}{{ if $.Summary.HasAckButton }}${besideButton}{{ else }}${link}${lineBreak}{{ end }}{{ end }}`;
-  const [lines, rest] = [linesOf(dialect, 'Lines'), linesOf(dialect, 'Links') + details];
+  const lines = linesOf(dialect, 'Lines');
+  const rest = linesOf(dialect, 'Links') + details;
   if (onCall === undefined || !isRedefined(onCall))
     return `${lines}${ack}${rest}{{ if ${NEEDS_WHY} }}{{ template "${why}" . }}{{ end }}`;
   // The user's part ends its own line, so only a paragraph needs a further line break.

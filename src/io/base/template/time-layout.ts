@@ -383,7 +383,8 @@ function timeOf(read: ParsedParts): GoTime | null {
   let days = daysOf(year, 1, 1) + yearDay - 1;
   if (yearDay === 0 || days >= daysOf(year + 1, 1, 1)) return null;
   if (yearDay < 0 || read.month >= 0 || read.day >= 0) {
-    const [month, day] = [read.month < 0 ? 1 : read.month, read.day < 0 ? 1 : read.day];
+    const month = read.month < 0 ? 1 : read.month;
+    const day = read.day < 0 ? 1 : read.day;
     if (month < 1 || month > 12 || day < 1) return null;
     const named = daysOf(year, month, day);
     if (named >= daysOf(year, month + 1, 1) || (yearDay > 0 && named !== days)) return null;

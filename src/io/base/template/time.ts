@@ -119,7 +119,8 @@ export function parseNanoseconds(text: string): bigint {
   if (unsigned === '0') return 0n;
   const invalid = (): Error =>
     new Error(`invalid duration "${text}": write for example -30m or 1h30m`);
-  let [sum, length] = [0n, 0];
+  let sum = 0n;
+  let length = 0;
   for (const [term, amount, unit = ''] of unsigned.matchAll(/([\d.]+)([^\d.]+)/gy)) {
     const nanoseconds = Number(amount) * (UNITS.get(unit) ?? NaN);
     if (!Number.isFinite(nanoseconds)) throw invalid();

@@ -172,7 +172,8 @@ export class FaultMaker {
 
   /** The fault lasts until the survivor is ready again, because the survivor may page alone until then. */
   async #loseMajority(survivor: Member): Promise<void> {
-    const [cluster, signal] = [this.#cluster, this.#interrupt];
+    const cluster = this.#cluster;
+    const signal = this.#interrupt;
     const others = cluster.members.filter((member) => member !== survivor);
     await Promise.all(others.map((member) => member.kill()));
     const fromMs = performance.now();

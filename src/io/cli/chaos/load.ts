@@ -154,7 +154,8 @@ export class Load {
     onTry: () => void = () => undefined,
   ): Promise<boolean> {
     const { targets } = this.#options;
-    const [beganMs, first] = [performance.now(), targets.indexOf(this.#target())];
+    const beganMs = performance.now();
+    const first = targets.indexOf(this.#target());
     for (let tries = 0; !this.#isOver;) {
       onTry();
       const { http = '' } = targets[(first + tries++) % targets.length] ?? {};

@@ -163,7 +163,8 @@ function nameHint(matchers: readonly Matcher[]): string {
 
 /** Returns the time in UTC, without the zeros that the user has not written, because 03:00 stands for a whole minute. */
 function firingTime({ at, text }: TimeFlag, zone: string): string {
-  const [time, precisionMs] = [timeText(at(zone, Date.now())), precisionMsOf(text)];
+  const time = timeText(at(zone, Date.now()));
+  const precisionMs = precisionMsOf(text);
   return precisionMs === 1 ? time : time.replace(precisionMs === 1_000 ? '.000Z' : ':00.000Z', 'Z');
 }
 

@@ -199,7 +199,8 @@ async function applyEach(
   flags: NodeFlags,
   io: Terminals,
 ): Promise<Outcome> {
-  const [stdout, stderr] = [new Output(io.stdout), new Output(io.stderr)];
+  const stdout = new Output(io.stdout);
+  const stderr = new Output(io.stderr);
   const onNode = new Map<FileItem, unknown>();
   const unconfirmed: FileItem[] = [];
   const left: string[] = [];

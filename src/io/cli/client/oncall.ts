@@ -306,7 +306,8 @@ async function shifts(name: string, flags: ListFlags): Promise<Lines> {
     ? nodeShifts(name, flags)
     : fileShifts(name, config, flags));
   if (!asked.ok) return asked;
-  const [rows, zone] = [asked.value.rows, printedZone(flags) ?? asked.value.zone];
+  const rows = asked.value.rows;
+  const zone = printedZone(flags) ?? asked.value.zone;
   const local = (time: string): string => timeTextIn(Date.parse(time), zone).replace('.000', '');
   const columns: readonly Column<ListedShift>[] = [
     { title: 'STARTS', text: ({ startsAt }) => local(startsAt) },
@@ -347,7 +348,8 @@ async function fileShifts(
       name,
       rosters.value.map(({ schedule }) => schedule),
     );
-  const [now, { zone }] = [Date.now(), roster.schedule];
+  const now = Date.now();
+  const { zone } = roster.schedule;
   const from = flags.from?.at(flags.inputZone ?? zone, now) ?? now;
   const to = flags.to?.at(flags.inputZone ?? zone, from);
   const listed = runToCompletion(shiftsBetween(roster, from, to));

@@ -95,7 +95,8 @@ async function restore(
     const size = found?.size;
     const source = file === '-' ? process.stdin : createReadStream(file);
     const parts = readBackup(source, 'warn');
-    const [bar, step] = [barOn(stderr), () => transferStep('read', source.bytesRead, size)];
+    const bar = barOn(stderr);
+    const step = () => transferStep('read', source.bytesRead, size);
     const { head, pages } = await bar.during(() => readState(parts), step);
     const restored = await bar.during(
       () =>

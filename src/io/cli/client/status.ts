@@ -119,7 +119,8 @@ export async function status(
     !its.ok && its.isUnauthorized ? [{ name, nodeId }] : [],
   );
   const seen = answers.find(({ role }) => role === 'leader') ?? node;
-  const [out, diagnostics] = [new Output(stdout), new Output(stderr)];
+  const out = new Output(stdout);
+  const diagnostics = new Output(stderr);
   // What needs attention comes first, and the worst of it at the top: notifications that cannot be sent outrank a
   // warning about a check.
   if (node.leader === null)

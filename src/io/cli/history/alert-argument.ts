@@ -40,7 +40,8 @@ export async function searchAlert(
   range: Range,
   stderr: Terminal,
 ): Promise<Searched> {
-  const [search, progress] = [new AlertSearch(text), new Progress(stderr, recording, range.to)];
+  const search = new AlertSearch(text);
+  const progress = new Progress(stderr, recording, range.to);
   const reader = await search.read(recording, { range, onProgress: (at) => progress.at(at) });
   progress.clear();
   const findings = findingsOf(reader);

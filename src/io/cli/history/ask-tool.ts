@@ -67,7 +67,8 @@ export async function askTool(
   args: readonly string[],
   { stderr, stdout }: Terminals,
 ): Promise<ExitCode> {
-  const [out, diagnostics] = [new Output(stdout), new Output(stderr)];
+  const out = new Output(stdout);
+  const diagnostics = new Output(stderr);
   const { args: rest, own } = withoutOwnFlags(args);
   const fail = await failureOf(rest, { stderr, stdout });
   let node: NodeFlags;

@@ -34,10 +34,14 @@ export function definitionsDifference(
 ): DefinitionsDifference {
   const byKey = (state: WithDefinitions): ReadonlyMap<string, Put> =>
     new Map(definitionsIn(state).map((put) => [definitionKey(put.kind, put.name), put]));
-  const [old, now] = [byKey(a), byKey(b)];
-  const [before, after, sentences]: [Put[], Put[], string[]] = [[], [], []];
+  const old = byKey(a);
+  const now = byKey(b);
+  const before: Put[] = [];
+  const after: Put[] = [];
+  const sentences: string[] = [];
   for (const key of new Set([...old.keys(), ...now.keys()])) {
-    const [was, is] = [old.get(key), now.get(key)];
+    const was = old.get(key);
+    const is = now.get(key);
     if (isSameData(was, is)) continue;
     if (was !== undefined) before.push(was);
     if (is !== undefined) after.push(is);

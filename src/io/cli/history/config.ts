@@ -235,7 +235,8 @@ async function diff(session: Session, from: string, to: string): Promise<ExitCod
   if (one === undefined || other === undefined) return EXIT.refused;
   const { isSameText, revisions } = await comparable(session.recording, one, other);
   const [a, b] = revisions;
-  const [old, now] = [a.file.command, b.file.command];
+  const old = a.file.command;
+  const now = b.file.command;
   const texts = [redactSecrets(old.source), redactSecrets(now.source)] as const;
   const defined = a.state && b.state && definitionsDifference(a.state, b.state);
   const ofApi = defined?.texts.some((text) => text !== '') === true ? defined.texts : null;

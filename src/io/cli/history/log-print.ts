@@ -149,7 +149,8 @@ function* readingLines(
   terminal: { readonly width: number; readonly widths: number[]; day: string },
 ): Generator<string> {
   const short = table.map((cells) => {
-    const [time, own] = [splitTime(cells[1]), splitTime(cells[4])];
+    const time = splitTime(cells[1]);
+    const own = splitTime(cells[4]);
     return (own.day === time.day ? cells.with(4, own.clock) : cells).with(1, time.clock);
   });
   for (const [i, line] of alignedLines(short, terminal.widths).entries()) {

@@ -88,7 +88,8 @@ function parsePattern(text: string): Parsed<SeriesPattern> {
   const parsed = parseGlob(text);
   const problem = parsed.ok ? null : `${parsed.message}, at character ${parsed.position + 1}`;
   if (problem !== null && text.trim() === '') return bad(problem);
-  const [words, similar] = [text.toLowerCase().split(/[.*?]/), new Set<string>()];
+  const words = text.toLowerCase().split(/[.*?]/);
+  const similar = new Set<string>();
   // `matches` sees the name of every series. For a plain name, comparing the texts suffices.
   const glob = parsed.ok && (parsed.glob.literal !== text || text.includes(';')) && parsed.glob;
   const [longest = ''] = words.toSorted((a, b) => b.length - a.length);

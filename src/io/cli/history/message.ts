@@ -145,7 +145,8 @@ async function printMessage(
   io: Terminals,
   shown: Set<string>,
 ): Promise<ExitCode> {
-  const [out, diagnostics] = [new Output(io.stdout), new Output(io.stderr)];
+  const out = new Output(io.stdout);
+  const diagnostics = new Output(io.stderr);
   const index = Number.parseInt(id, 10);
   const point = { kind: 'index', index } as const;
   const damages: string[] = [];

@@ -200,7 +200,8 @@ function fitCells(cells: readonly string[], widths: readonly number[], width = 0
     const below = [rest, detail].flatMap((text) => wrap(text, width - indent.length));
     return [first, ...below.map((line) => indent + line)].join('\n');
   }
-  const [left, right] = [wrap(subject, subjectWidth), wrap(detail, detailWidth)];
+  const left = wrap(subject, subjectWidth);
+  const right = wrap(detail, detailWidth);
   return Array.from({ length: Math.max(left.length, right.length) }, (_, i) => {
     const lead = (i === 0 ? start : '').padEnd(start.length);
     return `${lead}${padToWidth(left[i] ?? '', subjectWidth)}  ${right[i] ?? ''}`.trimEnd();

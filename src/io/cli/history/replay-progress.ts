@@ -65,11 +65,10 @@ export class Progress {
   }
 
   #step(): ToolProgress {
-    const [index, now] = [this.#index, performance.now()];
-    const [done, left] = [
-      index - this.#began.index,
-      (this.#lastIndex ??= this.#estimate()) - index,
-    ];
+    const index = this.#index;
+    const now = performance.now();
+    const done = index - this.#began.index;
+    const left = (this.#lastIndex ??= this.#estimate()) - index;
     const tookMs = now - this.#began.at;
     // Only the recent speed counts, because a fold of the log is much slower than the journal that was read before it.
     if (now - this.#newer.at >= Math.max(ESTIMATE_AFTER_MS, tookMs / 4))
@@ -108,10 +107,8 @@ export function withProgress(
       }
     },
     selectSeries: (selection) => {
-      const [read, progress] = [
-        recording.selectSeries(selection),
-        new Progress(stream, recording, to),
-      ];
+      const read = recording.selectSeries(selection);
+      const progress = new Progress(stream, recording, to);
       return async (range) => {
         const entries = await read(range);
         // A read of only one entry is a lookup here too.
@@ -133,10 +130,8 @@ function indexNear(
   const lastKnown = Math.max(marks.at(-1)?.index ?? 0, segments.at(-1) ?? 0);
   if (to?.kind === 'index') return Math.min(to.index, lastIndex);
   const time = to?.at ?? Infinity;
-  const [before, after] = [
-    marks.findLast(({ at }) => at <= time),
-    marks.find(({ at }) => at > time),
-  ];
+  const before = marks.findLast(({ at }) => at <= time);
+  const after = marks.find(({ at }) => at > time);
   if (after === undefined) return lastIndex === Infinity ? lastKnown : lastIndex;
   if (before === undefined) return after.index;
   return (

@@ -211,7 +211,8 @@ function verdict({ journal, tally, proof }: Findings, tookMs: number): string {
 
 /** Returns the last line of a timeline, which says whether the log or the journal has answered. */
 export function sourceLine(run: Findings, tookMs: number): string {
-  const [text, { journal, tally }] = [verdict(run, tookMs), run];
+  const text = verdict(run, tookMs);
+  const { journal, tally } = run;
   if (journal === undefined) return `from the log: ${text}`;
   if (tally.entries > 0) return `from the journal and the log: ${text}`;
   const took = `${(tookMs / 1000).toFixed(1)} s`;

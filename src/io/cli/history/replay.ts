@@ -304,7 +304,8 @@ async function replayRecording(
   const isColored = color && stdout.isTTY === true && (format === 'table' || format === 'wide');
   const tookMs = (): number => performance.now() - began;
   const found = { count: 0 };
-  const [{ clock }, { run }] = [recording, source];
+  const { clock } = recording;
+  const { run } = source;
   const all = inWallTime(
     withIntervals(run, { localTimeIn: clock.calendar(localTimeIn), range }),
     recording,

@@ -118,7 +118,8 @@ async function printReview(
   { stderr, stdout }: Terminals,
 ): Promise<ExitCode> {
   const { output, table, team, tz } = flags;
-  const [out, diagnostics] = [new Output(stdout), new Output(stderr)];
+  const out = new Output(stdout);
+  const diagnostics = new Output(stderr);
   const progress = new Progress(stderr, recording, range.to);
   const onProgress = (index: number): void => progress.at(index);
   const zones = { zone: tz ?? 'UTC', hoursZone: tz ?? null };

@@ -142,7 +142,8 @@ function isDamaged({ damages, missing }: StoreReport): boolean {
 }
 
 function linesOf(verification: Verification, exit: ExitCode, flags: Flags): readonly string[] {
-  const [format, columns] = [flags.output, columnsIn(printedZone(flags))];
+  const format = flags.output;
+  const columns = columnsIn(printedZone(flags));
   switch (format) {
     case 'table':
       return textLines(verification, columns, terminalWidth());

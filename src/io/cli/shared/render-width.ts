@@ -28,7 +28,8 @@ export function padToWidth(text: string, width: number): string {
 /** Returns the longest prefix of the string that fits into `width` columns. */
 export function prefixOf(text: string, width: number): string {
   if (ASCII.test(text)) return text.slice(0, width);
-  let [end, used] = [0, 0];
+  let end = 0;
+  let used = 0;
   for (const cluster of partsOf(text, clustersOf)) {
     used += knownWidth(cluster);
     if (used > width) break;

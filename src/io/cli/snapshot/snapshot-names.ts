@@ -185,7 +185,8 @@ export class StateNames implements Names {
 
   /** Describes the fields that differ between two stored rows. It skips each field whose path matches `routine`. */
   differences(table: string, before: unknown, after: unknown, routine?: RegExp): string {
-    const [old, now] = [this.#fieldsOf(table, before), this.#fieldsOf(table, after)];
+    const old = this.#fieldsOf(table, before);
+    const now = this.#fieldsOf(table, after);
     const paths = [...new Set([...old.keys(), ...now.keys()])].filter(
       (path) => old.get(path) !== now.get(path) && routine?.test(path) !== true,
     );

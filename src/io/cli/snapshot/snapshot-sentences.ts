@@ -112,7 +112,8 @@ const DESCRIBERS: { readonly [Name in TableName]?: Describe<RowOf<State[Name]>> 
     ].map((text) => `${names.alert(key)}: ${text}`);
   },
   groups: ({ after, before, key }, names) => {
-    const [old, now] = [stepText(before), stepText(after)];
+    const old = stepText(before);
+    const now = stepText(after);
     const policy = (after?.escalation ?? before?.escalation)?.name;
     return old === now ? [] : [`${names.group(key)}: escalation ${policy}: ${old} → ${now}`];
   },
@@ -231,7 +232,8 @@ export function describeChanges(
   zone: string | null,
   { lacksTables = false, listsAll = false } = {},
 ): Described {
-  const [old, now] = [phasesOf(changes, 'before', from), phasesOf(changes, 'after', to)];
+  const old = phasesOf(changes, 'before', from);
+  const now = phasesOf(changes, 'after', to);
   const alerts = new Map([...old, ...now].map(([key, [labels]]) => [key, labels]));
   const names = new StateNames([to, from], zone, alerts);
   const phases = [...alerts.keys()].flatMap((key) => {
@@ -251,7 +253,8 @@ export function describeChanges(
     for (const change of rows) {
       if (table === 'series' && change.change !== 'unreadable') continue;
       const own = sentencesOf(change, names, to, from);
-      const [a, b] = [phasesIn(change, change.before, from), phasesIn(change, change.after, to)];
+      const a = phasesIn(change, change.before, from);
+      const b = phasesIn(change, change.after, to);
       if (own.length > 0) sentences.push(own.map((text) => ({ key: change.key, text })));
       else if (isSameData(a, b)) bookkeeping.push(change);
     }
@@ -277,7 +280,8 @@ function mergeAlike(
   labelsOf: (key: string) => Labels | undefined,
 ): readonly string[] {
   const parts = sentences.map(({ key, text }) => {
-    const [title, name] = [names.alert(key), labelValue(labelsOf(key) ?? [], 'alertname')];
+    const title = names.alert(key);
+    const name = labelValue(labelsOf(key) ?? [], 'alertname');
     const change = name !== '' && text.startsWith(`${title}: `) ? text.slice(title.length) : null;
     return { text, name, change, place: title.replace(`${name} on `, '') };
   });

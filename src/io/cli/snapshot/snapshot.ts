@@ -75,7 +75,8 @@ export function snapshotCommand({
     .action(async (dataDir: string, point: string, flags: Flags) => {
       refuseRepeatedPoints(show, ['at']);
       const { at: index = point, output: format, path = null } = flags;
-      const [clock, filter] = [clockOf(flags), filterFor(flags, show)];
+      const clock = clockOf(flags);
+      const filter = filterFor(flags, show);
       finish(await showCommand({ dataDir, index, path, filter, format, clock }, ioFor(flags)));
     });
   const diff: Command = sub(
@@ -95,7 +96,8 @@ export function snapshotCommand({
         output: format,
         to = flags.from === undefined ? second : 'now',
       } = flags;
-      const [clock, filter] = [clockOf(flags), filterFor(flags, diff)];
+      const clock = clockOf(flags);
+      const filter = filterFor(flags, diff);
       finish(await diffCommand({ dataDir, from, to, filter, format, clock }, ioFor(flags)));
     });
   for (const option of filterOptions()) for (const each of [show, diff]) each.addOption(option);

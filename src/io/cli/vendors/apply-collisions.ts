@@ -30,7 +30,8 @@ export function configCollision(item: FileItem, inConfig: unknown): string {
     const hint = `to have both, ${renameHint(item)}; to use only the ${singular(item.kind)} of the configuration file, ${removeHint}`;
     return item.located(`${has} (hint: ${hint})`);
   }
-  const [configured, imported] = [emailOf(inConfig), emailOf(item.definition)];
+  const configured = emailOf(inConfig);
+  const imported = emailOf(item.definition);
   const samePersonHint =
     imported === undefined
       ? removeHint

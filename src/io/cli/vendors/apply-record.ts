@@ -68,7 +68,8 @@ export class ApplyRecord {
 
   /** `onNode` is the node's definition with the item's name, or undefined if the node has none. */
   standingOf(item: FileItem, onNode: unknown): Standing {
-    const [imported, last] = [this.#stored.imported[keyOf(item)], this.#applied[keyOf(item)]];
+    const imported = this.#stored.imported[keyOf(item)];
+    const last = this.#applied[keyOf(item)];
     const hash = hashOf(item.definition);
     // An item that the user has edited in the file is what the user wants on the node.
     if (hash !== imported || hash === hashOf(onNode)) return 'send';

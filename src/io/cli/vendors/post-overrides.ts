@@ -42,7 +42,8 @@ export async function postOverrides(
 ): Promise<ExitCode> {
   const asked = await ask(SCHEDULE_OPERATIONS.onCall, {}, node);
   if (!asked.ok) return printFailure(asked, io);
-  const [stdout, stderr] = [new Output(io.stdout), new Output(io.stderr)];
+  const stdout = new Output(io.stdout);
+  const stderr = new Output(io.stderr);
   const tell = (line: string): Promise<void> => stdout.lines([printable(line)]);
   const complain = (line: string): Promise<void> => stderr.lines([printable(line)]);
   const author = `import from ${vendorTitle}`;
@@ -76,7 +77,8 @@ export async function postOverrides(
     exit = EXIT.refused;
   }
 
-  let [posted, cancelled] = [0, 0];
+  let posted = 0;
+  let cancelled = 0;
   // New overrides are posted before old overrides are cancelled, so that the rotation's person is not on call in between.
   for (const override of missing.filter(({ schedule }) => zones.has(schedule))) {
     const input = { name: override.schedule, body: bodyOf(override, author, fetchedAt) };
@@ -128,7 +130,8 @@ function compare(
 ): { readonly missing: readonly Override[]; readonly stale: readonly Present[] } {
   const keyOf = ({ from, people, schedule, to }: Override): string =>
     JSON.stringify([schedule, Math.max(from, since), to, people.toSorted()]);
-  const [wantedKeys, ownKeys] = [new Set(wanted.map(keyOf)), new Set(own.map(keyOf))];
+  const wantedKeys = new Set(wanted.map(keyOf));
+  const ownKeys = new Set(own.map(keyOf));
   return {
     missing: wanted.filter((each) => !ownKeys.has(keyOf(each))),
     stale: own.filter((each) => !wantedKeys.has(keyOf(each))),

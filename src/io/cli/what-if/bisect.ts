@@ -151,7 +151,8 @@ async function bisectLines(
   args: Search,
   terminals: Terminals,
 ): Promise<{ readonly lines: readonly string[]; readonly isOpen: boolean }> {
-  const [before, after] = [await read(args.a), await read(args.b)];
+  const before = await read(args.a);
+  const after = await read(args.b);
   const differences = differencesBetween(before.sections, after.sections);
   if (differences.length === 0) throw new CommandFailed(EXIT.refused, 'both files say the same');
   const { edits, inA, inB, isOpen, whatIfs } = await findCausingEdits({

@@ -303,7 +303,8 @@ function namesOf({
 }
 
 function incidentText(incident: Incident): string {
-  const [{ hasWoken, isStillNotified }, [what, who]] = [incident, namesOf(incident)];
+  const { hasWoken, isStillNotified } = incident;
+  const [what, who] = namesOf(incident);
   if (hasWoken) return `${what} reached ${who}, and would have woken nobody`;
   return `${what} reached ${who}, and would have reached ${isStillNotified ? 'only other channels, which may wake nobody' : 'nobody'}`;
 }

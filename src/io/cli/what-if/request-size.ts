@@ -17,7 +17,8 @@ const YAML_TOKENS_MAX = 250_000;
 
 /** Returns an error message if the JSON text has too many values, and otherwise null. It does not parse the text. */
 export function whyBodyIsTooLarge(json: string): string | null {
-  let [values, isInString] = [0, false];
+  let values = 0;
+  let isInString = false;
   for (const [sign] of json.matchAll(/\\.|["[{,]/gs)) {
     if (sign === '"') isInString = !isInString;
     else if (!isInString && ++values > JSON_VALUES_MAX)

@@ -48,7 +48,8 @@ export function parseSettings(
   texts: readonly string[],
   keepsSecrets = false,
 ): Parsed<readonly WantedEdit[]> {
-  const [edits, ofRules]: [Edit[], WantedEdit[]] = [[], []];
+  const edits: Edit[] = [];
+  const ofRules: WantedEdit[] = [];
   for (const text of texts) {
     const edit = text.startsWith('rules.') ? ruleSettingOf(text) : parseEdit(text);
     if (!edit.ok) return edit;

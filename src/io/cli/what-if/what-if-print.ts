@@ -313,7 +313,8 @@ export function unrecordedOf({
   unrecordedRules,
 }: WhatIf): readonly string[] {
   const sentences: string[] = [];
-  const [a, b] = [replay.state?.config?.command.config, stateOfB?.config?.command.config];
+  const a = replay.state?.config?.command.config;
+  const b = stateOfB?.config?.command.config;
   const polled = new Set(a?.monitors.map(({ name }) => name));
   const others = (b?.monitors ?? []).filter(({ name }) => !polled.has(name));
   if (others.length > 0) {

@@ -70,7 +70,8 @@ function hasInvalidFormula({ series, value, when }: Fields): boolean {
     name,
     pattern: normalizeDots(scalarText(pattern)),
   }));
-  const [valueText, whenText] = [scalarText(value), scalarText(when)];
+  const valueText = scalarText(value);
+  const whenText = scalarText(when);
   const isTooLarge =
     inputs.length > INPUTS_MAX ||
     Math.max(valueText.length, whenText.length) > EXPRESSION_LENGTH_MAX;

@@ -53,7 +53,8 @@ export function originsOf(
 ): readonly Origin[] {
   const keys = channelTraits(listKey.replace(/_configs$/, ''))?.destinationKeys ?? [];
   const pairs = rankedPairs(given, items, keys);
-  const [byGiven, byStored] = [new Map<number, Pair>(), new Map<number, Pair>()];
+  const byGiven = new Map<number, Pair>();
+  const byStored = new Map<number, Pair>();
   for (const pair of pairs) {
     if (byGiven.has(pair.i) || byStored.has(pair.j)) continue;
     byGiven.set(pair.i, pair);
@@ -63,7 +64,8 @@ export function originsOf(
   const texts = items.map(({ value }) => jsonOf(value));
   const rivals = new Map<number, Rival>();
   for (const { i, j, score } of pairs) {
-    const [origin, taker] = [byGiven.get(i), byStored.get(j)];
+    const origin = byGiven.get(i);
+    const taker = byStored.get(j);
     if (origin === undefined || origin.isCertain || taker?.isCertain === true) continue;
     if (rivals.has(i) || texts[j] === texts[origin.j]) continue;
     const isTie = score === origin.score;
@@ -93,7 +95,8 @@ function rankedPairs(
   const isSmall = items.length * given.length <= PAIRS_MAX;
   const pairs = given.flatMap((item, i) => {
     const written = leavesOf(item);
-    const [leaves, tags] = [written.map(withoutTags), tagsIn(written)];
+    const leaves = written.map(withoutTags);
+    const tags = tagsIn(written);
     const isMasked = leaves.some(hasPlainMask);
     return [...(isSmall ? stored.entries() : [[i, stored[i]] as const])].flatMap(([j, theirs]) => {
       if (theirs === undefined || !tags.every((tag) => theirs.tags.includes(tag))) return [];

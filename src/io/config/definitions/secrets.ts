@@ -36,7 +36,8 @@ export function withStoredSecrets(
   storedText: string | undefined,
   tagKey: string | undefined,
 ): Restored {
-  const [problems, warnings]: [DefinitionProblem[], DefinitionProblem[]] = [[], []];
+  const problems: DefinitionProblem[] = [];
+  const warnings: DefinitionProblem[] = [];
   if (!hasMask(given)) return { value: given, problems, warnings };
   const refuse = (path: Path, message: string): void => {
     problems.push({ path: pathText(path), message, hint: 'enter the secret in place of its mask' });
@@ -62,7 +63,8 @@ export function withStoredSecrets(
       const pairs = Object.entries(value);
       return asObject(pairs.map(([k, v]) => [k, fill(v, within(stored, k), [...path, k])]));
     }
-    const [text, tag] = [withoutTags(value as string), taggedMaskIn(value as string)];
+    const text = withoutTags(value as string);
+    const tag = taggedMaskIn(value as string);
     const source = tag === undefined ? stored : byTag.get(placeOfTag(path, tag));
     const kept = keptValue(text, source ?? NOTHING);
     if (kept !== undefined) filled.push([path, text]);
@@ -151,7 +153,8 @@ function within({ shown, tagged, value }: Stored, step: string | number): Stored
 function keptValue(text: string, { shown, value }: Stored): unknown {
   if (typeof shown !== 'string' || shown === value) return undefined;
   if (text === shown || text === SECRET) return value;
-  const [around, wanted] = [shown.split(SECRET), text.split(SECRET)];
+  const around = shown.split(SECRET);
+  const wanted = text.split(SECRET);
   const secrets = typeof value === 'string' ? partsBetween(around, value) : [];
   // One string can have several secrets, and the client may have reordered them. So match each secret by the name
   // before it, such as `token=`.

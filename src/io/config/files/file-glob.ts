@@ -41,7 +41,8 @@ export async function matchingPaths(pattern: string, folder: string): Promise<re
 
 /** Whether `pattern` would find a file at the normalized `path`. It does not read the disk. Throws {@link BadPattern}. */
 export function matchesPath(pattern: string, path: string): boolean {
-  const [parts, names] = [normalize(pattern).split('/'), path.split('/')];
+  const parts = normalize(pattern).split('/');
+  const names = path.split('/');
   return (
     parts.length === names.length &&
     parts.every((part, i) => expressionOf(part)?.test(names[i] ?? '') ?? part === names[i])

@@ -114,7 +114,8 @@ export class Scanner {
 
   /** Returns whether a key and its colon follow on this line, without consuming them. */
   seesBlockKey(): boolean {
-    const [at, lineStart] = [this.at, this.#lineStart];
+    const at = this.at;
+    const lineStart = this.#lineStart;
     while (this.char === '!' || this.char === '&') {
       this.word('block');
       this.#skipSpaces();
@@ -138,7 +139,8 @@ export class Scanner {
     const start = this.at;
     let value = this.#plainLine(context);
     for (;;) {
-      const [end, lineStart] = [this.at, this.#lineStart];
+      const end = this.at;
+      const lineStart = this.#lineStart;
       const gap = this.#skipBlanks();
       const indent = gap.slice(this.#lineStart - end).search(/[^ ]|$/);
       const mayContinue =
@@ -189,7 +191,10 @@ export class Scanner {
     const first = this.#emptyLines(written ?? Infinity);
     const indent = written ?? Math.max(first.widest, parentIndent + 1, 1);
     const isFolded = header.startsWith('>');
-    let [value, lastBreak, emptyLines, wasIndented] = ['', '', first.breaks, false];
+    let value = '';
+    let lastBreak = '';
+    let emptyLines = first.breaks;
+    let wasIndented = false;
     while (this.column === indent && this.char !== '') {
       const isIndented = this.char === ' ' || this.char === '\t';
       const folds = isFolded && lastBreak === '\n' && !wasIndented && !isIndented;
@@ -209,7 +214,8 @@ export class Scanner {
    * indentation that it skipped.
    */
   #emptyLines(indent: number): { readonly breaks: string; readonly widest: number } {
-    let [breaks, widest] = ['', 0];
+    let breaks = '';
+    let widest = 0;
     for (;;) {
       while (this.column < indent && this.char === ' ') this.at++;
       widest = Math.max(widest, this.column);

@@ -25,7 +25,8 @@ export interface Packed {
 
 /** Reads a configuration from the disk, and returns what it has read. `flag` is the flag that named the file. */
 export async function packConfig(file: string, flag: string): Promise<Packed> {
-  const [texts, matches] = [new Map<string, string>(), new Map<string, readonly string[]>()];
+  const texts = new Map<string, string>();
+  const matches = new Map<string, readonly string[]>();
   const files: ConfigFiles = {
     ...DISK,
     readText: async (path, ...rest) => {

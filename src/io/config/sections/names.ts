@@ -105,7 +105,8 @@ export class Names {
 export function uniqueNames(reader: Reader, noun: string): (name: string, path: Path) => boolean {
   const pathByName = new Map<string, Path>();
   return (name, path) => {
-    const [at, other] = [[...path, 'name'], pathByName.get(name)];
+    const at = [...path, 'name'];
+    const other = pathByName.get(name);
     pathByName.set(name, at);
     if (other === undefined) return true;
     const message = `${noun} "${name}" is already on line ${reader.positionOf(other).line}`;

@@ -22,10 +22,12 @@ export function unclearServerProblem(
 ): SettingsWarning | null {
   if (!Object.hasOwn(PUBLIC_URLS, type)) return null;
   const key = `${type as ProviderType}_api_url` as const;
-  const [ofGlobal, channel] = [URL.parse(global[key] ?? ''), withProvider(type, written, global)];
+  const ofGlobal = URL.parse(global[key] ?? '');
+  const channel = withProvider(type, written, global);
   if (ofGlobal === null || !isFields(channel) || scalarText(channel['api_url']) !== '') return null;
   // `linkOf` leaves out a password or a token that a URL may contain.
-  const [used, named] = [linkOf(new URL(PUBLIC_URLS[type as ProviderType])), linkOf(ofGlobal)];
+  const used = linkOf(new URL(PUBLIC_URLS[type as ProviderType]));
+  const named = linkOf(ofGlobal);
   if (used === named) return null;
   return {
     message: `has its own credentials or http_config, but no api_url, so its server could be ${named}, which is ${key} in global, or ${used}`,

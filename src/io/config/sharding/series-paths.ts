@@ -103,7 +103,8 @@ function newNode(): Node {
  * ends conflict. `web*` and `db*` are an example.
  */
 function haveCompatibleEnds(first: string, second: string): boolean {
-  const [a, b] = [first.split(WILDCARD), second.split(WILDCARD)];
+  const a = first.split(WILDCARD);
+  const b = second.split(WILDCARD);
   const [startA = '', startB = '', endA = '', endB = ''] = [a[0], b[0], a.at(-1), b.at(-1)];
   return (
     (startA.startsWith(startB) || startB.startsWith(startA)) &&

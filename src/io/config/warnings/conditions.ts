@@ -85,7 +85,8 @@ function warningForLevels({ levels }: ExpressionCheck): Warning | undefined {
     }))
     .filter(({ rank }) => rank >= 0);
   const at = ranked.findIndex(({ rank }, i) => rank > (ranked[i + 1]?.rank ?? Infinity));
-  const [worse, milder] = [ranked[at]?.severity, ranked[at + 1]?.severity];
+  const worse = ranked[at]?.severity;
+  const milder = ranked[at + 1]?.severity;
   if (at < 0) return undefined;
   return [
     `${worse} is reached before ${milder}, so the worst values are only ${milder}`,
@@ -192,7 +193,8 @@ function warningForChain(operator: Operator, operands: readonly Term[]): Warning
 function comparisonOf(term: Term) {
   const compare = term.kind === 'binary' ? COMPARISONS[term.operator] : undefined;
   if (term.kind !== 'binary' || compare === undefined) return null;
-  const [left, right] = [numberOf(term.left), numberOf(term.right)];
+  const left = numberOf(term.left);
+  const right = numberOf(term.right);
   const bound = right ?? left;
   if (bound === null) return null;
   return {

@@ -143,7 +143,8 @@ function warnOfUnreachable(
       each.intake === route.intake &&
       each.matchers.every(follows),
   );
-  const [takerPath, path] = [taker && written.get(taker)?.path, written.get(route)?.path];
+  const takerPath = taker && written.get(taker)?.path;
+  const path = written.get(route)?.path;
   if (takerPath === undefined || path === undefined) return;
   reader.warning(
     [...path, 'escalation'],

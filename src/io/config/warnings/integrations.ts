@@ -16,7 +16,8 @@ export function warnOfIntegration(reader: Reader, type: string, item: Value, pat
   const warn = (key: string, message: string, hint: Advice): void =>
     reader.warning([...path, key], message, hint);
   if (type === 'twilio') {
-    const [from, to] = [scalarText(item['from']), phoneNumber(scalarText(item['to']))];
+    const from = scalarText(item['from']);
+    const to = phoneNumber(scalarText(item['to']));
     if (/^[\d -]{9,}$/.test(from)) {
       warn(
         'from',

@@ -12,7 +12,8 @@ import { placeBesides, placeValuesOf, withPlace, type Kind, type Message } from 
 /** Reads a body in the common alert schema. */
 export function azureKind({ body, printed }: Message): Kind {
   const data = fieldsOf(body['data']);
-  const [essentials, context] = [fieldsOf(data['essentials']), fieldsOf(data['alertContext'])];
+  const essentials = fieldsOf(data['essentials']);
+  const context = fieldsOf(data['alertContext']);
   const target = wordOf(itemsOf(essentials['alertTargetIDs'])[0]);
   const isResolved = printed('closed') === 'true';
   const health = kindOfHealth(context, target, isResolved);
@@ -70,7 +71,8 @@ function kindOfHealth(entry: Fields, target: string, isAlertResolved: boolean): 
   const text = (name: string): string => wordOf(properties[name]);
   const status = wordOf(entry['status']).toLowerCase();
   const isResolved = isAlertResolved || status === 'resolved';
-  const [title, trackingId] = [text('title'), text('trackingId')];
+  const title = text('title');
+  const trackingId = text('trackingId');
   if (trackingId !== '') {
     const isTest = trackingId === TEST_TRACKING_ID;
     const where = placeBesides(title, [text('service'), text('region')]);
@@ -83,7 +85,8 @@ function kindOfHealth(entry: Fields, target: string, isAlertResolved: boolean): 
       details: { trackingId, stage: text('stage') },
     };
   }
-  const [health, previous] = [text('currentHealthStatus'), text('previousHealthStatus')];
+  const health = text('currentHealthStatus');
+  const previous = text('previousHealthStatus');
   if (health === '' || target === '') return undefined;
   const isAvailable = health === 'Available';
   const summary = `${nameOf(target)} is ${health.toLowerCase()}${title && `: ${title}`}`;

@@ -115,7 +115,8 @@ function* readForm(
   let count = 0;
   for (const [name, value] of encoded) {
     if (++count > FORM_FIELDS_MAX) return { ok: false, excess: `over ${FORM_FIELDS_MAX} fields` };
-    const [nameText, text] = [inUtf8(name, contentType), inUtf8(value, contentType)];
+    const nameText = inUtf8(name, contentType);
+    const text = inUtf8(value, contentType);
     if (!rules.charge(nameText.length + text.length)) return NO_MEMORY;
     if (name.length > 0) fields.set(nameText.toString(), text.toString());
     yield;

@@ -166,7 +166,8 @@ function annotationsOf(draft: Draft, url: string, intake: Intake, rules: EventRu
   set('url', url);
   const { details = {} } = draft;
   for (const written of Object.keys(details).slice(0, INTAKE_LIMITS.details)) {
-    const [name, text] = [storableName(written, rules), textOf(details[written])];
+    const name = storableName(written, rules);
+    const text = textOf(details[written]);
     if (name === '' || text === annotations.get(name)) continue;
     // A detail never replaces a field of the event, and `url` is never anything but an HTTP or HTTPS address.
     const isTaken = annotations.has(name) || name === 'url';

@@ -18,7 +18,9 @@ export function* encodedFields(bytes: Buffer): Generator<FormField> {
   }
 }
 
-const [PERCENT, PLUS, SPACE] = [0x25, 0x2b, 0x20];
+const PERCENT = 0x25;
+const PLUS = 0x2b;
+const SPACE = 0x20;
 
 /** The value of each byte as a hexadecimal digit, or NaN. */
 const DIGITS = Array.from({ length: 256 }, (_, byte) => parseInt(String.fromCharCode(byte), 16));

@@ -285,7 +285,8 @@ class Tokens {
     const bytes = this.#bytes;
     this.#skip(SPACES);
     const start = this.position;
-    let [hasControl, hasStray] = [false, false];
+    let hasControl = false;
+    let hasStray = false;
     if (bytes[start] === QUOTE) {
       let at = start + 1;
       for (; bytes[at] !== QUOTE; at++) {

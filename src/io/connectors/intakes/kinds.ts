@@ -67,7 +67,8 @@ export function placeValuesOf(labels: Fields): readonly unknown[] {
 /** Google's own summary may name neither the policy nor the resource, as for a PromQL condition. */
 export function googleKind({ body, nowMs, printed }: Message): Kind {
   const incident = fieldsOf(body['incident']);
-  const [summary, policy] = [printed('summary'), wordOf(incident['policy_name'])];
+  const summary = printed('summary');
+  const policy = wordOf(incident['policy_name']);
   const labels = {
     ...fieldsOf(fieldsOf(incident['metric'])['labels']),
     ...fieldsOf(fieldsOf(incident['resource'])['labels']),
@@ -87,7 +88,8 @@ export function googleKind({ body, nowMs, printed }: Message): Kind {
 /** A test of Pingdom has the id of the real check. */
 export function pingdomKind({ body, nowMs, printed }: Message): Kind {
   if (!/^This is a test message/i.test(wordOf(body['long_description']))) return {};
-  const [id, summary] = [`test/${printed('id')}`, `Test: ${printed('summary')}`];
+  const id = `test/${printed('id')}`;
+  const summary = `Test: ${printed('summary')}`;
   return { id, summary, changed: String(nowMs) };
 }
 
@@ -145,7 +147,8 @@ function kindOfCheckmkType(type: string, subject: string, { printed }: Message):
 /** Reads Checkmk's notification context, whose names all begin with `prefix`. */
 export function checkmkKind(prefix: string, message: Message): Kind {
   const field = (name: string): string => wordOf(message.body[prefix + name]);
-  const [type, host] = [field('NOTIFICATIONTYPE'), field('HOSTNAME')];
+  const type = field('NOTIFICATIONTYPE');
+  const host = field('HOSTNAME');
   const what = field('WHAT') || (field('SERVICESTATE') === '' ? 'HOST' : 'SERVICE');
   const subject = what === 'HOST' ? host : `${field('SERVICEDESC')} on ${host}`;
   const kind = {
@@ -182,7 +185,8 @@ export function splunkKind({ printed }: Message): Kind {
 /** Graylog's `event.source` is the Graylog server, so the place comes from the event's key and fields. */
 export function graylogKind({ body, nowMs, printed }: Message): Kind {
   const event = fieldsOf(body['event']);
-  const [fields, summary] = [fieldsOf(event['fields']), printed('summary')];
+  const fields = fieldsOf(event['fields']);
+  const summary = printed('summary');
   const own = [
     fields['host'] ?? fields['hostname'] ?? fields['source'],
     ...wordOf(event['key']).split('|'),

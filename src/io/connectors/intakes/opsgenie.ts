@@ -76,7 +76,8 @@ function teamOf(body: Fields): string {
 export function readOpsgenieAction(data: Fields, { action, alias }: OpsgenieAction): Read {
   const id = alias.trim();
   if (id === '') return { refusal: 'the path has no alias: write /v2/alerts/ALIAS/ACTION' };
-  const [note, user] = [textOf(data['note']).trim(), wordOf(data['user'])];
+  const note = textOf(data['note']).trim();
+  const user = wordOf(data['user']);
   switch (action) {
     case 'close':
       return [{ action, id, data, ...(note !== '' && { note, user }) }];

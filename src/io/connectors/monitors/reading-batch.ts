@@ -163,7 +163,9 @@ export class ReadingBatch {
 
   #growOrFlush(): void {
     if (this.#count === READINGS_MAX) return this.flush();
-    const [ids, values, seconds] = [this.#ids, this.#values, this.#seconds];
+    const ids = this.#ids;
+    const values = this.#values;
+    const seconds = this.#seconds;
     this.#ids = new Int32Array(2 * this.#count);
     this.#values = new Float64Array(2 * this.#count);
     this.#seconds = new Float64Array(2 * this.#count);

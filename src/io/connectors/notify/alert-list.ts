@@ -83,7 +83,8 @@ function nameOf({ labels }: NotifiedAlert): string {
 }
 
 function linesOf(alerts: readonly NotifiedAlert[]): Line[] {
-  let [lineCount, labelCount] = [0, 0];
+  let lineCount = 0;
+  let labelCount = 0;
   return [false, true].flatMap((resolved) => {
     const lines = new Map<string, Line>();
     for (const alert of alerts) {
@@ -118,7 +119,8 @@ function formatLines(
   max: number,
   size: Size,
 ): { readonly text: string; readonly count: number; readonly isWhole: boolean } {
-  let [capacity, count] = [max, 0];
+  let capacity = max;
+  let count = 0;
   const takes = (part: string): boolean => {
     const isTaken = size(part) <= capacity;
     if (isTaken) capacity -= size(part);

@@ -12,7 +12,8 @@ export function* byPriority(
   alerts: readonly NotifiedAlert[],
 ): Interruptible<readonly NotifiedAlert[]> {
   const names = new Set<string>();
-  const [named, others]: [NotifiedAlert[], NotifiedAlert[]] = [[], []];
+  const named: NotifiedAlert[] = [];
+  const others: NotifiedAlert[] = [];
   for (const resolved of [false, true]) {
     for (const alert of alerts) {
       if (alert.resolved !== resolved) continue;

@@ -33,7 +33,8 @@ export function* goJsonWithList(
 ): Interruptible<Buffer> {
   const pieces: Buffer[] = [];
   let text = `${valueText(before).slice(0, -1)},${stringText(name)}:[`;
-  let [count, bytes] = [0, 0];
+  let count = 0;
+  let bytes = 0;
   for (const item of items) {
     text += (count++ === 0 ? '' : ',') + valueText(item);
     if (text.length >= PIECE_LENGTH) {

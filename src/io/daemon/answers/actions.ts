@@ -138,7 +138,8 @@ function select(
 
 function* planAcknowledge(situation: Situation): Interruptible<Plan> {
   const { channel, coverage, link, principal, state, terms } = situation;
-  const [{ alerts, inDip }, { author }] = [coverage, principal];
+  const { alerts, inDip } = coverage;
+  const { author } = principal;
   const selected: string[] = [];
   // A bare answer, such as the reply to a later bundle, must not undo "until 09:00".
   const isBare = terms.durationMs === null && terms.comment === '' && terms.take !== true;
@@ -238,7 +239,8 @@ function* planSilence(situation: Situation): Interruptible<Plan> {
       ? ''
       : ` This does not cover ${counted(covered.length - alerts.length, 'resolved alert')}, because the limit is ${SILENCES_MAX} alerts.`;
   const silences = yield* matchingSilences(state.silences, now);
-  const [commands, authors]: [Command[], string[]] = [[], []];
+  const commands: Command[] = [];
+  const authors: string[] = [];
   for (const fingerprint of alerts) {
     const { labels } = existing(state.alerts, fingerprint);
     yield* silences.lookInto(labels);

@@ -97,7 +97,8 @@ export async function takeAnswer(
   answer: Answer,
 ): Promise<Answered> {
   const { action, channel, link, terms = { comment: '', durationMs: null } } = answer;
-  const [{ state }, { at: now, offsetMs }] = [node.view(), node.time()];
+  const { state } = node.view();
+  const { at: now, offsetMs } = node.time();
   const id = answer.id === undefined ? undefined : answerKey(channel, answer.id);
   if (id !== undefined && get(state.answers, id) !== undefined) return REPEATED;
   const ofLink = await runInSlices(coverageOf(state, now, link));

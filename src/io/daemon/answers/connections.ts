@@ -57,11 +57,13 @@ export class Connections {
 
   /** Works out which connections these integrations need. This reads the files that hold their tokens. */
   async plan(integrations: Iterable<InteractiveIntegration>): Promise<void> {
-    const [wanted, names] = [new Map<string, Wanted>(), new Map<string, string>()];
+    const wanted = new Map<string, Wanted>();
+    const names = new Map<string, string>();
     for (const each of integrations) {
       const interactive = this.#modules.notifiers.get(each.type)?.interactive;
       if (interactive === undefined) continue;
-      let [name, problem]: [string | null, string | undefined] = [null, undefined];
+      let name: string | null = null;
+      let problem: string | undefined = undefined;
       try {
         name = await interactive.connectionOf(each.settings);
       } catch (error) {
@@ -118,7 +120,8 @@ export class Connections {
     return {
       wasRefused: () => this.#refused.has(login),
       report: async (news) => {
-        const [{ state }, { isGone, recipient }] = [node.view(), news];
+        const { state } = node.view();
+        const { isGone, recipient } = news;
         if (recipient !== undefined)
           return reportObstacle(
             node,

@@ -151,7 +151,8 @@ export function* coverageOf(state: State, now: number, link: AckLink): Interrupt
   }
   const uncovered = new Set<string>();
   const inBundle = new Set(bundled?.all);
-  let [newer, othersInBundle] = [0, 0];
+  let newer = 0;
+  let othersInBundle = 0;
   let soonHeld: ReadonlySet<string> | undefined;
   for (const key of yield* firingAmong(state, now, members.concat([...inBundle]))) {
     yield;
@@ -163,7 +164,8 @@ export function* coverageOf(state: State, now: number, link: AckLink): Interrupt
     if (inBundle.has(key)) othersInBundle++;
     else if (groups.some((group) => escalatesIn(get(state.alerts, key), group))) newer++;
   }
-  const [reached, tried] = [new Set<string>(), new Set<string>()];
+  const reached = new Set<string>();
+  const tried = new Set<string>();
   let isReturnHeld = false;
   for (const group of groups) {
     isReturnHeld ||= resolved.size > 0 && (yield* wouldHoldAny(state, now, group, resolved));
@@ -265,7 +267,11 @@ function* successorsOf(
   const successors = new Set<string>();
   for (const key of members) {
     const { firedIndex = 0, replacedBy = [] } = get(state.alerts, key) ?? {};
-    if (firedIndex < index) for (const each of replacedBy) yield void successors.add(each);
+    if (firedIndex < index)
+      for (const each of replacedBy) {
+        successors.add(each);
+        yield;
+      }
     yield;
   }
   const firing: string[] = [];
@@ -273,7 +279,10 @@ function* successorsOf(
   // Successors that are added during this loop are visited too.
   for (const key of successors) {
     const alert = get(state.alerts, key);
-    for (const each of alert?.replacedBy ?? []) yield void successors.add(each);
+    for (const each of alert?.replacedBy ?? []) {
+      successors.add(each);
+      yield;
+    }
     yield;
     if (alert?.resolved !== false) continue;
     firing.push(key);

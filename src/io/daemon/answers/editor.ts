@@ -128,7 +128,8 @@ export class MessageEditor {
     state: State,
     busy: ReadonlySet<string>,
   ): Interruptible<{ readonly due: ReadonlyMap<EditLane, Edit> } & Pick<Edited, 'finished'>> {
-    const [due, finished] = [new Map<EditLane, Edit>(), [] as string[]];
+    const due = new Map<EditLane, Edit>();
+    const finished = [] as string[];
     const config = state.config?.command.config;
     if (config === undefined) return { due, finished };
     const { at: now, offsetMs } = this.#modules.node.time();

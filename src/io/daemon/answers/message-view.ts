@@ -59,7 +59,9 @@ export function* viewOf(moment: Moment, id: string, message: Message): Interrupt
   const over = new Set<string>();
   let announced: ReadonlySet<string> | undefined;
   /** One author for each alert that is acknowledged by hand, for each held alert, and for each silenced alert. */
-  const [acknowledged, held, silenced]: [string[], string[], string[]] = [[], [], []];
+  const acknowledged: string[] = [];
+  const held: string[] = [];
+  const silenced: string[] = [];
   let heldUntil = Infinity;
   /** The comment of the first acknowledgement by hand that has one. */
   let comment = '';
@@ -71,7 +73,10 @@ export function* viewOf(moment: Moment, id: string, message: Message): Interrupt
     : 'resolved';
   /** The present severity of each alert whose sender has raised its severity since the message. */
   const risen: string[] = [];
-  let [firing, firingAgain, mayReturn, hasOpenAlert] = [0, 0, false, false];
+  let firing = 0;
+  let firingAgain = 0;
+  let mayReturn = false;
+  let hasOpenAlert = false;
   const listed = firingInMessage(message, get(state.notifications, id));
   for (const fingerprint of listed) {
     yield;

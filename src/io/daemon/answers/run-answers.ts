@@ -69,7 +69,8 @@ export function runAnswers(modules: RunAnswersModules): () => Promise<void> {
     const ofTopic = node.isServing()
       ? await topics.withOpenPages(node.view().state, node.time().at)
       : NONE;
-    const [present, now] = [integrations(), clock.monotonicMs()];
+    const present = integrations();
+    const now = clock.monotonicMs();
     const hasChanged = present !== planned.integrations || ofTopic !== planned.ofTopic;
     if (hasChanged || now - planned.at >= PLAN_EVERY_MS) {
       await connections.plan([...(present?.values() ?? []), ...ofTopic]);

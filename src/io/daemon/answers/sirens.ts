@@ -96,8 +96,10 @@ export class Sirens {
   /** Brings the tasks up to date, and returns the ids of the messages that are too old to ring. */
   *#search(): Interruptible<readonly string[]> {
     const { clock, node } = this.#modules;
-    const [{ state }, { at: now, offsetMs }] = [node.view(), node.time()];
-    const [tasks, expired] = [new Map<string, Task>(), [] as string[]];
+    const { state } = node.view();
+    const { at: now, offsetMs } = node.time();
+    const tasks = new Map<string, Task>();
+    const expired = [] as string[];
     const integrations = new Map<string, InteractiveIntegration>();
     let moment: Moment | undefined;
     for (const [id, message] of entries(state.messages)) {

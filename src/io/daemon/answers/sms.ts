@@ -55,7 +55,8 @@ const TEXTS = {
 /** Resolves to what the sender is told, or to null if the SMS is ignored. Never rejects. */
 export async function takeSms(modules: AnswerModules, sms: IncomingSms): Promise<Reply | null> {
   const { node } = modules;
-  const [{ state }, { at, offsetMs }] = [node.view(), node.time()];
+  const { state } = node.view();
+  const { at, offsetMs } = node.time();
   const config = state.config?.command.config;
   const sender = destinationOfNumber(sms.from);
   const isConfigured = config !== undefined && hasDestination(config, sender);
@@ -134,7 +135,10 @@ function* destinationsOfMessages({ messages }: State): Interruptible<ReadonlySet
   const known = destinationsOfTable.get(messages);
   if (known !== undefined) return known;
   const destinations = new Set<string>();
-  for (const [, { destination }] of entries(messages)) yield void destinations.add(destination);
+  for (const [, { destination }] of entries(messages)) {
+    destinations.add(destination);
+    yield;
+  }
   destinationsOfTable.set(messages, destinations);
   return destinations;
 }
@@ -151,7 +155,8 @@ function* messagesTo(
   destination: string,
   latest: number,
 ): Interruptible<readonly SentSms[]> {
-  const [key, found] = [linkKeyOf(state), [] as SentSms[]];
+  const key = linkKeyOf(state);
+  const found = [] as SentSms[];
   if (key === undefined) return found;
   for (const [id, message] of entries(state.messages)) {
     yield;

@@ -127,7 +127,8 @@ export class NodeProxy implements NodeHandle {
   }
 
   status(): NodeStatus {
-    const [{ clusterLabel }, refusedPeers] = [this.#pending, this.#pending.refusedPeers()];
+    const { clusterLabel } = this.#pending;
+    const refusedPeers = this.#pending.refusedPeers();
     return {
       ...(this.#node?.status() ?? pendingStatus(this.#pending)),
       ...(clusterLabel === '' ? {} : { clusterLabel }),

@@ -68,7 +68,8 @@ function keepAnnounced(
   { calls, clock, identity, activity }: AnnouncerModules,
 ): Running {
   const { failed, worked, ended } = activity();
-  let [self, standing] = [first, firstStanding];
+  let self = first;
+  let standing = firstStanding;
   let lease: string | null = null;
 
   /**

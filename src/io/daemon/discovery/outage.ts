@@ -54,7 +54,8 @@ export class Outage {
   }
 
   activity(): Activity {
-    const [clock, failing] = [this.#clock, this.#failing];
+    const clock = this.#clock;
+    const failing = this.#failing;
     let isEnded = false;
     const activity: Activity = {
       failed: (error) => {

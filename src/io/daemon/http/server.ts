@@ -137,7 +137,8 @@ function routesOf(
   { access, connections, events, work }: RouteParts,
 ): Hono<HttpEnv> {
   const { clock, refusedSenders } = modules;
-  const [commitPing, lastBodies] = [pingCommitter(modules), new LastBodies()];
+  const commitPing = pingCommitter(modules);
+  const lastBodies = new LastBodies();
   const unknownKeys = new UnknownKeys(modules);
   const reads = new ReadLimit(HTTP_LIMITS.concurrentGets, clock, connections);
   const scrapes = new ReadLimit(HTTP_LIMITS.concurrentScrapes, clock, connections);

@@ -19,7 +19,8 @@ export async function askTimeline(
   const url = `${HISTORY_PATHS.timeline}?${query.toString()}`;
   const answer = await history.ask({ url }, c.get('exchange').endSignal());
   if (!answer.ok) return answer;
-  const [lines, utf8] = [[] as string[], new TextDecoder()];
+  const lines = [] as string[];
+  const utf8 = new TextDecoder();
   let rest = '';
   try {
     for await (const piece of answer.body) {

@@ -31,7 +31,8 @@ export async function askToolOf(
   { clock, history }: { readonly clock: Pick<Clock, 'after'>; readonly history: History },
   prepare: () => HistoryQuery | Promise<HistoryQuery>,
 ): Promise<Response> {
-  const [isPatient, gone] = [c.req.query('progress') === 'true', c.get('exchange').endSignal()];
+  const isPatient = c.req.query('progress') === 'true';
+  const gone = c.get('exchange').endSignal();
   c.get('exchange').stallMs = PAGER_MS;
   let state: QueryState = 'working';
   const asked = Promise.resolve(prepare()).then((query) =>

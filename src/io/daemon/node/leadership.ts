@@ -231,7 +231,8 @@ export class Leadership {
     if (last?.term === this.#term && last.ageMs() < SHARED_TICKS * this.#options.tickMs) {
       return last.confirmed;
     }
-    const [term, ageMs] = [this.#term, this.#stopwatch()];
+    const term = this.#term;
+    const ageMs = this.#stopwatch();
     const confirmed = this.#askQuorum(term, ageMs);
     this.#confirmation = { term, ageMs, confirmed };
     return confirmed;
@@ -246,7 +247,8 @@ export class Leadership {
     commands: readonly Command[],
     attempts?: FirstAttempts,
   ): Promise<Proposed> {
-    const [term, ageMs] = [this.#term, this.#stopwatch()];
+    const term = this.#term;
+    const ageMs = this.#stopwatch();
     const result = await this.#modules.proposer.proposeOwn(commands, attempts);
     if (result.ok && ageMs() < SHARED_TICKS * this.#options.tickMs) {
       const isFresh = (): boolean => this.#isFresh(term, ageMs);
@@ -302,7 +304,8 @@ export class Leadership {
    */
   #stopwatch(): () => number {
     const { clock } = this.#modules;
-    const [startedAtMs, startedAt] = [clock.monotonicMs(), clock.now()];
+    const startedAtMs = clock.monotonicMs();
+    const startedAt = clock.now();
     return () => Math.max(clock.monotonicMs() - startedAtMs, clock.now() - startedAt);
   }
 

@@ -51,7 +51,8 @@ export const LATE_MS_MAX = 3_600_000;
 export function compare(a: Decisions, b: Decisions, scope: Scope): Comparison {
   const { range, toleranceMs, unknown } = scope;
   const isIn = ({ decidedAt: at }: Decision): boolean => at >= range.from && at <= range.to;
-  let [same, undecided] = [0, 0];
+  let same = 0;
+  let undecided = 0;
   const differences: Difference[] = [];
   // Pair first and apply the range afterwards, because a notification near the edge of the range may have its
   // counterpart outside.
@@ -106,7 +107,8 @@ export function compare(a: Decisions, b: Decisions, scope: Scope): Comparison {
 }
 
 function isKnown(one: number, other: number, { a, b }: Scope['unknown']): boolean {
-  const [from, to] = [Math.min(one, other), Math.max(one, other)];
+  const from = Math.min(one, other);
+  const to = Math.max(one, other);
   return isOutside(from, to, a) && isOutside(from, to, b);
 }
 

@@ -71,7 +71,8 @@ export class EntryScan {
     decode: (entry: SelectedEntry) => Decoded<Row>,
     selection?: SeriesSelection,
   ): AsyncGenerator<readonly Row[]> {
-    let [waiting, dueMs] = [[] as Row[], performance.now() + BATCH.ms];
+    let waiting = [] as Row[];
+    let dueMs = performance.now() + BATCH.ms;
     const from = this.#last.index + 1;
     for await (const item of selection
       ? this.#selected(from, selection)

@@ -189,7 +189,8 @@ export function contentOf(command: Command): Content {
 function shownOf(owner: unknown, shown: readonly unknown[]): unknown {
   if (owner === null || owner === undefined) return owner;
   if (Array.isArray(owner)) return owner.map((item) => shownOf(item, shown));
-  const [fields, content] = [owner as Content, {} as Record<string, unknown>];
+  const fields = owner as Content;
+  const content = {} as Record<string, unknown>;
   for (const item of shown) {
     if (typeof item === 'string') content[item] = jsonOf(item, fields[item]);
     else if (typeof item === 'function') Object.assign(content, item(owner));

@@ -173,7 +173,8 @@ class Copy {
   }
 
   async end(): Promise<readonly number[]> {
-    const [state, { tally }] = [this.#fold.keep(), this.#fold];
+    const state = this.#fold.keep();
+    const { tally } = this.#fold;
     if (state !== null && tally.lastIndex > this.#savedAt) {
       await this.#writer.snapshot(state, tally.lastAt);
     }

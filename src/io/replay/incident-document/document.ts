@@ -59,7 +59,8 @@ export async function incidentDocument(
     .flatMap((each) => each.acknowledged ?? [])
     .sort((a, b) => a.at - b.at);
   const { description, summary } = textsOf(first);
-  const [beganAt, endedAt] = [breachedAt ?? first.seenAt, end?.at ?? Infinity];
+  const beganAt = breachedAt ?? first.seenAt;
+  const endedAt = end?.at ?? Infinity;
   const unknown = reader.unknown.filter(
     ({ fromAt, to, toAt }) => fromAt <= endedAt && (to === null || toAt >= first.seenAt),
   );

@@ -53,10 +53,8 @@ export class LonePageLines {
       // A member that was only cut off leaves no outage. It commits its records when it hands its alerts over.
       const isRecent = sentAt >= earliest || (at >= from && at <= to);
       if (member === undefined || !isRecent) continue;
-      const [previousEnd, end] = [
-        this.#endedBefore.get(key) ?? 0,
-        member.latest.end?.at ?? Infinity,
-      ];
+      const previousEnd = this.#endedBefore.get(key) ?? 0;
+      const end = member.latest.end?.at ?? Infinity;
       if (sentAt < previousEnd + AFTERMATH_MS || sentAt >= end + AFTERMATH_MS) continue;
       const sentence = lonePageSentence(page, state);
       lines.add(

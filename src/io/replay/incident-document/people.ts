@@ -31,7 +31,8 @@ export function peopleOf(
     .map((person) => {
       const sent = byPerson.get(person) ?? [];
       const own = sent.map(({ at: sentAt, deliveredAt, zone }) => {
-        const [at, isDelivered] = [deliveredAt ?? sentAt, deliveredAt !== undefined];
+        const at = deliveredAt ?? sentAt;
+        const isDelivered = deliveredAt !== undefined;
         return { person, nameThen: person, at, zone, isDelivered, alertnames: [], teams: [] };
       });
       const unconfirmed = own.filter(({ isDelivered }) => !isDelivered);
@@ -72,7 +73,8 @@ export function respondersOf(
   return pages.slice(0, LISTED.responders).map((page) => {
     const { acknowledged, end, fingerprint, labels, startedAt } = page;
     const texts = textsOf(page);
-    const [to, askedBy] = [labelValue(labels, 'to'), pageAuthor(texts) ?? 'somebody'];
+    const to = labelValue(labels, 'to');
+    const askedBy = pageAuthor(texts) ?? 'somebody';
     const tell = (at: number, sentence: string): unknown =>
       lines.add(
         { at, what: 'responder' },

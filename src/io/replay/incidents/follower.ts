@@ -234,7 +234,8 @@ export class IncidentFollower {
 
   /** Notes that an alert fires at the current point of the reading. That may make its firing and its incident wanted. */
   #fires(followed: Followed): void {
-    const [{ firing, incident }, { selects, wantsCarried }] = [followed, this.#listeners];
+    const { firing, incident } = followed;
+    const { selects, wantsCarried } = this.#listeners;
     followed.isInRange ||= this.#rangeBeganAt < Infinity && this.#rangeEndedAt === Infinity;
     if (incident === undefined || (incident.isCarried && wantsCarried !== true)) return;
     if (selects?.(firing, followed.isInRange) ?? followed.isInRange) this.#wanted.add(incident);

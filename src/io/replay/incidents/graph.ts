@@ -36,7 +36,8 @@ export async function graphOf(
   const [first] = own;
   if (first?.origin === undefined) return null;
   const last = own.reduce((a, b) => ((b.end?.at ?? Infinity) > (a.end?.at ?? Infinity) ? b : a));
-  const [firedAt, { end }] = [first.startedAt, last];
+  const firedAt = first.startedAt;
+  const { end } = last;
   const marginMs = end === null ? 0 : Math.round(Math.max(0, end.at - firedAt) / 5);
   const { config } = first.origin;
   const alert = { ...first.origin, annotations: first.source.annotations, resolved: true };
@@ -71,13 +72,15 @@ export async function readGraph(
   const shown = { from: Date.parse(graph.from), to: Date.parse(graph.to ?? knownUntil) };
   if (Date.parse(graph.keptFrom ?? graph.from) > shown.to)
     return { ...shown, series: [], damages: [] };
-  const [from, to] = [clock.logTimeOf(shown.from), clock.logTimeOf(shown.to)];
+  const from = clock.logTimeOf(shown.from);
+  const to = clock.logTimeOf(shown.to);
   const stepMs = stepMsOf(shown.to - shown.from);
   // The recording itself lets other queries run, and stops a cancelled query.
   const onProgress = (): void => undefined;
   const options = { begins: new Map(), found: new Map(), committedIndex: 0, onProgress };
   const idOf = await seriesAt(recording, to);
-  const [series, allDamages]: [Graph['series'][number][], string[]] = [[], []];
+  const series: Graph['series'][number][] = [];
+  const allDamages: string[] = [];
   for (const { name } of graph.series) {
     const query = { series: await identityOf(recording, name, idOf(name), to), from, to, stepMs };
     const { damages, ...columns } = await readingsOf(recording, query, options);

@@ -85,7 +85,8 @@ export class Grouping {
   complete(firing: Firing): Incident | undefined {
     const open = this.#byFiring.get(firing);
     if (open === undefined) return undefined;
-    const [{ incident, incomplete }, { end }] = [open, firing];
+    const { incident, incomplete } = open;
+    const { end } = firing;
     this.#byFiring.delete(firing);
     for (const key of [...firing.fingerprints, firing.fingerprint])
       if (this.#byAlert.get(key) === firing) this.#byAlert.delete(key);

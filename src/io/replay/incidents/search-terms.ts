@@ -114,7 +114,8 @@ function numbersBetween(min: number, max: number, hint: string) {
     const numbers: number[] = [];
     for (const part of text.split(',')) {
       const [, first, last = first] = /^(\d+)(?:-(\d+))?$/.exec(part.trim()) ?? [];
-      const [from, to] = [Number(first), Number(last)];
+      const from = Number(first);
+      const to = Number(last);
       if (![from, to].every((each) => each >= min && each <= max))
         return bad(`numbers from ${min} to ${max} are expected`, hint);
       for (let each = from; each !== to; each = each === max ? min : each + 1) numbers.push(each);

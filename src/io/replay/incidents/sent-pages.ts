@@ -37,7 +37,8 @@ export class SentPages {
   /** Takes the result of one channel. Returns its page, or undefined if all channels so far have rejected the page. */
   take(event: EventOf<'accepted' | 'outcome'>, about: AnnexPage): SentPage | undefined {
     const { at, bundle, notification } = event;
-    const [key, result] = [pageKey(event, about.person), resultOfPage(event)];
+    const key = pageKey(event, about.person);
+    const result = resultOfPage(event);
     let open = this.#byKey.get(key) ?? this.#byKey.get(bundle ?? key);
     if (open === undefined) {
       if (result === 'rejected') return undefined;

@@ -70,7 +70,8 @@ export class BreachAllowance {
 
   /** Takes one breach from the allowance. Returns false if the allowance is used up. */
   #take(at: number, perHour: number): boolean {
-    const [burst, hour] = [Math.floor(at / BURST.ms), Math.floor(at / HOUR_MS)];
+    const burst = Math.floor(at / BURST.ms);
+    const hour = Math.floor(at / HOUR_MS);
     if (burst !== this.#burst.number) this.#burst = { number: burst, breaches: 0 };
     if (hour !== this.#hour.number) this.#hour = { number: hour, breaches: 0 };
     if (this.#burst.breaches >= BURST.breaches || this.#hour.breaches >= perHour) return false;

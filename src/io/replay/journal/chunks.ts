@@ -214,7 +214,8 @@ export function visitItems<Body>(
   const bodies = lines.slice(1).map(parse);
   if (bodies.every((body) => body === undefined)) return;
   const numbers = JSON.parse(lines[0] as string) as readonly number[];
-  let [index, at] = [0, 0];
+  let index = 0;
+  let at = 0;
   for (let i = 0; i < numbers.length; i += NUMBERS_PER_ITEM) {
     index += numbers[i] as number;
     at += numbers[i + 1] as number;

@@ -40,7 +40,8 @@ export async function extentOf(
     marks.push(mark);
   }
   const position = marks.findIndex((mark) => sideOf(mark) === 0);
-  const [before, first] = [marks[position - 1], marks[position]];
+  const before = marks[position - 1];
+  const first = marks[position];
   const last = marks.findLast((mark) => sideOf(mark) === 0);
   if (before === undefined || first === undefined || last === undefined) return null;
   const [entries, readings] =
@@ -69,10 +70,8 @@ export function breachesLeftOutIn(chunks: readonly Chunk[], sideOf: SideOf | nul
   const total = (last && (JSON.parse(bodiesOf(last).at(-1) as string) as Counts)[2]) ?? 0;
   if (total === 0 || sideOf === null) return total;
   const marks = marksIn(chunks);
-  const [before, after] = [
-    marks.findLast((mark) => sideOf(mark) < 0),
-    marks.find((mark) => sideOf(mark) > 0),
-  ];
+  const before = marks.findLast((mark) => sideOf(mark) < 0);
+  const after = marks.find((mark) => sideOf(mark) > 0);
   return (after === undefined ? total : (after.counts[2] ?? 0)) - (before?.counts[2] ?? 0);
 }
 

@@ -147,7 +147,8 @@ export function damageOf(file: string, error: unknown): DamagedFile | null {
   const { code, message } = error as NodeJS.ErrnoException;
   if (code === 'ENOENT') return null;
   const [, from, to = Infinity] = FILE_NAME.exec(path.basename(file)) ?? [];
-  const [problem, isNewer] = [`${file}: ${message}`, error instanceof NewerFormat];
+  const problem = `${file}: ${message}`;
+  const isNewer = error instanceof NewerFormat;
   return { path: file, from: Number(from), to: Number(to), problem, isNewer };
 }
 
@@ -158,7 +159,8 @@ async function fileAt(file: string): Promise<JournalFile> {
   }
   const bytes = await readFile(file);
   const head = decodeHead(bytes);
-  let [reach, end] = [head.base, HEAD_BYTES];
+  let reach = head.base;
+  let end = HEAD_BYTES;
   try {
     for await (const chunk of chunksIn(readerOf(bytes), bytes.length, () => true))
       ({ end, reach } = chunk);
@@ -181,7 +183,9 @@ async function withReader<Result>(
   use: (read: Read) => Result | Promise<Result>,
 ): Promise<Result> {
   const handle = await open(file);
-  let [start, end, held] = [0, 0, Buffer.alloc(0)];
+  let start = 0;
+  let end = 0;
+  let held = Buffer.alloc(0);
   try {
     return await use(async (offset, length) => {
       if (offset < start || offset + length > end) {

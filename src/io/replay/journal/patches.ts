@@ -32,7 +32,8 @@ function* listPatch(
   after: readonly unknown[],
 ): Interruptible<Patch | null> {
   const shortest = Math.min(before.length, after.length);
-  let [start, sameAtEnd] = [0, 0];
+  let start = 0;
+  let sameAtEnd = 0;
   for (; start < shortest && isSameData(before[start], after[start]); start++) yield;
   while (
     start + sameAtEnd < shortest &&

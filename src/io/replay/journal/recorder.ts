@@ -142,7 +142,8 @@ export class Recorder {
       return;
     }
     const { after, before } = change;
-    const [view, viewBefore] = [viewOf(after, change), viewOf(before, change)];
+    const view = viewOf(after, change);
+    const viewBefore = viewOf(before, change);
     const transitions =
       breachesPerHour === undefined
         ? change.transitions
@@ -178,7 +179,8 @@ export class Recorder {
         this.#joinedAt.set(key, event.index);
     }
     if (event.what !== 'withhold') return `events.${event.what}`;
-    const [old, group] = [get(before.groups, event.group), get(after.groups, event.group)];
+    const old = get(before.groups, event.group);
+    const group = get(after.groups, event.group);
     if (!old?.last || group === undefined || !isSameGroup(old, group)) return 'events.withhold';
     if (event.muted.length > 0 || BLOCKING_REASONS.has(event.reason)) return 'repeats';
     // A delivery may follow this tick without another decision, and its delay is split up to the last tick.
@@ -198,7 +200,8 @@ export class Recorder {
     const { overrides, reducers, silences } = state;
     const { config, obstacles } = yield* this.masks.of(state);
     // The capacity for alerts is the only fact that readers need. The other facts change with healthy readings.
-    const [{ room }, recorded] = [state.facts, this.#tables.facts];
+    const { room } = state.facts;
+    const recorded = this.#tables.facts;
     const facts = room === undefined || room === recorded.room ? recorded : { ...recorded, room };
     return {
       config,

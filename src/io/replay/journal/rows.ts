@@ -86,7 +86,8 @@ export function differingRow(name: KeyedTable, one: Versions, other: Versions): 
   for (const versions of [one, other]) {
     for (const position of changedDirectories(...versions)) {
       for (const { key } of changesIn(...versions, position)) {
-        const [a, b] = [get(one[1], key), get(other[1], key)];
+        const a = get(one[1], key);
+        const b = get(other[1], key);
         if (!isSameData(a, b) && !(a && b && (form.agree?.(a, b) ?? form.isRepetition?.(a, b))))
           return key;
       }

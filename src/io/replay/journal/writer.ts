@@ -186,7 +186,8 @@ export class JournalWriter {
   async #create(day: string): Promise<void> {
     const { clusterId, dataDirectory } = this.#options;
     this.#dayBytes ??= await allowanceTaken(dataDirectory, day);
-    const [base, detail] = [await this.#reach(), this.#detail()];
+    const base = await this.#reach();
+    const detail = this.#detail();
     this.#file = new FileWriter(path.join(dataDirectory, JOURNAL_FOLDER), {
       format: JOURNAL_FORMAT,
       clusterId,

@@ -41,7 +41,8 @@ export function pairMessages<M extends Message>(
   for (const pass of passes) {
     const keysOf = (message: M): readonly string[] =>
       pass(message).map((key) => `${message.integration} ${isRepeat(message)} ${key}`);
-    const [restA, restB]: [M[], M[]] = [[], []];
+    const restA: M[] = [];
+    const restB: M[] = [];
     for (const { a, b } of pairs) {
       if (a !== null && b === null) restA.push(a);
       if (a === null && b !== null) restB.push(b);
@@ -106,12 +107,15 @@ function inOrder<M>(
 ): readonly Pair<M>[] {
   const distance = (one: M, other: M | undefined): number =>
     other === undefined ? Infinity : Math.abs(timeOf(one) - timeOf(other));
-  const [inA, inB] = [byKey(as, keysOf), byKey(bs, keysOf)];
+  const inA = byKey(as, keysOf);
+  const inB = byKey(bs, keysOf);
   return [...new Set([...inA.keys(), ...inB.keys()])].flatMap((key) => {
-    const [rowA, rowB] = [inA.get(key) ?? [], inB.get(key) ?? []];
+    const rowA = inA.get(key) ?? [];
+    const rowB = inB.get(key) ?? [];
     const pairs: Pair<M>[] = [];
-    for (let [i, j] = [0, 0]; ;) {
-      const [a, b] = [rowA[i], rowB[j]];
+    for (let i = 0, j = 0; ;) {
+      const a = rowA[i];
+      const b = rowB[j];
       if (a === undefined || b === undefined) {
         return [...pairs, ...singles(rowA.slice(i), rowB.slice(j))];
       }
@@ -142,7 +146,8 @@ export function firstFrom<Item>(
   at: number,
   timeOf: (item: Item) => number,
 ): number {
-  let [low, high] = [0, items.length];
+  let low = 0;
+  let high = items.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (timeOf(items[middle] as Item) < at) low = middle + 1;

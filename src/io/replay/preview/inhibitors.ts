@@ -36,7 +36,8 @@ export function sourceMatchersOf({
  * itself do not count, because the preview replaces that check.
  */
 export function inhibitorsOf(query: PreviewQuery): (alert: Alert) => boolean {
-  const [sources, replaced] = [sourceMatchersOf(query), definitionKey('checks', query.name)];
+  const sources = sourceMatchersOf(query);
+  const replaced = definitionKey('checks', query.name);
   return ({ labels, origin }) =>
     (origin === null || ownerOf(origin) !== replaced) &&
     sources.some((matchers) => matchesAll(matchers, labels));

@@ -110,11 +110,13 @@ export class Inputs {
   #grow(at: number): boolean {
     if (!this.#fits(this.#count, 'readings', at)) return false;
     const length = Math.min(2 * this.#count, PREVIEW_LIMITS.readings);
-    const [series, values] = [new Uint16Array(length), new Float64Array(length)];
+    const series = new Uint16Array(length);
+    const values = new Float64Array(length);
     series.set(this.series);
     values.set(this.values);
     [this.series, this.values] = [series, values];
-    const [times, replaces] = [new Float64Array(length), new Uint8Array(length)];
+    const times = new Float64Array(length);
+    const replaces = new Uint8Array(length);
     times.set(this.times);
     replaces.set(this.replaces);
     [this.times, this.replaces] = [times, replaces];

@@ -89,7 +89,8 @@ function byNearness(run: PreviewRun, inputs: Inputs, threshold: Condition | null
     const high = threshold.kind === 'below' ? Infinity : threshold.high;
     const low = threshold.kind === 'above' ? -Infinity : threshold.low;
     for (let i = 0; i < (rowEnds.at(-1) ?? 0); i++) {
-      const [position, value] = [series[i] as number, values[i] as number];
+      const position = series[i] as number;
+      const value = values[i] as number;
       excess[position] = Math.max(excess[position] as number, value - high, low - value);
     }
   }

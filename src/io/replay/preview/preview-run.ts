@@ -149,7 +149,8 @@ export class PreviewRun {
       { kind: 'reducers', version: REDUCERS_MAX },
       { kind: 'config', ...file },
     ]);
-    let [row, end] = [0, to];
+    let row = 0;
+    let end = to;
     for (const event of events) {
       row = await this.#foldRows(row, event.row);
       if (event.at <= to) this.#foldEvent(event);
@@ -169,7 +170,8 @@ export class PreviewRun {
     const { rowEnds, rowTimes } = this.#inputs;
     for (let row = first; row < end && (rowTimes[row] as number) <= to; row++) {
       await checkpoint?.();
-      const [begin, beganAt] = [rowEnds[row - 1] ?? 0, rowTimes[row] as number];
+      const begin = rowEnds[row - 1] ?? 0;
+      const beganAt = rowTimes[row] as number;
       const until = beganAt < from ? from : Math.min(beganAt + this.resolutionMs, to);
       while (row + 1 < end && (rowTimes[row + 1] as number) < until) row++;
       const at = rowTimes[row] as number;

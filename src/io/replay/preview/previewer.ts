@@ -186,7 +186,8 @@ async function laterStart(
   to: number,
   lateIn: Attempt['lateIn'],
 ): Promise<number | null> {
-  const [from, reachedAt] = [Date.parse(partial.from), Date.parse(partial.to)];
+  const from = Date.parse(partial.from);
+  const reachedAt = Date.parse(partial.to);
   const next = await newestPartFrom(recording, { from, reachedAt, to });
   // Reading begins at a snapshot, so only a later snapshot shortens it.
   const isShorter =

@@ -28,7 +28,8 @@ export interface Pair {
 
 /** Returns two revisions in the same form, so that only real differences remain. */
 export async function comparable(recording: Recording, a: Revision, b: Revision): Promise<Pair> {
-  const [tagOfA, tagOfB] = [a.file.sourceTag, b.file.sourceTag];
+  const tagOfA = a.file.sourceTag;
+  const tagOfB = b.file.sourceTag;
   if (tagOfA && tagOfB) return { revisions: [a, b], isSameText: tagOfA === tagOfB };
   const one = await originalOf(recording, a);
   const other = one && (await originalOf(recording, b));
@@ -86,7 +87,8 @@ export class Repetitions {
   }: RecordedConfiguration): Promise<number | undefined> {
     if (isMasked !== true && this.#lookAlikes.size === 0) return undefined;
     const text = hash('sha256', isMasked ? command.source : redactSecrets(command.source));
-    const [own, earlier] = [{ index, number, sourceTag }, this.#lookAlikes.get(text) ?? []];
+    const own = { index, number, sourceTag };
+    const earlier = this.#lookAlikes.get(text) ?? [];
     for (const each of earlier) {
       if (each.sourceTag !== undefined && sourceTag !== undefined) continue;
       const original = await this.#originalOf(each);

@@ -72,7 +72,8 @@ export class FromLog implements EntryLookup {
   }
 
   async *events(): AsyncGenerator<TimelineEvent, void, undefined> {
-    const [cursor, stretch] = [this.#cursor, this.#stretch];
+    const cursor = this.#cursor;
+    const stretch = this.#stretch;
     [cursor.lookup, cursor.replay] = [this, this.replay];
     let gaps = 0;
     try {
@@ -107,9 +108,12 @@ export class FromLog implements EntryLookup {
   }
 
   #take(folded: Folded, events: readonly TimelineEvent[]): void {
-    const [cursor, { to }] = [this.#cursor, this.#range];
+    const cursor = this.#cursor;
+    const { to } = this.#range;
     const { at, commands } = folded.batch;
-    const [before, after, { index }] = [momentOf(folded.before), momentOf(folded.after), folded];
+    const before = momentOf(folded.before);
+    const after = momentOf(folded.after);
+    const { index } = folded;
     this.#folded = folded;
     cursor.outages.take(events);
     if (to !== null && isBefore(to, index, at)) {

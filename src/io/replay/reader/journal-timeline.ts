@@ -100,7 +100,8 @@ export class JournalTimeline implements TimelineSource {
   }
 
   get leftOut(): LeftOut {
-    const [{ cursor, filesRead }, { filter }] = [this.#reader, this.#asked];
+    const { cursor, filesRead } = this.#reader;
+    const { filter } = this.#asked;
     const files = mayShowRoutine(filter) ? [...filesRead] : [];
     const days = files.filter(({ detail }) => detail === 'no routine').map(({ day }) => day);
     const breaches = mayShowBreaches(filter) ? Math.max(0, cursor.breachesLeftOut) : 0;
@@ -134,7 +135,8 @@ export class JournalTimeline implements TimelineSource {
 
   async *events(): AsyncGenerator<TimelineEvent, void, undefined> {
     await this.#selectEarlierAlerts();
-    let [count, isRestored] = [0, false];
+    let count = 0;
+    let isRestored = false;
     for await (const events of this.#reader.runs()) {
       for (const event of events) {
         // The time that a restore has lost is reported as unknown, but a fold has no events for its start and its end.
@@ -182,7 +184,8 @@ export class JournalTimeline implements TimelineSource {
 
   /** Returns the last entry that a fold of the range would have read. Time intervals are followed up to that entry. */
   async #lastRead(): Promise<TimelineSource['tally']> {
-    const [{ last, replay }, { to }] = [this.#reader.cursor, this.#asked.range];
+    const { last, replay } = this.#reader.cursor;
+    const { to } = this.#asked.range;
     if (replay !== null) return replay.tally;
     const end = last ?? (to && (await entryUpTo(this.#recording, to))) ?? { index: 0, at: 0 };
     return to?.kind === 'time' && end.index < this.#journal.lastIndex
@@ -221,7 +224,8 @@ async function isBetterFolded(
   stretch: Stretch,
   { filter, range }: TimelineQuestion,
 ): Promise<boolean> {
-  const [{ file }, part] = [stretch, narrowed(range, stretch)];
+  const { file } = stretch;
+  const part = narrowed(range, stretch);
   if (file === null || foldStartOf(recording, part) === null) return false;
   if (isThin(file.detail)) return true;
   // A breach that was left out before the range may end in the range.

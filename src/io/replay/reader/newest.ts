@@ -38,7 +38,9 @@ export async function newestIn<Row>(
   rowOf: (event: TimelineEvent, reader: HistoryReader) => Row | undefined,
 ): Promise<Newest<Row>> {
   const journal = question.journal ?? (await journalOf(recording, question.range.to));
-  let [rows, lastIndex, breachesLeftOut] = [[] as readonly Row[], 0, 0];
+  let rows = [] as readonly Row[];
+  let lastIndex = 0;
+  let breachesLeftOut = 0;
   const amendments = new Amendments(recording, journal, question.range);
   const unknown: string[][] = [];
   const outages: Outage[] = [];

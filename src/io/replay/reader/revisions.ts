@@ -38,7 +38,8 @@ export async function* revisionsOf(
   read: RevisionsRead,
 ): AsyncGenerator<Revision, void, undefined> {
   let file: RecordedConfiguration | null = null;
-  let [number, lastIndex] = [0, 0];
+  let number = 0;
+  let lastIndex = 0;
   for await (const revisions of byStretch(recording, read)) {
     // A stretch begins with what was in force before it, which an earlier stretch may have listed.
     const listedUpTo = lastIndex;
@@ -66,7 +67,8 @@ async function* byStretch(
 ): AsyncGenerator<Iterable<Revision> | AsyncIterable<Revision>> {
   const journal = await journalOf(recording);
   const stretches = [...stretchesIn(journal, { from: null, to: null })];
-  const [damaged, logFrom] = [[...journal.damaged], recording.segments[0] ?? 1];
+  const damaged = [...journal.damaged];
+  const logFrom = recording.segments[0] ?? 1;
   const fold = new RevisionFold();
   let { files } = journal;
   for (let stretch = stretches.shift(); stretch !== undefined; stretch = stretches.shift()) {
@@ -162,7 +164,8 @@ class RevisionFold {
       const events = record.events.filter((event) => event.what === 'definition');
       const cause = reload ?? events[0];
       if (cause === undefined) continue;
-      const [by, isReload] = [byOf(cause.actor), reload !== undefined];
+      const by = byOf(cause.actor);
+      const isReload = reload !== undefined;
       const own = {
         ...file,
         ...(reload && { by }),

@@ -90,7 +90,8 @@ export async function withTimes(
 /** Returns two times between which a range lies, if the clock was right. */
 function boundsOf({ manifests }: Recording, range?: WrittenRange): readonly [number, number] {
   const { point, withinMs = 0 } = range?.around ?? {};
-  const [from, to] = [point ?? range?.from, point ?? range?.to];
+  const from = point ?? range?.from;
+  const to = point ?? range?.to;
   const snapshot =
     from?.kind === 'index' ? manifests.findLast(({ index }) => index <= from.index) : undefined;
   const fromAt = from?.kind === 'time' ? from.at : (snapshot?.at ?? 0);

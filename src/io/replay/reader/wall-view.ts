@@ -19,7 +19,8 @@ export class WallView {
 
   /** Returns a question whose callbacks take log time, and pass wall time on to the callbacks of `question`. */
   question(question: Question): Question {
-    const [clock, { onEntry, onStart }] = [this.#clock, question];
+    const clock = this.#clock;
+    const { onEntry, onStart } = question;
     if (clock.isLogTime) return question;
     return {
       ...question,

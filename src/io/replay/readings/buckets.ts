@@ -27,7 +27,8 @@ export type Minute = Readonly<Bucket>;
 export function minutesOf(readings: readonly Reading[]): readonly Minute[] {
   const minutes: Bucket[] = [];
   for (const { at, value } of readings) {
-    const [minute, lastAt] = [minutes.at(-1), at - (at % MINUTE_MS)];
+    const minute = minutes.at(-1);
+    const lastAt = at - (at % MINUTE_MS);
     if (minute?.lastAt !== lastAt) {
       minutes.push({ min: value, max: value, last: value, lastAt });
       continue;

@@ -78,7 +78,8 @@ export async function takeReadings(
   begin: () => ReadingsHandler,
   onProgress: () => void,
 ): Promise<SegmentFindings> {
-  let [fromAt, toAt] = [0, 0];
+  let fromAt = 0;
+  let toAt = 0;
   let damage: string | null = null;
   let handle = begin();
   const read = (entry: SelectedEntry): void => {

@@ -96,7 +96,8 @@ async function ownedSince(
   last: ManifestHead | undefined = recording.manifests.at(-1),
 ): Promise<number> {
   const manifests = recording.manifests.filter(({ index }) => index <= (last?.index ?? 0));
-  let [low, high] = [0, manifests.length];
+  let low = 0;
+  let high = manifests.length;
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
     const manifest = manifests[middle];

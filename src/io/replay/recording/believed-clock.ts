@@ -46,7 +46,8 @@ export class BelievedClock {
 
   /** If the clock has shown a time twice, returns the later moment. If it has skipped the time, returns the next moment. */
   logTimeOf(wallAt: number): number {
-    let [until, next] = [Infinity, Infinity];
+    let until = Infinity;
+    let next = Infinity;
     for (const { at, from, offsetMs, undoesLeap } of this.#corrections.toReversed()) {
       const unslewed = wallAt - offsetMs;
       const slewedMs = Math.round(Math.max(0, unslewed - at) * SLEW_RATE);
@@ -100,7 +101,8 @@ export class BelievedClock {
     }
     // A start with a wrong clock looks like hours without a leader, although these hours have not passed.
     for (const name of ['quietMs', 'leaderlessMs']) {
-      const [at, ms] = [object['at'], object[name]];
+      const at = object['at'];
+      const ms = object[name];
       if (typeof at === 'number' && typeof ms === 'number')
         copy[name] = Math.max(0, this.wallTimeOf(at) - this.wallTimeOf(at - ms));
     }

@@ -110,7 +110,8 @@ class DefinitionsFold {
 
   take(entry: Entry): readonly TimelineEvent[] {
     const { at, command, index } = entry;
-    const [projection, batch] = [this.#projection, { at, commands: [command] }];
+    const projection = this.#projection;
+    const batch = { at, commands: [command] };
     this.#hasDefinitions ||= command.kind === 'define';
     if (projection === null || index <= this.#index) return recordedEvents(index, 0, batch);
     if (!this.#hasDefinitions) {

@@ -19,7 +19,8 @@ export async function leaderAt(recording: Recording, index: number): Promise<str
   const term = index < (segments[0] ?? 1) ? null : await termFrom(recording, index);
   if (term === null) return null;
   // Search for the last segment that begins in an earlier term. This term begins in that segment.
-  let [low, high] = [0, segments.length - 1];
+  let low = 0;
+  let high = segments.length - 1;
   while (low < high) {
     const middle = Math.ceil((low + high) / 2);
     if (((await termFrom(recording, segments[middle] ?? index)) ?? term) < term) low = middle;

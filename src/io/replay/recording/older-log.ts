@@ -118,7 +118,8 @@ async function piecesBefore(own: OwnLog, copies: readonly LogCopy[]): Promise<re
   const pieces: Piece[] = [];
   let [next = 1] = own.segments;
   for (const { folder, note } of copies.toReversed()) {
-    const [from, to] = [note.firstIndex, Math.min(note.lastIndex, next - 1)];
+    const from = note.firstIndex;
+    const to = Math.min(note.lastIndex, next - 1);
     if (from > to || epochOf(note.clusterId).origin !== origin) continue;
     const log = logIn(folder);
     const { names } = sortSegments(await log.disk.list().catch(() => []));

@@ -114,7 +114,8 @@ export async function startOf(recording: Recording, point: Point): Promise<numbe
   const { segments } = recording;
   const first = segments[0] ?? 1;
   if (point.kind === 'index') return segments.findLast((each) => each <= point.index) ?? first;
-  let [low, high] = [0, segments.length - 1];
+  let low = 0;
+  let high = segments.length - 1;
   while (low < high) {
     const middle = Math.ceil((low + high) / 2);
     const at = await timeFrom(recording, segments[middle] ?? first);
@@ -137,7 +138,9 @@ export async function earliestKnown(
 /** Returns the last entry of the log. `isDamaged` says that damage follows this entry. */
 export async function endOf(recording: Recording): Promise<End & { readonly isDamaged: boolean }> {
   const from = recording.segments.at(-1) ?? 1;
-  let [index, term, isDamaged] = [from - 1, 0, false];
+  let index = from - 1;
+  let term = 0;
+  let isDamaged = false;
   let timed: Uint8Array | null = null;
   for await (const item of recording.read({ from })) {
     isDamaged = item.kind === 'damage';

@@ -210,7 +210,8 @@ async function joinParts(parts: readonly Recording[]): Promise<OpenedRecording> 
     ends.get(part) ?? { index: 0, term: 0 };
   // Sort the most up-to-date log first. Entries that other logs have beyond its end were never committed.
   const sorted = parts.toSorted((one, other) => {
-    const [a, b] = [endOf(one), endOf(other)];
+    const a = endOf(one);
+    const b = endOf(other);
     return b.term - a.term || b.index - a.index;
   });
   const [first] = sorted;

@@ -43,7 +43,8 @@ export async function stateAt(
     onProgress,
   });
   for await (const _ of replay.events()) continue;
-  const [{ root, tally }, state] = [replay, replay.keep()];
+  const { root, tally } = replay;
+  const state = replay.keep();
   if (state === null || root === null) {
     damages.push(...replay.damages);
     return null;
@@ -71,7 +72,8 @@ async function snapshotAt(
   } as const;
   const replay = new Replay(recording, { range, alertFilter: null, onProgress: () => undefined });
   for await (const _ of replay.events()) continue;
-  const [{ root }, state] = [replay, replay.keep()];
+  const { root } = replay;
+  const state = replay.keep();
   return state === null || root === null ? null : { state, root, index, term, at, replay };
 }
 

@@ -102,7 +102,8 @@ export function parseRange(texts: RangeTexts, clock: Clock): Parsed<ReadRange> {
     if (assumption !== null) remarks.push(`note: --${name} ${assumption}`);
   }
   const middle = points.get('around');
-  const [from, to] = [points.get('from') ?? null, nextTime ?? points.get('to') ?? null];
+  const from = points.get('from') ?? null;
+  const to = nextTime ?? points.get('to') ?? null;
   if (isReversed({ from: plain(from), to: plain(to) })) {
     return bad('--from is after --to', 'swap them');
   }
@@ -129,7 +130,8 @@ export async function rangeIn(recording: Recording, written: WrittenRange): Prom
     const middle = await timeIn(recording, around.point);
     if (!middle.ok) return middle;
     const { withinMs } = around;
-    const [from, to] = [middle.value - withinMs, middle.value + withinMs];
+    const from = middle.value - withinMs;
+    const to = middle.value + withinMs;
     return good({ from: recording.clock.pointAt(from), to: recording.clock.pointAt(to) });
   }
   const end = await endIn(recording, written);

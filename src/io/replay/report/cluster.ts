@@ -10,7 +10,8 @@ export function clusterSection({ report, times }: SectionContext): Section {
   const { facts, outages } = report;
   const all: { readonly at: number; readonly cells: readonly Cell[] }[] = [
     ...outages.map((outage) => {
-      const [at, to] = [Date.parse(outage.from), Date.parse(outage.to)];
+      const at = Date.parse(outage.from);
+      const to = Date.parse(outage.to);
       const text = `Tocsin had an outage of up to ${spanText(outageMs(outage))}: ${OUTAGE_REASONS[outage.kind]}`;
       // An outage may begin before the range, and even on another day.
       const isInside = at >= facts.beganAt && to <= facts.endedAt;

@@ -136,7 +136,8 @@ class Scale {
 
   /** Returns the bar for a span. Its tooltip is `what`, followed by the times. */
   bar(span: Span, tone: BarTone, what: string, label: string, height = 1): Bar {
-    const [from, to] = [this.at(span.from), this.at(span.to)];
+    const from = this.at(span.from);
+    const to = this.at(span.to);
     const title = `${what}: ${this.#times.span(span.from, span.to)}`;
     return { from, to, tone, height, title, label: to - from < LABEL_MIN ? '' : label };
   }

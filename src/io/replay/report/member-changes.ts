@@ -9,7 +9,8 @@ export type MemberChange = Pick<EventOf<'admin'>, 'action' | 'at' | 'index' | 's
 
 /** Returns null if the record is not about a change of the members. */
 export function memberChangeOf(event: EventOf<'admin'>): MemberChange | null {
-  const [{ action, at, index, subject }, text] = [event, memberChangeText(event)];
+  const { action, at, index, subject } = event;
+  const text = memberChangeText(event);
   return text === null ? null : { index, at, action, subject, text };
 }
 

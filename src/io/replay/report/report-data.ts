@@ -140,7 +140,8 @@ export class ReportData {
     const applied = events.find((event) => event.what === 'config');
     if (applied === undefined) return;
     if (this.configurations.length < CONFIGURATIONS_MAX) {
-      const [by, { changes }] = [actorText(applied.actor), applied];
+      const by = actorText(applied.actor);
+      const { changes } = applied;
       this.configurations.push({ index, at, by, changes, command, before: this.#command });
     } else {
       this.moreConfigurations++;

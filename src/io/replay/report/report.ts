@@ -123,7 +123,8 @@ export async function reportOf(
     collector.take(event, reader);
   });
   const end = reader.cursor.last && (await reader.foldEnd());
-  const [{ chain, entries, firstLeader, last, readings }, { moment }] = [reader.cursor, reader];
+  const { chain, entries, firstLeader, last, readings } = reader.cursor;
+  const { moment } = reader;
   if (facts.lacksFirstLeader)
     facts.addFirstLeader(firstLeader ?? (await leaderAt(recording, facts.firstIndex)));
   const { more: moreStories, stories } = collector.finish(null, last && moment, facts.endedAt);
@@ -170,7 +171,8 @@ function changeOf(
 ): ConfigurationChange {
   const about = { index, at, by, origin: command.origin };
   if (before === null) return { ...about, changes: [], diff: [] };
-  const [old, now] = [redact(before.source), redact(command.source)];
+  const old = redact(before.source);
+  const now = redact(command.source);
   const options = { context: 2, timeout: DIFF_MS_MAX };
   const patch = createTwoFilesPatch('', '', old, now, '', '', options);
   // Skip the first lines of the patch, which only name the files.

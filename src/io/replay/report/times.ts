@@ -19,7 +19,8 @@ export class ReportTimes {
   /** Returns `12:03:10`, or `2026-01-05 12:03:10` if the range covers several days, or the time is on another day. */
   time(at: number): string {
     const text = timeTextIn(at, this.zone);
-    const [day, clock] = [text.slice(0, 10), text.slice(11, 19)];
+    const day = text.slice(0, 10);
+    const clock = text.slice(11, 19);
     return day === this.#day ? clock : `${day} ${clock}`;
   }
 

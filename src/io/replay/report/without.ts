@@ -110,7 +110,8 @@ async function answerTo(about: Query, { facts, options, recording }: Context): P
   if (wanted === null)
     return { ...about, ...nothing, problem: 'the log no longer has the state before it' };
   const { clock } = recording;
-  const [from, to] = [clock.logTimeOf(facts.beganAt), clock.logTimeOf(facts.endedAt)];
+  const from = clock.logTimeOf(facts.beganAt);
+  const to = clock.logTimeOf(facts.endedAt);
   const range = { from, to, warmUpMs: 0, toleranceMs: TOLERANCE_MS };
   try {
     const { counts, run } = await withEarlyAnswers(async (knownAnswers) => {

@@ -72,7 +72,8 @@ function merged(pages: readonly CountedPage[]): readonly Interruption[] {
 
 function interruptionBy({ alertnames, at, isDelivered, person, zone }: CountedPage): Interruption {
   const local = localTimeIn(at, zone);
-  const [weekday, hour] = [(local.weekday + 6) % 7, Math.floor(local.minuteOfDay / 60)];
+  const weekday = (local.weekday + 6) % 7;
+  const hour = Math.floor(local.minuteOfDay / 60);
   const kind = isDelivered ? timeOfDay(weekday, hour) : 'unconfirmed';
   return { person, at, weekday, hour, kind, alertnames: new Set(alertnames) };
 }

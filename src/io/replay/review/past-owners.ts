@@ -83,7 +83,8 @@ export class PastOwners {
     const changes = this.#versions.map(({ at }) => at).filter((at) => at > from && at < to);
     const parts: { from: number; to: number; teams: readonly string[] }[] = [];
     for (const at of [from, ...changes]) {
-      const [last, version] = [parts.at(-1), this.#versionAt(at) ?? this.#latestVersion()];
+      const last = parts.at(-1);
+      const version = this.#versionAt(at) ?? this.#latestVersion();
       const teams = (version && this.#teamsBySchedule(version).get(schedule)) ?? [];
       if (last !== undefined && isSameList(last.teams, teams)) continue;
       if (last !== undefined) last.to = at;

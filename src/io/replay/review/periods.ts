@@ -9,10 +9,12 @@ import type { Period } from '../shifts/served-shifts.ts';
  * with as many days, although their lengths may differ. Any other period is compared with an equally long period.
  */
 export function periodBefore({ from, to }: Period, zone: string): Period {
-  const [first, end] = [dateOf(from, zone), dateOf(to, zone)];
+  const first = dateOf(from, zone);
+  const end = dateOf(to, zone);
   if (startOfDay(first, zone) !== from || startOfDay(end, zone) !== to)
     return { from: 2 * from - to, to: from };
-  const [firstDate, endDate] = [new Date(first), new Date(end)];
+  const firstDate = new Date(first);
+  const endDate = new Date(end);
   const isMonths = firstDate.getUTCDate() === 1 && endDate.getUTCDate() === 1;
   const date = isMonths
     ? Date.UTC(1970, 2 * monthsSince1970(firstDate) - monthsSince1970(endDate))
@@ -49,7 +51,8 @@ export function within<Each extends Period>(
 
 /** Returns the number of milliseconds that at least one of the spans covers. */
 export function coveredMs(spans: readonly Period[]): number {
-  let [total, end] = [0, -Infinity];
+  let total = 0;
+  let end = -Infinity;
   for (const { from, to } of spans.toSorted((a, b) => a.from - b.from)) {
     total += Math.max(0, to - Math.max(from, end));
     end = Math.max(end, to);

@@ -211,7 +211,8 @@ function hourCells(
 ): Cells {
   const figure: Figure<number> = { title: 'interruptions', unit: 'count', of: (value) => value };
   const rows = Array.from({ length: 7 * 24 }, (_, i) => {
-    const [weekday, hour] = [Math.floor(i / 24), i % 24];
+    const weekday = Math.floor(i / 24);
+    const hour = i % 24;
     const [current = null, previous = null] = [periods.current, periods.previous].map(
       ({ hours }) => hours?.[weekday]?.[hour],
     );

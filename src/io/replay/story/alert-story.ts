@@ -180,7 +180,8 @@ export class AlertStory {
     this.#begin('for', since);
     this.#check = check;
     this.#breach = waitsFor === undefined ? ENDED : { ...ENDED, waitsFor };
-    const [shortText, key] = [readingText(words), words.condition];
+    const shortText = readingText(words);
+    const key = words.condition;
     const text = `${shortText} (${note})`;
     this.#lines.add({ at: since, index }, { what: 'breach', text, shortText, key });
     // Gaps do not count towards the check's `for` duration.

@@ -87,7 +87,8 @@ export async function collectStories(
   const mayBePending = collector.isEmpty && reader.cursor.breachesLeftOut > 0;
   const folded = mayBePending || collector.needsSeries(reader) ? await reader.foldEnd() : null;
   const { endsAt, lastRead } = reader;
-  const [{ breachesLeftOut, first }, { moment }] = [reader.cursor, reader];
+  const { breachesLeftOut, first } = reader.cursor;
+  const { moment } = reader;
   // If the range has no entries, its last state is also its first state.
   if (first === null && moment !== null && isKnown)
     begin(moment, lastRead.index - Number(lastRead.at > endsAt));
@@ -160,7 +161,9 @@ function withSourcesAtEnd(
   end: StateView,
   reader: HistoryReader,
 ): readonly Story[] {
-  const [{ state }, { clock }, at] = [end, reader.recording, reader.endsAtInLog];
+  const { state } = end;
+  const { clock } = reader.recording;
+  const at = reader.endsAtInLog;
   const noData = new NoDataFinder(state, at, (series) => end.seriesId(series));
   return stories.map((story) => {
     const alert = get(state.alerts, story.fingerprint);

@@ -18,7 +18,8 @@ const KINDS = {
 
 export function loneLine(event: LonePageEvent, state: AlertingState | null): Line {
   const { index, integration, node, result, sentAt: at } = event;
-  const [text, receiver] = [lonePageSentence(event, state), integrationName(integration, state)];
+  const text = lonePageSentence(event, state);
+  const receiver = integrationName(integration, state);
   const position = { at, index, until: at, untilIndex: index, times: 1 };
   const content = { what: KINDS[result], text, key: text, receiver, sentAloneBy: node };
   return { ...position, ...content, latency: null, blocker: blockerOf(event, text) };

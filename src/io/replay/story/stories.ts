@@ -271,7 +271,8 @@ export class StoryCollector {
     last: Moment | null,
     now: number,
   ): Pick<Stories, 'stories' | 'more'> {
-    const [gap, state] = [this.#openGap, last?.state ?? null];
+    const gap = this.#openGap;
+    const state = last?.state ?? null;
     // The cluster may never have heard of the alert of such a page.
     for (const [key, { labels }] of this.#lone) this.#storyOf(key, labels, state);
     if (gap !== null) for (const story of this.#stories.values()) story.endInUnknownPart(gap);

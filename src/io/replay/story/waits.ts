@@ -166,7 +166,8 @@ function* minutesInTimeIntervals(state: AlertingState, key: string, span: Span):
 
 /** Returns how many milliseconds of `whole` lie in at least one of `spans`. */
 function coveredMs(whole: Span, spans: readonly Span[]): number {
-  let [sum, reached] = [0, whole.from];
+  let sum = 0;
+  let reached = whole.from;
   for (const { from, until } of spans.toSorted((a, b) => a.from - b.from)) {
     const end = Math.min(until, whole.until);
     sum += Math.max(0, end - Math.max(from, reached));

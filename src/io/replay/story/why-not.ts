@@ -112,7 +112,8 @@ function blockerIn(receiver: string, lines: readonly Line[], history: AlertHisto
 
 /** Returns the blocker if, at the end of the range, only a subscription that yields the alert leads to the receiver. */
 function yieldedIn({ end, fingerprint, receivers }: AlertHistory, asked: string): Blocker | null {
-  const [config, alert] = [end?.state.config, end && get(end.state.alerts, fingerprint)];
+  const config = end?.state.config;
+  const alert = end && get(end.state.alerts, fingerprint);
   if (!config || !alert) return null;
   return yieldedBlocker(
     config.command.config,

@@ -50,7 +50,8 @@ export function changesBetween(before: Applied, after: Applied): readonly string
 
 /** Like {@link changesBetween}. Comparing thousands of receivers takes too long for one turn of a node. */
 export function* changesInterruptibly(before: Applied, after: Applied): Sentences {
-  const [a, b] = [fileConfigOf(before.config), fileConfigOf(after.config)];
+  const a = fileConfigOf(before.config);
+  const b = fileConfigOf(after.config);
   const changesIn = (kind: DefinitionKind, what = singular(kind)): Sentences => {
     const comparedIn = (config: Config) =>
       KINDS[kind].lists.flatMap((list) =>
@@ -190,7 +191,8 @@ function* ruleChanges(before: Config, after: Config): Sentences {
         })),
       ),
     );
-  const [a, b] = [[...indexRules(before).rules.values()], [...indexRules(after).rules.values()]];
+  const a = [...indexRules(before).rules.values()];
+  const b = [...indexRules(after).rules.values()];
   const shared = new Set([a, b].flatMap((all) => [...repeatedNames(all.map(({ rule }) => rule))]));
   const rulesOf = (all: readonly ConfiguredRule[]): readonly Named[] =>
     withUniqueNames(
@@ -285,7 +287,8 @@ function* repeatedNames(items: readonly Named[]): Generator<string> {
 
 function* namedChanges(what: string, before: readonly Named[], after: readonly Named[]): Sentences {
   const byName = (items: readonly Named[]) => new Map(items.map((item) => [item.name, item]));
-  const [old, now] = [byName(before), byName(after)];
+  const old = byName(before);
+  const now = byName(after);
   const changes: string[] = [];
   for (const [name, item] of now) {
     yield;
@@ -316,7 +319,8 @@ function* listChanges(
 
 function fieldChanges(what: string, before: object, after: object): readonly string[] {
   const values = (each: object): Readonly<Record<string, unknown>> => ({ ...each });
-  const [a, b] = [values(before), values(after)];
+  const a = values(before);
+  const b = values(after);
   return Object.keys({ ...b, ...a }).flatMap((field) => {
     if (field === 'routes' || textOf(a[field]) === textOf(b[field])) return [];
     if (field === 'labels') return labelChanges(what, a[field] as Labels, b[field] as Labels);
@@ -327,7 +331,8 @@ function fieldChanges(what: string, before: object, after: object): readonly str
         `${what}: changed the order or the details of the ${field === 'integrations' ? 'channels' : field}`,
       ];
     if (phrases !== undefined) return phrases.map((each) => `${what}: ${each}`);
-    const [was, is] = [valueText(field, a[field]), valueText(field, b[field])];
+    const was = valueText(field, a[field]);
+    const is = valueText(field, b[field]);
     return [`${what}: ${keyOf(field)}${was} → ${is}`];
   });
 }
@@ -337,7 +342,8 @@ function labelChanges(what: string, before: Labels, after: Labels): readonly str
     Array.from([...labelPairs(before), ...labelPairs(after)], ([name]) => name),
   );
   return [...names].flatMap((name) => {
-    const [was, is] = [labelValue(before, name), labelValue(after, name)];
+    const was = labelValue(before, name);
+    const is = labelValue(after, name);
     return was === is ? [] : [`${what}: label ${name} ${was || 'none'} → ${is || 'none'}`];
   });
 }
@@ -419,7 +425,8 @@ function* childChanges(
   const changes: string[] = [];
   for (let i = 0; i < Math.max(before.length, after.length); i++) {
     yield;
-    const [old, now] = [before[i], after[i]];
+    const old = before[i];
+    const now = after[i];
     const child = `${parent}${i + 1}`;
     if (old === undefined) changes.push(`${child} is new`);
     else if (now === undefined) changes.push(`${child} is gone`);
@@ -435,8 +442,10 @@ function* countedChanges(
 ): Sentences {
   const texts = (items: readonly unknown[]): readonly string[] =>
     items.map((item) => textOf(item) ?? '');
-  const [old, now] = [texts(before), texts(after)];
-  const [oldSet, nowSet] = [new Set(old), new Set(now)];
+  const old = texts(before);
+  const now = texts(after);
+  const oldSet = new Set(old);
+  const nowSet = new Set(now);
   const added = now.filter((text) => !oldSet.has(text)).length;
   const removed = old.filter((text) => !nowSet.has(text)).length;
   if (added + removed === 0) return yield* listChanges(what, before, after);

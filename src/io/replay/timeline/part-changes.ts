@@ -45,7 +45,8 @@ function rotationChanges(before: readonly Rotation[], after: readonly Rotation[]
       const of = after.length === 1 ? '' : ` of rotation ${number}`;
       const ofPeople = nameChanges(old.people.flat(), now.people.flat(), `the turns${of}`);
       const isReordered = ofPeople.length === 0 && textOf(old.people) !== textOf(now.people);
-      const [a, b]: [Fields, Fields] = [rotationKeys(old), rotationKeys(now)];
+      const a: Fields = rotationKeys(old);
+      const b: Fields = rotationKeys(now);
       // The form of the turns moves the start to the running shift. That alone changes no shift.
       const isRestarted = ofPeople.length > 0 && (now.start - old.start) % now.shiftMs === 0;
       const keys = changedKeys(a, b).filter(
@@ -141,7 +142,8 @@ function itemChanges<Item>(
 }
 
 function nameChanges(before: Phrases, after: Phrases, place: string): Phrases {
-  const [old, now] = [new Set(before), new Set(after)];
+  const old = new Set(before);
+  const now = new Set(after);
   const added = [...now].filter((name) => !old.has(name));
   const removed = [...old].filter((name) => !now.has(name));
   return [

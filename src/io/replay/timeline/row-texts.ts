@@ -55,7 +55,8 @@ export interface RowText {
 
 /** Returns the texts of an event's rows. `run` must still be at the entry of the event. */
 export function rowTexts(event: TimelineEvent, run: TimelineSource): readonly RowText[] {
-  const [alerts, muted] = [alertsOf(event), mutedTexts(event, run)];
+  const alerts = alertsOf(event);
+  const muted = mutedTexts(event, run);
   const isAllMuted = event.what === 'withhold' && event.reason === 'every alert is muted';
   if (muted.length > 0 && (isAllMuted || !isSelected(alerts, run))) return muted;
   const detail = withUnknownEffect(event, sentenceOf(event, run.state));
@@ -97,7 +98,8 @@ function subjectOf(
   alerts: readonly string[],
   run: TimelineSource,
 ): Pick<RowText, 'more' | 'subject'> {
-  let [newest, newestAt] = [alerts[0] ?? '', -1];
+  let newest = alerts[0] ?? '';
+  let newestAt = -1;
   for (const key of alerts) {
     const alert = run.alertOf(key);
     const startsAt = alert?.resolved === false ? alert.startsAt : 0;

@@ -62,7 +62,8 @@ export class Timeline {
         transition.kind === 'config'
           ? { ...entry, configChanges: yield* configChangesIn(entry) }
           : entry;
-      yield void events.push(...eventsOf(transition, position, context));
+      events.push(...eventsOf(transition, position, context));
+      yield;
     }
     if (after.silences !== before.silences) this.#silenceEnds.begin(after, position.at);
     return yield* sortInterruptibly(events, byStage);

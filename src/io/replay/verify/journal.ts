@@ -59,7 +59,8 @@ export async function verifyJournal(
 ): Promise<JournalReport | null> {
   const { damaged, files } = await listJournal(recording.directories);
   if (files.length + damaged.length === 0) return null;
-  const [damages, differences] = [damaged.map(({ problem }) => problem), [] as string[]];
+  const damages = damaged.map(({ problem }) => problem);
+  const differences = [] as string[];
   const earliest = await earliestKnown(recording);
   const knownFrom = recording.segments[0] === 1 ? 1 : (earliest?.index ?? Infinity) + 1;
   const inUse = new Set(stretchesOf(files).map(({ file }) => file));
@@ -69,7 +70,8 @@ export async function verifyJournal(
     const chunks = await loadChunks(file, () => true).catch((error: unknown) => {
       damages.push(...[damageOf(file.path, error)?.problem ?? []].flat());
     });
-    const [from, to] = [Math.max(knownFrom, file.base.index + 1), file.reach.index];
+    const from = Math.max(knownFrom, file.base.index + 1);
+    const to = file.reach.index;
     if (!hasReplay || chunks === undefined || from > to || !inUse.has(file)) continue;
     const comparison = new Comparison(file, chunks);
     const replay: Replay = new Replay(recording, {
@@ -184,7 +186,8 @@ class Comparison {
   }
 
   #compareTables(index: number, before: readonly [AlertingState, AlertingState]): void {
-    const [stored, replayed] = [this.#stored, this.#replayed];
+    const stored = this.#stored;
+    const replayed = this.#replayed;
     if (stored === before[0] && replayed === before[1]) return;
     for (const name of WHOLE_TABLES) {
       const hasChanged = stored[name] !== before[0][name] || replayed[name] !== before[1][name];
@@ -218,10 +221,8 @@ class Comparison {
     const record: JournalRecord = { index, at, events: [], annexes: null, changes: [] };
     for (const item of items) {
       if (!item || item.section === 'labels' || !isKept(item.section, this.#file.detail)) continue;
-      const [table, body] = [
-        tableOf(item.section),
-        JSON.parse(JSON.stringify(item.body)) as unknown,
-      ];
+      const table = tableOf(item.section);
+      const body = JSON.parse(JSON.stringify(item.body)) as unknown;
       if (table === undefined) addEvent(record, body as EventBody, item.tickAt ?? at);
       else addChange(record, table, body);
     }

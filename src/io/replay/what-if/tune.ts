@@ -213,7 +213,8 @@ export async function tryValues(
   const all = [null, ...values];
   let lastRun: WhatIf | undefined;
   while (lastRun === undefined || rows.length < all.length) {
-    const [first, pathOfTrials] = [rows.length, path];
+    const first = rows.length;
+    const pathOfTrials = path;
     const trials = all.slice(first, first + TRIALS_AT_ONCE_MAX).map(trialOf);
     let position = first;
     for await (const result of runWhatIfs(trials)) {

@@ -196,7 +196,9 @@ export class VirtualLeader {
     const end = (): number => Math.min(latest, this.#modules.stopsAt?.() ?? Infinity);
     let until = end();
     const { entriesMax = ENTRIES_MAX } = this.#options;
-    let [count, instant, atInstant] = [0, -1, 0];
+    let count = 0;
+    let instant = -1;
+    let atInstant = 0;
     this.#noteEntries();
     for (let at = this.#nextAt(until); at < until; at = this.#nextAt(until)) {
       this.#now = at;
@@ -294,7 +296,8 @@ export class VirtualLeader {
     const [id, notification] = message;
     const begun: ModelledAttempt = { id, notification, at: this.#actsAt };
     const outcome: Outcome = { ...triedBy(id, notification.tries), ...outcomes(begun) };
-    const [beginsAt, endsAt] = [this.#actsAt, this.#actsAt + outcome.tookMs];
+    const beginsAt = this.#actsAt;
+    const endsAt = this.#actsAt + outcome.tookMs;
     return [{ outcome, integration: notification.integration, beginsAt, endsAt }];
   }
 

@@ -169,7 +169,8 @@ export class WhatIf {
     this.#a = new Side(options);
     this.#b = new Side(options, (integration) => modules.receivers.failingUntil(integration));
     const { onProgress, quiet } = options;
-    const [from, to] = [options.from - options.warmUpMs, options.to + AFTER_MS];
+    const from = options.from - options.warmUpMs;
+    const to = options.to + AFTER_MS;
     this.#shared = modules.shared ?? new SharedReplay(recording, { from, to, quiet, onProgress });
     this.replay = this.#shared.replay;
     this.#position = this.#shared.join({

@@ -14,7 +14,8 @@ export function* unacknowledge(
 ): Interruptible<Planned> {
   const denied = mayAct(principal, 'unacknowledge', target);
   if (denied !== null) return denied;
-  const [{ actor }, { now, state }] = [principal, target];
+  const { actor } = principal;
+  const { now, state } = target;
   const acknowledged: string[] = [];
   for (const each of target.alerts) {
     const ack = ackInForce(state, now, each) ?? suspendedAck(get(state.alerts, each)?.dip, now);

@@ -211,7 +211,8 @@ function failureText({ failedAt, pagedAt }: Person, times: Times): string {
 
 function endSentence(incident: IncidentDocument, times: Times): string {
   const { alertCount, endedAt, ending, firing, knownUntil, startedAt } = incident;
-  const [at, span] = [times.of(knownUntil), spanText(startedAt, knownUntil)];
+  const at = times.of(knownUntil);
+  const span = spanText(startedAt, knownUntil);
   if (ending === null)
     return `At ${at}, after ${span}, ${alertCount === 1 ? 'it' : firing.length} still fired.`;
   if (endedAt === null)

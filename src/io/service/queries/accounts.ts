@@ -93,7 +93,8 @@ export function personSigningIn(
   typed: string,
 ): string {
   if (get(accounts, typed) !== undefined) return typed;
-  const [key, address] = [nameKey(typed), lowerAscii(typed.trim())];
+  const key = nameKey(typed);
+  const address = lowerAscii(typed.trim());
   return (
     accountIndex(accounts).byNameKey.get(key) ??
     config?.command.config.receivers.find(({ email }) => email === address || email === key)
@@ -129,8 +130,10 @@ export function* accountRows(
   now: number,
 ): Interruptible<readonly AccountRow[]> {
   const rows: AccountRow[] = [];
-  for (const [person, account] of entries(accounts))
-    yield void rows.push(accountRow(person, account, now));
+  for (const [person, account] of entries(accounts)) {
+    rows.push(accountRow(person, account, now));
+    yield;
+  }
   return yield* sortInterruptibly(rows, (a, b) => compareStrings(a.person, b.person));
 }
 
@@ -154,8 +157,10 @@ export function* tokenRows(
   lastUses?: WeakMap<Token, number>,
 ): Interruptible<readonly TokenRow[]> {
   const rows: TokenRow[] = [];
-  for (const [name, token] of entries(tokens))
-    yield void rows.push(tokenRow(name, token, now, lastUses?.get(token)));
+  for (const [name, token] of entries(tokens)) {
+    rows.push(tokenRow(name, token, now, lastUses?.get(token)));
+    yield;
+  }
   return yield* sortInterruptibly(rows, (a, b) => compareStrings(a.name, b.name));
 }
 

@@ -125,7 +125,10 @@ function* consequencesOf(
     return count === 0 ? [] : [`${counted(count, 'override')} of this schedule will end with it`];
   }
   if (kind === 'people') {
-    for (const [, { author }] of entries(state.acks)) yield void (count += Number(author === name));
+    for (const [, { author }] of entries(state.acks)) {
+      count += Number(author === name);
+      yield;
+    }
     const alerts = counted(count, 'alert');
     const covered = overridesOf(state, ABSENCES)
       .filter(({ endsAt, person }) => person === name && endsAt > wallNow)

@@ -49,7 +49,8 @@ export function* setupOf(state: State, { command }: AppliedConfig): Interruptibl
     const wanted = ofFile?.matchers.find(({ name }) => name === 'alertname')?.value;
     const nameIn = (all: readonly { readonly name: string }[] = []): string | undefined =>
       all.find(({ name }) => name === (wanted ?? name))?.name;
-    const [check, heartbeat] = [nameIn(checks) ?? nameIn(expressionChecks), nameIn(heartbeats)];
+    const check = nameIn(checks) ?? nameIn(expressionChecks);
+    const heartbeat = nameIn(heartbeats);
     const intake = nameIn(config.intakes);
     if (ofFile?.intake !== undefined) source = { kind: 'intakes', name: ofFile.intake };
     else if (check !== undefined) source = { kind: 'checks', name: check };

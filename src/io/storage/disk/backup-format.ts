@@ -93,10 +93,8 @@ export async function* backupOf(
 ): AsyncGenerator<Uint8Array> {
   yield* stateBytes(view, clusterId);
   for await (const part of journal) {
-    const [kind, payload] = [
-      KIND[part.kind],
-      'bytes' in part ? part.bytes : Buffer.from(part.text),
-    ];
+    const kind = KIND[part.kind];
+    const payload = 'bytes' in part ? part.bytes : Buffer.from(part.text);
     yield* [frameHead(kind, payload.length, sumOf(kind, payload)), payload];
   }
   yield frame(KIND.end, NOTHING);

@@ -47,7 +47,8 @@ const WINDOW_BITS = 20;
 
 /** Returns the compressor for the log of a running node. It compresses better unless there is much to compress. */
 export function createNodeCompressor(clock: Pick<Clock, 'monotonicMs'>): Compressor {
-  let [minuteBeganMs, bytesInMinute] = [-Infinity, 0];
+  let minuteBeganMs = -Infinity;
+  let bytesInMinute = 0;
   return {
     ...brotliCompressor,
     compress: (bytes) => {

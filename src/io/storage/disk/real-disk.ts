@@ -109,7 +109,8 @@ class RealFile implements DiskFile {
     let written = 0;
     // Loop, because a full disk may accept part of the bytes and report the error only on the next write.
     while (written < bytes.length) {
-      const [from, rest] = [written, bytes.length - written];
+      const from = written;
+      const rest = bytes.length - written;
       const write = () => this.#handle.write(bytes, from, rest, offset + from);
       written += (await withRoom(this.#ballast, rest, write)).bytesWritten;
     }

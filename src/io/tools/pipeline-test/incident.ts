@@ -484,7 +484,8 @@ async function readingsOf(
         // Keep only the last reading from before the range.
         if (at <= from) readings.length = 0;
         const time = at < from ? from : timeOfPoint(command, i, at);
-        const [value, replaces] = [command.values[i] ?? 0, command.replaces === true];
+        const value = command.values[i] ?? 0;
+        const replaces = command.replaces === true;
         readings.push({ at: Math.max(at, from), time, replaces, value });
         if (++count > READINGS_MAX) return bad(`over ${READINGS_MAX} readings`, SHORTER);
       }

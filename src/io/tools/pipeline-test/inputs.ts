@@ -269,7 +269,9 @@ function readingsOf(
   step: number,
 ): readonly Observe[] {
   const commands: Observe[] = [];
-  let [names, ids, values]: [string[], number[], number[]] = [[], [], []];
+  let names: string[] = [];
+  let ids: number[] = [];
+  let values: number[] = [];
   const finish = (): void => {
     if (ids.length === 0) return;
     const columns = { ids: Int32Array.from(ids), values: Float64Array.from(values) };

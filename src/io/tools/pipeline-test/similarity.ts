@@ -23,7 +23,8 @@ export function similarityText(incident: Incident, test: PipelineTest, run: Run)
   let found = 0;
   let furthestMs = 0;
   for (const [i, position] of partners.entries()) {
-    const [a, b] = [sent[i], run.notifications[position]];
+    const a = sent[i];
+    const b = run.notifications[position];
     if (a === undefined || b === undefined) continue;
     found++;
     furthestMs = Math.max(furthestMs, distanceMs(a, b));

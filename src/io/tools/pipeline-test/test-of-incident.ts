@@ -134,7 +134,8 @@ function placeReadings(
   const steps = Math.floor(endMs / intervalMs) + 1;
   const samples = Array.from({ length: steps }, (): number | null => null);
   const points: TestPoint[] = [];
-  let [newestTime, newestStep] = [-Infinity, 0];
+  let newestTime = -Infinity;
+  let newestStep = 0;
   for (const { at, replaces, time, value } of readings) {
     // A reading without a timestamp is placed at its arrival.
     const sinceStartMs = time === at ? at - startAt : time + shiftMs - startAt;

@@ -55,11 +55,13 @@ export async function proposeDefinitions(
   const projection = new Projection(before);
   const changes = changesOn(projection, present, global);
   const bases = new Map(baseItems?.map((item) => [keyOf(item), item.definition]));
-  const [refusals, warnings]: [string[], string[]] = [[], []];
+  const refusals: string[] = [];
+  const warnings: string[] = [];
   const editsByKey = new Map<string, readonly string[]>();
   for (const item of items) {
     const { kind, name } = item;
-    const [base, stored] = [bases.get(keyOf(item)), definitionIn(before, item)];
+    const base = bases.get(keyOf(item));
+    const stored = definitionIn(before, item);
     if (stored !== null && isSameData(base, item.definition)) continue;
     const known: unknown = stored === null ? undefined : { name, ...JSON.parse(stored.text) };
     const shown = known === undefined ? undefined : hiddenValue(kind, known);
@@ -229,7 +231,8 @@ function replayOf(
   const byKey = new Map(changed.map((put) => [keyOf(put), put]));
   const misfits = new Set<string>();
   const editDefinition: DefinitionEdit = (put, applied) => {
-    const [edited, base] = [byKey.get(keyOf(put)), definitionIn(before, put)];
+    const edited = byKey.get(keyOf(put));
+    const base = definitionIn(before, put);
     if (edited === undefined) return put;
     if (base === null || base.text === put.definition.text) return edited;
     const [was, is, own] = [base, edited.definition, put.definition].map(({ text }): unknown =>

@@ -46,10 +46,12 @@ export class FileEdits {
   };
 
   #withEdits(recorded: ApplyConfig): ApplyConfig | null {
-    const [base, edited] = [this.#base, this.#edited];
+    const base = this.#base;
+    const edited = this.#edited;
     if (isSameFile(base, edited)) return recorded;
     if (recorded.source === '') return null;
-    const [ofEdited, ofRecorded] = [sectionsOf(edited.source), sectionsOf(recorded.source)];
+    const ofEdited = sectionsOf(edited.source);
+    const ofRecorded = sectionsOf(recorded.source);
     const sections = rebased(sectionsOf(base.source), ofEdited, ofRecorded);
     const monitors = rebased(rulesOf(base), rulesOf(edited), rulesOf(recorded));
     const templates = rebased(base.templates, edited.templates, recorded.templates);

@@ -29,7 +29,8 @@ export function firingAlertsOf(
   after: State,
   replayed: State | null,
 ): Firing {
-  const [reachBefore, reachAfter] = [reachIn(before, at), reachIn(after, at)];
+  const reachBefore = reachIn(before, at);
+  const reachAfter = reachIn(after, at);
   const changed: Firing['changed'][number][] = [];
   const add = ({ annotations, labels }: Alert, effect: string, isLost = false): void => {
     changed.push({

@@ -47,8 +47,10 @@ export function* likelyMistakes(
   after: State,
   replayed: Iterable<Labels>,
 ): Interruptible<Mistakes> {
-  const [former, edited] = [configOf(before).command.config, configOf(after).command.config];
-  const [was, is] = [yield* reachOfSources(before), yield* reachOfSources(after)];
+  const former = configOf(before).command.config;
+  const edited = configOf(after).command.config;
+  const was = yield* reachOfSources(before);
+  const is = yield* reachOfSources(after);
   const seen = new Words();
   for (const labels of replayed) yield seen.addLabels(labels);
   for (const [, { labels }] of entries(before.alerts)) yield seen.addLabels(labels);

@@ -8,8 +8,10 @@ import type { Interruptible } from '#state/store/interruptible.ts';
 import { reachOf } from './reach.ts';
 
 export function* mutedRoutes(before: State, after: State): Interruptible<readonly string[]> {
-  const [former, edited] = [configOf(before).command.config, configOf(after).command.config];
-  const [formerNodes, nodes] = [allRoutes(routingOf(former)), allRoutes(routingOf(edited))];
+  const former = configOf(before).command.config;
+  const edited = configOf(after).command.config;
+  const formerNodes = allRoutes(routingOf(former));
+  const nodes = allRoutes(routingOf(edited));
   const keys = new Set(nodes.map(({ key }) => key));
   // An edit of its matchers gives a route a new key. Such a route is compared with the routes whose keys are gone.
   const byKey = Map.groupBy(formerNodes, ({ key }) => (keys.has(key) ? key : null));

@@ -39,7 +39,8 @@ export function reachText({ names }: Pick<Reach, 'names'>): string {
 export function changeText(was: Reach, is: Reach): string | null {
   const only = (one: Reach, other: Reach): string =>
     one.names.filter((name) => !other.names.includes(name)).join(' and ');
-  const [lost, gained] = [only(was, is), only(is, was)];
+  const lost = only(was, is);
+  const gained = only(is, was);
   if (lost !== '' && gained !== '') return `would go to ${gained} in place of ${lost}`;
   if (lost !== '')
     return `would no longer go to ${lost}, ${is.names.length === 0 ? 'and reach nobody' : `but only to ${reachText(is)}`}`;

@@ -22,10 +22,12 @@ export interface Rename {
 /** Returns the items that differ only in their names. */
 export function renamesBetween(before: Fields, after: Fields): readonly Rename[] {
   return KINDS.flatMap((kind) => {
-    const [former, items] = [mapsIn(before, kind), mapsIn(after, kind)];
+    const former = mapsIn(before, kind);
+    const items = mapsIn(after, kind);
     const ids = idsOf(items, former);
     return items.flatMap((item, i) => {
-      const [from, to] = [nameOf(former[ids[i] ?? -1]), nameOf(item)];
+      const from = nameOf(former[ids[i] ?? -1]);
+      const to = nameOf(item);
       return from === null || to === null || from === to ? [] : { kind, from, to, item };
     });
   });

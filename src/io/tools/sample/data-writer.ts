@@ -139,7 +139,8 @@ export class DataWriter implements StoryLog {
     const entry = { term: TERM, index: this.#fold.nextIndex, type: COMMANDS, data };
     const folded = this.#fold.entry(entry) as Point['folded'];
     this.#chain = chainAfter(this.#chain, entry, nodeDigest);
-    const [state, { readings }] = [this.#fold.keep() as KeptState, this.#fold.tally];
+    const state = this.#fold.keep() as KeptState;
+    const { readings } = this.#fold.tally;
     this.#waiting.push({ entry, folded, state, chain: this.#chain, readings });
     this.#waitingBytes += data.length;
     return folded.transitions;

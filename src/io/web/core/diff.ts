@@ -13,14 +13,17 @@ const AROUND = 3;
 const EDITS_MAX = 2_000;
 
 export function diffLines(before: string, after: string): readonly DiffLine[] {
-  const [a, b] = [before.split('\n'), after.split('\n')];
+  const a = before.split('\n');
+  const b = after.split('\n');
   const linesOf = (kind: DiffLine['kind'], texts: readonly string[]): readonly DiffLine[] =>
     texts.map((text) => ({ kind, text }));
   const shorter = Math.min(a.length, b.length);
-  let [start, end] = [0, 0];
+  let start = 0;
+  let end = 0;
   while (start < shorter && a[start] === b[start]) start++;
   while (start + end < shorter && a.at(-1 - end) === b.at(-1 - end)) end++;
-  const [old, fresh] = [a.slice(start, a.length - end), b.slice(start, b.length - end)];
+  const old = a.slice(start, a.length - end);
+  const fresh = b.slice(start, b.length - end);
   const changed = diffArrays(old, fresh, { maxEditLength: EDITS_MAX })?.flatMap(
     ({ added, removed, value }) => linesOf(added ? 'added' : removed ? 'removed' : 'same', value),
   ) ?? [...linesOf('removed', old), ...linesOf('added', fresh)];

@@ -114,7 +114,8 @@ function* firingAlerts(copy: State, input: HeardInput): Interruptible<Map<string
   }
   for (const [name, failure] of input.failures) {
     yield;
-    const [heartbeat, row] = [heartbeatsOf(copy).get(name), get(copy.heartbeats, name)];
+    const heartbeat = heartbeatsOf(copy).get(name);
+    const row = get(copy.heartbeats, name);
     if (heartbeat !== undefined && row?.down?.reason === 'failed')
       found.set(fingerprint(heartbeat.labels), { at: row.lastPingAt, failure });
   }

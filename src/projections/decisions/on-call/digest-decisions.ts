@@ -61,7 +61,8 @@ function* digestOf(
   const row = existing(state.digests, integration);
   const isSending = get(state.notifications, row.owed ?? '')?.status === 'trying';
   const groups: Digest['groups'][number][] = [];
-  let [alerts, bytes] = [0, 0];
+  let alerts = 0;
+  let bytes = 0;
   for (const key of new Set(isSending ? [] : row.groups)) {
     yield;
     const group = get(state.groups, key);
@@ -92,7 +93,8 @@ function* heldAlerts(
   const recipient = recipientOf(config, key);
   if (recipient === undefined) return NOTHING;
   const { alerts, departedResolved } = yield* alertsNow(state, group, suppressions);
-  const [announced, held] = [announcedTo(group, key), new Set(group.held?.[key]?.alerts)];
+  const announced = announcedTo(group, key);
+  const held = new Set(group.held?.[key]?.alerts);
   // A chat hears of each alert that has paged its team, also if an acknowledgement has ended the escalation meanwhile.
   const isOwedToChat =
     hasRule(state, 'teamChats') &&

@@ -60,7 +60,8 @@ export function* addEscalationVerdicts(
     yield;
     const recipient = recipientOf(config, key);
     const reach = active.get(key);
-    const [planned, owed] = [plan.reasons.get(key), reach && owedStep(each, key)];
+    const planned = plan.reasons.get(key);
+    const owed = reach && owedStep(each, key);
     // An undelivered step stays a step when its alert returns. Otherwise a digest could hold it back.
     let reason = (planned === 'new alerts added' ? (owed ?? planned) : (planned ?? owed)) ?? null;
     if (recipient === undefined || (reason === null && recipient.receiver.name === group.receiver))

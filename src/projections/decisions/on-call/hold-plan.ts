@@ -62,7 +62,8 @@ export function* planHolds(input: HoldPlanInput): Interruptible<HoldPlan> {
   const released: string[] = [];
   for (const fingerprint of yield* sortInterruptibly(group.alerts, compareStrings)) {
     yield;
-    const [alert, before] = [get(state.alerts, fingerprint), get(state.acks, fingerprint)];
+    const alert = get(state.alerts, fingerprint);
+    const before = get(state.acks, fingerprint);
     if (alert === undefined || !escalatesIn(alert, group)) continue;
     const isUndecided =
       before === undefined
@@ -148,7 +149,8 @@ function* examplesOf(input: HoldPlanInput): Interruptible<ReadonlyMap<string, re
   for (const hold of runningHolds(groupsAt(state, now), group)) {
     for (const fingerprint of hold.begunBy) {
       yield;
-      const [alert, ack] = [get(state.alerts, fingerprint), get(state.acks, fingerprint)];
+      const alert = get(state.alerts, fingerprint);
+      const ack = get(state.acks, fingerprint);
       // With a new summary, the alert is no longer the problem that the person has acknowledged.
       if (alert === undefined || !areAlike(hold, likenessOf(state, alert))) continue;
       const isAnswered = ack !== undefined && !(ack.isHeld && mutedAlerts.has(fingerprint));

@@ -126,7 +126,8 @@ class Reviewer {
     const [first] = changes;
     if (first !== undefined) return { ...head, change: yield* this.#change(first), outlook: null };
     const duty = yield* this.#duty();
-    const [upcoming, gap] = [yield* this.#upcoming(), yield* this.#gap()];
+    const upcoming = yield* this.#upcoming();
+    const gap = yield* this.#gap();
     const movedShifts = yield* this.#movedShifts();
     const waitMs = Math.max(1, this.#nextAt - this.#clock);
     return {
@@ -140,7 +141,9 @@ class Reviewer {
 
   /** Returns who is on call, if a notice can depend on that, and makes a review due when other people come on call. */
   *#duty(): Interruptible<ScheduleReview['duty']> {
-    const [roster, clock, known] = [this.#roster, this.#clock, this.#row.duty];
+    const roster = this.#roster;
+    const clock = this.#clock;
+    const known = this.#row.duty;
     const { announce } = roster.schedule;
     if (announce === undefined && !this.#comparesDuty) return undefined;
     const people = this.#peopleNow(roster);
@@ -173,7 +176,8 @@ class Reviewer {
    * foreseen, the people of that review should be on call. Otherwise the schedule from before an edit says who should be.
    */
   *#movedShifts(): Interruptible<NonNullable<ScheduleReview['movedShifts']>> {
-    const [{ beforeEdit, duty }, roster] = [this.#row, this.#roster];
+    const { beforeEdit, duty } = this.#row;
+    const roster = this.#roster;
     const isCurrent = this.#comparesDuty && this.#clock < (duty?.changesAt ?? Infinity);
     const known = isCurrent ? duty : undefined;
     if ((beforeEdit ?? known) === undefined) return [];
@@ -189,7 +193,8 @@ class Reviewer {
               zone: beforeEdit.zone,
             },
           };
-    const [regular, after] = [this.#peopleNow(former), this.#peopleNow(roster)];
+    const regular = this.#peopleNow(former);
+    const after = this.#peopleNow(roster);
     const before = known?.people ?? regular;
     const people = [...new Set([...after, ...before])].filter(
       (person) =>
@@ -236,7 +241,8 @@ class Reviewer {
 
   /** Returns what remains of an override's period, and the people who would be on call in it without the override. */
   *#change(change: OverrideChange): Interruptible<NonNullable<ScheduleReview['change']>> {
-    const [from, to] = [Math.max(change.startsAt, this.#clock), change.endsAt];
+    const from = Math.max(change.startsAt, this.#clock);
+    const to = change.endsAt;
     const period = this.#period(change.startsAt, to);
     if (change.away !== undefined)
       return { period, others: yield* this.#absent(change.away, change) };
@@ -324,7 +330,8 @@ class Reviewer {
     if (gapWarningMs === undefined) return null;
     const clock = this.#clock;
     const roster = { ...this.#roster, schedule: withoutTurns(this.#roster.schedule) };
-    let [startsAt, endsAt]: [number | null, number | null] = [null, null];
+    let startsAt: number | null = null;
+    let endsAt: number | null = null;
     for (const part of this.#partsOf(roster, clock, clock + END_SEARCH_MS)) {
       yield;
       const isGap = part.people.length === 0;

@@ -76,7 +76,8 @@ export function* compareShifts(
     [config, former].flatMap((each) => [...directoryOf(each).schedules.keys()]),
   );
   let { compared } = untold.comparison;
-  let [work, isUrgent] = [0, false];
+  let work = 0;
+  let isUrgent = false;
   let people: readonly PersonalChanges[] = [];
   for (const name of [...names].slice(compared)) {
     yield;
@@ -147,7 +148,8 @@ function* differenceOf(
   after: Roster | undefined,
   clock: number,
 ): Interruptible<{ readonly changes: readonly Change[]; readonly work: number }> {
-  const [old, now] = [inputsOf(before, clock), inputsOf(after, clock)];
+  const old = inputsOf(before, clock);
+  const now = inputsOf(after, clock);
   const overrides = [...old.overrides, ...now.overrides];
   const changed = overrides.filter(([text]) => old.overrides.has(text) !== now.overrides.has(text));
   const changes: Change[] = [];
@@ -155,7 +157,8 @@ function* differenceOf(
     return { changes, work: overrides.length };
   const horizon = changed.reduce((last, [, endsAt]) => Math.max(last, endsAt), clock + COMPARED_MS);
   const end = clock + RANGE_DAYS_MAX * DAY_MS;
-  const [formerAt, currentAt] = [partReader(before, clock, end), partReader(after, clock, end)];
+  const formerAt = partReader(before, clock, end);
+  const currentAt = partReader(after, clock, end);
   let running: Change[] = [];
   let parts = 0;
   // A change that begins before the horizon is followed to its end.
@@ -165,7 +168,8 @@ function* differenceOf(
     parts++
   ) {
     yield;
-    const [former, current] = [formerAt(at), currentAt(at)];
+    const former = formerAt(at);
+    const current = currentAt(at);
     const gained = current.people.filter((each) => !former.people.includes(each));
     const lost = former.people.filter((each) => !current.people.includes(each));
     for (const change of running)

@@ -89,7 +89,8 @@ export class Sources {
  */
 function firstOther(all: Fingerprints, some: Fingerprints): string | undefined {
   // The lists are equal up to the first item that `some` lacks, so a binary search finds it.
-  let [from, to] = [0, some.length];
+  let from = 0;
+  let to = some.length;
   while (from < to) {
     const middle = (from + to) >>> 1;
     if (all[middle] === some[middle]) from = middle + 1;
@@ -160,7 +161,8 @@ function* editLists(
   edits: ListEdits,
 ): Interruptible<Table<Fingerprints>> {
   const changes = new Map<string, Fingerprints | null>();
-  let [count, length] = [0, 0];
+  let count = 0;
+  let length = 0;
   for (const [key, edit] of edits) {
     const before = get(lists, key) ?? NONE;
     const after = yield* editList(before, edit);

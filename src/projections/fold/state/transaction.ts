@@ -454,7 +454,8 @@ export class Transaction {
         if (before !== undefined) this.clearTimer('flushTimers', key, before.nextFlush);
         if (after !== null) this.setTimer('flushTimers', key, after.nextFlush);
       }
-      const [from, to] = [offTickAt(before), offTickAt(after ?? undefined)];
+      const from = offTickAt(before);
+      const to = offTickAt(after ?? undefined);
       if (from !== to) {
         if (from !== 0) this.clearTimer('flushTimers', offTickTimer(key), from);
         if (to !== 0) this.setTimer('flushTimers', offTickTimer(key), to);

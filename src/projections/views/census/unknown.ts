@@ -326,10 +326,8 @@ export interface UnknownChecks {
 }
 
 export function* unknownChecks(state: State, at: number): Interruptible<UnknownChecks> {
-  const [{ unknown: tally }, series] = [
-    yield* unknownCounts(state, at),
-    yield* seriesCounts(state),
-  ];
+  const { unknown: tally } = yield* unknownCounts(state, at);
+  const series = yield* seriesCounts(state);
   const names = new Set<string>();
   const instances = new Map<string, number>();
   for (const [name, checks] of tally.size === 0 ? [] : checksByName(state)) {

@@ -37,11 +37,13 @@ const NEW_INSTANCE: Instance = { startedAt: 0, wakeAt: 0, hadValue: false, held:
 export function namesInBreach(state: Configured, readings: Observe): ReadonlySet<number> {
   const { ids, names, values } = readings;
   const found = new Set<number>();
-  const [checks, { feedsOf }] = [checksOf(state.config, state.facts), expressionChecksOf(state)];
+  const checks = checksOf(state.config, state.facts);
+  const { feedsOf } = expressionChecksOf(state);
   const workMax = rowsVisited() + ROWS_MAX;
   const tests: ((value: number) => boolean)[] = [];
   const testOf = (name = ''): ((value: number) => boolean) => {
-    const [plain, feeds] = [checksOfSeries(checks, name), feedsOf(name)];
+    const plain = checksOfSeries(checks, name);
+    const feeds = feedsOf(name);
     return (value) =>
       plain.some(({ check }) => inBreach(check.condition, value, false)) ||
       feeds.some((feed) => breachesAlone(feed, value));

@@ -104,7 +104,8 @@ export class BreachCount {
  * work it counts each remaining name like the most expensive series.
  */
 export function worstBytesOf(state: Configured, names: readonly string[]): number {
-  const [checks, expressions] = [checksOf(state.config, state.facts), expressionChecksOf(state)];
+  const checks = checksOf(state.config, state.facts);
+  const expressions = expressionChecksOf(state);
   const endAt = rowsVisited() + ROWS_PER_YIELD;
   let sum = 0;
   for (const name of names) {

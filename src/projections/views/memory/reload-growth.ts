@@ -149,7 +149,8 @@ function* breachesBy(
   const changed = [...byPattern.values()].filter(([, bytes]) => bytes !== 0);
   if (changed.every(([, bytes]) => bytes < 0)) return NO_BREACHES;
   const { globs, index } = yield* indexOf(changed.map(([check]) => check));
-  let [worst, largest] = [0, 0];
+  let worst = 0;
+  let largest = 0;
   yield* forCandidates(state.series, globs, (name) => {
     const bytes = index
       .matching(name)
@@ -192,7 +193,10 @@ function otherwiseNamesIn({ subscriptions = [] }: Config): string {
 /** Counts the groups that the present alerts would have with `routing`. */
 function* groupsBy(routing: Routing, state: State): Interruptible<GroupGrowth> {
   const counted = new IdSet();
-  let [groups, groupBytes, foldBytes, moreMembers] = [0, 0, 0, 0];
+  let groups = 0;
+  let groupBytes = 0;
+  let foldBytes = 0;
+  let moreMembers = 0;
   for (const [, alert] of entries(state.alerts)) {
     yield;
     if (!isGrouped(alert)) continue;
@@ -232,7 +236,8 @@ function* timersOf(
   after: readonly Check[],
 ): Interruptible<typeof NO_TIMERS> {
   if (after.length === 0) return NO_TIMERS;
-  const [old, next] = [yield* indexOf(before), yield* indexOf(after)];
+  const old = yield* indexOf(before);
+  const next = yield* indexOf(after);
   const timers = { ...NO_TIMERS };
   yield* forCandidates(state.series, [...old.globs, ...next.globs], (name) => {
     timers.before += old.index.matching(name).length;
@@ -244,7 +249,8 @@ function* timersOf(
 function* indexOf(
   checks: readonly Check[],
 ): Interruptible<{ readonly globs: readonly Glob[]; readonly index: GlobIndex }> {
-  const [globs, index] = [[] as Glob[], new GlobIndex()];
+  const globs = [] as Glob[];
+  const index = new GlobIndex();
   for (const [position, check] of checks.entries()) {
     yield;
     if (patternsProblem(check) !== null) continue;

@@ -27,7 +27,8 @@ export function alertsSeriesIn(expr: string): string | undefined {
  * failed during that gap, so Prometheus lacks `ALERTS` and `ALERTS_FOR_STATE` until its next scrape.
  */
 export function awaitsScrape(state: State, ruleId: string, at: number): boolean {
-  const [gap, configured] = [state.facts.gaps?.at(-1), ruleIndexOf(state).rules.get(ruleId)];
+  const gap = state.facts.gaps?.at(-1);
+  const configured = ruleIndexOf(state).rules.get(ruleId);
   if (gap === undefined || configured === undefined) return false;
   const isAfterGap = at - configured.group.queryOffsetMs < gap.until + RETURN_MS;
   return isAfterGap && alertsSeriesIn(configured.rule.expr) !== undefined;

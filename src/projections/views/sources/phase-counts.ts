@@ -52,7 +52,10 @@ export function* countPages<Row>(
   alertsOf: AlertsOf<Row>,
 ): Interruptible<WaitingCounts> {
   const sums = { ...NONE };
-  for (const page of pages) yield void addCounts(sums, countsOf(page, alertsOf));
+  for (const page of pages) {
+    addCounts(sums, countsOf(page, alertsOf));
+    yield;
+  }
   return sums;
 }
 
@@ -71,7 +74,8 @@ export function censusOfTable<Row>(
     // oxlint-disable-next-line walks/interruptible -- countPages yields at each store page
     countWaiting: (state) => countPages(pagesOf(tableOf(state)), alertsOf),
     hasWaitingChanged(before, after, budget) {
-      const [from, to] = [tableOf(before), tableOf(after)];
+      const from = tableOf(before);
+      const to = tableOf(after);
       return changedDirectories(from, to).some((position) =>
         changesIn(from, to, position).some(
           (change) => isSpent(budget) || differInWaiting(change.before, change.after, alertsOf),

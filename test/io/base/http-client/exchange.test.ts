@@ -106,7 +106,8 @@ describe('an answer', () => {
 
   it('that was read when the caller cancels counts', async () => {
     const { url } = await server((socket) => socket.write('HTTP/1.1 200 OK\n\nmore'));
-    const [clock, ends] = [new HandClock(0), new AbortController()];
+    const clock = new HandClock(0);
+    const ends = new AbortController();
     const after = vi.spyOn(clock, 'after');
     const exchanged = ask(url, { restMsMax: 77 }, {}, ends.signal, clock);
     // The time for the rest begins when the status is read.

@@ -9,7 +9,8 @@ import { offsetAt } from '../../../../src/io/base/lib/time/zone.ts';
 import { SEED } from '../../../support/seed.ts';
 import { thorough } from '../../../support/thorough.ts';
 
-const [MINUTE, HOUR] = [60_000, 3_600_000];
+const MINUTE = 60_000;
+const HOUR = 3_600_000;
 const START = Date.UTC(2027, 0, 3, 7);
 const inBerlin = (at: number) => offsetAt(at, 'Europe/Berlin');
 
@@ -47,9 +48,11 @@ const linesIn = (root: SvgNode) =>
 
 /** Fails unless the text is well-formed XML. Returns the names of its elements. */
 function elementsOf(xml: string): ReadonlySet<string> {
-  const [open, names] = [[] as string[], new Set<string>()];
+  const open = [] as string[];
+  const names = new Set<string>();
   const token = /<(\w+)(?: [\w-]+="(?:[^"<&]|&#\d+;)*")*>|<\/(\w+)>|[^<&]+|&#\d+;/gy;
-  let [length, unmatched] = [0, 0];
+  let length = 0;
+  let unmatched = 0;
   for (const [whole, begun, ended] of xml.matchAll(token)) {
     length += whole.length;
     if (begun !== undefined) names.add(begun);

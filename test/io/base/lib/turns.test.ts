@@ -95,7 +95,8 @@ test('one entry with thousands of alerts, and all that is folded about their one
   // given
   freezeStates(false);
   const projection = new Projection(NEW_CLUSTER);
-  let [index, at] = [0, START];
+  let index = 0;
+  let at = START;
   const most: Record<string, number> = {};
   const fold = (what: string, commands: readonly Command[]): void => {
     most[what] = mostRowsOf(projection.foldInterruptibly(++index, { at: ++at, commands }));
@@ -140,7 +141,8 @@ test('thousands of series get a `missing` check, keep it, all fall silent and lo
   // given
   freezeStates(false);
   const projection = new Projection(NEW_CLUSTER);
-  let [index, at] = [0, START];
+  let index = 0;
+  let at = START;
   const most: Record<string, number> = {};
   const fold = (what: string, ...commands: readonly Command[]): void => {
     most[what] = mostRowsOf(projection.foldInterruptibly(++index, { at: ++at, commands }));

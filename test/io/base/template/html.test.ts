@@ -26,7 +26,8 @@ describe('HTML templates: as amtool renders them', () => {
     const options = { program: 'amtool-later', data: SAMPLE, type: 'html' } as const;
     const theirs = amtoolRenderings(cases, options, (text) => !ours(text).ok);
     const differing = cases.flatMap((text, i) => {
-      const [a, b] = [theirs[i], ours(text)];
+      const a = theirs[i];
+      const b = ours(text);
       const isSame = a?.ok === true && b.ok ? a.text === b.text : a?.ok === b.ok;
       return isSame ? [] : [{ text, theirs: a?.ok === true ? a.text : a?.why, ours: b }];
     });

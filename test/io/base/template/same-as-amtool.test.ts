@@ -39,7 +39,8 @@ function differing(
   const mayFail = (text: string): boolean => NEWER.has(text) || !ours(text).ok;
   const theirs = amtoolRenderings(cases, { program, data: SAMPLE }, mayFail);
   return cases.flatMap((text, i) => {
-    const [a, b] = [theirs[i], ours(text)];
+    const a = theirs[i];
+    const b = ours(text);
     const isSame = a?.ok === true && b.ok ? shown(a.text) === shown(b.text) : a?.ok === b.ok;
     return isSame || NEWER.has(text)
       ? []

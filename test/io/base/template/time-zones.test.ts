@@ -52,10 +52,8 @@ describe('time zones of templates', () => {
       const change = Date.parse(time) / 1_000;
       return [change - 1, change, change + 59].map((at) => timeZones.at(zone, at));
     };
-    const [cet, cest] = [
-      { offsetSeconds: 3_600, abbreviation: 'CET' },
-      { offsetSeconds: 7_200, abbreviation: 'CEST' },
-    ];
+    const cet = { offsetSeconds: 3_600, abbreviation: 'CET' };
+    const cest = { offsetSeconds: 7_200, abbreviation: 'CEST' };
     expect(offsets('Europe/Berlin', '2026-03-29T01:00:00Z')).toEqual([cet, cest, cest]);
     expect(offsets('Europe/Berlin', '2026-10-25T01:00:00Z')).toEqual([cest, cet, cet]);
     // Newfoundland changed its clocks a minute after midnight.

@@ -73,7 +73,8 @@ describe('parseJson', () => {
   });
 
   it('applies the limits of an event to the body, or to each item of alerts', () => {
-    const [values, text] = [Array(10_000).fill(1), 'x'.repeat(3_000_000)];
+    const values = Array(10_000).fill(1);
+    const text = 'x'.repeat(3_000_000);
     const excessOf = (body: object) => {
       const parsed = parse(JSON.stringify(body));
       return parsed.ok ? 'none' : parsed.excess;

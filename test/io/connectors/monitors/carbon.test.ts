@@ -176,7 +176,8 @@ describe('the carbon listener', () => {
 
   it('reads concurrent senders, each with its own unfinished line', async () => {
     const { ingest, port } = await listener();
-    const [slow, fast] = [await connect(port), await connect(port)];
+    const slow = await connect(port);
+    const fast = await connect(port);
     slow.write('slow.ser');
     fast.write('fast 1\n');
     await ingest.until(1);

@@ -11,7 +11,9 @@ import { KeepingIngest, KeepingLogger, StandingClock, unconfiguredNode } from '.
 
 /** The test gives the results of the polls: `started` has one entry for each start of a task. */
 function runner(member = 'a') {
-  const [clock, ingest, logger] = [new StandingClock(), new KeepingIngest(), new KeepingLogger()];
+  const clock = new StandingClock();
+  const ingest = new KeepingIngest();
+  const logger = new KeepingLogger();
   const started: Subject<PollResult>[] = [];
   const run = vi.spyOn(MONITOR_TYPES.tcp, 'run').mockImplementation(() => {
     const results = new Subject<PollResult>();

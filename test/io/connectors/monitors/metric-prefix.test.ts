@@ -23,7 +23,9 @@ const KEY = '0f3a9c1e-77b2-4d10';
 const fileWith = (key: string): string => `${BASE}hosted_graphite: {metric_prefix: '${key}'}\n`;
 
 function sender() {
-  const [clock, ingest, logger] = [new StandingClock(), new KeepingIngest(), new KeepingLogger()];
+  const clock = new StandingClock();
+  const ingest = new KeepingIngest();
+  const logger = new KeepingLogger();
   const ingestCounters = new IngestCounters({ clock, logger });
   const batch = new ReadingBatch({ source: 'carbon' }, { clock, ingest, ingestCounters });
   let config = configOf(fileWith(KEY));

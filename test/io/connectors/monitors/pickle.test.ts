@@ -21,7 +21,9 @@ import { KeepingIngest, KeepingLogger, realClock, StandingClock } from './world.
 const table = new SeriesTable();
 
 function port() {
-  const [clock, ingest, work] = [new StandingClock(), new KeepingIngest(), new PickleWork()];
+  const clock = new StandingClock();
+  const ingest = new KeepingIngest();
+  const work = new PickleWork();
   const ingestCounters = new IngestCounters({ clock, logger: new KeepingLogger() });
   const batch = new ReadingBatch({ source: 'carbon' }, { clock, ingest, ingestCounters });
   /** The most readings and drops of one call. */
@@ -132,7 +134,8 @@ describe('a pickle frame', () => {
   });
 
   it('may nest deeply, and double a value again and again', () => {
-    const [deep, doubled] = [`N${'\x85'.repeat(200_000)}`, `N${'2\x86'.repeat(1_000)}`];
+    const deep = `N${'\x85'.repeat(200_000)}`;
+    const doubled = `N${'2\x86'.repeat(1_000)}`;
     expect(read(frameOf(deep, doubled, item('good')))).toEqual({ readings, 'bad-point': 2 });
   });
 
@@ -193,7 +196,8 @@ describe('a pickle frame', () => {
     await fc.assert(
       fc.property(fc.oneof(edited, program), fc.nat(), (body, place) => {
         const bytes = Buffer.concat([frame(body), GOOD]);
-        const [whole, at] = [read(bytes), place % bytes.length];
+        const whole = read(bytes);
+        const at = place % bytes.length;
         expect(whole.readings.at(-1)).toEqual(['good', 1]);
         expect(whole.readings.every(([, value]) => Number.isFinite(value))).toBe(true);
         expect(read(bytes.subarray(0, at), bytes.subarray(at))).toEqual(whole);
@@ -205,7 +209,8 @@ describe('a pickle frame', () => {
 
 describe('the pickle port', () => {
   async function listener(connectionsMax = 100) {
-    const [ingest, logger] = [new KeepingIngest(), new KeepingLogger()];
+    const ingest = new KeepingIngest();
+    const logger = new KeepingLogger();
     const ingestCounters = new IngestCounters({ clock: realClock, logger });
     const at = { host: '127.0.0.1', port: 0 };
     const modules = { clock: realClock, ingest, ingestCounters, logger };

@@ -23,7 +23,8 @@ type Replies = readonly [a: Reply | Promise<Reply>, b: Reply | Promise<Reply>];
 
 async function pair(settings: object = {}, group: object = { rules: rules('q') }) {
   let replies: Replies = [has(), has()];
-  const [a, b] = [await server(() => replies[0]), await server(() => replies[1])];
+  const a = await server(() => replies[0]);
+  const b = await server(() => replies[1]);
   const made = await world({ url: [a.url, b.url], ...settings }, group);
   let poller = made.poller();
   let waitMs = 0;
@@ -175,7 +176,8 @@ test('the queries of a template go to the replica that has the sample', async ()
 
 test('a failing replica is the problem of its monitor and is in the metrics, without its secrets', async () => {
   let reply = DOWN;
-  const [a, b] = [await server(() => has()), await server(() => reply)];
+  const a = await server(() => has());
+  const b = await server(() => reply);
   const { node, poller } = await world(
     { url: [a.url, `${b.url.replace('//', '//me:secret@')}/b?token=secret`] },
     { rules: rules('q') },

@@ -8,7 +8,8 @@ import {
 } from '../../../../src/io/connectors/monitors/reading-batch.ts';
 import { KeepingIngest, KeepingLogger, StandingClock } from './world.ts';
 
-const [CALM, IN_BREACH] = [0, 1];
+const CALM = 0;
+const IN_BREACH = 1;
 
 /** A source whose values are the times at which it added them. */
 function source({ isPoll = false, clock = new StandingClock(), rule = null } = {}) {

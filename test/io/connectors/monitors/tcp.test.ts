@@ -118,7 +118,8 @@ describe.runIf(hasOpenssl)('a monitor with TLS', () => {
 
   beforeAll(async () => {
     folder = await mkdtemp(`${os.tmpdir()}/tocsin-tcp-`);
-    const [authority, names] = ['basicConstraints=CA:TRUE', 'subjectAltName=DNS:localhost'];
+    const authority = 'basicConstraints=CA:TRUE';
+    const names = 'subjectAltName=DNS:localhost';
     await webCertificate(folder, 'root');
     await webCertificate(folder, 'old');
     await sign('middle', 'root', 10, authority);

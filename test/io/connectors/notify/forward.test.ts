@@ -109,7 +109,8 @@ test('Tocsin takes them as they are, and a higher level inhibits a lower one', a
 });
 
 test('a cluster ignores an alert that comes back to it', async () => {
-  const [harness, between] = [await openHarness(), await server(200)];
+  const harness = await openHarness();
+  const between = await server(200);
   await pusher([between.url])([alert('warning')], harness.node.status().clusterId);
   const [{ generatorURL }] = JSON.parse(between.got[0]?.body ?? '') as [Listed];
   const back = alert('warning', { generatorUrl: generatorURL, value: null });
@@ -215,7 +216,8 @@ test.each<[number, string]>([
   [422, '{"message":"unknown tenant"}'],
   [200, '<!doctype html><title>Sign in</title>'],
 ])('%i %s is not about the alerts, so the next URL gets them', async (status, text) => {
-  const [wrong, good] = [await server([status, text]), await server(200)];
+  const wrong = await server([status, text]);
+  const good = await server(200);
   const alone = await pusher([wrong.url])([alert('warning')]);
   expect([alone?.result === 'delivered', alone?.refusedAlerts]).toEqual([false, undefined]);
   await pusher([wrong.url, good.url])([alert('warning')]);

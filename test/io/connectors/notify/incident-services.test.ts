@@ -319,7 +319,8 @@ describe('a webhook that answers 413', () => {
   });
 
   test('to every size refuses the notification', async () => {
-    const [one, many] = [await through(0, storm(1)), await through(0, storm(8))];
+    const one = await through(0, storm(1));
+    const many = await through(0, storm(8));
     expect([one.result.result, many.result.result]).toEqual(['rejected', 'rejected']);
     expect([one.requests.length, many.requests.length]).toEqual([1, 3]);
   });

@@ -141,7 +141,8 @@ describe('a description for version 3 of the API', () => {
   });
 
   test('is a document, also if the template gives plain text', async () => {
-    const [own, lineBreak] = [document({ ...text('a'), marks: [] }), { type: 'hardBreak' }];
+    const own = document({ ...text('a'), marks: [] });
+    const lineBreak = { type: 'hardBreak' };
     expect(await described(`description: '${JSON.stringify(own)}'`)).toEqual(own);
     expect(await described('description: "a\\n\\n5"')).toEqual(
       document(text('a'), lineBreak, lineBreak, text('5')),

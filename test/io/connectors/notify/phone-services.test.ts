@@ -28,7 +28,8 @@ function answer(status: number, body: object): ReturnType<Answer> {
 
 const twilio: Answer = ({ body, headers }) => {
   const form = new URLSearchParams(body);
-  const [text, twiml] = [form.get('Body'), form.get('Twiml')];
+  const text = form.get('Body');
+  const twiml = form.get('Twiml');
   const login = Buffer.from(headers['authorization']?.slice(6) ?? '', 'base64').toString();
   if (![ACCOUNT, KEY].some((user) => login === `${user}:${SECRET}`)) {
     return answer(401, { code: 20_003 });

@@ -14,7 +14,8 @@ import { sendThrough } from './send-through.ts';
 
 const HOME = 'http://tocsin.example.com';
 const MAIL = '{{ template "email.default.html" . }}';
-const [A, B] = ['a'.repeat(16), 'b'.repeat(16)];
+const A = 'a'.repeat(16);
+const B = 'b'.repeat(16);
 const TO_ANA = { receiver: 'ana', onCall: { escalation: 'ops', round: 1, step: 1, person: 'ana' } };
 
 function textsOf(others: Partial<Notification>, { hasSummary = true, file = '' } = {}) {

@@ -69,7 +69,8 @@ export async function startSmtpServer(
   settings: SmtpServerSettings,
 ): Promise<{ readonly port: number; readonly mails: readonly TakenMail[] }> {
   const folder = await scratch();
-  const [certificate, key] = [`${folder}/cert.pem`, `${folder}/key.pem`];
+  const certificate = `${folder}/cert.pem`;
+  const key = `${folder}/key.pem`;
   await writeFile(certificate, CERTIFICATE);
   await writeFile(key, KEY);
   const id = String(servers++);

@@ -142,10 +142,8 @@ test('summaries that differ by host stay with their hosts', () => {
 });
 
 test('an SMS shortens a long summary, and still says who has the other alert', () => {
-  const [owned, open] = [
-    firing({ host: 'db-1' }),
-    firing({ host: 'db-2' }, { summary: 'full '.repeat(200) }),
-  ];
+  const owned = firing({ host: 'db-1' });
+  const open = firing({ host: 'db-2' }, { summary: 'full '.repeat(200) });
   const onCall = { acknowledged: [[owned.fingerprint, 'ben']] } as const;
   const text = sms([owned, open], { onCall }, { ackUrl: `http://t/ack/${'x'.repeat(80)}` });
   expect(text).toMatch(/^FIRING \(2\) Disk on db-2: full .* ben has acknowledged db-1\.\nAck: /);
@@ -164,10 +162,8 @@ test('the runbook, the other labels and the source follow the summary', () => {
 });
 
 describe('two severities of one alert', () => {
-  const [critical, warning] = [
-    { host: 'a', severity: 'critical' },
-    { host: 'a', severity: 'warning' },
-  ];
+  const critical = { host: 'a', severity: 'critical' };
+  const warning = { host: 'a', severity: 'warning' };
 
   test.each(NAMES)('%s says that it fell, and calls neither a fall nor a rise resolved', (name) => {
     const fall = texts([ended(critical), firing(warning)], { reason: 'some alerts resolved' })(

@@ -43,16 +43,14 @@ describe('the body of a webhook', () => {
 
   it('is what Alertmanager sends, key by key', () => {
     const annotations = ['summary', 'CPU of web'];
-    const [a, b] = [
-      alert(
-        { alertname: 'HighCpu', host: 'a', team: 'web' },
-        { annotations, generatorUrl: 'http://g' },
-      ),
-      alert(
-        { alertname: 'HighCpu', host: 'b', team: 'web' },
-        { annotations, resolved: true, endsAt: STARTED + 60_000, fingerprint: 'fedcba9876543210' },
-      ),
-    ];
+    const a = alert(
+      { alertname: 'HighCpu', host: 'a', team: 'web' },
+      { annotations, generatorUrl: 'http://g' },
+    );
+    const b = alert(
+      { alertname: 'HighCpu', host: 'b', team: 'web' },
+      { annotations, resolved: true, endsAt: STARTED + 60_000, fingerprint: 'fedcba9876543210' },
+    );
     expect(payload({ alerts: [a, b], reason: 'new alerts added' })).toEqual({
       receiver: 'team-web',
       status: 'firing',

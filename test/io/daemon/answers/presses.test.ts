@@ -128,7 +128,8 @@ describe('nothing changes', () => {
   });
 
   it('by a value from another cluster, a damaged value, or an expired value', async () => {
-    const [rig, other] = [await paged(), await paged(CONFIG, 'another key')];
+    const rig = await paged();
+    const other = await paged(CONFIG, 'another key');
     const own = rig.pressOf(0, 'Acknowledge');
     const { value } = own;
     const values = [other.pressOf(0, 'Acknowledge').value, value.slice(0, -2), `x${value}`, ''];

@@ -54,7 +54,8 @@ function floodAudit(site: Scenario): Scenario {
   return site;
 }
 
-const [ANA, BEN] = ['ana editor p1', 'ben responder link'];
+const ANA = 'ana editor p1';
+const BEN = 'ben responder link';
 
 describe.each<[string, Command, string]>([
   ['a revoked token', revoke('prom'), `${ANA}, ${BEN}`],
@@ -67,7 +68,8 @@ describe.each<[string, Command, string]>([
 ])('%s', (_, change, expected) => {
   test('stays so, whichever side has the change, and also if its audit has forgotten the change', async () => {
     for (const changed of [shared().append(change), floodAudit(shared().append(change))]) {
-      const [unchanged, { length }] = [shared().at('5:00'), changed.at('5:00').log];
+      const unchanged = shared().at('5:00');
+      const { length } = changed.at('5:00').log;
       await merge(unchanged, changed, { from: EPOCH });
       expect(changed.log).toHaveLength(length);
       await merge(changed, unchanged, { from: EPOCH });
@@ -89,7 +91,8 @@ describe.each<[string, Command, string]>([
 });
 
 test('a new cluster gets the accounts and tokens once, and no session', async () => {
-  const [old, present] = [shared().append(invite('ana', 'reset')), new Scenario().at('5:00')];
+  const old = shared().append(invite('ana', 'reset'));
+  const present = new Scenario().at('5:00');
   expect(await merge(old, present)).toMatchObject({
     accounts: { carried: 2 },
     tokens: { carried: 1 },

@@ -42,7 +42,8 @@ describe('silences', () => {
   test.each([7, REDUCERS_MAX])(
     'of two versions the later one wins, at version %i',
     async (version) => {
-      const [old, present] = [scenario(version), scenario(version)];
+      const old = scenario(version);
+      const present = scenario(version);
       for (const id of ['ended-here', 'ended-there', 'extended']) {
         for (const each of [old, present]) each.silence(id, ['a=b'], { until: '10:00' });
       }
@@ -258,7 +259,8 @@ describe('acknowledgements', () => {
   }
 
   test('one comes with its alert, and keeps its end', async () => {
-    const [old, present] = [acknowledged(), scenario().at('2:00')];
+    const old = acknowledged();
+    const present = scenario().at('2:00');
     expect(await merge(old, present)).toMatchObject({ acknowledgements: { carried: 1 } });
     expect(acks(present)).toEqual([{ ...acks(old)[0], at: present.now }]);
   });
@@ -278,7 +280,8 @@ describe('acknowledgements', () => {
     'one is left out after a later request to %s several alerts',
     async (kind) => {
       const history = () => scenarioOf().push(A).push(B).at('1:00');
-      const [old, present] = [ack(history(), B), history().at('2:00')];
+      const old = ack(history(), B);
+      const present = history().at('2:00');
       const request = { alerts: [A, B].map(fingerprintOf), author: 'ana', before: 2 ** 40 };
       present.append(kind === 'escalate' ? { kind, ...request } : { kind, ...request, to: 'ops' });
       expect(await merge(old, present)).toMatchObject({ acknowledgements: { stale: 1 } });
@@ -289,7 +292,8 @@ describe('acknowledgements', () => {
 test('overrides come in their order, unless they were cancelled or replaced here', async () => {
   const { now } = scenario();
   const override = (id: string, hour: number): Command => {
-    const [startsAt, endsAt] = [now + hour * 3_600_000, now + (hour + 1) * 3_600_000];
+    const startsAt = now + hour * 3_600_000;
+    const endsAt = now + (hour + 1) * 3_600_000;
     const content = { person: 'ann', author: 'ann', comment: '', forgetAt: endsAt + 1 };
     return { kind: 'override', schedule: 'ops', id, startsAt, endsAt, ...content };
   };
@@ -333,7 +337,8 @@ test('an override with several people is carried over whole', async () => {
 test('calendar links are carried over, and a link that either side has revoked stays revoked', async () => {
   const history = () =>
     scenario().append(calendarLink('revoked-here'), calendarLink('revoked-there'));
-  const [old, present] = [history().at('1:00'), history().at('1:00')];
+  const old = history().at('1:00');
+  const present = history().at('1:00');
   old.append(calendarLink('new', 'ben'), { kind: 'revokeCalendarLink', id: 'revoked-there' });
   present.append({ kind: 'revokeCalendarLink', id: 'revoked-here' });
   expect(await merge(old, present)).toMatchObject({
@@ -368,10 +373,8 @@ describe('alerts of intakes', () => {
     const old = site().append(trigger('zabbix', 'disk')).at('1:00');
     const alerts = [...entries(old.state.alerts)].map(([key]) => key);
     old.append({ kind: 'ack', alerts, author: 'ana', comment: '', durationMs: null, before: 99 });
-    const [without, later] = [
-      site().at('3:00'),
-      site().at('2:00').append(trigger('zabbix', 'disk')),
-    ];
+    const without = site().at('3:00');
+    const later = site().at('2:00').append(trigger('zabbix', 'disk'));
     for (const present of [without, later]) await merge(old, present);
     expect([...entries(without.state.acks)]).toMatchObject([[alerts[0], { author: 'ana' }]]);
     expect(later.state.acks.size).toBe(0);

@@ -43,10 +43,8 @@ test('an edit and a reload show at once', async () => {
 });
 
 test('with --sharding-config, the shared file does not differ from its applied part', async () => {
-  const [{ file }, { file: shardingFile }] = [
-    await onDisk(APPLIED + 'checks: [{name: C, series: a.*, above: 1}]'),
-    await onDisk('keep_checks: []'),
-  ];
+  const { file } = await onDisk(APPLIED + 'checks: [{name: C, series: a.*, above: 1}]');
+  const { file: shardingFile } = await onDisk('keep_checks: []');
   const options = { file, shardingFile, externalUrl: null, classicNames: false, environment: null };
   const { command } = await readConfigFile(options);
   const { state } = new Scenario({ config: null }).append({ kind: 'config', ...command });

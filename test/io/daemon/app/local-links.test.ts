@@ -35,7 +35,8 @@ const NTFY = "ntfy_configs: [{api_url: 'http://127.0.0.1:1', topic: t}]";
 
 /** Starts the check, and returns a function that applies a file and returns the warnings so far. */
 function watch(url: string): (sections: string) => readonly unknown[] {
-  const [warnings, timers] = [[] as unknown[], [] as (() => void)[]];
+  const warnings = [] as unknown[];
+  const timers = [] as (() => void)[];
   let state: State = INITIAL_STATE;
   warnOfLocalLinks(reach(url, '127.0.0.1:9093'), {
     node: { view: () => ({ state, index: 0, term: 0, at: 0 }) },

@@ -15,7 +15,8 @@ const answering = (answer: object) => ({
 /** Starts a restored node whose flags name itself and one other node. `world` can be changed later. */
 function restored(other: object, etcd: (() => Promise<unknown>) | null = null, hasWorked = false) {
   const clock = new HandClock(0);
-  const [world, stop] = [{ other, outcome: 'undecided' }, new AbortController()];
+  const world = { other, outcome: 'undecided' };
+  const stop = new AbortController();
   const network = {
     resolve: async () => null,
     survey: async (address: string) => (address === 'm:1' ? answering(SELF) : world.other),

@@ -22,10 +22,8 @@ const YEAR_MS = 365 * DAY_MS;
 
 async function machine(backupDisk?: string) {
   const folder = await scratch();
-  const [directory, dataDirectory] = [
-    path.join(backupDisk ?? folder, 'backups'),
-    path.join(folder, 'data'),
-  ];
+  const directory = path.join(backupDisk ?? folder, 'backups');
+  const dataDirectory = path.join(folder, 'data');
   await mkdir(path.join(dataDirectory, 'log'), { recursive: true });
   const numbers = async () =>
     (await readdir(directory).catch(() => []))

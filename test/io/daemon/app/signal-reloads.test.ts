@@ -6,7 +6,9 @@ import { SignalReloads } from '../../../../src/io/daemon/app/config/signal-reloa
 import { KeepingLogger, StandingClock } from '../../connectors/monitors/world.ts';
 
 function daemon() {
-  const [signals, clock, ending] = [new EventTarget(), new StandingClock(), new AbortController()];
+  const signals = new EventTarget();
+  const clock = new StandingClock();
+  const ending = new AbortController();
   const logger = new KeepingLogger();
   const reloads = new SignalReloads(signals, { clock, logger, signal: ending.signal });
   const node = { isReady: false, reloaded: [] as string[] };

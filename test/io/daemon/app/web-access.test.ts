@@ -82,7 +82,8 @@ it('a change while the previous one is being applied is applied too', async () =
 it('oidc needs its secret, and removing it from a running node does not open the port', async () => {
   const folder = await mkdtemp(path.join(tmpdir(), 'tocsin-'));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
-  const [file, secret] = [path.join(folder, 'web.yml'), path.join(folder, 'secret')];
+  const file = path.join(folder, 'web.yml');
+  const secret = path.join(folder, 'secret');
   const open = () => WebAccess.open(file, { clock: new HandClock(0), logger: SILENT });
   await writeFile(
     file,

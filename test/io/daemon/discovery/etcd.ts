@@ -52,7 +52,8 @@ export class Etcd {
   /** An address at which nothing listens yet. */
   static async unstarted(tls?: EtcdFiles): Promise<Etcd> {
     const folder = await mkdtemp(path.join(tmpdir(), 'tocsin-etcd-'));
-    const [port, peerPort] = [await freePort(), await freePort()];
+    const port = await freePort();
+    const peerPort = await freePort();
     const url = `${tls === undefined ? 'http' : 'https'}://localhost:${port}`;
     const peerUrl = `http://127.0.0.1:${peerPort}`;
     const listen = url.replace('localhost', '127.0.0.1');
@@ -151,7 +152,8 @@ export interface Seeker {
 export const PATIENT = { leaseSeconds: 600, answerLimits: { firstMs: 60_000, slowMs: 60_000 } };
 
 /** The pause between two renewals of that lease, and the time that a new node gives members to restore the identity. */
-export const [RENEWAL_MS, RESTORE_MS] = [200_000, 300_000];
+export const RENEWAL_MS = 200_000,
+  RESTORE_MS = 300_000;
 
 /** Makes both pauses short all the same. */
 export const briskClock: Clock = {

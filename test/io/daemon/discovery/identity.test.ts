@@ -25,7 +25,8 @@ import {
 } from './etcd.ts';
 
 const KEY = '/tocsin/tocsin/identity';
-const [ann, bob] = [node(1).nodeId, node(2).nodeId];
+const ann = node(1).nodeId;
+const bob = node(2).nodeId;
 
 describe.skipIf(!hasEtcd)('creating a cluster', () => {
   it('of many nodes that start at the same time exactly one creates it, and all have the same id', async () => {
@@ -109,7 +110,8 @@ describe.skipIf(!hasEtcd)('creating a cluster', () => {
   it('an unreadable identity is not replaced, and the trouble names its key', async () => {
     const etcd = await Etcd.start();
     await etcd.client.put(KEY).value('{"clusterId": 7');
-    const [fresh, member] = [await seeker(etcd.url), await seeker(etcd.url)];
+    const fresh = await seeker(etcd.url);
+    const member = await seeker(etcd.url);
     expect(await fresh.discovery.claim(ann, 'first', patience())).toBeNull();
     await announceOnce(member, memberOf('c'));
     for (const { discovery } of [fresh, member]) {
@@ -126,7 +128,8 @@ describe.skipIf(!hasEtcd)('creating a cluster', () => {
 
   it('a new node reports a cluster without members, and creates a cluster once the key is deleted', async () => {
     const etcd = await Etcd.start();
-    const [lost, fresh] = [await seeker(etcd.url), await seeker(etcd.url)];
+    const lost = await seeker(etcd.url);
+    const fresh = await seeker(etcd.url);
     await announceOnce(lost, memberOf('c'));
     await fresh.discovery.claim(bob, 'new', patience());
     expect(fresh.troubled()).toBe('');
@@ -222,7 +225,8 @@ describe.skipIf(!hasEtcd)('an etcd that has lost the identity', () => {
 
   it('does not get it from a member without a leader, but a new node creates no cluster beside that member', async () => {
     const etcd = await Etcd.start();
-    const [member, { discovery }] = [await seeker(etcd.url), await seeker(etcd.url)];
+    const member = await seeker(etcd.url);
+    const { discovery } = await seeker(etcd.url);
     await announceOnce(member, memberOf('c', { hasLeader: false }));
     expect(await discovery.claim(bob, 'new', patience())).toBeNull();
     expect(await etcd.client.get(KEY)).toBeNull();
@@ -272,7 +276,8 @@ describe.skipIf(!hasEtcd)('an identity that differs from the cluster of a member
     ['another cluster stays', 'd', true, 'd', `del ${KEY}`],
   ])('%s', async (_, before, hasLeader, after, remedy) => {
     const etcd = await Etcd.start();
-    const [other, member] = [await seeker(etcd.url), await seeker(etcd.url)];
+    const other = await seeker(etcd.url);
+    const member = await seeker(etcd.url);
     await other.discovery.claim(bob, before, patience());
     await announceOnce(member, memberOf('c~1', { hasLeader }));
     expect(await etcd.client.get(KEY).json()).toMatchObject({ clusterId: after });

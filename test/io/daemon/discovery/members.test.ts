@@ -34,7 +34,8 @@ function sees(seen: Seeker, ...names: readonly string[]): Promise<void> {
 describe.skipIf(!hasEtcd)('announcing', () => {
   it('nodes find one another, with their addresses', async () => {
     const etcd = await Etcd.start();
-    const [first, second] = [await seeker(etcd.url), await seeker(etcd.url)];
+    const first = await seeker(etcd.url);
+    const second = await seeker(etcd.url);
     second.discovery.announce(node(2), memberOf('c'));
     first.discovery.announce(node(1), memberOf('c'));
     await sees(first, 'n1', 'n2');
@@ -254,7 +255,8 @@ describe.skipIf(!hasEtcd)('an etcd that stops and restarts', () => {
   });
 
   it('has one member that is down: the others answer', async () => {
-    const [dead, living] = [await Etcd.unstarted(), await Etcd.start()];
+    const dead = await Etcd.unstarted();
+    const living = await Etcd.start();
     const seen = await seeker(`${dead.url},${living.url}`);
     for (let round = 0; round < 10; round++) expect(await seen.discovery.addresses()).toEqual([]);
     seen.discovery.announce(node(1), memberOf('c'));
@@ -266,7 +268,8 @@ describe.skipIf(!hasEtcd)('an etcd that stops and restarts', () => {
 describe.skipIf(!hasEtcd)('watching', () => {
   it('reports the present members at first, and then each change, also across a restart of etcd', async () => {
     const etcd = await Etcd.start();
-    const [watcher, other] = [await seeker(etcd.url), await seeker(etcd.url)];
+    const watcher = await seeker(etcd.url);
+    const other = await seeker(etcd.url);
     const heard: string[] = [];
     const end = watcher.discovery.watch((announced) => heard.push(namesOf(announced)));
     await until(() => heard.length === 1);
@@ -286,7 +289,8 @@ describe.skipIf(!hasEtcd)('watching', () => {
 
   it('reports nothing after it has ended', async () => {
     const etcd = await Etcd.start();
-    const [watcher, other] = [await seeker(etcd.url), await seeker(etcd.url)];
+    const watcher = await seeker(etcd.url);
+    const other = await seeker(etcd.url);
     const heard: string[] = [];
     const ended: string[] = [];
     watcher.discovery.watch((announced) => ended.push(namesOf(announced)))();

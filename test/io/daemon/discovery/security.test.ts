@@ -237,10 +237,8 @@ describe.skipIf(!hasEtcd)('an etcd behind TLS', () => {
     async () => {
       const files = await certificateFiles();
       const folder = path.dirname(files.key);
-      const [old, renewed] = [
-        await webCertificate(folder, 'old'),
-        await webCertificate(folder, 'new'),
-      ];
+      const old = await webCertificate(folder, 'old');
+      const renewed = await webCertificate(folder, 'new');
       const own = { ca: path.join(folder, 'ca.pem'), cert: old.certFile, key: old.keyFile };
       await copyFile(old.certFile, own.ca);
       vi.stubEnv('ETCD_CLIENT_CERT_AUTH', 'true');

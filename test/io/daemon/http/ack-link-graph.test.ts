@@ -7,7 +7,8 @@ import { entries } from '../../../../src/projections/fold/state/store/table.ts';
 import { configOf } from '../../replay/incident.ts';
 import { NOON, openHarness } from './harness.ts';
 
-const [MINUTE, HOUR] = [60_000, 3_600_000];
+const MINUTE = 60_000;
+const HOUR = 3_600_000;
 const FILE = `
 global: {resolve_timeout: 100h}
 route: {receiver: team, escalation: ops, group_by: [alertname], group_wait: 0s}

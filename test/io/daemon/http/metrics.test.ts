@@ -71,7 +71,8 @@ describe('GET /metrics', () => {
     ]) {
       expect(text).toContain(`\n${line}\n`);
     }
-    const [syncMs, descriptorsFree] = [null, null];
+    const syncMs = null;
+    const descriptorsFree = null;
     harness.node.fitness = { ...harness.node.fitness, syncMs, descriptorsFree };
     expect(await scrape(harness)).not.toMatch(/tocsin_member_(sync_seconds|free_descriptors)\{/);
   });

@@ -37,7 +37,9 @@ export class Carbon {
   /** Starts the server, and stops it after the test. With `graphiteUrl`, it registers tagged series at that graphite-web. */
   static async start({ graphiteUrl = '', retention = '10s:1h' } = {}): Promise<Carbon> {
     const folder = await mkdtemp(path.join(tmpdir(), 'tocsin-carbon-'));
-    const [line, pickle, query] = [await freePort(), await freePort(), await freePort()];
+    const line = await freePort();
+    const pickle = await freePort();
+    const query = await freePort();
     const settings = {
       STORAGE_DIR: folder,
       LOCAL_DATA_DIR: path.join(folder, 'whisper'),

@@ -72,7 +72,8 @@ describe('who is refused', () => {
   });
 
   it('the clone of a data directory that both run: the log of each side says so', async () => {
-    const [one, two] = [await member('one'), await member('two')];
+    const one = await member('one');
+    const two = await member('two');
     await connectAll(one, two);
     const clone = await member('two');
     clone.transport.setPeers([one]);
@@ -115,7 +116,8 @@ describe('who is refused', () => {
   });
 
   it('a node that is removed while it is connected', async () => {
-    const [one, two] = [await member('one'), await member('two')];
+    const one = await member('one');
+    const two = await member('two');
     await connectAll(one, two);
     one.receiver.removed.set('node-2', 'node-2 was removed at index 12');
     one.transport.setPeers([]);
@@ -147,7 +149,8 @@ describe('who is refused', () => {
 
 describe('who is accepted', () => {
   it('processes that support different frames, each of which knows what the other supports', async () => {
-    const [one, two] = [await member('one', { framesLevel: 2 }), await member('two')];
+    const one = await member('one', { framesLevel: 2 });
+    const two = await member('two');
     await connectAll(one, two);
     await until(() => one.transport.framesLevel('node-2') !== null);
     await until(() => two.transport.framesLevel('node-1') !== null);

@@ -44,10 +44,8 @@ it.each([
 ])(
   'one common password is enough, and both nodes keep the older secret, which %s has',
   async (_, hostAt, diallerAt) => {
-    const [host, dialler] = [
-      prover(['a', 'b', 'c', 'd'], hostAt),
-      prover(['e', 'f', 'd', 'g'], diallerAt),
-    ];
+    const host = prover(['a', 'b', 'c', 'd'], hostAt);
+    const dialler = prover(['e', 'f', 'd', 'g'], diallerAt);
     // The longest label and the most passwords give the longest message.
     dialler.label = '語'.repeat(255);
     const older = (hostAt < diallerAt ? host : dialler).secret.value;
@@ -65,7 +63,8 @@ it.each([
 );
 
 it('a node with another password can neither join, survey, vote nor send a frame', async () => {
-  const [host, stranger] = [prover(['right'], 2), prover(['wrong'], 1, false)];
+  const host = prover(['right'], 2);
+  const stranger = prover(['wrong'], 1, false);
   const secrets = [host.secret, stranger.secret];
   const one = await member('one', { prover: host });
   const two = await member('two', { prover: stranger });
@@ -117,7 +116,8 @@ it.each([
 });
 
 it('a connection without a secret is closed once the peer secret is required', async () => {
-  const [host, clock] = [prover(['right'], 1, false), new HandClock(0)];
+  const host = prover(['right'], 1, false);
+  const clock = new HandClock(0);
   const one = await member('one', { prover: host, clock });
   const { answer, closed } = await greet(one.port, helloOf());
   expect(answer.kind).toBe('welcome');
@@ -130,7 +130,8 @@ it('a connection without a secret is closed once the peer secret is required', a
 });
 
 it('with --peer-insecure, a node with another password joins without the peer secret', async () => {
-  const [host, other] = [prover(['right'], 1), prover(['wrong'], 2, false)];
+  const host = prover(['right'], 1);
+  const other = prover(['wrong'], 2, false);
   const one = await member('one', { prover: host, acceptsPlain: true });
   const two = await member('two', { prover: other });
 
@@ -142,11 +143,10 @@ it('the messages of a proof are valid only once, and only in their own direction
   const [host, dialler] = [1, 2].map(
     (madeAt) => new ConfigProof(prover(['right'], madeAt), patientClock),
   );
-  const [first, second] = [await host.offer(HELLO), await host.offer(HELLO)];
-  const [asked, askedAgain] = [
-    await dialler.request(HELLO, first!.offer),
-    await dialler.request(HELLO, first!.offer),
-  ];
+  const first = await host.offer(HELLO);
+  const second = await host.offer(HELLO);
+  const asked = await dialler.request(HELLO, first!.offer);
+  const askedAgain = await dialler.request(HELLO, first!.offer);
   const result = first!.check(asked.request);
   if (!result.ok) throw new Error('the proof has failed');
 

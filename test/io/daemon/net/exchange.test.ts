@@ -19,7 +19,8 @@ afterEach(endWorld);
 
 describe('members of a cluster', () => {
   it('two: frames are sent in both directions, on both channels, in order', async () => {
-    const [one, two] = [await member('one'), await member('two')];
+    const one = await member('one');
+    const two = await member('two');
     await connectAll(one, two);
     one.send('node-2', 'a');
     one.send('node-2', 'b');
@@ -46,7 +47,8 @@ describe('members of a cluster', () => {
   });
 
   it('a frame of 16 MiB arrives complete, and heartbeats overtake it', async () => {
-    const [one, two] = [await member('one'), await member('two')];
+    const one = await member('one');
+    const two = await member('two');
     await connectAll(one, two);
     const sizeBytes = 16 * 1024 * 1024;
     one.transport.send('node-2', new Uint8Array(sizeBytes).fill(7), 'bulk');
@@ -57,14 +59,16 @@ describe('members of a cluster', () => {
   });
 
   it('a frame that is sent before the connection exists waits for it', async () => {
-    const [one, two] = [await member('one'), await member('two')];
+    const one = await member('one');
+    const two = await member('two');
     one.transport.setPeers([two]);
     one.send('node-2', 'early');
     await until(() => two.receiver.frames.length === 1);
   });
 
   it('a frame without a known receiver, an empty one, and one that is too large are dropped and counted', async () => {
-    const [one, two] = [await member('one', { frameBytesMax: 100 }), await member('two')];
+    const one = await member('one', { frameBytesMax: 100 });
+    const two = await member('two');
     await connectAll(one, two);
     one.send('node-9', 'hello?');
     one.transport.send('node-2', new Uint8Array(101), 'bulk');
@@ -85,7 +89,8 @@ describe('members of a cluster', () => {
   });
 
   it('counts the bytes of each channel', async () => {
-    const [one, two] = [await member('one'), await member('two')];
+    const one = await member('one');
+    const two = await member('two');
     await connectAll(one, two);
     one.send('node-2', 'twelve bytes', 'bulk');
     await until(() => two.receiver.frames.length === 1);
@@ -102,7 +107,8 @@ describe('members of a cluster', () => {
 
 describe('a member that disconnects', () => {
   it('is reported to the node, and dialled until it is reachable again', async () => {
-    const [one, two] = [await member('one'), await member('two')];
+    const one = await member('one');
+    const two = await member('two');
     await connectAll(one, two);
     await two.transport.close();
     await until(() => one.receiver.unreachable.length > 0);
@@ -171,7 +177,8 @@ describe('a member that disconnects', () => {
   });
 
   it('is no longer dialled when it is not in the list any more', async () => {
-    const [one, two] = [await member('one'), await member('two')];
+    const one = await member('one');
+    const two = await member('two');
     await connectAll(one, two);
     two.receiver.unreachable.length = 0;
     two.transport.setPeers([]);
@@ -184,7 +191,8 @@ describe('a member that disconnects', () => {
 
 describe('addresses of members', () => {
   it('a member that moved is followed when the list says so', async () => {
-    const [one, two] = [await member('one'), await member('two')];
+    const one = await member('one');
+    const two = await member('two');
     await connectAll(one, two);
     await two.transport.close();
     const moved = await member('two', { incarnation: 2 });
@@ -206,7 +214,8 @@ describe('addresses of members', () => {
   });
 
   it('a member that moved is found once it has dialled, although the list is old', async () => {
-    const [one, two] = [await member('one'), await member('two')];
+    const one = await member('one');
+    const two = await member('two');
     await connectAll(one, two);
     await two.transport.close();
     const moved = await member('two', { incarnation: 2 });
@@ -215,7 +224,8 @@ describe('addresses of members', () => {
   });
 
   it('a joining node that was dialled answers, although it has no list of members yet', async () => {
-    const [one, two] = [await member('one'), await member('two')];
+    const one = await member('one');
+    const two = await member('two');
     one.transport.setPeers([two]);
     one.send('node-2', 'append');
     await until(() => two.receiver.frames.length === 1);
@@ -268,7 +278,8 @@ describe('closing a transport', () => {
   });
 
   it('prevents new connections', async () => {
-    const [one, two] = [await member('one'), await member('two')];
+    const one = await member('one');
+    const two = await member('two');
     await one.transport.close();
     one.transport.setPeers([two]);
     one.send('node-2', 'nothing');

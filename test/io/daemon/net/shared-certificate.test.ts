@@ -29,7 +29,8 @@ describe.skipIf(!hasOpenssl)('a shared certificate', () => {
   }
 
   async function expectConnected(first: TlsOptions, second: TlsOptions): Promise<void> {
-    const [one, two] = [await member('one', { tls: first }), await member('two', { tls: second })];
+    const one = await member('one', { tls: first });
+    const two = await member('two', { tls: second });
     await connectAll(one, two);
     expect([one.isConnected('node-2'), two.isConnected('node-1')]).toEqual([true, true]);
   }

@@ -125,7 +125,8 @@ describe('a peer that does not answer', () => {
     // The kernel may take some more bytes at any time, and the ten seconds then begin again.
     let secondsStill = 0;
     for (let i = 0; one.receiver.unreachable.length === 0; i++) {
-      const [heardBefore, sentBefore] = [heard.length, bulk()?.bytesSent];
+      const heardBefore = heard.length;
+      const sentBefore = bulk()?.bytesSent;
       await seconds(clock, 1);
       // A heartbeat comes every two seconds.
       if (i % 2 === 0) await until(() => heard.length > heardBefore);

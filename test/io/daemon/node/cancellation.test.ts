@@ -32,7 +32,8 @@ test('a canceller does what an AbortController does', async () => {
   );
   await fc.assert(
     fc.property(fc.array(step), (steps) => {
-      const [ours, theirs] = [new Canceller(), new AbortController()];
+      const ours = new Canceller();
+      const theirs = new AbortController();
       expect(played(steps, ours, (reason) => ours.abort(reason))).toEqual(
         played(steps, theirs.signal, (reason) => theirs.abort(reason)),
       );
@@ -42,7 +43,8 @@ test('a canceller does what an AbortController does', async () => {
 
 test('an attempt ends with its sender, for the same reason, unless it has ended before', () => {
   const sender = new Canceller();
-  const [running, ended] = [new Canceller(sender), new Canceller(sender)];
+  const running = new Canceller(sender);
+  const ended = new Canceller(sender);
   ended.release();
   sender.abort('stopping');
   const late = new Canceller(sender);

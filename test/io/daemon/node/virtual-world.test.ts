@@ -10,13 +10,15 @@ import { START, World } from './world.ts';
 
 describe('a seed', () => {
   test('gives the same log, the same notifications and the same root hash every time', async () => {
-    const [first, second] = [await runOf(7), await runOf(7)];
+    const first = await runOf(7);
+    const second = await runOf(7);
     expect(first.log.length).toBeGreaterThan(150);
     expect(second).toEqual(first);
   });
 
   test('that differs gives another run', async () => {
-    const [first, second] = [await runOf(7), await runOf(8)];
+    const first = await runOf(7);
+    const second = await runOf(8);
     expect(second.log).not.toEqual(first.log);
     expect(second.root).not.toBe(first.root);
   });
@@ -124,7 +126,8 @@ describe('a virtual clock', () => {
 
 describe('the seeded generator', () => {
   test('repeats itself, stays in its range, and makes proper UUIDs', () => {
-    const [a, b] = [new SeededRandom(42), new SeededRandom(42)];
+    const a = new SeededRandom(42);
+    const b = new SeededRandom(42);
     for (let i = 0; i < 1_000; i++) {
       const number = a.next();
       expect(number).toBe(b.next());

@@ -198,7 +198,8 @@ it('names the alert that has inhibited a member', async () => {
 
 it('tells two inhibitions apart, so that the time between them does not look muted', async () => {
   const rule = `inhibit_rules: [{source_matchers: ['alertname="Outage"'], target_matchers: ['alertname="Down"']}]`;
-  const [outage, scenario] = [{ alertname: 'Outage' }, scenarioWith(COMPANY + rule)];
+  const outage = { alertname: 'Outage' };
+  const scenario = scenarioWith(COMPANY + rule);
   end(scenario.at('0:10').push(outage).at('1:00').push(down('h1')).at('8:00'), outage);
 
   const { timeline } = await documentOf(scenario.at('30:00').push(outage).wait('10m'));

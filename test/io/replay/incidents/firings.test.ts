@@ -23,7 +23,8 @@ const between = (from: number, to: number): Range => ({
 });
 
 async function readFrom(recording: Recording, range: Range) {
-  const [firings, pages]: [Firing[], SentPage[]] = [[], []];
+  const firings: Firing[] = [];
+  const pages: SentPage[] = [];
   const { unknown } = await readFirings(recording, {
     range,
     alertFilter: null,
@@ -170,10 +171,8 @@ it('counts a held alert apart, unless a silence mutes it', async () => {
 });
 
 it('has the notes, and begins no firing with a reassignment', async () => {
-  const [ticket, warning] = [
-    { ...down('h1'), team: 'desk' },
-    { alertname: 'Full', severity: 'warning' },
-  ];
+  const ticket = { ...down('h1'), team: 'desk' };
+  const warning = { alertname: 'Full', severity: 'warning' };
   const scenario = company().push(ticket).at('1:00').push(warning).at('2:00');
   const about = { alerts: [ticket, warning].map(fingerprintOf), author: 'cy', before: 2 ** 40 };
   scenario.append(

@@ -46,7 +46,8 @@ escalations:
   - {name: later, urgency: low, steps: [{notify: [ana], wait: 12h}]}
 checks: [{name: Hot, series: 'cpu.*', above: 90}]
 `;
-const [MINUTE, HOUR] = [60_000, 3_600_000];
+const MINUTE = 60_000;
+const HOUR = 3_600_000;
 const onProgress = () => undefined;
 const company = () => scenarioWith(FILE);
 const between = (from: number, to: number): Range => ({
@@ -106,10 +107,8 @@ it('takes a new alert while an alert fires and one has begun within the last hou
 });
 
 it('takes an alert back within 30 minutes, which keeps the incident open to no other alert', async () => {
-  const [a, b] = [
-    { alertname: 'Disk', host: 'a' },
-    { alertname: 'Disk', host: 'b' },
-  ];
+  const a = { alertname: 'Disk', host: 'a' };
+  const b = { alertname: 'Disk', host: 'b' };
   const scenario = company();
   for (let i = 0; i < 3; i++) end(scenario.push(a).wait('5m'), a).wait('29m');
   scenario.push(a).wait('1m').push(b).wait('1m');

@@ -30,7 +30,8 @@ import {
   writeJournal,
 } from '../journal/journals.ts';
 
-const [NOTES, WITHDRAW] = ['/tocsin/v1/alerts/notes', '/tocsin/v1/alerts/notes/withdraw'];
+const NOTES = '/tocsin/v1/alerts/notes';
+const WITHDRAW = '/tocsin/v1/alerts/notes/withdraw';
 const DAY = 1_440 * MINUTE;
 const A = { alertname: 'A' };
 const CAUSE = { alerts: [fingerprintOf(A)], author: 'ana', text: 'the backup' };
@@ -105,7 +106,8 @@ async function notesFound(
 }
 
 async function journalOf(harness: ApiHarness, isLeftOpen = false): Promise<Recording> {
-  const [folder, log] = [await temporaryFolder(), logOf(harness.node)];
+  const folder = await temporaryFolder();
+  const log = logOf(harness.node);
   await writeJournal(folder, log, { isLeftOpen });
   return recordingOf(log, [folder]);
 }
@@ -385,10 +387,8 @@ it('gives no titles to a client without the scope read', async () => {
   expect(Object.keys(answer.json())).toEqual(['noted', 'incidents']);
 });
 
-const [WEB1, WEB3] = [
-  { ...A, host: 'web1' },
-  { ...A, host: 'web3' },
-];
+const WEB1 = { ...A, host: 'web1' };
+const WEB3 = { ...A, host: 'web3' };
 const BY_ID = { ...CAUSE, alerts: undefined, incident: incidentAddress(NOON, fingerprintOf(WEB3)) };
 
 it("gives a note to the first firing of an incident that has ended, by any member's address", async () => {

@@ -32,7 +32,8 @@ async function site(source: 'journal' | 'log') {
   scenario.until(logTimeAt('2026-01-06T14:01:00Z')).push(down('a'));
   acknowledge(scenario.until(logTimeAt('2026-01-06T14:06:00Z')), down('a'), 'ana');
   scenario.until(logTimeAt('2026-01-07T06:00:00Z')).append({ kind: 'clock' });
-  const [directory, last] = [await temporaryFolder(), scenario.log.length];
+  const directory = await temporaryFolder();
+  const last = scenario.log.length;
   scenario.append({ kind: 'clock' });
   const sketch = { batches: scenario.log, snapshotsAt: [last], segmentBytesMax: 100 };
   const log = await record(directory, sketch);
@@ -166,7 +167,8 @@ describe('the believed clock', () => {
   it.for([0, AT - 5 * DAY_MS])(
     'keeps the times since a start after the time %d, if a later start with a slow clock is undone',
     (previousAt) => {
-      const [pagedAt, slowAt] = [AT + HOUR_MS, AT + 2 * HOUR_MS];
+      const pagedAt = AT + HOUR_MS;
+      const slowAt = AT + 2 * HOUR_MS;
       const clock = clockOf(
         { at: AT, previousAt },
         { at: slowAt, previousAt: slowAt - 1 },

@@ -49,7 +49,8 @@ export async function writeJournal(
   }: Writing = {},
 ): Promise<void> {
   const fold = new Fold();
-  let [writer, leader] = [null as JournalWriter | null, null as string | null];
+  let writer = null as JournalWriter | null;
+  let leader = null as string | null;
   for (const [index, data] of log.slice(0, to).entries()) {
     const start = { index, at: fold.tally.lastAt, state: fold.state!, leader };
     const options = { dataDirectory, clusterId, dayBytesMax, chainAt: () => undefined };

@@ -33,7 +33,8 @@ it.each([
   ['the range and a file begin after the alert has left', AFTER_DROP, [DROPPED]],
   ['two files begin after the alert has left', ALL, [DROPPED, DROPPED + 1]],
 ])('the journal has the outcome if %s', async (_, range, restarts: number[]) => {
-  const [directory, { log }] = [await temporaryFolder(), SCENARIO];
+  const directory = await temporaryFolder();
+  const { log } = SCENARIO;
   for (const [i, to] of [...restarts, log.length].entries())
     await writeJournal(directory, log, { from: (restarts[i - 1] ?? 0) + 1, to });
 

@@ -22,7 +22,8 @@ function logWith(secondEndMs: number): readonly Uint8Array[] {
 }
 
 it('a file may open with an alert whose last push is not recorded yet', async () => {
-  const [directory, log] = [await temporaryFolder(), logWith(700_000)];
+  const directory = await temporaryFolder();
+  const log = logWith(700_000);
   await writeJournal(directory, log);
   expect(await verifyJournal(recordingOf(log, [directory]), true)).toMatchObject({
     files: 2,
@@ -31,7 +32,8 @@ it('a file may open with an alert whose last push is not recorded yet', async ()
 });
 
 it('an alert that differs from the log when a file opens is still found', async () => {
-  const [directory, log] = [await temporaryFolder(), logWith(700_000)];
+  const directory = await temporaryFolder();
+  const log = logWith(700_000);
   await writeJournal(directory, logWith(800_000), { from: log.length });
   expect(await verifyJournal(recordingOf(log, [directory]), true)).toMatchObject({
     differences: [expect.stringContaining('of alerts')],

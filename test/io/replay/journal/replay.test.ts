@@ -42,7 +42,8 @@ async function site({ log: batches }: Scenario = SCENARIO) {
 
 /** Runs a replay whose stdout is a terminal. */
 async function atTerminal(...args: readonly string[]) {
-  const [stdout, stderr] = [new Captured({ isTTY: true }), new Captured()];
+  const stdout = new Captured({ isTTY: true });
+  const stderr = new Captured();
   let code = -1;
   const io = { stdout, stderr, finish: (exit: number) => void (code = exit) };
   await replayCommand(io).parseAsync([...args, '--no-color'], { from: 'user' });

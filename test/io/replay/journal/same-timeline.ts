@@ -33,7 +33,9 @@ export async function timelineOf(directory: string, ...flags: readonly string[])
  * only in a snapshot or at the start of a journal file. From there on, the timeline also has reloads and changes of leader.
  */
 function alertsWithoutFiring(log: readonly Uint8Array[]): ReadonlyMap<string, Labels> {
-  const [fold, fired, found] = [new Fold(), new Set<string>(), new Map<string, Labels>()];
+  const fold = new Fold();
+  const fired = new Set<string>();
+  const found = new Map<string, Labels>();
   for (const [i, data] of log.entries()) {
     const { after, before, transitions } = fold.entry({ index: i + 1, term: 1, type: 1, data })!;
     for (const each of transitions) if (each.kind === 'firing') fired.add(each.fingerprint);

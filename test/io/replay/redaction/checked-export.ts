@@ -30,7 +30,8 @@ export async function checkExport(
   { log }: Pick<Scenario, 'log'>,
   { from, keepsLabels = false, keepsNames = false, snapshotsAt = [] }: ExportSketch,
 ): Promise<string> {
-  const [node, out] = [await temporaryFolder(), path.join(await temporaryFolder(), 'export')];
+  const node = await temporaryFolder();
+  const out = path.join(await temporaryFolder(), 'export');
   await record(node, { batches: log, snapshotsAt });
   const keep = keepsLabels ? ['--keep', 'alertname,severity'] : [];
   const how = keepsNames ? ['--no-secrets'] : ['--redact', ...keep];
@@ -38,7 +39,8 @@ export async function checkExport(
   const { code, talk } = await ask(exportCommand, node, ...flags);
   expect(code === 0 ? 'exported' : `from ${from}: ${talk}`).toBe('exported');
 
-  const [original, redacted] = [await replayOf(node, from), await replayOf(out, from)];
+  const original = await replayOf(node, from);
+  const redacted = await replayOf(out, from);
   expect(original.entries).toHaveLength(log.length - from + 1);
   for (const [i, entry] of original.entries.entries()) expect(redacted.entries[i]).toEqual(entry);
   expect(redacted.stories).toEqual(original.stories);

@@ -127,7 +127,8 @@ function absence(company: Company): void {
 }
 
 function intakeEvent(company: Company): void {
-  const [intake, id] = [company.name('intakes'), company.one('privat-1', 'privat/2')];
+  const intake = company.name('intakes');
+  const id = company.one('privat-1', 'privat/2');
   const labels = {
     alertname: company.one(intake, intake, 'PrivatDown'),
     intake,
@@ -209,7 +210,8 @@ function rename(company: Company): void {
 
 function leave(company: Company): void {
   const { state } = company.scenario;
-  const [leaver, successor] = [company.name('people'), company.name('people')];
+  const leaver = company.name('people');
+  const successor = company.name('people');
   if (leaver === successor || state.reducers.version < 11) return;
   const plan = runToCompletion(planSuccession(state, leaver, successor, 0));
   if (!('declined' in plan)) company.change(plan.changes);

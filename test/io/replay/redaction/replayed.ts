@@ -35,7 +35,8 @@ export async function replayOf(directory: string, from: number): Promise<Replaye
     if (typeof state === 'string') throw new Error(state);
     fold.resumeFrom(snapshot.index, state);
   }
-  const [entries, texts] = [[] as object[], [JSON.stringify(fold.state)]];
+  const entries = [] as object[];
+  const texts = [JSON.stringify(fold.state)];
   const stories = new Map<string, string[]>();
   for await (const item of recording.read({ from: fold.nextIndex })) {
     const folded = item.kind === 'entry' ? fold.entry(item.entry) : null;

@@ -108,7 +108,8 @@ it('measures a team that gets a part of a storm from the reassignment to its own
     '$& team: blue,',
   );
   const teams = 'teams: [{name: red, people: [ana]}, {name: blue, people: [ben]}]';
-  const [hosts, scenario] = [['h1', 'h2', 'h3'].map(down), scenarioWith(owned + teams)];
+  const hosts = ['h1', 'h2', 'h3'].map(down);
+  const scenario = scenarioWith(owned + teams);
   for (const labels of hosts) scenario.push(labels);
   acknowledgeAll(scenario.wait('1m'), hosts).wait('4m');
   const passed = hosts.slice(1);
@@ -153,7 +154,8 @@ it('counts nothing as healed for a team if another team had answered', async () 
 });
 
 it('lists a comment once if a client has acknowledged a storm in several requests', async () => {
-  const [hosts, scenario] = [['h1', 'h2', 'h3'].map(down), company()];
+  const hosts = ['h1', 'h2', 'h3'].map(down);
+  const scenario = company();
   for (const labels of hosts) scenario.push(labels);
   for (const labels of hosts) acknowledge(scenario.wait('1s'), labels, 'ana', 'Rack 7');
 

@@ -167,7 +167,8 @@ export class Company {
     const minute = (count: number): number => at + count * MINUTE_MS;
     const alertname = `Alert${this.#between(0, 1 + this.#between(0, 13))}`;
     const labels = { alertname, team, host: `h${at}` };
-    const [first, second] = [this.#onCall(`${team}-first`, at), this.#onCall(`${team}-second`, at)];
+    const first = this.#onCall(`${team}-first`, at);
+    const second = this.#onCall(`${team}-second`, at);
     const interrupt = (
       person: string,
       when: number,
@@ -175,7 +176,8 @@ export class Company {
       isConfirmed = true,
     ) => {
       const local = onClocks(when, ZONES[team]);
-      const [weekday, hour] = [(local.getUTCDay() + 6) % 7, local.getUTCHours()];
+      const weekday = (local.getUTCDay() + 6) % 7;
+      const hour = local.getUTCHours();
       ledger.interruptions.push({
         team,
         person: latestName(person),

@@ -68,7 +68,8 @@ export class StormyDays {
 
   /** An alert fires for a minute, again and again. Nobody answers, and no firing lasts until the second step. */
   flap(alertname: string, at: number): void {
-    const [labels, firingCount] = [{ alertname, host: 'edge' }, this.#between(2, 6)];
+    const labels = { alertname, host: 'edge' };
+    const firingCount = this.#between(2, 6);
     for (let i = 0; i < firingCount; i++) {
       if (i > 0) this.scenario.wait(`${this.#between(2, 29)}m`);
       end(this.scenario.push(labels).wait('1m'), labels);
@@ -89,7 +90,8 @@ export class StormyDays {
 
   /** The sender dies, and its alert expires. */
   expiry(alertname: string, at: number): void {
-    const [labels, endedAt] = [{ alertname, host: 'lost' }, at + 25 * MINUTE_MS];
+    const labels = { alertname, host: 'lost' };
+    const endedAt = at + 25 * MINUTE_MS;
     this.scenario.push(labels, { until: this.scenario.clock(endedAt) });
     const answer = this.#answer(at, [labels]);
     this.#note({ alertname, startedAt: at, endedAt, ending: 'expired', ...answer });

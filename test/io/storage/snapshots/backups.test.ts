@@ -30,10 +30,8 @@ async function backupOf({ log, now, state }: Scenario): Promise<string> {
 it.each([1, 2])(
   'a backup of format %i shows the state that a restore gives, without a temporary file',
   async (format) => {
-    const [restored, temporary] = [
-      path.join(await temporaryFolder(), 'data'),
-      await temporaryFolder(),
-    ];
+    const restored = path.join(await temporaryFolder(), 'data');
+    const temporary = await temporaryFolder();
     await inProcess('restore', pinned(format), restored);
     const stateIn = async (source: string) => {
       const { snapshot, state } = JSON.parse(

@@ -266,7 +266,8 @@ it('diff has one sentence for many alerts with the same name and change', async 
 });
 
 it("diff counts the hash of a member's configuration as bookkeeping", () => {
-  const [before, after] = [{ configHash: 'a' }, { configHash: 'b' }];
+  const before = { configHash: 'a' };
+  const after = { configHash: 'b' };
   const changes = [{ change: 'changed', table: 'members', key: 'n1', before, after }] as const;
   expect(describeChanges(changes, [INITIAL_STATE, INITIAL_STATE], null).bookkeeping).toEqual(
     changes,
@@ -308,7 +309,8 @@ it('says that Tocsin was down at the requested time', async () => {
   const run = await around(scenario, () =>
     scenario.at('0:20').append({ kind: 'lead', node: 'b', previousAt: start + 10_000 }),
   );
-  const [up, down] = ['2026-01-05T00:00:05Z', '2026-01-05T00:00:15Z'];
+  const up = '2026-01-05T00:00:05Z';
+  const down = '2026-01-05T00:00:15Z';
   const note = /lies in an outage.*recorded nothing from \S+:10.000Z to \S+:20.000Z/;
   expect((await run('show', down)).stderr).toMatch(note);
   expect((await run('diff', up, down)).stderr).toMatch(note);

@@ -55,7 +55,9 @@ function withUrls(urlOf: () => string): State {
 }
 
 it('a snapshot pauses within the row, and has the root of the state', async () => {
-  let [read, readAtPause, most] = [0, 0, 0];
+  let read = 0;
+  let readAtPause = 0;
+  let most = 0;
   const state = withUrls(() => {
     most = Math.max(most, ++read - readAtPause);
     return '';
@@ -130,7 +132,8 @@ describe('a row of 6 MB', () => {
   });
 
   it.each(KINDS)('reaches another member %s', async (_, kind) => {
-    const [leader, follower] = [await kind.machine(), await kind.machine()];
+    const leader = await kind.machine();
+    const follower = await kind.machine();
     const { manifest } = await leader.store.save(large(REDUCERS_MAX), meta(REDUCERS_MAX));
 
     await transfer(leader.store, manifest.index, follower.store);

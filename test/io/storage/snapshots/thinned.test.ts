@@ -43,7 +43,8 @@ describe.for(KINDS)('a store %s', ([, kind]) => {
   });
 
   it('has no count of readings for a snapshot without one, and continues after it', async () => {
-    const [leader, follower] = [await kind.machine(), await kind.machine()];
+    const leader = await kind.machine();
+    const follower = await kind.machine();
     const scenario = busyScenario();
     await leader.store.save(
       scenario.state,

@@ -73,7 +73,8 @@ describe.each(KINDS)('a snapshot that travels between stores %s', (_, kind) => {
 
   it('passes from member to member', async () => {
     const { leader, scenario, newer } = await leaderWithTwo(kind);
-    const [second, third] = [await kind.machine(), await kind.machine()];
+    const second = await kind.machine();
+    const third = await kind.machine();
     await transfer(leader.store, newer.index, second.store);
     const { state } = await transfer(second.store, newer.index, third.store);
     expect(pageBytes(state)).toEqual(pageBytes(scenario.state));
@@ -414,10 +415,8 @@ describe('a store in LevelDB that sends', () => {
 
   it('sends what an older build has stored', async () => {
     const golden = path.resolve(import.meta.dirname, '../../../../snapshots/golden/v1/store');
-    const [sender, receiver] = [
-      await openStore(crashImage(golden)),
-      await openStore(temporaryFolder()),
-    ];
+    const sender = await openStore(crashImage(golden));
+    const receiver = await openStore(temporaryFolder());
     const { manifest, state } = await sender.load();
     const received = await transfer(sender, manifest?.index ?? 0, receiver);
     expect(pageBytes(received.state)).toEqual(pageBytes(state));

@@ -62,10 +62,8 @@ async function imported(file: string, text: string) {
 }
 
 it('keeps edits on the node and in the file, reports a conflict once, and applies all to a second cluster', async () => {
-  const [{ byHand, definition, exported }, file] = [
-    await node(),
-    path.join(await scratch(), 'definitions.yml'),
-  ];
+  const { byHand, definition, exported } = await node();
+  const file = path.join(await scratch(), 'definitions.yml');
   const account = (wait: string, port: number) =>
     `people: [${person('ana', port)}]\n${policy(wait)}${heartbeat('1y')}${INTAKE}`;
   await definition('apply', await imported(file, account('5m', 1)));
@@ -106,10 +104,8 @@ it('keeps edits on the node and in the file, reports a conflict once, and applie
 });
 
 it("keeps a person of another source, and applies nothing if another source has an item's name", async () => {
-  const [{ byHand, definition, exported }, file] = [
-    await node(),
-    path.join(await scratch(), 'definitions.yml'),
-  ];
+  const { byHand, definition, exported } = await node();
+  const file = path.join(await scratch(), 'definitions.yml');
   await byHand(`people: [${person('ana', 7)}, ${person('ben')}]\n${policy('9m')}`);
   const before = await exported();
 
@@ -138,8 +134,10 @@ it("keeps a person of another source, and applies nothing if another source has 
 
 it('gives a team its rotation if the configuration file already has its people', async () => {
   const home = await scratch();
-  const [folder, token] = [path.join(home, 'moved'), path.join(home, 'token')];
-  const [file, names] = [path.join(folder, 'definitions.yml'), path.join(folder, 'names.yml')];
+  const folder = path.join(home, 'moved');
+  const token = path.join(home, 'token');
+  const file = path.join(folder, 'definitions.yml');
+  const names = path.join(folder, 'names.yml');
   const account = accountWith(['eve', -5, 5]);
   const server = await serveVendor(opsgenieMock(account));
   onTestFinished(() => server.close());
@@ -187,7 +185,8 @@ it("applies nothing if an item of the configuration file could be paged in an im
   const { definition, exported } = await node(
     `people: [${person('ana')}, ${noEmail}]\n${schedule('primary')}${policy('9m')}`,
   );
-  const [file, before] = [path.join(await scratch(), 'definitions.yml'), await exported()];
+  const file = path.join(await scratch(), 'definitions.yml');
+  const before = await exported();
   const refusalOf = async (text: string, overwrite = 'all') => {
     await imported(file, text + heartbeat('1y'));
     const { code, stderr } = await definition('apply', file, '--overwrite', overwrite);

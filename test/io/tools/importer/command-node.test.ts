@@ -29,11 +29,9 @@ it('--overrides keeps the imported overrides of a node equal to the latest fetch
   let account = accountWith(['eve', -5, 5], [null, 24, 30], ['dev', 48, 50]);
   const server = await serveVendor((request) => opsgenieMock(account)(request));
   onTestFinished(() => server.close());
-  const [folder, older, token] = [
-    path.join(home, 'moved'),
-    path.join(home, 'older'),
-    path.join(home, 'token'),
-  ];
+  const folder = path.join(home, 'moved');
+  const older = path.join(home, 'older');
+  const token = path.join(home, 'token');
   await writeFile(token, account.token);
   const node = ['--url', daemon.url(''), '--timeout', '1m'];
   const fetchAt = async (now: number, into = folder): Promise<void> => {

@@ -61,7 +61,8 @@ function smallAccount(
 
 async function scene(account = smallAccount(), wrap: (mock: Mock) => Mock = (mock) => mock) {
   const home = await scratch();
-  const [folder, tokenFile] = [path.join(home, 'moved'), path.join(home, 'token')];
+  const folder = path.join(home, 'moved');
+  const tokenFile = path.join(home, 'token');
   writeFileSync(tokenFile, `${account.token}\n`);
   const server = await serveVendor(wrap(opsgenieMock(account)));
   onTestFinished(() => server.close());
@@ -107,7 +108,8 @@ describe('the files', () => {
       smallAccount({ revealsKeys: false }),
     );
     await fetch();
-    const [before, asked] = [textBelow(folder), server.requests.length];
+    const before = textBelow(folder);
+    const asked = server.requests.length;
     chmodSync(file('keys.yml'), 0o644);
     vi.setSystemTime(NOW + 500 * DAY_MS);
 

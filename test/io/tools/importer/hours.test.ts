@@ -35,7 +35,8 @@ async function expectPages(
   situations: readonly Situation[],
 ): Promise<void> {
   const folder = await temporaryFolder();
-  const [config, tests] = [path.join(folder, 'tocsin.yml'), path.join(folder, 'tests.yml')];
+  const config = path.join(folder, 'tocsin.yml');
+  const tests = path.join(folder, 'tests.yml');
   const head = {
     global: { smtp_from: 'tocsin@example.com', smtp_smarthost: '127.0.0.1:1' },
     route: { receiver: 'chat' },

@@ -42,7 +42,8 @@ it('converts saved answers of Opsgenie with teams, and a node accepts the file',
   const server = await serveVendor(opsgenieMock({ ...example, schedules }));
   onTestFinished(() => server.close());
   const home = await scratch();
-  const [folder, token] = [path.join(home, 'moved'), path.join(home, 'token')];
+  const folder = path.join(home, 'moved');
+  const token = path.join(home, 'token');
   await writeFile(token, example.token);
   const fetch = ['--api-url', server.url, '--token-file', token, '--save', folder];
   const without = await inProcess('import', 'opsgenie', ...fetch, '--out', '-');

@@ -120,7 +120,8 @@ test('a recorded test has the overrides of its range, including an override that
     absence,
   });
   page('D', '16:00', '16:30').at('20:00');
-  const [data, folder] = [await temporaryFolder(), await temporaryFolder()];
+  const data = await temporaryFolder();
+  const folder = await temporaryFolder();
   await record(data, { batches: scenario.log });
   const file = path.join(folder, 'monday.yml');
 

@@ -179,7 +179,8 @@ checks: [{name: Lag, series: {a: a, b: b}, value: a - b, above: 50}]
       scenario.wait('10s').reading('servers.a.cpu', 95, scenario.now);
       if (step === 12) scenario.reading('servers.a.cpu', 5, '3:00');
     }
-    const [data, folder] = [await temporaryFolder(), await temporaryFolder()];
+    const data = await temporaryFolder();
+    const folder = await temporaryFolder();
     await record(data, { batches: scenario.log, snapshotsAt: [] });
     const file = path.join(folder, 'late.yml');
 

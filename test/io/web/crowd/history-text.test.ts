@@ -105,7 +105,8 @@ const BY_TOKEN = { actor: { kind: 'token', name: 'ci' } };
 const GROUP = '3 {}/{team="db"}:{alertname="Load", host="a"}';
 const CHECK = { what: 'definition', kind: 'checks', name: 'Load', changes: null, ...BY_TOKEN };
 const SPAN = { startsAt: 1_000, endsAt: 2_000 };
-const [START, END] = ['1970-01-01T00:00:01.000Z', '1970-01-01T00:00:02.000Z'];
+const START = '1970-01-01T00:00:01.000Z';
+const END = '1970-01-01T00:00:02.000Z';
 
 it.each<[label: string, shortText: string, fields: object]>([
   ['acknowledged', 'ana acknowledged', { what: 'ack', ...ALERT, ...BY_ADDRESS, expiresAt: 0 }],

@@ -22,7 +22,8 @@ const READINGS = '**/v1/readings?*';
 describe.skipIf(CHROMIUM === '')('the graph of an incident', () => {
   let node: Night;
   let browser: Browser;
-  let [pageUrl, documentUrl] = ['', ''];
+  let pageUrl = '';
+  let documentUrl = '';
 
   beforeAll(async () => {
     const root = path.resolve(import.meta.dirname, '../../../..');

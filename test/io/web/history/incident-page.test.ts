@@ -118,7 +118,8 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
   });
 
   it("shows the id in place of a member's address, without a new entry in the history", async () => {
-    const [first, second] = [alertOf('Slow', 1), alertOf('Slow', 2)];
+    const first = alertOf('Slow', 1);
+    const second = alertOf('Slow', 2);
     await push([first]);
     await push([second]);
     const address = addressOf(second);

@@ -38,10 +38,8 @@ receivers: [{name: default}]`,
     const address = `${node.url}/#/alerts/${fingerprint(['alertname', 'DiskFull'])}`;
     const { complaints, page } = await openPage(browser, address);
     const { button } = controlsOf(page);
-    const [dialog, timeline] = [
-      page.getByRole('dialog'),
-      page.getByRole('region', { name: 'Timeline' }),
-    ];
+    const dialog = page.getByRole('dialog');
+    const timeline = page.getByRole('region', { name: 'Timeline' });
 
     await textOf(timeline).toContain('was paged');
     await chooseAction(page.locator('.detail'), 'Reassign');

@@ -91,7 +91,8 @@ describe.skipIf(CHROMIUM === '')('intakes, in a browser', { timeout: 300_000 }, 
       /This is a loopback address.*Copy the key now.*Waiting for the first/,
     );
     await look('connect');
-    const [url, key] = [await setting('opsgenie_api'), await setting('opsgenie_token')];
+    const url = await setting('opsgenie_api');
+    const key = await setting('opsgenie_token');
     expect(url).toBe(`${node.url}/in/opsgenie/v2/alerts`);
     expect(key).toMatch(/^[0-9a-f]{32}$/);
     const send = (body: object, withKey = key) =>

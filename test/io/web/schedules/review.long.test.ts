@@ -25,10 +25,8 @@ const QUARTER = 'from=2026-01-01&to=2026-04-01';
 async function startCompany() {
   const { scenario } = new Company(1, 0.3, (await Receiver.listen()).url);
   const folder = await scratch();
-  const [batches, dataDir] = [
-    scenario.log.slice(1).map((bytes) => decodeBatch(bytes)),
-    path.join(folder, 'data'),
-  ];
+  const batches = scenario.log.slice(1).map((bytes) => decodeBatch(bytes));
+  const dataDir = path.join(folder, 'data');
   const writer = await DataWriter.open({
     directory: dataDir,
     identity: { clusterId: crypto.randomUUID(), nodeId: crypto.randomUUID() },

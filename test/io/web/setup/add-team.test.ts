@@ -38,7 +38,8 @@ describe.skipIf(CHROMIUM === '')('a further team', { timeout: 300_000 }, () => {
 
   /** Starts a node with the definitions that send alerts to ana and ben, with the setup's matchers but without its marks. */
   async function start() {
-    const [phones, web] = [await Receiver.listen(), path.join(await scratch(), 'web.yml')];
+    const phones = await Receiver.listen();
+    const web = path.join(await scratch(), 'web.yml');
     await writeFile(web, WEB);
     const node = await startNode(ROOT, { 'tocsin.yml': FILE }, ['--web-config', web]);
     onTestFinished(node.close);

@@ -18,7 +18,8 @@ const PROVIDERS = {
   ntfy: { url: 'https://ntfy.example/' },
 };
 const to = '+15005550009';
-const [SMS, CALL] = [{ to }, { to, type: 'call' }];
+const SMS = { to };
+const CALL = { to, type: 'call' };
 
 const channelsOf = (person: object): unknown =>
   withSafeDefaults('people', { ...person })['twilio_configs'];

@@ -127,7 +127,8 @@ describe.skipIf(CHROMIUM === '')('the guided setup', { timeout: 300_000 }, () =>
       /## Watch Prometheus itself.*?```yaml\n(monitors:.*?)```/s.exec(manual)?.[1] ?? ''
     ).replace('http://prometheus:9090', dead.url);
     const { checks, monitors } = parse(recipe);
-    const [[monitor], [check]] = [monitors, checks];
+    const [monitor] = monitors;
+    const [check] = checks;
     expect(await defined('monitors')).toMatchObject([{ definition: monitor }]);
     expect(await defined('checks')).toMatchObject([{ definition: check }]);
     // Real time would take two minutes to pass `for`.

@@ -194,7 +194,8 @@ export class Walker {
     const { dialogs } = await this.#press(control, true);
     if (dialogs.length > dialogsBefore)
       this.#fail(`a save without an edit has opened "${dialogs.at(-1)}"`);
-    const [before, after] = [this.#stored, await this.#sample.readStored()];
+    const before = this.#stored;
+    const after = await this.#sample.readStored();
     for (const key of Object.keys({ ...before, ...after })) {
       if (isDeepStrictEqual(before[key], after[key])) continue;
       const [from, to] = [before, after].map((each) => JSON.stringify(each[key]));

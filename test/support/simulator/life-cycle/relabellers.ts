@@ -26,7 +26,8 @@ import type { Host } from '../host.ts';
 const PAUSE_MS_MAX = 1_000;
 const PUSH_VALID_MS = 6_000;
 const SERIES = 'steady.load';
-const [BAD, GOOD] = [95, 20];
+const BAD = 95;
+const GOOD = 20;
 /** The prefix of the names of the alerts whose problem lasts until the faults end. */
 const STEADY = 'Steady';
 const NAMES = {

@@ -61,7 +61,8 @@ export class TroubledMembers {
     this.#modules = modules;
     const random = (this.#random = new SeededRandom(seed ^ 0x7b1e));
     for (let i = 0; i < CAUSES; i++) {
-      const [subject, isCritical] = [`cause-${i}`, random.next() < 0.5];
+      const subject = `cause-${i}`;
+      const isCritical = random.next() < 0.5;
       const labels = troubleLabels({ kind: 'secret-file', subject }, isCritical);
       const fromMs = 0.75 * random.next() * faultyMs;
       const untilMs = i % 2 === 0 ? Infinity : fromMs + random.next() * (faultyMs - fromMs);

@@ -20,7 +20,8 @@ export function startAccountUsers(cluster: SimulatedCluster, seed: number, until
   const random = new SeededRandom(seed ^ 0xacc0);
   const pick = <Item>(items: readonly Item[]) => items[Math.floor(random.next() * items.length)];
   const commandsFor = (state: State, person: string): readonly Command[] => {
-    const [id, account] = [random.uuid(), get(state.accounts, person)];
+    const id = random.uuid();
+    const account = get(state.accounts, person);
     const secret = account?.invitation ?? account?.password;
     if (secret === undefined) return [invite(person, id)];
     const change = [password(person, secret.id, id), session(id, person, id)];

@@ -244,7 +244,8 @@ export class Pod {
   async #startNode(peerList: PeerList): Promise<Node> {
     const { config, random, receivers, transport } = this.#modules;
     const { clusterId, founds, nodeId, others, starts } = this.facts;
-    const [clock, incarnation] = [this.#clock, EPOCH_MS + starts];
+    const clock = this.#clock;
+    const incarnation = EPOCH_MS + starts;
     const { node } = await startProcess(
       {
         name: this.name,

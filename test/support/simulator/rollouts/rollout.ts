@@ -303,7 +303,8 @@ export class Rollout {
 
 /** Returns the commands of one write: an alert, and a silence that does not match that alert. */
 function commandsOf(name: string): readonly Command[] {
-  const [startsAt, endsAt] = [EPOCH_MS, EPOCH_MS + DAY_MS];
+  const startsAt = EPOCH_MS;
+  const endsAt = EPOCH_MS + DAY_MS;
   const labels = labelsFrom([['alertname', name]]);
   const alert = { labels, annotations: [], startsAt, endsAt, generatorUrl: '' };
   const matchers = [{ name: 'silenced', op: '=', value: name }] as const;

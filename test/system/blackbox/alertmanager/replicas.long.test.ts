@@ -66,8 +66,10 @@ it.runIf(hasTools)(
     await once(exporter.listen(0, '127.0.0.1'), 'listening');
     onTestFinished(() => exporter.close().closeAllConnections());
     const folder = await scratch();
-    const [theirs, ours] = [await Receiver.listen(), await Receiver.listen()];
-    const [a, b] = [await freeAddress(), await freeAddress()];
+    const theirs = await Receiver.listen();
+    const ours = await Receiver.listen();
+    const a = await freeAddress();
+    const b = await freeAddress();
     await writeFile(`${folder}/rules.yml`, RULES);
     const alertmanager = await startAlertmanager(routing(theirs));
     if (alertmanager === null) throw new Error('Alertmanager did not start');
@@ -134,11 +136,9 @@ alerting: {alertmanagers: [{${targets(alertmanager)}}]}`;
 
 /** A node whose only rules are these, and the address at which it expects Prometheus. */
 async function nodeWith(rules: string) {
-  const [folder, address, receiver] = [
-    await scratch(),
-    await freeAddress(),
-    await Receiver.listen(),
-  ];
+  const folder = await scratch();
+  const address = await freeAddress();
+  const receiver = await Receiver.listen();
   await writeFile(`${folder}/rules.yml`, `groups:\n- name: all\n  interval: 1s\n  rules:${rules}`);
   const monitors = `monitors: [{name: prom, prometheus: {url: 'http://${address}', rule_files: [rules.yml]}}]`;
   const config = await configFile(folder, routing(receiver) + monitors);

@@ -23,7 +23,8 @@ const codes = (all: readonly Daemon[], login: Login) =>
 
 it('every member knows the same accounts and tokens', { timeout: PATIENCE_MS }, async () => {
   const site = await Site.open();
-  const [peer1, peer3] = [await lasting('--peer'), await lasting('--peer')];
+  const peer1 = await lasting('--peer');
+  const peer3 = await lasting('--peer');
   const n1 = await site.start('n1', '--accounts', ...peer1);
   const join = ['--join', n1.addresses.peer];
   const [n2, open] = await Promise.all([

@@ -25,7 +25,8 @@ import {
 } from './outage.ts';
 import { send, startRelay, written } from './sharded.ts';
 
-const [ANA, BEN] = ['+15005550009', '+15005550010'];
+const ANA = '+15005550009';
+const BEN = '+15005550010';
 /** The start of links. Nothing listens there. */
 const EXTERNAL = 'http://127.0.0.1:9';
 
@@ -71,7 +72,8 @@ function untilAnswered(prometheus: string, query: string): Promise<void> {
 describe.skipIf(!['prometheus', 'carbon-c-relay'].every(hasTool))('with real senders', () => {
   playAtOnce('a member that is alone pages for what they send', {
     async 'two of three are killed, and people get an SMS, a call and a chat message'() {
-      const [twilio, slack] = [await new TwilioMock().start(), await new SlackMock().start()];
+      const twilio = await new TwilioMock().start();
+      const slack = await new SlackMock().start();
       onTestFinished(() => (twilio.stop(), slack.stop()));
       const phone = (to: string): string =>
         `[{${twilio.keys(to)}, interactive: true}, {${twilio.keys(to)}, interactive: true, type: call, after: 5s}]`;

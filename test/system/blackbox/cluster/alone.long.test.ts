@@ -104,7 +104,8 @@ playAtOnce('the network is cut', {
     const [alpha, , charlie] = outage.members;
     const silence = (value: string) =>
       until(async () => {
-        const [startsAt, endsAt] = [new Date(), new Date(Date.now() + HOUR_MS)];
+        const startsAt = new Date();
+        const endsAt = new Date(Date.now() + HOUR_MS);
         const matchers = [{ name: 'alertname', value, isRegex: false }];
         const body = { matchers, startsAt, endsAt, comment: 'known', createdBy: 'ana' };
         return (await alpha.post('/api/v2/silences', body)).ok;
@@ -159,7 +160,8 @@ playAtOnce('the network is cut', {
 playAtOnce('members die or restart', {
   async 'two of five run'() {
     const outage = await Outage.open({ size: 5 });
-    const [dead, lone] = [outage.members.slice(0, 3), outage.members.slice(3)];
+    const dead = outage.members.slice(0, 3);
+    const lone = outage.members.slice(3);
     await outage.kill(...dead);
     const pages = await expectOnePageFromEach(outage, lone);
 
@@ -274,7 +276,8 @@ playAtOnce('a member must not page alone', {
 
   async 'a restored backup leads its own cluster'() {
     const outage = await Outage.open();
-    const [backup, dataDir] = [`${outage.folder}/backup`, `${outage.folder}/restored`];
+    const backup = `${outage.folder}/backup`;
+    const dataDir = `${outage.folder}/restored`;
     const url = outage.members[0].url('');
     expect(await inProcess('backup', backup, '--url', url)).toMatchObject({ code: 0 });
     await outage.kill(...outage.members);
@@ -291,11 +294,9 @@ playAtOnce('a member must not page alone', {
 
 playAtOnce('the members run with other command lines', {
   async 'tocsin alertmanager'() {
-    const [folder, receiver, ports] = [
-      await scratch(),
-      await Receiver.listen(),
-      await freePorts(3),
-    ];
+    const folder = await scratch();
+    const receiver = await Receiver.listen();
+    const ports = await freePorts(3);
     const config = await configFile(
       folder,
       `route: {receiver: team, group_wait: 2s}

@@ -33,7 +33,8 @@ it('a calendar link works until it is revoked, and its token is in no file or lo
     output('oncall', ...args, '--url', at.url(''));
   const create = async () =>
     new URL(await oncall(first, 'link', 'primary', 'ana-lopes', '-c', 'her-phone')).pathname;
-  const [kept, revoked] = [await create(), await create()];
+  const kept = await create();
+  const revoked = await create();
   expect(await statuses(all, revoked)).toEqual([200, 200, 200]);
 
   const leader = await leaderOf(all);

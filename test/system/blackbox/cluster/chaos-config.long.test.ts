@@ -85,7 +85,8 @@ it(
   'the log of a destroyed member counts only if the present log descends from it',
   { timeout: LIMIT_MS },
   async () => {
-    const [folder, config] = [await scratch(), await written({ 'tocsin.yml': PLAIN })];
+    const folder = await scratch();
+    const config = await written({ 'tocsin.yml': PLAIN });
     const node = (name: string, ...flags: readonly string[]): Promise<Daemon> =>
       start({ config, dataDir: `${folder}/${name}`, name, flags });
     const log = (name: string) => ({ name, dataDirectory: `${folder}/${name}` });
@@ -94,7 +95,8 @@ it(
       return ((await daemon.getWhenReady('/tocsin/v1/observations', init)) as { index: number })
         .index;
     };
-    const [old, stranger] = [await node('old'), await node('stranger')];
+    const old = await node('old');
+    const stranger = await node('stranger');
     const firstIndex = await probe(old, 1);
     // A node takes a snapshot at its first entry in each minute. After two snapshots, a new member gets no older entry.
     const snapshots = new Set<number>();

@@ -67,7 +67,8 @@ checks:
 }
 
 it('polls, takes traffic, and contacts no receiver', { timeout: LIMIT_MS }, async () => {
-  const [receivers, sources] = [await recordingServer(), await recordingServer()];
+  const receivers = await recordingServer();
+  const sources = await recordingServer();
   const config = path.relative('.', await company(receivers.url, sources.url));
   const nodes = thorough(3, 1);
   const run = await shadowRun(config, nodes, '--faults', thorough('kill-all', 'none'));
@@ -110,7 +111,8 @@ it('polls, takes traffic, and contacts no receiver', { timeout: LIMIT_MS }, asyn
 });
 
 longIt('a normal node with the same file does contact every receiver', async () => {
-  const [receivers, sources] = [await recordingServer(), await recordingServer()];
+  const receivers = await recordingServer();
+  const sources = await recordingServer();
   const node = await start({
     config: await company(receivers.url, sources.url),
     dataDir: await scratch(),

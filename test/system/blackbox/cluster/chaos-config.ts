@@ -30,7 +30,8 @@ export async function written(files: Readonly<Record<string, string>>): Promise<
 /** Starts a run that lasts until `end` is called, and returns when the shadow is ready. */
 export async function shadowRun(config: string, nodes: number, ...flags: readonly string[]) {
   const directory = await scratch();
-  const [http, carbon] = [await portsInARow(nodes), await portsInARow(nodes)];
+  const http = await portsInARow(nodes);
+  const carbon = await portsInARow(nodes);
   const ports = ['--http', `127.0.0.1:${http}`, '--carbon', `127.0.0.1:${carbon}`];
   const run = ['--nodes', `${nodes}`, '--for', '1h', '--dir', directory, '-o', 'json'];
   const command = begun('--config', config, ...run, ...ports, ...flags);

@@ -32,7 +32,8 @@ it(
     const folder = await scratch();
     const faults = ['--faults', 'replace', '--every', '4s', '--for', '1h', '--alerts', '2'];
     const command = begun(...faults, '--dir', folder, '--keep', '-o', 'json');
-    let [stdout, stderr] = ['', ''];
+    let stdout = '';
+    let stderr = '';
     command.stdout?.on('data', (chunk: Buffer) => (stdout += chunk.toString()));
     command.stderr?.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
     // The run ends during the second replacement, whose new member begins with a snapshot.

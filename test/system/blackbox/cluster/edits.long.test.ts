@@ -84,7 +84,8 @@ it.skipIf(!hasTool('prometheus'))(
   async () => {
     let isHealthy = false;
     const load = () => (isHealthy ? 0 : 9);
-    const [folder, receiver] = [await scratch(), await Receiver.listen()];
+    const folder = await scratch();
+    const receiver = await Receiver.listen();
     const url = await prometheusScraping(folder, load);
     const config = `${folder}/tocsin.yml`;
     const writeFiles = async (stage: number, definitions = {}) => {

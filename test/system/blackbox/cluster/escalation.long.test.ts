@@ -17,7 +17,9 @@ it(
   'the second person is reached on time although the leader is killed',
   { timeout: 180_000 },
   async () => {
-    const [folder, ana, ben] = [await scratch(), await Receiver.listen(), await Receiver.listen()];
+    const folder = await scratch();
+    const ana = await Receiver.listen();
+    const ben = await Receiver.listen();
     const config = await configFile(
       folder,
       `route: {receiver: team, group_wait: 0s, escalation: ops}

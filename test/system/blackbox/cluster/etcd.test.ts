@@ -42,12 +42,14 @@ async function joinsAfterLoss(etcd: Etcd, site: Site, member: Daemon): Promise<v
 
 describe.skipIf(!hasEtcd)('--etcd', { timeout: PATIENCE_MS }, () => {
   it('after etcd has lost its data, a new node joins the cluster', async () => {
-    const [etcd, site] = [await Etcd.start(), await Site.open()];
+    const etcd = await Etcd.start();
+    const site = await Site.open();
     await joinsAfterLoss(etcd, site, await site.start('n1', '--etcd', etcd.url));
   });
 
   it('`tocsin status` says that etcd names another cluster, until the key is deleted', async () => {
-    const [etcd, site] = [await Etcd.start(), await Site.open()];
+    const etcd = await Etcd.start();
+    const site = await Site.open();
     const member = await site.start('n1', '--etcd', etcd.url);
     await until(() => isReady(member));
     await etcd.client.put(IDENTITY).value(JSON.stringify({ clusterId: 'other', founder: 'x' }));
@@ -64,7 +66,8 @@ describe.skipIf(!hasEtcd)('--etcd', { timeout: PATIENCE_MS }, () => {
   longIt(
     '`tocsin status` says that etcd is unreachable, on a member and on a new node, without the password',
     async () => {
-      const [etcd, site] = [await Etcd.start(), await Site.open()];
+      const etcd = await Etcd.start();
+      const site = await Site.open();
       const flags = ['--etcd', etcd.url.replace('//', '//tocsin:sesame@')];
       const member = await site.start('n1', ...flags);
       await until(() => isReady(member));
@@ -92,7 +95,8 @@ describe.skipIf(!hasEtcd)('--etcd', { timeout: PATIENCE_MS }, () => {
   longIt(
     'a node that waits for a lost cluster creates a new cluster once the key is deleted',
     async () => {
-      const [etcd, site] = [await Etcd.start(), await Site.open()];
+      const etcd = await Etcd.start();
+      const site = await Site.open();
       await etcd.client.put(IDENTITY).value(JSON.stringify({ clusterId: 'lost', founder: 'gone' }));
       const fresh = await site.start('n1', '--etcd', etcd.url);
       await fresh.logged('no members are registered yet');
@@ -103,7 +107,8 @@ describe.skipIf(!hasEtcd)('--etcd', { timeout: PATIENCE_MS }, () => {
   );
 
   longIt('a removed member that keeps running does not stay announced', async () => {
-    const [etcd, site] = [await Etcd.start(), await Site.open()];
+    const etcd = await Etcd.start();
+    const site = await Site.open();
     const n1 = await site.start('n1', '--etcd', etcd.url);
     await until(() => isReady(n1));
     const others = await Promise.all(

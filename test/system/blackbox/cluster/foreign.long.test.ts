@@ -31,7 +31,8 @@ async function statefulSet(prefix: string, label: string) {
   const secret = await at.file('secret', 'the secret that both installations have');
   const pods = await Promise.all(
     [0, 1, 2].map(async (ordinal) => {
-      const [name, port] = [await Name.open(), await freePort()];
+      const name = await Name.open();
+      const port = await freePort();
       name.target = port;
       return { name, port, node: `${prefix}-${ordinal}` };
     }),
@@ -57,7 +58,8 @@ it.each([
 ])(
   'two StatefulSets with the labels "%s" and "%s" and crossed names stay two clusters',
   async (labelA, labelB) => {
-    const [setA, setB] = [await statefulSet('a', labelA), await statefulSet('b', labelB)];
+    const setA = await statefulSet('a', labelA);
+    const setB = await statefulSet('b', labelB);
     const a = await setA.start();
     await allReady(a);
 

@@ -42,7 +42,8 @@ longDescribe('a cluster of three', () => {
       const { members: rows } = JSON.parse(listed.stdout) as { members: Member[] };
       const names = rows.map(({ name }) => name);
       expect(names).toEqual(['n3', 'n4', 'n5']);
-      const [led, lines] = [(await statusOf(n4)).role === 'leader', n4.log.length];
+      const led = (await statusOf(n4)).role === 'leader';
+      const lines = n4.log.length;
       const transfer = () => tocsin('members', 'transfer', 'n4', '--url', n5.url(''));
       let moved = await transfer();
       // 4 means "try again": under load n4 may not catch up within the time of one transfer.

@@ -28,7 +28,8 @@ it('a code and its tries count on every member, and the code is in no file or lo
   };
   const first = await member('n1');
   const join = ['--join', first.addresses.peer];
-  const [second, third] = [await member('n2', ...join), await member('n3', ...join)];
+  const second = await member('n2', ...join);
+  const third = await member('n3', ...join);
   const all = [first, second, third];
   const send = (to: Daemon, method: string, path: string, body?: object) =>
     fetch(to.url(`/tocsin/v1${path}`), {

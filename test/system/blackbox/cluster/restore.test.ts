@@ -45,7 +45,8 @@ describe('a restored node', { timeout: PATIENCE_MS }, () => {
     'leaves the working members of %s alone',
     async (release, { skip }) => {
       const build = release === 'this build' ? {} : { main: await lastReleaseBuild(skip) };
-      const [site, peers] = [await Site.open(), await addresses(3)];
+      const site = await Site.open();
+      const peers = await addresses(3);
       const options = (i: number, ...flags: string[]) =>
         site.options(`n${i}`, '--peer', peers[i], ...flags);
       const listed = ['--peers', peers.join()];
@@ -82,7 +83,8 @@ describe('a restored node', { timeout: PATIENCE_MS }, () => {
   );
 
   it('that has started without flags is a normal member once a node has joined it', async () => {
-    const [site, peers] = [await Site.open(), await addresses(2)];
+    const site = await Site.open();
+    const peers = await addresses(2);
     await backUp(site, await site.start('lost'));
     await restore(site, 'n0');
     const founder = await site.start('n0', '--peer', peers[0]);
@@ -105,7 +107,8 @@ describe('a restored node', { timeout: PATIENCE_MS }, () => {
   });
 
   it('is the only founder if the backup is on every member, and restarts like any member', async () => {
-    const [site, peers] = [await Site.open(), await addresses(3)];
+    const site = await Site.open();
+    const peers = await addresses(3);
     const lost = await site.start('lost');
     await backUp(site, lost);
     await lost.kill('SIGKILL');
@@ -127,7 +130,8 @@ describe('a restored node', { timeout: PATIENCE_MS }, () => {
   it.skipIf(!hasEtcd)(
     'refuses beside a member in etcd, and founds beside its old keys',
     async () => {
-      const [etcd, site] = [await Etcd.start(), await Site.open()];
+      const etcd = await Etcd.start();
+      const site = await Site.open();
       const flags = ['--etcd', etcd.url];
       const member = await site.start('n1', ...flags);
       await backUp(site, member);

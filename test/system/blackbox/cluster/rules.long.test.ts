@@ -54,7 +54,8 @@ it(
   async () => {
     let result: readonly object[] = [];
     const url = await prometheus((response) => answer(response, result));
-    const [folder, receiver] = [await scratch(), await Receiver.listen()];
+    const folder = await scratch();
+    const receiver = await Receiver.listen();
     await writeFile(`${folder}/rules.yml`, RULES);
     const config = await configFile(
       folder,
@@ -100,7 +101,8 @@ it(
       await prometheus((response) => answer(response, [])),
       await prometheus((response) => answer(response, result)),
     ];
-    const [folder, receiver] = [await scratch(), await Receiver.listen()];
+    const folder = await scratch();
+    const receiver = await Receiver.listen();
     const write = async (group: string, rule: string, url: readonly string[]): Promise<string> => {
       await writeFile(
         `${folder}/rules.yml`,

@@ -8,7 +8,8 @@ import { PATIENCE_MS, push, statusOf } from './site.ts';
 it(
   'a leader with an empty token file transfers leadership, and the page has the token',
   async () => {
-    const [folder, pager] = [await scratch(), await Receiver.listen()];
+    const folder = await scratch();
+    const pager = await Receiver.listen();
     const config = `
 route: {receiver: team, group_wait: 0s, group_interval: 1s, repeat_interval: 1s}
 receivers:

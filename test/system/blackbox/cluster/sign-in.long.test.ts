@@ -48,7 +48,8 @@ async function leaderAmong(daemons: readonly Daemon[]): Promise<Daemon> {
 
 it('a session works on every member until its sign-out, and its cookie is in no file or log', async () => {
   const provider = await startProvider(`${EXTERNAL_URL}/login/callback`);
-  const [folder, secrets] = [await scratch(), await scratch()];
+  const folder = await scratch();
+  const secrets = await scratch();
   const config = await configFile(folder, CONFIG);
   await writeFile(`${secrets}/oidc.secret`, `${CLIENT_SECRET}\n`, { mode: 0o600 });
   await writeFile(`${secrets}/token`, TOKEN, { mode: 0o600 });
@@ -77,7 +78,8 @@ oidc:
 
   // A sign-in begins on one member and ends on another.
   provider.isDown = false;
-  const [laptop, phone] = [new CookieClient(), new CookieClient()];
+  const laptop = new CookieClient();
+  const phone = new CookieClient();
   await laptop.fetch(other.url(await laptop.authorize(one.url('/login'), 'ana')));
   const copied = laptop.cookie;
   expect(await statuses(all, copied)).toEqual([200, 200, 200]);

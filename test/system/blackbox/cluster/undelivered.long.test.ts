@@ -19,7 +19,9 @@ it.skipIf(!hasTool('ntfy'))(
   'an SMS that reached nobody uses the fallback across a failover, and every view tells tried from reached',
   { timeout: 180_000 },
   async () => {
-    let [status, posts, body] = ['sent', 0, ''];
+    let status = 'sent';
+    let posts = 0;
+    let body = '';
     const twilio = createServer((request, response) => {
       const isPost = request.method === 'POST';
       if (isPost) posts++;
@@ -30,7 +32,9 @@ it.skipIf(!hasTool('ntfy'))(
       );
     });
     onTestFinished(() => void twilio.close());
-    const [folder, ntfy, port] = [await scratch(), await startNtfy(), await portOf(twilio)];
+    const folder = await scratch();
+    const ntfy = await startNtfy();
+    const port = await portOf(twilio);
     const config = await configFile(
       folder,
       `route: {receiver: team, group_by: [alertname], group_wait: 0s, escalation: ops}

@@ -234,7 +234,8 @@ const INPUTS: Readonly<Record<string, Input>> = {
   },
   'of two clusters': {
     make: async () => {
-      const [one, other] = [await recorded(), await recorded({ clusterId: 'another' })];
+      const one = await recorded();
+      const other = await recorded({ clusterId: 'another' });
       return `${one.folder},${other.folder}`;
     },
     says: /^error: these are directories of different clusters \(cluster, another\): name only directories of one cluster$/m,

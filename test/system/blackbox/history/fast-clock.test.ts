@@ -30,7 +30,9 @@ it.skipIf(!hasTool('faketime'))(
   { timeout: 180_000 },
   async () => {
     // Given a node with a closed segment, on which Ana is away.
-    const [folder, ana, ben] = [await scratch(), await Receiver.listen(), await Receiver.listen()];
+    const folder = await scratch();
+    const ana = await Receiver.listen();
+    const ben = await Receiver.listen();
     const clock = new Leaping(folder, 'n1');
     const config = await configFile(folder, configOf(ana, ben));
     const flags = ['--retention', '14d,20MB'];

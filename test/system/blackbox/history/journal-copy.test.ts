@@ -38,7 +38,8 @@ async function changeMembers(member: Daemon, ...args: readonly string[]): Promis
 
 it('a new member is ready once it has the days that it keeps', { timeout: 600_000 }, async () => {
   // Given a restored member, whose journal lacks its second day, and whose log has none of the days.
-  const [folder, source] = [await scratch(), await journalOf(DAYS, thorough(600_000, 100))];
+  const folder = await scratch();
+  const source = await journalOf(DAYS, thorough(600_000, 100));
   await damageDay(source, 1);
   await writeFile(`${folder}/backup`, await backupAt(source, 10 * DAYS));
   expect((await inProcess('restore', `${folder}/backup`, `${folder}/n1`)).code).toBe(0);
@@ -83,7 +84,8 @@ it('a new member is ready once it has the days that it keeps', { timeout: 600_00
 
 it('a node warns in its log, its status and its metrics when the size shortens its journal', async () => {
   // Given eight days with 200 kB of pages each, and room for 1 MB.
-  const [folder, source] = [await scratch(), await journalOf(8, 200_000, 'pages')];
+  const folder = await scratch();
+  const source = await journalOf(8, 200_000, 'pages');
   await writeFile(`${folder}/backup`, await backupAt(source, 80));
   expect((await inProcess('restore', `${folder}/backup`, `${folder}/n1`)).code).toBe(0);
   const config = await configFile(folder, 'route: {receiver: a}\nreceivers: [{name: a}]\n');

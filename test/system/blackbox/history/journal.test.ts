@@ -14,7 +14,8 @@ const LEAST = { route: { receiver: 'nobody' }, receivers: [{ name: 'nobody' }] }
 
 it('records each entry once, and rebuilds the same events from the log', async () => {
   const folder = await scratch();
-  const [config, dataDir] = [await configFile(folder, stringify(LEAST)), path.join(folder, 'data')];
+  const config = await configFile(folder, stringify(LEAST));
+  const dataDir = path.join(folder, 'data');
   const runUntil = async (signal: NodeJS.Signals, alertname: string): Promise<void> => {
     const node = await start({ config, dataDir });
     await until(() => isReady(node));
@@ -42,7 +43,8 @@ it('records each entry once, and rebuilds the same events from the log', async (
 it('holds no secret of the configuration', async () => {
   const server = createServer((_, response) => void response.writeHead(400).end());
   onTestFinished(() => server.close().closeAllConnections());
-  const [folder, mock] = [await scratch(), `http://127.0.0.1:${await listenOnNewPort(server)}/`];
+  const folder = await scratch();
+  const mock = `http://127.0.0.1:${await listenOnNewPort(server)}/`;
   // Pushover has a fixed address, which cannot lead to the mock.
   const planted = plantedItems(mock).filter((each) => each.path[1] !== 'pushover_configs');
   const itemsOf = (section: string) =>
@@ -55,7 +57,8 @@ it('holds no secret of the configuration', async () => {
     heartbeats: itemsOf('heartbeats'),
     intakes: itemsOf('intakes'),
   };
-  const [config, dataDir] = [await configFile(folder, stringify(whole)), path.join(folder, 'data')];
+  const config = await configFile(folder, stringify(whole));
+  const dataDir = path.join(folder, 'data');
   const node = await start({ config, dataDir });
   await until(() => isReady(node));
   await node.define('receivers/defined', { webhook_configs: [{ url: `${mock}?${PLANTED}` }] });

@@ -22,7 +22,8 @@ const comparable = (alerts: unknown): unknown =>
   z.array(z.object({ labels: z.unknown(), startsAt: instant, endsAt: instant })).parse(alerts);
 
 it('gives what a check has done, by HTTP and on the command line, and sends nothing', async () => {
-  const [folder, inbox] = [await scratch(), await Receiver.listen()];
+  const folder = await scratch();
+  const inbox = await Receiver.listen();
   const check = { name: 'Hot', series: 'rack.*', above: 90 };
   const text = JSON.stringify({
     route: { receiver: 'team', group_by: ['...'], group_wait: '0s', group_interval: '1s' },

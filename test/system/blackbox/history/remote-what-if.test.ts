@@ -34,7 +34,8 @@ function withoutEnd<Answer extends { readonly stdout: string }>(answer: Answer):
 }
 
 it('a token with the scope what-if gets the answer of the data directory, and a token with read does not', async () => {
-  const [folder, inbox] = [await scratch(), await Receiver.listen()];
+  const folder = await scratch();
+  const inbox = await Receiver.listen();
   const tokens = ['what-if', 'read', 'admin'].map((name) => {
     return { name, scopes: [name], sha256: createHash('sha256').update(name).digest('hex') };
   });
@@ -81,7 +82,8 @@ it('a token with the scope what-if gets the answer of the data directory, and a 
 });
 
 it('a follower answers, and the leader only if no follower can', async () => {
-  const [folder, inbox] = [await scratch(), await Receiver.listen()];
+  const folder = await scratch();
+  const inbox = await Receiver.listen();
   const config = await configFile(folder, fileOf(`url: '${inbox.url}'`, 90));
   const n1 = await start({ config, dataDir: `${folder}/n1` });
   const flags = ['--join', n1.addresses.peer];
@@ -97,10 +99,11 @@ it('a follower answers, and the leader only if no follower can', async () => {
   await once(unready.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void unready.close());
 
-  const [byFollower, byLeader] = [
-    await ask(leader.url(''), follower.url('')),
-    await ask(`http://127.0.0.1:${(unready.address() as AddressInfo).port}`, leader.url('')),
-  ];
+  const byFollower = await ask(leader.url(''), follower.url(''));
+  const byLeader = await ask(
+    `http://127.0.0.1:${(unready.address() as AddressInfo).port}`,
+    leader.url(''),
+  );
 
   expect(byFollower.stderr).toContain(`the answer comes from ${follower.url('')}`);
   expect(byLeader.stderr).toContain(`the answer comes from ${leader.url('')}`);
@@ -113,7 +116,8 @@ it('a what-if ends when its client leaves, and the next what-if gets its turn', 
   // A what-if can stop only between entries. Growing pauses make months from few entries, and still let it stop soon.
   for (let i = 0; i < 75; i++)
     scenario.wait(`${Math.ceil(1.21 ** i)}s`).readings({ 'servers.a.cpu': 95 });
-  const [harness, dataDirectory] = [await openHarness(), await recorded(scenario)];
+  const harness = await openHarness();
+  const dataDirectory = await recorded(scenario);
   const log = (): void => undefined;
   const thread = new HistoryThread(
     new URL('../../../../dist/io/bundle/history-thread.js', import.meta.url),

@@ -28,10 +28,8 @@ it('the API, the command line and the calendar keep the shifts of a rotation tha
   await until(async () => (await now()) > then);
 
   const url = node.url('/tocsin/v1/definitions/schedules/primary');
-  const [headers, body] = [
-    { 'Content-Type': 'application/json' },
-    JSON.stringify(scheduleOf('ben')),
-  ];
+  const headers = { 'Content-Type': 'application/json' };
+  const body = JSON.stringify(scheduleOf('ben'));
   expect((await fetch(url, { method: 'PUT', headers, body })).status).toBe(200);
 
   const from = new Date(Date.parse(then) - 86_400_000).toISOString();

@@ -8,7 +8,9 @@ import { inProcess } from '../in-process.ts';
 import { configFile, Receiver, scratch, start, until } from '../program.ts';
 
 it('a subscription is previewed, pages, and is explained, simulated and exported', async () => {
-  const [folder, phone, chat] = [await scratch(), await Receiver.listen(), await Receiver.listen()];
+  const folder = await scratch();
+  const phone = await Receiver.listen();
+  const chat = await Receiver.listen();
   const config = await configFile(
     folder,
     `route: {receiver: nobody, group_by: [alertname], group_wait: 0s, group_interval: 1s}
@@ -106,11 +108,9 @@ checks: [{name: Own, series: load, above: 1, severity: critical, routes: [{recei
 }, 120_000);
 
 it('explain says why a catch-all has not paged, and a redacted export keeps the yield', async () => {
-  const [folder, first, second] = [
-    await scratch(),
-    await Receiver.listen(),
-    await Receiver.listen(),
-  ];
+  const folder = await scratch();
+  const first = await Receiver.listen();
+  const second = await Receiver.listen();
   const config = await configFile(
     folder,
     `route: {receiver: nobody, group_by: [alertname], group_wait: 0s}
@@ -143,7 +143,9 @@ subscriptions:
 }, 60_000);
 
 it('`check routes` and `explain` agree that a chat takes a warning from the catch-all', async () => {
-  const [folder, phone, chat] = [await scratch(), await Receiver.listen(), await Receiver.listen()];
+  const folder = await scratch();
+  const phone = await Receiver.listen();
+  const chat = await Receiver.listen();
   const config = await configFile(
     folder,
     `route: {receiver: nobody, group_by: [alertname], group_wait: 0s}

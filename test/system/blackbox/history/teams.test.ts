@@ -64,7 +64,8 @@ checks: [{name: Slowness, team: searchers, series: slow, above: 1}]
   await push('Meltdown');
   await until(() => twilio.textsTo(NEW).length === 2);
   const matchers = [{ name: 'alertname', value: 'Other', isRegex: false }];
-  const [startsAt, endsAt] = [new Date(), new Date(Date.now() + 3_600_000)];
+  const startsAt = new Date();
+  const endsAt = new Date(Date.now() + 3_600_000);
   await send('POST', '/api/v2/silences', {
     matchers,
     startsAt,

@@ -70,7 +70,8 @@ async function pageAna(node: Daemon, receiver: Receiver): Promise<void> {
 
 describe.skipIf(!hasTool('faketime'))('without libfaketime no backup can be old here', () => {
   it('the time that a restore has lost is unknown', { timeout: 180_000 }, async () => {
-    const [folder, receiver] = [await scratch(), await Receiver.listen()];
+    const folder = await scratch();
+    const receiver = await Receiver.listen();
     const config = await configFile(folder, onCallConfig(receiver.url));
     const clock = new Leaping(folder, 'old');
     clock.leap(-20 * 3_600);
@@ -108,7 +109,8 @@ describe.skipIf(!hasTool('faketime'))('without libfaketime no backup can be old 
 });
 
 it('a quiet node knows that nothing has happened since its last entry', async () => {
-  const [folder, receiver] = [await scratch(), await Receiver.listen()];
+  const folder = await scratch();
+  const receiver = await Receiver.listen();
   const config = await configFile(
     folder,
     onCallConfig(receiver.url).replace('above: 90', 'above: 90, stale_after: 2s'),
@@ -136,7 +138,8 @@ it('a quiet node knows that nothing has happened since its last entry', async ()
 }, 180_000);
 
 it('a member without a leader does not know the time after its last entry', async () => {
-  const [folder, receiver] = [await scratch(), await Receiver.listen()];
+  const folder = await scratch();
+  const receiver = await Receiver.listen();
   const config = await configFile(folder, onCallConfig(receiver.url));
   const n1 = await start({ config, dataDir: `${folder}/n1` });
   const flags = ['--join', n1.addresses.peer];

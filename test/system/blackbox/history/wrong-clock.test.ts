@@ -20,7 +20,9 @@ describe.skipIf(!hasTool('faketime'))('without libfaketime no clock can be wrong
     'after a correction by %s, every answer has the times of the wall clock',
     { timeout: 180_000 },
     async (correction) => {
-      const [folder, receiver, beganAt] = [await scratch(), await Receiver.listen(), Date.now()];
+      const folder = await scratch();
+      const receiver = await Receiver.listen();
+      const beganAt = Date.now();
       const clock = new Leaping(folder, 'n1');
       const config = await configFile(folder, onCallConfig(receiver.url));
       const options = { config, dataDir: `${folder}/data`, env: await clock.env() };
@@ -50,7 +52,8 @@ describe.skipIf(!hasTool('faketime'))('without libfaketime no clock can be wrong
 
       const from = iso(beganAt - MINUTE_MS);
       const to = iso(Date.now() + MINUTE_MS);
-      const [query, flags] = [`from=${from}&to=${to}`, `--from ${from} --to ${to}`];
+      const query = `from=${from}&to=${to}`;
+      const flags = `--from ${from} --to ${to}`;
       for (const [question, expected] of [
         [`/history/timeline?texts=true&${query}`, period.endsAt],
         [`/history/timeline?newest=true&${query}`, iso(beganAt)],

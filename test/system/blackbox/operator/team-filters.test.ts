@@ -6,7 +6,8 @@ import { inProcess } from '../in-process.ts';
 import { configFile, Receiver, scratch, start } from '../program.ts';
 
 it('the API and the command line list what belongs to a team', async () => {
-  const [folder, phone] = [await scratch(), await Receiver.listen()];
+  const folder = await scratch();
+  const phone = await Receiver.listen();
   const rotations = '[{people: [ana], start: 2024-01-01T09:00, shift: 1w}]';
   const config = await configFile(
     folder,

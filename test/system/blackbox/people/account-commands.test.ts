@@ -18,10 +18,12 @@ import {
   until,
 } from '../program.ts';
 
-const [OLD, NEW] = [' a first pässword: long ', 'a second long password'];
+const OLD = ' a first pässword: long ';
+const NEW = 'a second long password';
 
 async function open(...flags: readonly string[]) {
-  const [folder, { url }] = [await scratch(), await Receiver.listen()];
+  const folder = await scratch();
+  const { url } = await Receiver.listen();
   const config = await configFile(folder, 'route: {receiver: team}\nreceivers: [{name: team}]');
   const options = { config, dataDir: `${folder}/${flags.length === 0 ? 'данные' : 'data'}` };
   const node = await start({ ...options, flags });
@@ -115,7 +117,8 @@ it('another server on loopback never gets the key of a node', { timeout: 60_000 
   const { folder, node } = await open('--accounts');
   const refusal = await fetch(node.url('/tocsin/v1/status'));
   const copied = (name: string) => ({ [name]: refusal.headers.get(name) ?? '' });
-  const [file, proof] = [copied('tocsin-backup-key-file'), copied('tocsin-backup-key-proof')];
+  const file = copied('tocsin-backup-key-file');
+  const proof = copied('tocsin-backup-key-proof');
   const received: string[] = [];
   let headers: OutgoingHttpHeaders = {};
   const server = createServer((request, response) => {
@@ -141,7 +144,8 @@ it('another server on loopback never gets the key of a node', { timeout: 60_000 
 
 it('reads one file of a password alike from stdin and as password_file', async () => {
   const { folder, node } = await open('--accounts');
-  const [file, client] = [`${folder}/ana.password`, `${folder}/client.yml`];
+  const file = `${folder}/ana.password`;
+  const client = `${folder}/client.yml`;
   await writeFile(client, `basic_auth: {username: ana, password_file: ${file}}`);
   const run = (...args: readonly string[]) => inProcess(...args, '--url', node.url(''));
   const redeem = async (content: string | Buffer) => {

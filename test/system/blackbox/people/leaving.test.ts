@@ -33,7 +33,9 @@ async function send(member: Daemon, method: string, path: string, body?: unknown
 
 it('a person who leaves can change nothing on any member, and their acknowledged alert pages the successor', async () => {
   const provider = await startProvider(`${EXTERNAL_URL}/login/callback`);
-  const [folder, ben, cem] = [await scratch(), await Receiver.listen(), await Receiver.listen()];
+  const folder = await scratch();
+  const ben = await Receiver.listen();
+  const cem = await Receiver.listen();
   const files = {
     'oidc.secret': CLIENT_SECRET,
     token: TOKEN,
@@ -53,7 +55,8 @@ oidc:
     start({ config, dataDir: `${folder}/${name}`, name, flags: [...common, ...flags] });
   const n1 = await member('n1');
   const join = ['--join', n1.addresses.peer];
-  const [n2, n3] = [await member('n2', ...join), await member('n3', ...join)];
+  const n2 = await member('n2', ...join);
+  const n3 = await member('n3', ...join);
   const all = [n1, n2, n3];
   for (const each of all) await until(async () => (await fetch(each.url('/-/ready'))).ok);
   const run = (...args: readonly string[]) =>
@@ -81,7 +84,8 @@ oidc:
   // Ben is paged, signs in, and acknowledges. Ana signs in too.
   await send(n1, 'POST', '/api/v2/alerts', [{ labels: { alertname: 'Down' } }]);
   await until(() => ben.notifications.length > 0);
-  const [tab, anasTab] = [new CookieClient(), new CookieClient()];
+  const tab = new CookieClient();
+  const anasTab = new CookieClient();
   await tab.fetch(n1.url(await tab.authorize(n1.url('/login'), 'ben')));
   await anasTab.fetch(n1.url(await anasTab.authorize(n1.url('/login'), 'ana')));
   const acknowledge = async (client: CookieClient, on: Daemon): Promise<number> => {
@@ -156,7 +160,9 @@ it('a reload warns of an own backup, --replace keeps the colleague, and a dry ru
 }, 240_000);
 
 it('without a successor, the next person in the turns is paged for the alert that the leaver has acknowledged', async () => {
-  const [folder, ben, cem] = [await scratch(), await Receiver.listen(), await Receiver.listen()];
+  const folder = await scratch();
+  const ben = await Receiver.listen();
+  const cem = await Receiver.listen();
   const config = await configFile(folder, CONFIG);
   const daemon = await start({ config, dataDir: `${folder}/data` });
   await daemon.getWhenReady('/tocsin/v1/schedules');

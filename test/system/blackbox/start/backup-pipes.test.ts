@@ -50,7 +50,8 @@ it.for([
     'stdout cannot be written',
   ],
 ] as const)('backup - fails with %s', async ([, bytes, stdout, code, message]) => {
-  const [stderr, codes] = [new Captured(), [] as number[]];
+  const stderr = new Captured();
+  const codes = [] as number[];
   stdout.on('error', () => undefined);
   const backup = backupCommand({ stdout, stderr, finish: (exit) => void codes.push(exit) });
   await backup.parseAsync(['--url', await serving(bytes), '-'], { from: 'user' });

@@ -26,7 +26,8 @@ async function restoredAfterAnaLeft(beforeBackup?: (daemon: Daemon) => Promise<u
   const lost = await start({ config, dataDir: path.join(folder, 'lost') });
   expect(await peopleOf(lost)).toEqual(['ana']);
   await beforeBackup?.(lost);
-  const [backup, dataDir] = [path.join(folder, 'backup'), path.join(folder, 'restored')];
+  const backup = path.join(folder, 'backup');
+  const dataDir = path.join(folder, 'restored');
   expect((await inProcess('backup', '--url', lost.url(''), backup)).code).toBe(0);
   await lost.kill('SIGKILL');
   const { stderr } = await inProcess('restore', backup, dataDir);

@@ -50,7 +50,8 @@ function startWithoutFile(cwd: string, ...flags: readonly string[]): Promise<Dae
 }
 
 it('a node with a broken file pages with the stored configuration, and reports a failed reload', async () => {
-  const [folder, receiver] = [await scratch(), await Receiver.listen()];
+  const folder = await scratch();
+  const receiver = await Receiver.listen();
   const good = configWith('team', receiver.url);
   const options = { config: await configFile(folder, good), dataDir: `${folder}/data` };
   await (await start(options)).kill('SIGTERM');
@@ -125,7 +126,8 @@ it('--config-auto-reload applies the file if a key file is back soon after the s
 }, 60_000);
 
 it('a member whose file was missing for one start does not undo a reload of another member', async () => {
-  const [one, two] = [await scratch(), await scratch()];
+  const one = await scratch();
+  const two = await scratch();
   const first = await start({
     config: await configFile(one, configWith('old')),
     dataDir: `${one}/data`,
@@ -155,7 +157,8 @@ it('a member whose file was missing for one start does not undo a reload of anot
 }, 120_000);
 
 it('a node keeps its rules if their folder is empty at its start', async () => {
-  const [folder, { url }] = [await scratch(), await Receiver.listen()];
+  const folder = await scratch();
+  const { url } = await Receiver.listen();
   const monitor = `{name: p, prometheus: {url: '${url}', rule_files: ['rules/*.yml']}}`;
   const config = await configFile(folder, `${configWith('team')}monitors: [${monitor}]`);
   await mkdir(`${folder}/rules`);
@@ -181,7 +184,8 @@ it('without --config, a new node names the guided setup, and later takes a new -
 }, 60_000);
 
 it('without --config, a node keeps the configuration that an earlier file has stored', async () => {
-  const [folder, receiver] = [await scratch(), await Receiver.listen()];
+  const folder = await scratch();
+  const receiver = await Receiver.listen();
   const config = await configFile(await scratch(), configWith('team', receiver.url));
   await (await start({ config, dataDir: `${folder}/data` })).kill('SIGTERM');
 
@@ -198,7 +202,8 @@ it('without --config, a node keeps the configuration that an earlier file has st
 }, 60_000);
 
 it('without --config, a node reads tocsin.yml, unless another file has configured it', async () => {
-  const [folder, { url }] = [await scratch(), await Receiver.listen()];
+  const folder = await scratch();
+  const { url } = await Receiver.listen();
   const awaitReceiver = async (starting: Promise<Daemon>, name: string) => {
     const node = await starting;
     await until(async () => (await receiversOf(node)).includes(name));
@@ -217,7 +222,8 @@ it('without --config, a node reads tocsin.yml, unless another file has configure
 }, 120_000);
 
 it('without --config, a node whose folder has moved finds the files of its secrets', async () => {
-  const [folder, receiver] = [await scratch(), await Receiver.listen()];
+  const folder = await scratch();
+  const receiver = await Receiver.listen();
   await mkdir(`${folder}/old`);
   await writeFile(`${folder}/old/hook`, receiver.url);
   await configFile(`${folder}/old`, configWith('team', 'hook').replace('url:', 'url_file:'));
@@ -257,7 +263,8 @@ it.each([
 ])(
   'a tocsin.yml of another directory that is %s changes nothing, at a start or at a reload',
   async (_, textWith) => {
-    const [elsewhere, { url }] = [await scratch(), await Receiver.listen()];
+    const elsewhere = await scratch();
+    const { url } = await Receiver.listen();
     const { dataDir } = await configuredByRelativePath(url);
     await configFile(elsewhere, textWith(url));
     await writeFile(`${elsewhere}/web.yml`, '{}');

@@ -106,7 +106,8 @@ export async function randomRun(seed: number): Promise<number> {
 
   const majority = (site.names.length + 1) / 2;
   for (let phase = 0; phase < PHASES; phase++) {
-    const [fault, side] = [below(6), some(majority - 1)];
+    const fault = below(6);
+    const side = some(majority - 1);
     if (fault === 0) kill(...some(majority + below(majority - 1)));
     if (fault === 1) site.cut(side);
     if (fault === 2) site.cut(side, { peerPortOnly: true });

@@ -114,7 +114,8 @@ function runTrial(
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, command);
     const limit = setTimeout(() => child.kill('SIGKILL'), SEED_MS_MAX);
-    let [answer, errorText] = ['', ''];
+    let answer = '';
+    let errorText = '';
     child.stdout.on('data', (data) => {
       answer += String(data);
       limit.refresh();

@@ -54,7 +54,8 @@ async function randomRun(world: World, random: SeededRandom): Promise<void> {
 
   while (world.now() < endAt) {
     await world.run(4_000 + 12_000 * random.next());
-    const [host, chance] = [anyHost(), random.next()];
+    const host = anyHost();
+    const chance = random.next();
     if (chance < 0.4) {
       world.isolate(host);
       await world.run(chance < 0.25 ? 900 : 8_000);

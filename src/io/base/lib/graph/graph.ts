@@ -60,16 +60,19 @@ export interface SvgNode {
 export const PHONE_WIDTH = 330;
 
 /** Heights in pixels: of a row of text, and of the area with the readings. */
-const [ROW, AREA] = [18, 170];
+const ROW = 18;
+const AREA = 170;
 /** Widths in pixels: of a digit, and of an average character in the name of a series. */
-const [DIGIT, NAME_CHARACTER] = [7, 6.2];
+const DIGIT = 7;
+const NAME_CHARACTER = 6.2;
 const COLOURS = ['info', 'good', 'violet', 'teal', 'calm'].map((name) => `var(--${name}-mark)`);
 /** With fewer readings than this, each reading is also drawn as a dot. */
 const FEW = 40;
 /** A pause between two readings is a gap if it is this many times as long as the usual pause of their series. */
 const GAP_FACTOR = 2.5;
 /** The shortest range of a graph, and the number of intervals into which a range is divided. */
-const [RANGE_MS_MIN, STEPS] = [30_000, 300];
+const RANGE_MS_MIN = 30_000;
+const STEPS = 300;
 /** Keeps a text legible where a line crosses it. */
 const HALO = {
   stroke: 'var(--surface)',
@@ -100,7 +103,8 @@ export function drawGraph(graph: Graph): SvgNode {
   const legendHeight = series.filter(({ name }) => name !== '').length * ROW;
   const height = graph.height ?? AREA + 3 * ROW + legendHeight;
   const bottom = height - 2 * ROW - legendHeight;
-  const [times, values] = [timeExtentOf(graph, series), valueExtentOf(series, lines)];
+  const times = timeExtentOf(graph, series);
+  const values = valueExtentOf(series, lines);
   const within = (percent: number): number => Math.max(0, Math.min(100, percent));
   const ticks = valueTicks(values);
   const width = Math.max(PHONE_WIDTH, graph.width);
@@ -157,7 +161,8 @@ export function drawGraph(graph: Graph): SvgNode {
 function rangeText({ last, max, min }: GraphSeries): string {
   const newest = last.at(-1);
   if (newest === undefined) return 'no readings';
-  const [least, greatest] = [Math.min(...min), Math.max(...max)];
+  const least = Math.min(...min);
+  const greatest = Math.max(...max);
   return `from ${numberText(least)} to ${numberText(greatest)}, last ${numberText(newest)}`;
 }
 
@@ -230,7 +235,8 @@ function runsOf(at: readonly number[]): readonly (readonly number[])[] {
 /** Shades the span, and marks each of its ends that lies within the range. */
 function spanNodes({ span }: Graph, [from, to]: Extent, { bottom, x }: Scales): readonly SvgNode[] {
   if (span === null) return [];
-  const [left, right] = [x(span.from), x(Math.max(span.from, span.to ?? to))];
+  const left = x(span.from);
+  const right = x(Math.max(span.from, span.to ?? to));
   const mark = (percent: number, title: string, isTitleLeft: boolean): readonly SvgNode[] => [
     upright(percent, [2, bottom], { stroke: 'var(--soft)', 'stroke-dasharray': '2 3' }),
     text(title, {
@@ -241,7 +247,8 @@ function spanNodes({ span }: Graph, [from, to]: Extent, { bottom, x }: Scales): 
     }),
   ];
   // A title stands outside the span, unless the edge of the graph leaves no space there.
-  const [isStartInside, isEndInside] = [left < 12, right > 88];
+  const isStartInside = left < 12;
+  const isEndInside = right > 88;
   const isCrowded = (isStartInside || isEndInside) && right - left < 14;
   const width = `${hundredths(right - left)}%`;
   const shade = { fill: 'var(--bad-mark)', opacity: 0.09 };

@@ -67,7 +67,8 @@ export function placeLabels(namesakes: readonly Labels[]): readonly string[] {
   const telling = new Set(alerts.flatMap(tellingLabels));
   const firstOf = (names: readonly string[]): readonly string[] =>
     names.filter((name) => telling.has(name)).slice(0, 1);
-  const [workload, host] = [firstOf(WORKLOADS), firstOf(HOSTS)];
+  const workload = firstOf(WORKLOADS);
+  const host = firstOf(HOSTS);
   const subjects = [...telling]
     .filter((name) => !NOT_SUBJECTS.has(name) && !name.startsWith('__'))
     .sort((a, b) => Number(/name$/i.test(b)) - Number(/name$/i.test(a)))

@@ -81,7 +81,8 @@ export function intakeProblem(labels: Labels, all: KeyValues): IntakeProblem {
   const severity = oneLine(labelValue(labels, 'severity'));
   const group = summary === written ? null : groupInWords(written, all, severity);
   if (group !== null) return group;
-  const [name, intake] = [labelValue(labels, 'alertname'), labelValue(labels, INTAKE_LABEL)];
+  const name = labelValue(labels, 'alertname');
+  const intake = labelValue(labels, INTAKE_LABEL);
   const shown = oneLine(summary || (all['description'] ?? ''), SUMMARY_MAX) || 'Alert';
   const tool = name === intake ? [intake] : [intake, name];
   const context = [...tool, severity, placeOf(labels, all, shown)].map((each) => oneLine(each));

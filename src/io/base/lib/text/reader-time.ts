@@ -35,7 +35,8 @@ export function readerZone(
 export function timeText(at: number, now: number, zone: string): string {
   const local = (instant: number): string =>
     new Date(instant + offsetAt(instant, zone)).toISOString();
-  const [time, today] = [local(at), local(now).slice(0, 10)];
+  const time = local(at);
+  const today = local(now).slice(0, 10);
   // The city is shorter than the whole name of the zone, and a call can speak it.
   const city = /^(?!Etc\/).*\/(.+)$/.exec(zone)?.[1]?.replaceAll('_', ' ');
   const date = time.startsWith(today) ? '' : `${time.slice(0, 10)} `;

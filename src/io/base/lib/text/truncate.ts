@@ -36,7 +36,8 @@ export function truncate(text: string, { max, size }: TextLimit): string {
   const capacity = max - size(ELLIPSIS);
   if (capacity < 0) return '';
   // Binary search for the length that fits. Measuring a few long strings is cheaper than measuring each code point.
-  let [kept, tooLong] = [0, Math.min(text.length, 2 * capacity + 2)];
+  let kept = 0;
+  let tooLong = Math.min(text.length, 2 * capacity + 2);
   while (tooLong - kept > 1) {
     const middle = (kept + tooLong) >>> 1;
     if (size(startOf(text, middle)) <= capacity) kept = middle;

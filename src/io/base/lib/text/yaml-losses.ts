@@ -163,7 +163,8 @@ class LossFinder {
     comment.lastIndex = node.range?.[1] ?? 0;
     const [found, next = ''] = comment.exec(this.#text) ?? [];
     if (found === undefined) return;
-    const [kind, value] = [kindOf(keys), this.#sourceOf(node)];
+    const kind = kindOf(keys);
+    const value = this.#sourceOf(node);
     const isAttached = /[^\s#]/.test(next);
     const isIncomplete =
       hasOpenQuote(value, keys) ||

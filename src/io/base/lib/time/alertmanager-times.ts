@@ -15,7 +15,8 @@ const YEAR_10000_MS = Date.parse('+010000-01-01T00:00:00Z');
 /** `00` to `59`. */
 const TWO_DIGITS = Array.from({ length: 60 }, (_, i) => String(i).padStart(2, '0'));
 /** Caches the date part, up to the `T`, of the last formatted time. Nearly all times are on the same day. */
-let [lastDay, lastDate] = [0, '1970-01-01T'];
+let lastDay = 0;
+let lastDate = '1970-01-01T';
 
 /**
  * Formats epoch milliseconds as Alertmanager does; 0 means "not set". It is optimized because a list formats three
@@ -106,7 +107,8 @@ function isLayout({ separator, second, fraction, zone }: Layout): boolean {
 /** Parses a UTC offset into milliseconds east of Greenwich. Returns null if it is out of range. */
 function offsetOf(zone: string): number | null {
   if (zone === '' || zone === 'Z') return 0;
-  const [hours, minutes] = [Number(zone.slice(1, 3)), Number(zone.slice(-2))];
+  const hours = Number(zone.slice(1, 3));
+  const minutes = Number(zone.slice(-2));
   if (hours > 24 || minutes > 60) return null;
   return (zone.startsWith('-') ? -1 : 1) * (hours * HOUR_MS + minutes * MINUTE_MS);
 }

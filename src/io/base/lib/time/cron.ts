@@ -80,7 +80,8 @@ function firstAfter(expression: string, zone: string, after: number): number {
 /** Returns the instant at which the clocks of a zone jump forward over the local time `local`. */
 function jumpOver(local: number, zone: string): number {
   const offset = offsetAt(local - DAY_MS, zone);
-  let [before, after] = [local - offsetAt(local + DAY_MS, zone), local - offset];
+  let before = local - offsetAt(local + DAY_MS, zone);
+  let after = local - offset;
   while (after - before > SECOND_MS) {
     const middle = before + Math.floor((after - before) / (2 * SECOND_MS)) * SECOND_MS;
     if (offsetAt(middle, zone) === offset) before = middle;

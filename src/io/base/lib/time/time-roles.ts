@@ -40,7 +40,8 @@ export function instantOf(
       : [local - time.offsetMs];
   const origin = time.day === undefined || isWeekday(time.day) ? after : now;
   const local = localTimeOf(time, origin, zone, role === 'past' ? 'back' : 'ahead');
-  const [[first], [nextDay]] = [instantsAt(local), instantsAt(local + DAY_MS)];
+  const [first] = instantsAt(local);
+  const [nextDay] = instantsAt(local + DAY_MS);
   if (time.day === undefined && role === 'past')
     return [local - DAY_MS, local].flatMap(instantsAt).findLast((each) => each < after) ?? first;
   if (time.day === undefined) return instantsAt(local).find((each) => each > after) ?? nextDay;

@@ -40,7 +40,9 @@ interface Block {
 
 function readBlock(bytes: Buffer, start: number, timeBytes: 4 | 8): Block {
   const count = (field: number): number => bytes.readUInt32BE(start + 20 + 4 * field);
-  const [flags, leaps, changes] = [count(0) + count(1), count(2), count(3)];
+  const flags = count(0) + count(1);
+  const leaps = count(2);
+  const changes = count(3);
   const timesAt = start + HEADER_BYTES;
   const indexesAt = timesAt + changes * timeBytes;
   const typesAt = indexesAt + changes;

@@ -54,8 +54,10 @@ const days = new Map<string, DayOffsets>();
 const DAYS_KNOWN_MAX = 16_384;
 
 function offsetsOfDay(start: number, zone: Zone): DayOffsets {
-  let [low, high] = [start, Math.min(start + DAY_MS, DATE_MAX)];
-  const [before, after] = [offsetByRules(low, zone), offsetByRules(high, zone)];
+  let low = start;
+  let high = Math.min(start + DAY_MS, DATE_MAX);
+  const before = offsetByRules(low, zone);
+  const after = offsetByRules(high, zone);
   if (before === after) return { zone, before, changesAt: high, after };
   while (high - low > 1) {
     const middle = Math.floor((low + high) / 2);
@@ -93,7 +95,8 @@ function formattedOffset(epochMs: number, zone: string): number {
 /** Returns the calendar fields with which time intervals are compared. An empty zone means UTC. */
 export const localTimeIn: LocalTimeIn = (epochMs, zone): LocalTime => {
   const local = new Date(epochMs + offsetAt(epochMs, zone === '' ? 'UTC' : zone));
-  const [year, month] = [local.getUTCFullYear(), local.getUTCMonth() + 1];
+  const year = local.getUTCFullYear();
+  const month = local.getUTCMonth() + 1;
   return {
     epochMs,
     minuteOfDay: local.getUTCHours() * 60 + local.getUTCMinutes(),

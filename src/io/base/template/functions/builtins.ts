@@ -67,7 +67,8 @@ function comparison(compare: (a: GoValue, b: GoValue) => boolean): GoFunction {
 const COMPARED_PER_STEP = 64;
 
 function spendOnComparison(a: GoValue, b: GoValue, run: GoRun): void {
-  const [text, other] = [scalarOf(a), scalarOf(b)];
+  const text = scalarOf(a);
+  const other = scalarOf(b);
   if (typeof text !== 'string' || typeof other !== 'string') return;
   run.spend(Math.min(text.length, other.length) / COMPARED_PER_STEP);
 }
@@ -173,7 +174,8 @@ function asBytes(text: string, run: GoRun): Uint8Array {
 }
 
 function isEqual(a: GoValue, b: GoValue): boolean {
-  const [kind, other] = [comparedKind(a), comparedKind(b)];
+  const kind = comparedKind(a);
+  const other = comparedKind(b);
   const isWhole = /int/.test(kind) && /int/.test(other);
   if (kind !== other && !isWhole) {
     if (a === null || b === null) return false;
@@ -200,7 +202,8 @@ function sameFields(a: GoValue, b: GoValue): boolean {
 }
 
 function isLess(a: GoValue, b: GoValue): boolean {
-  const [kind, other] = [comparedKind(a), comparedKind(b)];
+  const kind = comparedKind(a);
+  const other = comparedKind(b);
   if (kind === 'other' || other === 'other' || kind === 'bool') {
     if (kind === 'bool' && other !== 'bool' && other !== 'other') {
       throw new Error(`incompatible types for comparison: ${typeName(a)} and ${typeName(b)}`);
@@ -210,7 +213,8 @@ function isLess(a: GoValue, b: GoValue): boolean {
   if (kind !== other && !(/int/.test(kind) && /int/.test(other))) {
     throw new Error(`incompatible types for comparison: ${typeName(a)} and ${typeName(b)}`);
   }
-  const [x, y] = [scalarOf(a), scalarOf(b)];
+  const x = scalarOf(a);
+  const y = scalarOf(b);
   if (typeof x === 'string' && typeof y === 'string') return byBytes(x, y) < 0;
   return Number.isNaN(x) || Number.isNaN(y) ? false : (x as number) < (y as number);
 }

@@ -134,7 +134,8 @@ export function joinContexts(a: Context, b: Context): Context | null {
   if (isSame({ ...a, urlPart: b.urlPart }, b)) return { ...a, urlPart: 'unclear' };
   if (isSame({ ...a, slash: b.slash }, b)) return { ...a, slash: 'unclear' };
   // `<p title={{ if .X }}{{ . }}{{ end }}` ends either inside the value or just before it. Treat both as inside.
-  const [c, d] = [contextOfValue(a), contextOfValue(b)];
+  const c = contextOfValue(a);
+  const d = contextOfValue(b);
   return isSame(a, c) && isSame(b, d) ? null : joinContexts(c, d);
 }
 

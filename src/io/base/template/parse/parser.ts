@@ -93,7 +93,8 @@ class Parser {
 
   /** Parses the body of a `define` or `block`. The body cannot see the variables of the surrounding template. */
   #definition(name: string, offset: number): void {
-    const [variables, ranges] = [this.#variables, this.#ranges];
+    const variables = this.#variables;
+    const ranges = this.#ranges;
     this.#variables = ['$'];
     this.#ranges = 0;
     const [body, ending] = this.#list();

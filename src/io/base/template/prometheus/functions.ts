@@ -145,7 +145,8 @@ function labelOf(sample: GoValue | undefined, name: string): string {
 }
 
 function sortedByLabel([label, samples]: readonly GoValue[], run: GoRun): GoValue {
-  const [name, items] = [textArgument(label), samplesIn(samples)];
+  const name = textArgument(label);
+  const items = samplesIn(samples);
   run.spend(items.length * (32 - Math.clz32(items.length)));
   const sorted = items.toSorted((a, b) => byCodePoint(labelOf(a, name), labelOf(b, name)));
   return new GoList(SAMPLES, sorted);

@@ -55,7 +55,8 @@ export const DRY_RUN = 'This was a dry run, so nothing has changed.';
 export async function away(person: string, flags: AwayFlags, io: Terminals): Promise<Lines> {
   const onCall = await askOnCall(flags);
   if (!onCall.ok) return onCall;
-  const [now, zone] = [Date.parse(onCall.value.now), zoneOfPerson(onCall.value, person)];
+  const now = Date.parse(onCall.value.now);
+  const zone = zoneOfPerson(onCall.value, person);
   const { author, comment, cover, dryRun = false } = flags;
   const from = flags.start?.at(flags.inputZone ?? zone, now) ?? now;
   const to = (flags.end ?? flags.duration)?.at(flags.inputZone ?? zone, from) ?? from;

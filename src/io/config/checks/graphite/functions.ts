@@ -136,7 +136,8 @@ function ofTwoArguments(
   if (name !== 'asPercent' && !Object.hasOwn(OPERATORS, name)) return null;
   const other = second.kind === 'number' ? String(second.value) : expressionOf(second, into);
   if (other === null) return null;
-  const [left, right] = [asOperand(inner), asOperand(other)];
+  const left = asOperand(inner);
+  const right = asOperand(other);
   return name === 'asPercent' ? `100 * ${left} / ${right}` : `${left} ${OPERATORS[name]} ${right}`;
 }
 

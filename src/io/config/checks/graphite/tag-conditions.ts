@@ -87,7 +87,8 @@ function conditionOf(written: string, isAnchoredAtEnd = false): TagCondition | n
 }
 
 function selectionOf(path: string, conditions: readonly (TagCondition | null)[]): Selection | null {
-  const [required, exclude]: [string[], string[]] = [[], []];
+  const required: string[] = [];
+  const exclude: string[] = [];
   for (const condition of conditions) {
     if (condition === null || condition.glob === null) return null;
     const { glob, isNegated, tag } = condition;

@@ -174,7 +174,9 @@ export class PickleFrames {
       return this.#drop('bad-pickle', `its items have over ${FRAME_LINES_BYTES_MAX} bytes`);
     }
     const { lines } = this.#modules;
-    let [text, bytes, slow] = ['', 0, 0];
+    let text = '';
+    let bytes = 0;
+    let slow = 0;
     const readText = (): void => {
       if (text !== '') slow += lines.read(Buffer.from(text, 'latin1'));
       text = '';
@@ -211,7 +213,8 @@ export class PickleFrames {
     } else if (!NAME.test(reading.name)) {
       this.#drop('bad-name', reading.name);
     } else {
-      const [time, value] = [fieldOf(reading.time), fieldOf(reading.value)];
+      const time = fieldOf(reading.time);
+      const value = fieldOf(reading.value);
       if (time !== null && value !== null) return `${reading.name} ${value} ${time}\n`;
       this.#drop('bad-point', `${reading.name}: its time or value is not a number`);
     }

@@ -29,7 +29,10 @@ const OBJECTS_MAX = 300_000;
 const TOO_MANY = `makes over ${OBJECTS_MAX} values`;
 const STEP_BYTES = 8_192;
 
-const [NONE, DICT, SET, FROZEN_SET] = [Symbol(), Symbol(), Symbol(), Symbol()];
+const NONE = Symbol();
+const DICT = Symbol();
+const SET = Symbol();
+const FROZEN_SET = Symbol();
 
 /**
  * Parses a pickle, and yields after every few thousand bytes. As in Python, bytes after the end of the pickle are
@@ -222,7 +225,8 @@ class Machine {
   }
 
   #line(): string {
-    const [start, end] = [this.#at, this.#bytes.indexOf(0x0a, this.#at)];
+    const start = this.#at;
+    const end = this.#bytes.indexOf(0x0a, this.#at);
     const isWhole = this.#skip(end < 0 ? Infinity : end + 1 - start);
     return isWhole ? this.#bytes.toString('latin1', start, end) : '';
   }

@@ -43,7 +43,8 @@ export class RestingConnections {
 
   /** Watches a connection that has just been accepted. */
   add(socket: Socket): void {
-    let [inARow, readAtMs] = [0, -Infinity];
+    let inARow = 0;
+    let readAtMs = -Infinity;
     // A new connection must not overtake a resting connection of its host, because it may carry later readings of the same
     // series.
     if (this.#hosts.has(socket.remoteAddress)) this.#rest(socket);

@@ -218,7 +218,8 @@ export class NewestPoints {
     if (!isMostly || step <= LONG_STEP_MS) return points;
     const open = rendered.points.find(({ seconds }) => seconds >= before);
     if (open === undefined || faultOf(open) !== null) return points;
-    const [{ value }, closed] = [open as GoodPoint, points.at(-1)?.value ?? NaN];
+    const { value } = open as GoodPoint;
+    const closed = points.at(-1)?.value ?? NaN;
     if (isAboveAlready(value, closed, this.#options.conditionsOf(name)))
       return [...points, open as GoodPoint];
     // The series is alive while its open step changes. Report the closed point again, so that `missing` does not fire.

@@ -138,7 +138,8 @@ function longestStepMs({ series }: Rendered): number {
 function keepsSteps(first: Rendered, wider: Rendered): boolean {
   const steps = new Map(wider.series.map((each) => [each.target, stepMsOf(each)]));
   return first.series.every((each) => {
-    const [step, widerStep] = [stepMsOf(each), steps.get(each.target) ?? Infinity];
+    const step = stepMsOf(each);
+    const widerStep = steps.get(each.target) ?? Infinity;
     return step === 0 || widerStep <= step;
   });
 }

@@ -76,7 +76,8 @@ export function chosenAmong(
       Number(position === last),
     ];
   };
-  let [chosen, best]: [number, readonly number[]] = [0, [-Infinity]];
+  let chosen: number = 0;
+  let best: readonly number[] = [-Infinity];
   for (const [position, each] of all.entries()) {
     const merits = meritsOf(each, position);
     const lead = merits.map((merit, i) => merit - (best[i] ?? 0)).find((by) => by !== 0) ?? 0;

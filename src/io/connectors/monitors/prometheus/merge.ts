@@ -47,10 +47,14 @@ export function* mergedOutcome(
     const failures = before.find((each) => each.id === id)?.failures ?? 0;
     return { id, failures: typeof result === 'object' ? 0 : failures + 1 };
   });
-  const [stillSeen, replicaErrors] = [new Set<string>(), new Map<string, string>()];
+  const stillSeen = new Set<string>();
+  const replicaErrors = new Map<string, string>();
   for (const { incomplete, replica, result } of replies) {
     if (typeof result === 'string') replicaErrors.set(replica, result);
-    for (const key of incomplete?.keys() ?? []) yield void stillSeen.add(key);
+    for (const key of incomplete?.keys() ?? []) {
+      stillSeen.add(key);
+      yield;
+    }
   }
   return { ...outcome, replicas, stillSeen, replicaErrors };
 }

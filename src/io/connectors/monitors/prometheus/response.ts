@@ -93,7 +93,10 @@ interface Cut {
 function* withoutSamples(body: Buffer): Interruptible<Cut | null> {
   const ranges: [number, number][] = [];
   let envelope = '';
-  let [copied, depth, start, isInText] = [0, 0, -1, false];
+  let copied = 0;
+  let depth = 0;
+  let start = -1;
+  let isInText = false;
   for (let at = 0; at < body.length;) {
     for (const end = Math.min(at + BYTES_PER_STEP, body.length); at < end; at++) {
       const byte = body[at];

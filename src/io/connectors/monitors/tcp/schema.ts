@@ -12,7 +12,8 @@ const ADDRESS = /^(?:\[([\da-f:.]+(?:%[\w.-]+)?)\]|([\p{L}\p{N}_.-]{1,253})):(\d
 /** Splits `HOST:PORT`. Returns null if the string has another form. */
 export function endpointOf(text: string): { readonly host: string; readonly port: number } | null {
   const [, ipv6, name, digits] = ADDRESS.exec(text) ?? [];
-  const [host, port] = [ipv6 ?? name, Number(digits)];
+  const host = ipv6 ?? name;
+  const port = Number(digits);
   return host !== undefined && port >= 1 && port <= 65_535 ? { host, port } : null;
 }
 

@@ -131,7 +131,8 @@ function withLinkButtons(
   texts: NotificationTexts,
   mayDropLink: boolean,
 ): { readonly head: Head; readonly frame: Frame } {
-  const [runbook, link] = [texts.runbookUrlFor(settings.message), texts.data.Tocsin?.ackURL];
+  const runbook = texts.runbookUrlFor(settings.message);
+  const link = texts.data.Tocsin?.ackURL;
   const hasAckButton = mayDropLink && link !== undefined && head.click === link;
   const actions = [
     ...(head.actions ?? []),

@@ -81,7 +81,9 @@ class Subscriber {
     const ends = new Canceller(signal);
     const onSilence = (): void => ends.abort(new HttpClientError('the server is silent'));
     let cancelWatch = clock.after(SILENCE_MS_MAX.opening, onSilence);
-    let [isOpen, unfinishedLine, handedIn] = [false, '', Promise.resolve()];
+    let isOpen = false;
+    let unfinishedLine = '';
+    let handedIn = Promise.resolve();
     const handIn = async (id: string, token: string): Promise<void> => {
       if (signal.aborted) return;
       const { result } = await this.#modules.publishedToken(token);

@@ -66,7 +66,8 @@ export function* bundleSummaryOf(
     const examples = notification.alerts.filter((each) => set.examples.includes(each.fingerprint));
     named.push([set, yield* listingOf(examples)]);
   }
-  const [state, listings] = [delivery.state?.(), named.map(([, examples]) => examples)];
+  const state = delivery.state?.();
+  const listings = named.map(([, examples]) => examples);
   const firsts = listings.flatMap(({ kinds }) => kinds[0]?.first[0] ?? []);
   const telling =
     state === undefined ? [] : tellingLabelsOf(state, firsts).filter((name) => !isPrivateKey(name));
@@ -77,10 +78,8 @@ export function* bundleSummaryOf(
   const withNote = (text: string, fits: (text: string) => boolean): string =>
     withLongestNote(note, (lines) => [text, ...lines].join('\n'), fits);
   const [lead = 'open'] = sets.map(({ state }) => state);
-  const [word, total] = [
-    lead === 'ended' ? 'ENDED' : STATE_WORDS[lead].toUpperCase(),
-    counts[lead],
-  ];
+  const word = lead === 'ended' ? 'ENDED' : STATE_WORDS[lead].toUpperCase();
+  const total = counts[lead];
   const prefixOf = (set: BundledSet): string =>
     set.state === lead && set.author === undefined ? '' : statePrefixOf(set);
   const setLines = (extent: Extent): readonly string[] =>

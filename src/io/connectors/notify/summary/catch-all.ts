@@ -17,8 +17,10 @@ export function catchAllReasonOf({
   state,
 }: Summarized): string {
   if (reason !== 'escalation step' || !state) return '';
-  const [now, [first = '']] = [state(), firing];
-  const [row, alert] = [get(now.groups, group), get(now.alerts, first)];
+  const now = state();
+  const [first = ''] = firing;
+  const row = get(now.groups, group);
+  const alert = get(now.alerts, first);
   if (!row || !alert || !firing.every((key) => get(now.alerts, key)?.isWithCatchAll)) return '';
   const { config } = configOf(now).command;
   const { yielding } = routingOf(config);

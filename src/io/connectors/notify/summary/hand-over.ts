@@ -50,10 +50,8 @@ export function* acknowledgedAlertsText(delivery: Summarized): Interruptible<str
       alerts.push({ ...alert, fingerprint, value: null });
   }
   if (alerts.length === 0) return '';
-  const [listing, phrases] = [
-    yield* listingOf(yield* inReadingOrder(alerts)),
-    new Phrases(delivery),
-  ];
+  const listing = yield* listingOf(yield* inReadingOrder(alerts));
+  const phrases = new Phrases(delivery);
   yield* phrases.prepare([listing]);
   return `Acknowledged and still firing: ${phrases.names(listing, ALERTS_MAX).replace(MARKUP, ' ')}.`;
 }

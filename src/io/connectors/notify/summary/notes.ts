@@ -48,7 +48,8 @@ export function* noteLinesOf(
   firing: readonly NotifiedAlert[],
   phrases: Phrases,
 ): Interruptible<NoteLines> {
-  const [{ state }, newest] = [delivery, yield* newestNoteOf(delivery, firing)];
+  const { state } = delivery;
+  const newest = yield* newestNoteOf(delivery, firing);
   if (state === undefined || newest === null) return () => [];
   const { alerts, note } = newest;
   const { at, author, text } = note;

@@ -65,10 +65,8 @@ export function* sectionsOf(
   const downgraded = yield* setOf(downgrades.map(({ alert }) => alert));
   const held = yield* setOf(onCall?.held ?? []);
   const isNew = yield* newsTest(delivery, alerts);
-  const [open, owned]: [ByNews, ByNews] = [
-    { news: [], known: [] },
-    { news: [], known: [] },
-  ];
+  const open: ByNews = { news: [], known: [] };
+  const owned: ByNews = { news: [], known: [] };
   const covered: NotifiedAlert[] = [];
   let firstAuthor: string | undefined;
   // Among acknowledged alerts, a digest begins with the alerts of one author, so that it can say who has which alerts.
@@ -185,10 +183,8 @@ function* severityChanges(
   alerts: readonly NotifiedAlert[],
 ): Interruptible<SeverityChanges> {
   const { config, notification, state } = delivery;
-  const [downgrades, continued] = [
-    yield* fallsFromOtherGroups(delivery, alerts),
-    new Set<string>(),
-  ];
+  const downgrades = yield* fallsFromOtherGroups(delivery, alerts);
+  const continued = new Set<string>();
   if (notification.resolved.length === 0)
     return { downgrades: [...downgrades.values()], continued };
   const resolved = new Map<string, NotifiedAlert>();
@@ -206,7 +202,8 @@ function* severityChanges(
     if (labels === undefined || severityOf(labels) === '' || endingIn(delivery, key) !== 'resolved')
       continue;
     const identity = fingerprintAt(labels, '');
-    const [sibling, lower] = [firing.get(identity), lowerSeverities(labels, config)];
+    const sibling = firing.get(identity);
+    const lower = lowerSeverities(labels, config);
     const alert = sibling ?? resolved.get(key);
     if (alert === undefined || (sibling === undefined && i >= LOOKED_UP_MAX)) continue;
     const to = sibling

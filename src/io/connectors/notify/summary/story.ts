@@ -99,7 +99,8 @@ export function* storyOf(delivery: Summarized): Interruptible<Story> {
   }
   const sections = yield* sectionsOf(delivery, authors);
   const fallen = sections.downgrades.map(({ alert }) => alert);
-  const [leading, downgraded] = [yield* listingOf(sections.leading), yield* listingOf(fallen)];
+  const leading = yield* listingOf(sections.leading);
+  const downgraded = yield* listingOf(fallen);
   const open = yield* listingOf(sections.open);
   const resolved = yield* listingOf(sections.ended.get('resolved') ?? []);
   // The sentence about a downgrade names both severities itself.
@@ -175,7 +176,8 @@ function* expiredAcksOf(
   headlineCount: number,
   authors: Authors,
 ): Interruptible<ExpiredAcks | undefined> {
-  const [names, alerts] = [new Set<string>(), [] as NotifiedAlert[]];
+  const names = new Set<string>();
+  const alerts = [] as NotifiedAlert[];
   let wereHeld = true;
   for (const alert of firing) {
     yield;

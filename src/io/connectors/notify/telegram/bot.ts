@@ -26,7 +26,8 @@ export async function botMethod(settings: TelegramSettings, name: string): Promi
 /** Returns the receipt for a `Message` object of the Bot API, or undefined if the value is no such object. */
 export function receiptOf(message: unknown): Receipt | undefined {
   const { chat, message_id: id } = fieldsOf(message);
-  const [chat_id, message_id] = [textOf(fieldsOf(chat)['id']), textOf(id)];
+  const chat_id = textOf(fieldsOf(chat)['id']);
+  const message_id = textOf(id);
   return chat_id === undefined || message_id === undefined ? undefined : { chat_id, message_id };
 }
 

@@ -225,7 +225,8 @@ class Poller {
 /** Returns what an update says about the bot's access to a chat. */
 function newsOf(update: Fields): readonly ObstacleNews[] {
   const { chat, new_chat_member: member } = fieldsOf(update['my_chat_member']);
-  const [recipient, { status }] = [textOf(fieldsOf(chat)['id']), fieldsOf(member)];
+  const recipient = textOf(fieldsOf(chat)['id']);
+  const { status } = fieldsOf(member);
   if (recipient === undefined) return [];
   if (status === 'kicked' || status === 'left')
     return [{ obstacle: 'blocked', isGone: false, recipient }];
@@ -241,7 +242,8 @@ function newsOf(update: Fields): readonly ObstacleNews[] {
 function pressOf(update: Fields): Press | null {
   const query = fieldsOf(update['callback_query']);
   const from = fieldsOf(query['from']);
-  const [id, userId] = [textOf(query['id']), textOf(from['id'])];
+  const id = textOf(query['id']);
+  const userId = textOf(from['id']);
   if (id === undefined || userId === undefined) return null;
   const fullName = [from['first_name'], from['last_name']].flatMap((name) => textOf(name) ?? []);
   const receipt = receiptOf(query['message']);

@@ -63,7 +63,8 @@ export function senderOf({ from = '', messaging_service_sid: service }: TwilioSe
 /** Returns a POST of `form` with the credentials, or a GET if there is no form. Throws {@link UnusableSetting}. */
 export async function formMessage(settings: TwilioSettings, form?: Form): Promise<HttpMessage> {
   const [user, secret] = await loginOf(settings);
-  const [authorization, secrets] = [basicAuthorization(user, secret), [secret]];
+  const authorization = basicAuthorization(user, secret);
+  const secrets = [secret];
   if (form === undefined)
     return { method: 'GET', headers: { authorization }, body: null, secrets, isQuery: true };
   return {
@@ -115,7 +116,8 @@ async function sendRequest(
       url: () => urlOf(settings, resource, query),
       converse: async (ask) => {
         const answer = await ask(await formMessage(settings, form));
-        const [body, kind] = [jsonObject(answer.body) ?? {}, classifyByStatus(answer)];
+        const body = jsonObject(answer.body) ?? {};
+        const kind = classifyByStatus(answer);
         if (kind === 'delivered') fields = body;
         // The response may contain messages with their links and codes, so the detail must not quote it.
         const code = typeof body['code'] === 'number' ? ` and error ${body['code']}` : '';

@@ -69,7 +69,8 @@ export async function pollReplies(
   /** The id of the message whose commit was not confirmed. The commit may have happened nevertheless. */
   let inDoubt: string | undefined;
   while (!signal.aborted) {
-    const [startedAt, startedMs] = [clock.now(), clock.monotonicMs()];
+    const startedAt = clock.now();
+    const startedMs = clock.monotonicMs();
     const listed = await readInbox(since, settings, modules, context, signal);
     const isGone = !('problem' in listed);
     if (isGone ? modules.wasRefused() : listed.obstacle === 'invalid-credentials')
@@ -168,7 +169,8 @@ async function readPage(
 
 /** Returns the SMS of a message resource, or null if it is outgoing, or has not fully arrived yet. */
 function incomingOf(resource: Fields): IncomingSms | null {
-  const [id, from] = [textOf(resource['sid']), textOf(resource['from'])];
+  const id = textOf(resource['sid']);
+  const from = textOf(resource['from']);
   const sentAt = Date.parse(textOf(resource['date_sent'] ?? resource['date_created']) ?? '');
   const isIncoming = resource['direction'] === 'inbound' && resource['status'] !== 'receiving';
   if (!isIncoming || id === undefined || from === undefined || Number.isNaN(sentAt)) return null;

@@ -48,7 +48,8 @@ const sending = httpIntegration({
   onlyAccepts: true,
   url: (settings) => urlOf(settings, listOf(settings)),
   message: async (delivery, settings, texts) => {
-    const [{ message }, isCall] = [settings, settings.type === 'call'];
+    const { message } = settings;
+    const isCall = settings.type === 'call';
     if (isCall && !texts.isUrgent) return [];
     const to = pastedNumber(texts.exact(settings.to ?? ''));
     if (to === null) throw new UnsendableText('to: is not a phone number such as +4915112345678');

@@ -59,7 +59,8 @@ export function* limitedPayload(
     ...(yield* templateDataInterruptibly(short, data.ExternalURL, first)),
     Tocsin: data.Tocsin,
   };
-  let [fitting, tooMany] = [1, first.length + 1];
+  let fitting = 1;
+  let tooMany = first.length + 1;
   while (tooMany - fitting > 1) {
     const count = (fitting + tooMany) >>> 1;
     const { length } = yield* webhookPayload(short, shortData, count, reservation, form);

@@ -162,8 +162,11 @@ export class ScheduledBackups {
 
   async #write(owner: BackupOwner): Promise<number> {
     const { clock, logger, node, process } = this.#modules;
-    const [{ clusterId }, { name }] = [owner, node.status()];
-    const [at, atMs, lackingEntries] = [clock.now(), clock.monotonicMs(), this.#lackingEntries()];
+    const { clusterId } = owner;
+    const { name } = node.status();
+    const at = clock.now();
+    const atMs = clock.monotonicMs();
+    const lackingEntries = this.#lackingEntries();
     const report = await process.run({ ...owner, kind: 'write', at }, this.#bytes(clusterId));
     const { newest, problem, warnings = [] } = report;
     if (newest === undefined) return this.#failed(problem ?? 'no file was written');

@@ -77,7 +77,8 @@ export class ConfigPasswords {
   }
 
   async #derive(): Promise<readonly Uint8Array[]> {
-    const [applied, replaced] = [this.#applied, this.#replaced];
+    const applied = this.#applied;
+    const replaced = this.#replaced;
     // Everybody knows the built-in configuration. The cluster generates the link key once it has a channel to protect.
     if (applied?.origin === BUILT_IN && this.#linkKey !== undefined)
       return [hashOf([this.#linkKey])];

@@ -222,7 +222,8 @@ export class ConfigFile implements NodeConfiguration {
 
   /** Whether this node has no `--config`, and has only found a file that it has not used before. */
   #keepsStored(state: State): boolean {
-    const [{ file, isImplied = false }, stored] = [this.#options, storedFileOf(state)];
+    const { file, isImplied = false } = this.#options;
+    const stored = storedFileOf(state);
     return isImplied && stored !== null && stored !== file && !this.#nodeFile?.hasUsedConfig(file);
   }
 

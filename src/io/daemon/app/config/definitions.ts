@@ -203,7 +203,8 @@ export class DefinitionChanges implements Definitions {
     if (!prepared.ok) return prepared;
     const { changes } = prepared;
     const { at, offsetMs } = node.time();
-    const [now, web] = [at + offsetMs, this.#modules.webSettings?.()];
+    const now = at + offsetMs;
+    const web = this.#modules.webSettings?.();
     const models = changes.map(({ definition }) => definition?.model);
     const warnings = [
       ...(await runInTurns(clock, deletedCoverWarnings(before, changes, now))),
@@ -224,7 +225,8 @@ export class DefinitionChanges implements Definitions {
           )
         : []),
     ];
-    const [[first], { config }] = [wanted, configOf(before).command];
+    const [first] = wanted;
+    const { config } = configOf(before).command;
     const done = {
       ok: true,
       before,
@@ -281,7 +283,8 @@ export class DefinitionChanges implements Definitions {
     changes: readonly DefinitionChange[],
     now: number,
   ): Promise<readonly Warning[]> {
-    const [{ clock }, web] = [this.#modules, this.#modules.webSettings?.()];
+    const { clock } = this.#modules;
+    const web = this.#modules.webSettings?.();
     const lost = await runInTurns(clock, quietedAlertWarnings(before, state));
     const moved = await runInTurns(clock, movedStepWarnings(before, state, now));
     const unrouted = await runInTurns(clock, lostPolicyWarnings(before, state));
@@ -361,7 +364,8 @@ function* readChanges(
   context: DefinitionContext,
 ): Interruptible<(Prepared & { readonly texts: readonly ReceiverText[] }) | Refused> {
   const changes: DefinitionChange[] = [];
-  const [warnings, texts]: [Warning[], ReceiverText[]] = [[], []];
+  const warnings: Warning[] = [];
+  const texts: ReceiverText[] = [];
   for (const each of wanted) {
     yield;
     const { kind, name, renamedTo, successor, value } = each;

@@ -24,7 +24,8 @@ export function* stateAfter(
   { at, index, state }: KeptView,
   command: Define,
 ): Interruptible<State | null> {
-  const [series, room] = [seriesTotal(state.facts), ROWS_MAX - state.alerts.size];
+  const series = seriesTotal(state.facts);
+  const room = ROWS_MAX - state.alerts.size;
   if (series > SERIES_MAX || room < 0) return null;
   if (series > room && (yield* countSeriesOfChecks(state, command)) > room) return null;
   const projection = new Projection(state, THIS_BUILD, yield* seriesIdsOf(state));
@@ -35,7 +36,8 @@ export function* stateAfter(
 /** Counts the series that match an old or a new pattern of a changed check. The fold visits no other series. */
 function* countSeriesOfChecks(state: State, { changes }: Define): Interruptible<number> {
   const { config } = configOf(state).command;
-  const [globs, index]: [Glob[], GlobIndex] = [[], new GlobIndex()];
+  const globs: Glob[] = [];
+  const index: GlobIndex = new GlobIndex();
   for (const { definition, kind, name } of changes) {
     if (kind !== 'checks') continue;
     const stored = {

@@ -22,7 +22,8 @@ export function loginWarnings(
 ): readonly Warning[] {
   return people.flatMap((person) => {
     if (person?.login === undefined) return [];
-    const [user, name] = [users.get(person.login), JSON.stringify(person.login)];
+    const user = users.get(person.login);
+    const name = JSON.stringify(person.login);
     const place = `login of the person ${JSON.stringify(person.name)}`;
     if (user === undefined)
       return worded(

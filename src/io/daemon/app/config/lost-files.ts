@@ -38,7 +38,8 @@ export function* refusalOfLostRules(
 ): Interruptible<string | null> {
   const running = state.config?.command.config;
   if (running === undefined || emptyPatterns.length === 0) return null;
-  const [before, after] = [yield* ruleCounts(running), yield* ruleCounts(config)];
+  const before = yield* ruleCounts(running);
+  const after = yield* ruleCounts(config);
   const isLost = (key: string): boolean => (after.get(key) ?? 0) < (before.get(key) ?? 0);
   for (const monitor of running.monitors) {
     const successors = successorsOf(monitor, running, config);
@@ -46,10 +47,8 @@ export function* refusalOfLostRules(
       successors.some(({ name }) => name === each.monitor),
     );
     if (empty.length === 0) continue;
-    const [oldPatterns, newPatterns] = [
-      rulePatternsOf(monitor),
-      successors.flatMap(rulePatternsOf),
-    ];
+    const oldPatterns = rulePatternsOf(monitor);
+    const newPatterns = successors.flatMap(rulePatternsOf);
     const working = newPatterns.filter(
       (pattern) => !empty.some((each) => each.pattern === pattern),
     );

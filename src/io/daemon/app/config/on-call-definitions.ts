@@ -67,7 +67,8 @@ export async function scheduleWarnings(
   now: number,
   clock: Clock,
 ): Promise<readonly Warning[]> {
-  const [changed, intervals] = [namesOf(changes, 'schedules'), namesOf(changes, 'time_intervals')];
+  const changed = namesOf(changes, 'schedules');
+  const intervals = namesOf(changes, 'time_intervals');
   if (changed.size + intervals.size === 0) return [];
   const before = configOf(state).command.config;
   const after = withLists(before, changedLists(before, changes));

@@ -52,7 +52,8 @@ export async function onCallWarningsOf(
   { clock, globalOf }: WarningModules,
 ): Promise<readonly string[]> {
   if (before === undefined || before.config === null || after.config === null) return [];
-  const [from, to] = [before.config.command.config, after.config.command.config];
+  const from = before.config.command.config;
+  const to = after.config.command.config;
   const lost = await runInTurns(clock, quietedAlertWarnings(before, after));
   const moved =
     from.schedules === undefined ? [] : await runInTurns(clock, movedShiftWarnings(from, to, now));

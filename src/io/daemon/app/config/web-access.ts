@@ -231,7 +231,8 @@ async function readWebSettings(file: string, hasAccounts: boolean): Promise<Read
   };
   if (files.problems.length > 0) return { ok: false, message: files.problems.join('\n') };
   const stamp = [ownStamp, ...files.stamps].join(',');
-  const [names, warnings] = [[file, ...files.names], read.warnings.map(problemText)];
+  const names = [file, ...files.names];
+  const warnings = read.warnings.map(problemText);
   return { ok: true, settings, files: names, stamp, secretFiles: files.secrets, warnings };
 }
 

@@ -109,7 +109,8 @@ class Rebuild {
   }
 
   async #record(index: number, chain: Uint8Array): Promise<void> {
-    const [folded, { state }] = [this.#folded, this.#replay];
+    const folded = this.#folded;
+    const { state } = this.#replay;
     if (state === null || index <= this.#base.index) return;
     const { from, fromAt, to } = this.#order;
     const { at } = folded?.batch ?? this.#base;

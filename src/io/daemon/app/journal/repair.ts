@@ -182,7 +182,9 @@ export class Repair {
     );
 
     const recorded = stretches.filter(({ file }) => file !== null);
-    const [first, last, bytes] = [recorded[0], recorded.at(-1), bytesOf(files)];
+    const first = recorded[0];
+    const last = recorded.at(-1);
+    const bytes = bytesOf(files);
     const holes = missing.filter(({ from }) => from > (first?.from ?? 0));
     const isFull =
       bytesOf(files.filter(({ detail }) => isThin(detail))) > FULL_PART * limits.bytesMax;

@@ -61,7 +61,9 @@ export async function applyRetention(
   { bytesMax, expiredAt }: RetentionLimits,
 ): Promise<Retained> {
   const kept = new Map(files.map((file) => [file.path, file]));
-  let [excess, deletedIndex, lostUntilAt] = [bytesOf(files) - bytesMax, 0, 0];
+  let excess = bytesOf(files) - bytesMax;
+  let deletedIndex = 0;
+  let lostUntilAt = 0;
   const closed = (): JournalFile[] => [...kept.values()].filter((file) => file.openBytes === null);
   const remove = async (file: JournalFile): Promise<void> => {
     await rm(file.path, { force: true });

@@ -53,7 +53,8 @@ export const planRevocation: CarryCredential = (name, states) => {
 };
 
 export const carriedToken: CarryCredential = (name, states) => {
-  const [token, known] = [get(states.old.tokens, name), get(states.present.tokens, name)];
+  const token = get(states.old.tokens, name);
+  const known = get(states.present.tokens, name);
   if (token === undefined || known?.hash === token.hash) return 'known';
   const { expiresAt, hash, scopes, teams } = token;
   if ((expiresAt ?? Infinity) <= states.now) return 'known';

@@ -102,7 +102,8 @@ export class Copies {
     segments: readonly StoredSegment[],
     snapshots: readonly ManifestHead[],
   ): Promise<void> {
-    const [first, last] = [segments[0], segments.at(-1)];
+    const first = segments[0];
+    const last = segments.at(-1);
     if (first === undefined || last === undefined) throw new Error('a copy needs a segment');
     const about: Omit<CopyNote, 'bytes' | 'checksum'> = {
       schema: 'tocsin.export/1',
@@ -156,7 +157,8 @@ async function measure(
   folder: string,
   about: object,
 ): Promise<Pick<CopyNote, 'bytes' | 'checksum'>> {
-  let [bytes, checksum] = [0, crc32(JSON.stringify(about))];
+  let bytes = 0;
+  let checksum = crc32(JSON.stringify(about));
   for (const part of ['log', 'snapshots']) {
     for (const name of (await readdir(path.join(folder, part))).sort()) {
       checksum = crc32(name, checksum);

@@ -104,7 +104,8 @@ export class FormerLog {
     piece: FormerPiece,
     { folder, mustJoin, next }: { folder: string; next: PieceStart; mustJoin: boolean },
   ): Promise<StoredSegment | null> {
-    const [from, to] = [piece.firstIndex, Math.min(piece.lastIndex, next.firstIndex - 1)];
+    const from = piece.firstIndex;
+    const to = Math.min(piece.lastIndex, next.firstIndex - 1);
     const isTaken = this.#modules.copies.all.some(
       (it) => it.firstIndex <= to && it.lastIndex >= from,
     );

@@ -168,7 +168,8 @@ export class OlderLog implements OlderLogKeeper {
           ? { index: 0, at: run.firstAt }
           : snapshots.find(({ index }) => index >= run.firstIndex - 1 && index <= run.lastIndex);
       if (base === undefined) return [];
-      const [from, to] = [timeOrNull(base.at), timeOrNull(run.lastAt)];
+      const from = timeOrNull(base.at);
+      const to = timeOrNull(run.lastAt);
       return { fromIndex: base.index + 1, toIndex: run.lastIndex, from, to };
     });
   }
@@ -205,7 +206,8 @@ export class OlderLog implements OlderLogKeeper {
 
   async #deleteExcess({ expiredAt, grace, toFree }: OlderLogLimits): Promise<void> {
     await this.#former?.refresh();
-    const [expiredUpTo, pieces] = [this.#expiredUpTo(expiredAt), this.#pieces()];
+    const expiredUpTo = this.#expiredUpTo(expiredAt);
+    const pieces = this.#pieces();
     if (grace === null) this.#unwantedUpTo = Math.max(this.#unwantedUpTo, expiredUpTo);
     const hasExpired = pieces.some(({ lastIndex }) => lastIndex <= expiredUpTo);
     this.#reportGrace(grace !== null && (grace.savesOwnData || hasExpired) ? grace.leftMs : null);
@@ -239,7 +241,8 @@ export class OlderLog implements OlderLogKeeper {
     const log = this.#node?.own.log;
     // If a node has deleted the start of its own log, its retention has no room for anything older.
     if (log === undefined || log.isPruned) return null;
-    let [to, next]: [number, Copy | null] = [log.firstIndex - 1, null];
+    let to: number = log.firstIndex - 1;
+    let next: Copy | null = null;
     for (const copy of [...this.#copies.all.toReversed(), null]) {
       const from = (copy?.lastIndex ?? 0) + 1;
       if (from <= to) return to > this.#unwantedUpTo ? { from, to, next } : null;
@@ -249,7 +252,8 @@ export class OlderLog implements OlderLogKeeper {
   }
 
   async #runRounds(own: OwnData, peers: () => OlderLogPeers): Promise<void> {
-    const [{ clock }, { signal }] = [this.#modules, this.#stopping];
+    const { clock } = this.#modules;
+    const { signal } = this.#stopping;
     while (!signal.aborted) {
       this.#pace.stepFromMs = clock.monotonicMs();
       const hasWorked = await this.#round(own, peers).catch((error: Error) => this.#warn(error));
@@ -344,7 +348,8 @@ export class OlderLog implements OlderLogKeeper {
       rest: () => this.#rest().then(() => this.#checkDisk(0)),
     };
     const before = this.#failure?.to === gap.to ? this.#failure : null;
-    const [members, lacking] = [peers.members(), new Set(before?.lacking)];
+    const members = peers.members();
+    const lacking = new Set(before?.lacking);
     let problem: string | null = null;
     for (const member of members) {
       try {

@@ -101,7 +101,8 @@ export class OlderLogServer {
       .filter(({ index }) => index < to)
       .sort((a, b) => a.index - b.index);
     const fullUpTo = known.findLast(({ at }) => at <= toAt - COPY_MS)?.index ?? -1;
-    let [first, bytes] = [to + 1, 0];
+    let first = to + 1;
+    let bytes = 0;
     const starts: number[] = [];
     for (const part of this.#parts().toReversed()) {
       if (part.firstIndex >= first) continue;

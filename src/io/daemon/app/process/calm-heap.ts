@@ -65,7 +65,8 @@ export function keepCalmHeapSmall(
  * time of the event loop includes its wait for a core.
  */
 function workMeter(): () => number {
-  let [cpu, loop] = [process.cpuUsage(), performance.eventLoopUtilization()];
+  let cpu = process.cpuUsage();
+  let loop = performance.eventLoopUtilization();
   return () => {
     const { system, user } = process.cpuUsage(cpu);
     const { active } = performance.eventLoopUtilization(loop);

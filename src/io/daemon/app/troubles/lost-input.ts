@@ -154,7 +154,8 @@ export class LostInput {
 
   /** Returns at most one trouble of each kind. `member` is the name of this node. */
   troubles(member: string): readonly Trouble[] {
-    const [drops, refusals] = [this.#reported(this.#drops), this.#reported(this.#refusals)];
+    const drops = this.#reported(this.#drops);
+    const refusals = this.#reported(this.#refusals);
     const dropped = drops.map(([{ cause, remedy }, { series, since }]): Trouble => {
       const example = series === undefined ? '' : ` of checked series, such as ${series},`;
       const problem = `${member} drops readings${example} because ${cause}.`;

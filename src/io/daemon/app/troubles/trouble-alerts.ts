@@ -62,7 +62,9 @@ export class TroubleAlerts {
     const { node } = this.#modules;
     const copy = node.pagingCopy?.() ?? null;
     if (copy === null) return;
-    const [{ state }, { at: now, offsetMs }, { name }] = [copy.view(), node.time(), node.status()];
+    const { state } = copy.view();
+    const { at: now, offsetMs } = node.time();
+    const { name } = node.status();
     if (now - copy.aloneSince < TELLS_AFTER_MS || !raisesTroubles(state)) return;
     const at = { state, now, localTimeIn: localTimeOf(this.#modules) };
     // The reporter is not the member itself, whose other troubles would end with this command.
@@ -82,11 +84,9 @@ export class TroubleAlerts {
     const modules = this.#modules;
     const { node } = modules;
     if (!node.ready()) return [];
-    const [{ state }, { at: now }, { members, name, term }] = [
-      node.view(),
-      node.time(),
-      node.status(),
-    ];
+    const { state } = node.view();
+    const { at: now } = node.time();
+    const { members, name, term } = node.status();
     const isOn = raisesTroubles(state);
     const own = isOn
       ? (this.#own ??= new TroubleReports(name)).next(state, now, memberFindings(modules))

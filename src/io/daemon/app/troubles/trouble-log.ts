@@ -43,7 +43,8 @@ export function logTroubles({ clock, logger, troubles }: Modules): () => void {
   /** When each lasting kind of trouble was first logged, and when its next line is due, in monotonic milliseconds. */
   const logged = new Map<TroubleKind, { readonly firstMs: number; readonly dueMs: number }>();
   const check = (): void => {
-    const [present, nowMs] = [troubles(), clock.monotonicMs()];
+    const present = troubles();
+    const nowMs = clock.monotonicMs();
     for (const kind of logged.keys()) {
       if (present.some((trouble) => trouble.kind === kind)) continue;
       logged.delete(kind);

@@ -65,7 +65,8 @@ export async function postInvitation(
     const created = await modules.definitions.change(() => [change], principalOf(c, modules));
     if ('ok' in created && !created.ok) return refusedChange(c, created);
   }
-  const [secret, maker] = [newSecret(), principalOf(c, modules).person];
+  const secret = newSecret();
+  const maker = principalOf(c, modules).person;
   const invitation = {
     id: random.uuid(),
     hash: keyHashOf(secret),
@@ -86,7 +87,8 @@ export async function postInvitation(
   // A browser sends the fragment to no server, so no proxy logs the secret.
   const linkBelow = (root: URL): string => `${root.origin}${root.pathname}#/invitation/${secret}`;
   const root = clientRoot(c, options, node);
-  const [url, externalUrl] = [linkBelow(root), linkBelow(externalRoot(options, node) ?? root)];
+  const url = linkBelow(root);
+  const externalUrl = linkBelow(externalRoot(options, node) ?? root);
   return c.json({
     url,
     ...(externalUrl !== url && { externalUrl }),

@@ -162,7 +162,8 @@ async function setPassword(
   const ofProvider = await c
     .get('work')
     .steps(sessionsWhere(state, (each) => !isOfAccount(each) && personOf(state, each) === person));
-  const [id, actor] = [random.uuid(), actorOf('user', person)];
+  const id = random.uuid();
+  const actor = actorOf('user', person);
   return commit(c, modules, { person, id, startsSession }, [
     { kind: 'password', person, replaces, id, hash, actor },
     ...Array.from(ofProvider.keys(), (each) => ({ kind: 'signOut' as const, id: each })),

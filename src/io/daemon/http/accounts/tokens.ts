@@ -24,7 +24,8 @@ export async function postToken(c: Context<HttpEnv>, modules: AccountModules): P
   const { access, node } = modules;
   const posted = readBody(c, postedTokenSchema);
   if (posted instanceof Response) return posted;
-  const [{ name }, teams] = [posted, [...new Set(posted.teams)]];
+  const { name } = posted;
+  const teams = [...new Set(posted.teams)];
   if (!NAME.test(name))
     return problem(
       c,

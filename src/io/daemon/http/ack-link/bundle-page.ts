@@ -28,8 +28,11 @@ const COMPARED_MAX = 20;
 export function* bundlePage(data: PageData): Interruptible<string> {
   const { alerts, author, newer, now, outcome, state } = data;
   // The sets with open alerts come first, so that nobody has to scroll past the acknowledged sets.
-  const [openItems, doneItems]: [Markup[], Markup[]] = [[], []];
-  let [open, listed, unlisted] = [0, 0, 0];
+  const openItems: Markup[] = [];
+  const doneItems: Markup[] = [];
+  let open = 0;
+  let listed = 0;
+  let unlisted = 0;
   const sets = yield* setsAmong(state, alerts);
   const firsts = [...sets.values()]
     .slice(0, COMPARED_MAX)

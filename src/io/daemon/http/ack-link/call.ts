@@ -99,7 +99,8 @@ async function takeKey(
     return { result: 'unchanged', text, settings };
   }
   if (key === null) return { result: 'unchanged', text: 'No key was pressed.', settings };
-  const [{ action }, id] = [key, `${link.notification} ${key.id}`];
+  const { action } = key;
+  const id = `${link.notification} ${key.id}`;
   if (action === null) {
     // The key is recorded nevertheless, because it proves that the call has reached a person.
     const marker = { id: answerKey('call', id), call: link.notification };

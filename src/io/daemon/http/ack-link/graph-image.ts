@@ -91,7 +91,8 @@ async function drawAlerts(
   fingerprints: readonly string[],
   clock: ReaderClock,
 ): Promise<SvgNode | string> {
-  const [{ state }, now] = [node.view(), logTimeNow(node)];
+  const { state } = node.view();
+  const now = logTimeNow(node);
   const alerts: CheckAlert[] = [];
   let beganAt = clock.at;
   for (const [, alert] of graphedAmong(state, fingerprints)) {

@@ -107,8 +107,12 @@ export function* ackPage(data: PageData): Interruptible<string> {
   const { alerts, author, clock, hasReplaced, newer, next, now } = data;
   const { othersInBundle, outcome, reached, reassigned, state, tried } = data;
   const silencedBy = yield* activeSilences(state, alerts, now);
-  const [open, held, silenced, taken]: [string[], string[], string[], string[]] = [[], [], [], []];
-  const [holders, others] = [new Set<string>(), new Set<string>()];
+  const open: string[] = [];
+  const held: string[] = [];
+  const silenced: string[] = [];
+  const taken: string[] = [];
+  const holders = new Set<string>();
+  const others = new Set<string>();
   let own: Ack | undefined;
   let closable = 0;
   const labelsOf = (fingerprint: string): Labels => existing(state.alerts, fingerprint).labels;
@@ -215,10 +219,8 @@ function* activeSilences(
     const active = silences.of(labels).find(([, each]) => silenceStatus(each, now) === 'active');
     if (active === undefined) continue;
     const [, silence] = active;
-    const [startsAt, endsAt] = [
-      logTimeOf(silence.startsAt, silence),
-      logTimeOf(silence.endsAt, silence),
-    ];
+    const startsAt = logTimeOf(silence.startsAt, silence);
+    const endsAt = logTimeOf(silence.endsAt, silence);
     found.set(fingerprint, { author: cut(silence.createdBy), startsAt, endsAt });
   }
   return found;

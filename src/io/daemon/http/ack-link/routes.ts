@@ -107,7 +107,8 @@ async function answer(
         'An edit has replaced the alerts of this message, and their check has not been evaluated since. Try again later.';
       return notice(c, 410, 'Nothing to acknowledge yet', text);
     }
-    const [{ index }, moment] = [node.view(), stateAtTime(modules)];
+    const { index } = node.view();
+    const moment = stateAtTime(modules);
     const next = await c
       .get('work')
       .steps(nextSteps(moment, coverage.alerts, coverage.before, 'later'));

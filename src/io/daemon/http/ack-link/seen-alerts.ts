@@ -34,7 +34,8 @@ export function readSeen(
   state: State,
 ): ((fingerprint: string) => boolean) | undefined {
   if (valueOf('seen') === '') return undefined;
-  const [starts, renewedAt] = [new Set(valueOf('seen').split('.')), Number(valueOf('renewed'))];
+  const starts = new Set(valueOf('seen').split('.'));
+  const renewedAt = Number(valueOf('renewed'));
   return (each) =>
     starts.has(each.slice(0, SEEN_DIGITS)) && renewalTimeOf(state, each) <= renewedAt;
 }

@@ -29,7 +29,8 @@ export class KnownSenders {
   learnFromState(): void {
     const state = this.#node?.view().state;
     if (state === undefined) return;
-    const [intakes, { tokens }] = [intakesOf(state), state];
+    const intakes = intakesOf(state);
+    const { tokens } = state;
     if (!this.#learned.has(intakes))
       for (const { keyHash, name } of intakes.values()) this.noteValid(keyHash, `intake ${name}`);
     if (!this.#learned.has(tokens))

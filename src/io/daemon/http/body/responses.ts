@@ -228,7 +228,8 @@ export type TextParts = Iterable<string | void>;
  * more than the document itself.
  */
 export async function jsonText(c: Context<HttpEnv>, parts: TextParts): Promise<Response> {
-  const [work, iterator] = [c.get('work'), parts[Symbol.iterator]()];
+  const work = c.get('work');
+  const iterator = parts[Symbol.iterator]();
   const first = await nextSlice(work, iterator);
   if (!first.isLast) return jsonStream(c, chunksFrom(work, iterator, first));
   c.header('Content-Type', 'application/json');

@@ -151,7 +151,8 @@ function readCriteria(field: string, form: Form): Criteria {
   if (type === 'outside_bounds' && (bounds.below_value ?? 0) >= (bounds.above_value ?? 0)) {
     throw invalid(`${field}.below_value`, 'must be less than above_value');
   }
-  const [key, period] = [`${field}.time_period`, form['time_period']];
+  const key = `${field}.time_period`;
+  const period = form['time_period'];
   if (type !== 'missing' && isAbsent(period)) return { type, ...bounds };
   const isInstant = type !== 'missing' && numberOf(key, period) === 0;
   return { type, ...bounds, time_period: isInstant ? 0 : minutesOf(key, period) };

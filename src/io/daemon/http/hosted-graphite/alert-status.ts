@@ -23,7 +23,8 @@ export function* triggeredMetrics(
   at: number,
   alerts: readonly Alert[],
 ): Interruptible<ReadonlyMap<string, readonly string[]>> {
-  const [counts, checks] = [yield* alertCounts(state), checksByName(state)];
+  const counts = yield* alertCounts(state);
+  const checks = checksByName(state);
   const inBreach = alerts.filter(({ name }) => checks.get(name)?.some(({ id }) => counts.has(id)));
   const inputsByName = new Map(inBreach.map((alert) => [alert.name, inputsOf(alert)]));
   const triggered = new Map<string, string[]>();
@@ -56,7 +57,8 @@ export function* unknownAlerts(
   at: number,
   alerts: readonly Alert[],
 ): Interruptible<ReadonlySet<string>> {
-  const [{ instances }, seriesOf] = [yield* unknownChecks(state, at), yield* seriesCounts(state)];
+  const { instances } = yield* unknownChecks(state, at);
+  const seriesOf = yield* seriesCounts(state);
   const checks = checksByName(state);
   const isUnknown = (name: string): boolean =>
     instances.has(name) || (checks.get(name) ?? []).every(({ id }) => seriesOf(id).all === 0);
@@ -90,7 +92,8 @@ function* metricsOf(
 
 function meets(input: Input, samples: Samples, now: number): boolean {
   const { above_value: above = 0, below_value: below = 0, time_period: period = 0, type } = input;
-  const [readAt, reading] = [samples[READ_AT] ?? NEVER, samples[READING] ?? NaN];
+  const readAt = samples[READ_AT] ?? NEVER;
+  const reading = samples[READING] ?? NaN;
   if (readAt === NEVER) return type === 'missing';
   if (type === 'missing') return readAt + spanMs(period) <= now;
   return (type !== 'below' && reading > above) || (type !== 'above' && reading < below);

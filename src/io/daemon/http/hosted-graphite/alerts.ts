@@ -67,7 +67,8 @@ export function alertRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
     return c.json((await alertsJson(c, modules, state, [alert]))[0]);
   });
   app.post('/alerts', async (c) => {
-    const [form, id] = [await bodyOf(c, ALERT_FIELDS), random.uuid()];
+    const form = await bodyOf(c, ALERT_FIELDS);
+    const id = random.uuid();
     if (form instanceof Response) return form;
     const plan = (state: State) => changesOf(state, id, form, null, logTimeNow(node));
     return (await commit(c, modules, plan)) ?? createdResponse(c, id);

@@ -74,7 +74,8 @@ export function channelRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
     c.json(channelJson(CHANNELS.withId(node.view().state, c.req.param('id')))),
   );
   app.post('/notifications', async (c) => {
-    const [form, id] = [await bodyOf(c, FIELDS), random.uuid()];
+    const form = await bodyOf(c, FIELDS);
+    const id = random.uuid();
     if (form instanceof Response) return form;
     const changes = changesOf(id, form, null);
     return (await commit(c, modules, () => changes, explain)) ?? createdResponse(c, id);

@@ -46,7 +46,8 @@ export function muteRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
     });
   });
   app.on(['POST', 'DELETE'], ['/alerts/muted', '/alerts/:id/muted'], async (c) => {
-    const [id, isMuting] = [c.req.param('id'), c.req.method === 'POST'];
+    const id = c.req.param('id');
+    const isMuting = c.req.method === 'POST';
     const isRead = isMuting || (id === undefined && hasBody(c));
     const form = isRead ? await bodyOf(c, FIELDS) : {};
     if (form instanceof Response) return form;
@@ -144,7 +145,8 @@ export class Mutes {
    */
   *set(names: readonly string[], durationMs: number): Generator<Command> {
     const { node, random } = this.#modules;
-    const [now, actor] = [clientTime(node), this.#c.get('actor')];
+    const now = clientTime(node);
+    const actor = this.#c.get('actor');
     for (const name of names) {
       const [[id, old] = ['', undefined], ...others] = this.#own(name);
       for (const [other] of others) yield { kind: 'expireSilence', id: other, actor };

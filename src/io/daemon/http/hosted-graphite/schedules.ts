@@ -48,7 +48,8 @@ export function scheduleRoutes(app: Hono<HttpEnv>, modules: HttpModules): void {
     return c.json(schedulesJson(state, [SCHEDULES.withId(state, c.req.param('id'))])[0]);
   });
   app.post('/schedules', async (c) => {
-    const [form, id] = [await bodyOf(c, FIELDS), random.uuid()];
+    const form = await bodyOf(c, FIELDS);
+    const id = random.uuid();
     if (form instanceof Response) return form;
     const changes = changesOf(id, form, null, clientTime(node));
     return (await commit(c, modules, () => changes)) ?? createdResponse(c, id);

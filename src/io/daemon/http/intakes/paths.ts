@@ -63,7 +63,8 @@ export function readIntakePath(method: string, path: string): IntakePath {
     const at = segments.findIndex((segment) => segment !== '');
     return at < 0 ? '' : (segments.splice(0, at + 1).at(-1) ?? '');
   };
-  const [root, service] = [next(), next()];
+  const root = next();
+  const service = next();
   if (root === 'integrations' || service === 'webhook') {
     // Skip OnCall's type, because the body decides the format.
     if (root === 'integrations') next();

@@ -15,7 +15,8 @@ import { failureResponse } from './responses.ts';
 
 /** Returns the text of a 404 for each route. The texts do not repeat the path, which may contain a key. */
 function usagesUnder(prefix: string): Readonly<Record<IntakeRoute, string>> {
-  const [pagerDuty, opsgenie] = [`${prefix}/in/pagerduty/v2`, `${prefix}/in/opsgenie/v2`];
+  const pagerDuty = `${prefix}/in/pagerduty/v2`;
+  const opsgenie = `${prefix}/in/opsgenie/v2`;
   return {
     pagerduty: `route not found: send events of PagerDuty's Events API v2 to ${pagerDuty}/enqueue`,
     opsgenie: `route not found: of Opsgenie's API, Tocsin serves POST ${opsgenie}/alerts, the actions at ${opsgenie}/alerts/ALIAS/ACTION, and ${opsgenie}/heartbeats/NAME/ping`,

@@ -73,7 +73,8 @@ async function sendCode(
   const { node, random } = modules;
   const { name, tagKey: clusterKey, version } = own;
   const { to, type } = change.unverified;
-  const [code, id] = [newCode(), random.uuid()];
+  const code = newCode();
+  const id = random.uuid();
   const value = codeSender(change.unverified, code);
   const sender = await validatedDraft(c, modules, { kind: 'people', name, value });
   if (sender instanceof Response) return sender;
@@ -128,7 +129,8 @@ export async function verifyCode(c: Context<HttpEnv>, modules: HttpModules): Pro
   const waiting = waitingCode(c, modules, own);
   if (typeof waiting === 'string') return problem(c, 409, `${waiting}; ${START_AGAIN}`);
   // Count the try before looking at the code. Otherwise many requests at once would each get a guess.
-  const [{ id, sealed }, attempt] = [waiting, random.uuid()];
+  const { id, sealed } = waiting;
+  const attempt = random.uuid();
   const proposed = await node.propose([{ kind: 'tryCode', person: own.name, id, attempt }]);
   if (!proposed.ok) return refusalResponse(c, proposed);
   const tries =

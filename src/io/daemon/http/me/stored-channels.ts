@@ -137,7 +137,8 @@ export function shownChannel(
   all: readonly StoredChannel[],
   tagKey: string,
 ): OwnChannel {
-  const [after, urgency] = [scalarOf(channel.written['after']), channel.written['urgency']];
+  const after = scalarOf(channel.written['after']);
+  const urgency = channel.written['urgency'];
   return {
     type: channel.type,
     to: shownDestination(channel, all, tagKey),

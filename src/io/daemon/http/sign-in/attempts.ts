@@ -82,7 +82,8 @@ function attemptCookies(c: Context): readonly (readonly [name: string, value: st
 
 function parseAttempt(cookie: string): Attempt | null {
   const kept = new URLSearchParams(Buffer.from(cookie, 'base64url').toString());
-  const [verifier, redirectUri] = [kept.get('verifier'), kept.get('redirectUri')];
+  const verifier = kept.get('verifier');
+  const redirectUri = kept.get('redirectUri');
   if (verifier === null || redirectUri === null) return null;
   const refused = kept.get('refused')?.match(/\S+/g) ?? [];
   return { verifier, redirectUri, next: viewOf(kept.get('next') ?? ''), refused };

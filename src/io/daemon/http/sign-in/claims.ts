@@ -142,7 +142,8 @@ function isStorable(value: unknown): value is string {
 function storedGroups(groups: readonly string[], settings: OidcSettings): readonly string[] {
   const among = (wanted: ReadonlySet<string>): string[] =>
     groups.filter((each) => wanted.has(each));
-  const [granted, ofTeams] = [grantedGroups(settings.grants), new Set(settings.teamGroups)];
+  const granted = grantedGroups(settings.grants);
+  const ofTeams = new Set(settings.teamGroups);
   const ordered = new Set([...among(granted), ...among(ofTeams), ...groups]);
   let characters = 0;
   return [...ordered]

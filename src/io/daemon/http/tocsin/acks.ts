@@ -87,7 +87,8 @@ async function postAcks(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   const { node } = modules;
   const request = await readAlertRequest(c, modules, ackRequestSchema, isFiring);
   if (request instanceof Response) return request;
-  const [{ principal, target, terms }, work] = [request, c.get('work')];
+  const { principal, target, terms } = request;
+  const work = c.get('work');
   const alerts = await work.steps(firingAmong(target.state, target.now, target.alerts));
   const planned = acknowledge(principal, { ...target, alerts }, terms);
   if (!planned.ok) return refusedAction(c, planned);
@@ -96,7 +97,8 @@ async function postAcks(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   const proposed = await proposeInTurn(node, planned.commands);
   if (proposed?.ok === false) return refusalResponse(c, proposed);
   // Use the time of the commit, so that an acknowledgement with a short duration has not expired yet.
-  const [after, at] = [node.view().state, proposed?.at ?? target.now];
+  const after = node.view().state;
+  const at = proposed?.at ?? target.now;
   const left = await work.steps(firingAmong(after, at, alerts, target.before));
   if (left.length === 0)
     return problem(c, 404, 'none of these alerts is firing', { code: 'not-firing' });
@@ -166,7 +168,8 @@ async function withdrawAcks(c: Context<HttpEnv>, modules: HttpModules): Promise<
   const { data } = unackRequestSchema.safeParse(c.get('body'));
   if (data === undefined || !readSelection(data.alerts, undefined, modules).ok)
     return problem(c, 400, `give "acknowledgedBy", and 1 to ${NAMED_MAX} fingerprints as "alerts"`);
-  const [target, work] = [selectNow(modules, data.alerts), c.get('work')];
+  const target = selectNow(modules, data.alerts);
+  const work = c.get('work');
   const acks = await work.steps(acksBy(data.acknowledgedBy, target));
   const alerts = acks.map(({ fingerprint }) => fingerprint);
   const planned = await work.steps(unacknowledge(principalOf(c, modules), { ...target, alerts }));

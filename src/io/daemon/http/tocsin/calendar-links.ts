@@ -125,7 +125,8 @@ async function postLink(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   }
   if (state.calendarLinks.size >= CALENDAR_LINKS_MAX) return tooMany(c);
   const token = (random.uuid() + random.uuid()).replaceAll('-', '');
-  const [id, actor] = [calendarLinkId(token), c.get('actor')];
+  const id = calendarLinkId(token);
+  const actor = c.get('actor');
   const proposed = await node.propose([{ kind: 'calendarLink', id, ...posted.value, actor }]);
   if (!proposed.ok) return refusalResponse(c, proposed);
   // The fold drops the command if a concurrent request has reached the limit first.

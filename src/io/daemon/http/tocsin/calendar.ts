@@ -114,7 +114,8 @@ function lines(all: readonly string[]): string {
 /** Folds a long line as RFC 5545 requires, without splitting a character. */
 function foldLine(line: string): string {
   if (Buffer.byteLength(line) <= LINE_BYTES_MAX) return line;
-  let [text, bytes] = ['', 0];
+  let text = '';
+  let bytes = 0;
   for (const character of line) {
     const size = Buffer.byteLength(character);
     if (bytes + size > LINE_BYTES_MAX) [text, bytes] = [`${text}\r\n `, 1];

@@ -136,7 +136,8 @@ async function dryRun(
   const asked = plannedChangeSchema.safeParse(c.get('body')).data;
   if (asked === undefined)
     return problem(c, 400, 'the body must be {"definition"?: {…} or null, "name"?: "NEW NAME"}');
-  const [{ definition, name: to }, name] = [asked, c.req.param('name') ?? ''];
+  const { definition, name: to } = asked;
+  const name = c.req.param('name') ?? '';
   const trySaving = async (value: object): Promise<Outcome> => {
     if (lengthOf(value) > DEFINITION_TEXT_MAX) return tooLong(c, kind);
     const changed = await change(c, modules, { kind, name, value }, true);
@@ -214,7 +215,8 @@ export async function validatedDraft(
 }
 
 function tooLong(c: Context<HttpEnv>, kind: DefinitionKind): Response {
-  const [whole, excess] = [`the ${singular(kind)}`, `has over ${DEFINITION_TEXT_MAX} characters`];
+  const whole = `the ${singular(kind)}`;
+  const excess = `has over ${DEFINITION_TEXT_MAX} characters`;
   return invalid(c, worded(`${whole}: ${excess}`, '', { message: `${whole} ${excess}` }));
 }
 
@@ -298,7 +300,8 @@ function failedPrecondition(
   const matches = (header: string): boolean =>
     version !== undefined &&
     header.split(',').some((tag) => ['*', `${version}`].includes(tag.replace(/W\/|["\s]/g, '')));
-  const [wanted, unwanted] = [c.req.header('If-Match'), c.req.header('If-None-Match')];
+  const wanted = c.req.header('If-Match');
+  const unwanted = c.req.header('If-None-Match');
   const title = `the ${singular(kind)} ${JSON.stringify(name)}`;
   if (wanted !== undefined && !matches(wanted)) {
     if (version === undefined) return `If-Match failed, ${notFoundText(kind, name)}`;

@@ -61,7 +61,8 @@ export async function postForget(c: Context<HttpEnv>, modules: HttpModules): Pro
     alert === undefined ? {} : { alerts: [alert] },
   );
   if (denied !== null) return denied;
-  const [{ state }, now] = [node.view(), logTimeNow(node)];
+  const { state } = node.view();
+  const now = logTimeNow(node);
   const selection =
     alert === undefined
       ? await selectMatching(c, state, request.value)

@@ -46,11 +46,13 @@ function* fileUsers(
   { users }: WebSettings,
 ): Interruptible<SetupProgress['fileUsers']> {
   const found: SetupProgress['fileUsers'] = [];
-  for (const name of users.keys())
-    yield void found.push({
+  for (const name of users.keys()) {
+    found.push({
       name,
       person: personWithLogin(state, name) ?? personMatchingUser(state, name),
     });
+    yield;
+  }
   return found;
 }
 

@@ -90,7 +90,8 @@ export function withSignedInAuthor(c: Context<HttpEnv>, modules: Modules, body: 
 }
 
 function signedInPerson(c: Context<HttpEnv>, { node }: Modules): string | null {
-  const [user, login] = [c.get('signedIn')?.user, c.get('login')];
+  const user = c.get('signedIn')?.user;
+  const login = c.get('login');
   if (user !== undefined) return personOf(node.view().state, user);
   return login === undefined ? null : personWithLogin(node.view().state, login);
 }

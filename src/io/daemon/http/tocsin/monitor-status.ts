@@ -38,7 +38,8 @@ export function monitorStatuses(
     const monitor = byName.get(name);
     if (monitor === undefined) return null;
     const status = monitorStatus(state, monitor, leader);
-    const [lastPollAt, failingSince] = [status.lastPollAt ?? 0, status.failingSince ?? 0];
+    const lastPollAt = status.lastPollAt ?? 0;
+    const failingSince = status.failingSince ?? 0;
     return {
       ...status,
       lastPollAt: timeOrNull(lastPollAt),

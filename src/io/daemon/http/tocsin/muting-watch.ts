@@ -91,7 +91,8 @@ export class MutingWatch {
 
 function* statusesAt(moment: StateAtTime): Interruptible<Statuses> {
   const { now, state } = moment;
-  const [alerts, silences] = [new Map<string, string>(), new Map<string, string>()];
+  const alerts = new Map<string, string>();
+  const silences = new Map<string, string>();
   for (const [id, silence] of entries(state.silences)) {
     const status = silenceStatus(silence, now);
     if (status !== 'expired') silences.set(id, status);

@@ -170,7 +170,8 @@ function* titlesOf(
   const byAlert = new Map(firings.map((each) => [each.fingerprint, each]));
   const titles: NoteTitles = [];
   for (const fingerprint of alerts) {
-    const [firing, alert] = [byAlert.get(fingerprint), get(state.alerts, fingerprint)];
+    const firing = byAlert.get(fingerprint);
+    const alert = get(state.alerts, fingerprint);
     titles.push({
       fingerprint,
       title: alertTitle((firing ?? alert)?.labels ?? [], labelsObject(alert?.annotations ?? [])),

@@ -43,7 +43,8 @@ export async function postOnCallPreview(
   if (draft instanceof Response) return draft;
   const { state } = node.view();
   const { config } = configOf(state).command;
-  const [now, work] = [clientTime(node), c.get('work')];
+  const now = clientTime(node);
+  const work = c.get('work');
   const effectsOf = async (
     model: Model,
   ): Promise<Pick<OnCallPreview, 'absenceParts' | 'movedShifts' | 'ownBackups'>> => {

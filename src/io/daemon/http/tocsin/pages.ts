@@ -123,7 +123,8 @@ async function deletePage(c: Context<HttpEnv>, modules: HttpModules): Promise<Re
 async function postClose(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const request = await readAlertRequest(c, modules, closeRequestSchema, isFiring);
   if (request instanceof Response) return request;
-  const [{ principal, target }, work] = [request, c.get('work')];
+  const { principal, target } = request;
+  const work = c.get('work');
   const alerts = await work.steps(firingAmong(target.state, target.now, target.alerts));
   if (alerts.length === 0) return problem(c, 404, 'none of these alerts is firing');
   const planned = await work.steps(close(principal, { ...target, alerts }, request.terms.comment));

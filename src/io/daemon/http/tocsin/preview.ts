@@ -38,7 +38,8 @@ export async function postPreview(c: Context<HttpEnv>, modules: HttpModules): Pr
     const unknown = issue?.code === 'unrecognized_keys' ? `${issue.keys[0]}: unknown key; ` : '';
     return problem(c, 400, `${unknown}the body must be {"check": {…}, "from": POINT, "to": POINT}`);
   }
-  const [{ index, state }, now] = [modules.node.view(), logTimeNow(modules.node)];
+  const { index, state } = modules.node.view();
+  const now = logTimeNow(modules.node);
   if (state.config === null) return problem(c, 503, 'the cluster has no configuration yet');
   // Pass the original body. Zod's parsed copy drops a key such as `__proto__`, which the configuration reader must see.
   const read = modules.readPreviewed(body.value as typeof parsed.data, state.config.command);

@@ -57,7 +57,8 @@ const SHIFT_START_MS = 35 * DAY_MS;
 export function scheduleRoutes(serve: Serve, modules: HttpModules): void {
   serve(API.schedules.list, (c) => {
     const { node } = modules;
-    const [now, ageMs] = [clientTime(node), node.time().at - node.view().at];
+    const now = clientTime(node);
+    const ageMs = node.time().at - node.view().at;
     const age = node.ready() ? {} : { lastState: { at: timeText(now - ageMs), ageMs } };
     const rows = scheduleRows(modules, rostersOf(modules), function* (roster) {
       return { ...(yield* onCallNow(roster, now)), ...age };

@@ -84,7 +84,8 @@ function withoutHoles(answer: ServedShiftsAnswer, from: number, to: number): rea
     .map((it) => ({ ...it, startsAt: Date.parse(it.startsAt), endsAt: Date.parse(it.endsAt) }))
     .sort((a, b) => a.startsAt - b.startsAt);
   return [...known, undefined].flatMap((shift, i): Shift[] => {
-    const [startsAt, endsAt] = [known[i - 1]?.endsAt ?? from, shift?.startsAt ?? to];
+    const startsAt = known[i - 1]?.endsAt ?? from;
+    const endsAt = shift?.startsAt ?? to;
     const hole = { people: [], startsAt, endsAt, noSchedule: true as const };
     return [...(startsAt < endsAt ? [hole] : []), ...(shift === undefined ? [] : [shift])];
   });

@@ -157,7 +157,8 @@ function* matchedAlerts(
     ...matchers.filter((matcher) => !isExpression(matcher)),
     ...matchers.filter(isExpression),
   ];
-  let [firing, silenced] = [0, 0];
+  let firing = 0;
+  let silenced = 0;
   const receivers = new Map<string, number>();
   const teams = new Map<string, number>();
   const matching: (readonly [fingerprint: string, alert: Alert])[] = [];

@@ -46,7 +46,8 @@ export async function postSubscriptionPreview(
   const { history, node, random } = modules;
   const asked = subscriptionDraftSchema.safeParse(c.get('body'));
   if (!asked.success) return problem(c, 400, 'the body must be {"subscription": {…}}');
-  const [{ state }, work] = [node.view(), c.get('work')];
+  const { state } = node.view();
+  const work = c.get('work');
   const config = state.config?.command.config;
   if (config === undefined) return problem(c, 503, 'the cluster has no configuration yet');
   const { name: written, ...keys } = asked.data.subscription;

@@ -112,7 +112,8 @@ const knownExtraRows = new WeakMap<State['alerts'], number>();
 function extraRowsIn(alerts: State['alerts']): number {
   const known = knownExtraRows.get(alerts);
   if (known !== undefined) return known;
-  let [sampled, extraRows] = [0, 0];
+  let sampled = 0;
+  let extraRows = 0;
   for (const directory of Object.values(alerts.directories)) {
     for (const { rows } of Object.values(directory)) {
       if (sampled >= SAMPLED_MAX) break;

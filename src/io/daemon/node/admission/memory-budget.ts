@@ -156,7 +156,8 @@ export class MemoryBudget {
    */
   freeBytes(): number | null {
     const { breaches, vitals } = this.#modules;
-    const [own, limitBytes] = [vitals.heapPercent(), this.#limitBytes];
+    const own = vitals.heapPercent();
+    const limitBytes = this.#limitBytes;
     if (own === null || limitBytes === null || !breaches.hasCounted) return null;
     const withBreaches = Math.min(
       this.#percentWith(breaches.last.worst, limitBytes),
@@ -228,7 +229,8 @@ export class MemoryBudget {
     const { breaches, onOverdrawn } = this.#modules;
     const limitBytes = this.#limitBytes;
     if (limitBytes === null || breaches.isCounting) return;
-    const [uncountedBytes, before] = [this.#uncountedBytes, breaches.last.worst];
+    const uncountedBytes = this.#uncountedBytes;
+    const before = breaches.last.worst;
     breaches.start(() => {
       this.#uncountedBytes -= uncountedBytes;
       const { worst } = breaches.last;

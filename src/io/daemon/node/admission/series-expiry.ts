@@ -112,7 +112,8 @@ export class SeriesExpiry {
     const idleSince = secondsOf(listenedSince(facts, at, this.#expiryMs));
     const heardMs = Math.min(this.#expiryMs, RETURN_MS);
     const isHeard = facts.listeningSince <= at - heardMs;
-    const [idle, leftOver]: [number[], number[]] = [[], []];
+    const idle: number[] = [];
+    const leftOver: number[] = [];
     const pauseAt = rowsVisited() + ROWS_PER_TICK;
     let id = this.#nextId;
     for (; id < end && rowsVisited() < pauseAt; id++) {

@@ -196,7 +196,8 @@ export class Copy {
 
   *#foldOne({ attempts, commands }: Waiting): Interruptible<Proposed> {
     const { onError, onFolded, time } = this.#modules;
-    const [index, at] = [this.#index + 1, Math.max(this.#at, time().at)];
+    const index = this.#index + 1;
+    const at = Math.max(this.#at, time().at);
     try {
       // Encoding validates the commands, as it does on their way to the log.
       const valid = encodeCommands([...commands, ...(attempts?.(index) ?? [])]).commands;

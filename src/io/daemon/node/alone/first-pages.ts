@@ -117,7 +117,8 @@ export class FirstPages {
   #markIfNew(key: string, notification: Notification): boolean {
     const alert = get(this.#modules.state().alerts, key);
     if (alert?.resolved !== false || this.#hasClusterTold(key, alert, notification)) return false;
-    const [known, occurrence] = [this.#told.get(key), occurrenceOf(alert)];
+    const known = this.#told.get(key);
+    const occurrence = occurrenceOf(alert);
     const told =
       known?.occurrence === occurrence ? known : { occurrence, destinations: new Set<string>() };
     this.#told.set(key, told);

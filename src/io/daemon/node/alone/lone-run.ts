@@ -110,13 +110,16 @@ export class LoneRun {
     this.#sending?.statusPoller.pause();
     await this.copy.drop();
     const { ended, failures, pushedAt } = this.#heard;
-    const [since, index] = [this.#startedAt, this.#baseIndex];
+    const since = this.#startedAt;
+    const index = this.#baseIndex;
     const hasReading = (id: number): boolean => hasOwnReadings && this.copy.guard.hasHeard(id);
     return [this.copy.state, { since, index, ended, failures, pushedAt, hasReading }];
   }
 
   async #send({ alerts, groups, notifications }: State): Promise<void> {
-    const [{ copy }, options, modules] = [this, this.#options, this.#modules];
+    const { copy } = this;
+    const options = this.#options;
+    const modules = this.#modules;
     const state = (): State => copy.state;
     const isPaging = (): boolean => this.isPaging();
     const now = (): number => Math.max(copy.view().at, modules.time().at);

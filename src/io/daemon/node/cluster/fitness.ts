@@ -101,8 +101,10 @@ function reasonFor(
  * leader.
  */
 function isWorse(fitness: Fitness, own: Fitness): boolean {
-  const [syncMs, ownSyncMs] = [fitness.syncMs ?? 0, own.syncMs ?? 0];
-  const [free, ownFree] = [fitness.descriptorsFree ?? Infinity, own.descriptorsFree ?? Infinity];
+  const syncMs = fitness.syncMs ?? 0;
+  const ownSyncMs = own.syncMs ?? 0;
+  const free = fitness.descriptorsFree ?? Infinity;
+  const ownFree = own.descriptorsFree ?? Infinity;
   return (
     fitness.unreachable.length > own.unreachable.length ||
     (syncMs > SYNC_MS_MAX && syncMs > ownSyncMs) ||

@@ -80,7 +80,8 @@ export class PollerWatch {
   #heard(state: State, raft: RaftStatus): Pollers {
     const { confState } = raft.config;
     const known = state.facts.pollers;
-    const [voters, learners] = [new Set<string>(), new Set<string>()];
+    const voters = new Set<string>();
+    const learners = new Set<string>();
     for (const node of members(confState)) {
       const name = get(state.members, node)?.name;
       if (name === undefined) continue;

@@ -103,7 +103,8 @@ export class Peers {
    * Returns true for such a second reply, which would wake the leader for nothing.
    */
   #repeatsLastReply(reply: AppendReply): boolean {
-    const [last, nowMs] = [this.#lastReply, this.#modules.clock.monotonicMs()];
+    const last = this.#lastReply;
+    const nowMs = this.#modules.clock.monotonicMs();
     const isRepeated =
       last !== null &&
       nowMs - last.sentAtMs < REPEATED_REPLY_MS &&

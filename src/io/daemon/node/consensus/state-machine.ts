@@ -153,7 +153,8 @@ export class StateMachine {
     this.#commandTerm = entry.term;
     this.#appliedAt = batch.at;
     this.#modules.advanceTo(batch.at);
-    const [{ index, term }, projection] = [entry, this.#projection];
+    const { index, term } = entry;
+    const projection = this.#projection;
     const entryApplied = { index, batch, transitions };
     this.#modules.observer.applied(entryApplied, before);
     for (const listener of this.#entryListeners) listener(entryApplied, projection.state);

@@ -131,7 +131,8 @@ export class Decider {
   *#decide(): Interruptible<void> {
     const { clock, now, random, state } = this.#modules;
     const options = { ...this.#nextOptions(), startBudget: budgetAfterPreparing(clock) };
-    const [seen, seenAt] = [state(), now()];
+    const seen = state();
+    const seenAt = now();
     this.#wasWoken = false;
     if (lacksLinkKey(seen)) {
       return void this.#propose([{ kind: 'linkKey', key: random.uuid() + random.uuid() }], null);

@@ -156,7 +156,8 @@ export class ForwardStream {
 
   *#collect(): Interruptible<void> {
     const { clock, state } = this.#modules;
-    const [seen, now] = [this.#seen, state()];
+    const seen = this.#seen;
+    const now = state();
     this.#seen = { alerts: now.alerts, groups: now.groups };
     if (seen !== null) yield* this.#queueChanges(seen, now);
     if (this.#isRefreshDue()) {

@@ -214,7 +214,8 @@ function movedIn(text: string): MovedAnswer {
  */
 function announcementOf(state: State, clusterId: string): Announcement | null {
   const { config } = configOf(state).command;
-  const [forwards, { shard }] = [forwardsOf(config), config];
+  const forwards = forwardsOf(config);
+  const { shard } = config;
   if (forwards.length === 0 || shard?.of.includes(shard.name) === false) return null;
   // All targets get the same announcement, because several targets may be members of one cluster.
   const refreshMs = Math.min(...forwards.map(({ periodMs }) => periodMs));

@@ -89,7 +89,8 @@ export class StatusPoller {
 
   /** Starts the polls that are due, the most overdue first. */
   #startDue(): void {
-    const [state, now] = [this.#modules.state(), this.#modules.now()];
+    const state = this.#modules.state();
+    const now = this.#modules.now();
     const due = [...this.#progress]
       .filter(([id, { nextPollAt }]) => nextPollAt <= now && !this.#running.has(id))
       .sort(([, a], [, b]) => a.nextPollAt - b.nextPollAt);
@@ -99,7 +100,8 @@ export class StatusPoller {
     }
     for (const [id, progress] of due) {
       if (this.#running.size >= POLLS_MAX.total) return;
-      const [row, followed] = [get(state.notifications, id), get(state.followed, id)];
+      const row = get(state.notifications, id);
+      const followed = get(state.followed, id);
       if (row === undefined || followed === undefined) continue;
       const count = counts.get(row.integration) ?? 0;
       if (count >= POLLS_MAX.perIntegration) continue;

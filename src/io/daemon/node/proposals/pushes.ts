@@ -95,7 +95,8 @@ export class Pushes {
 
   /** Such a push never waits. If it were committed late, it could resolve an alert that has fired again meanwhile. */
   #resolvesAlert({ alerts }: PushAlerts, { keys }: Push): boolean {
-    const [{ state }, { at, offsetMs }] = [this.#modules.view(), this.#modules.now()];
+    const { state } = this.#modules.view();
+    const { at, offsetMs } = this.#modules.now();
     return alerts.some(
       ({ endsAt }, i) =>
         isNearEnd(state, endsAt, at + offsetMs) &&
@@ -151,7 +152,8 @@ export class Pushes {
   }
 
   #isCopy({ alerts }: PushAlerts, { keys }: Push): boolean {
-    const [{ state }, now] = [this.#modules.view(), this.#modules.now()];
+    const { state } = this.#modules.view();
+    const now = this.#modules.now();
     return alerts.every((alert, i) => isCopyIn(state, keys[i] as string, alert, now));
   }
 

@@ -100,7 +100,8 @@ export class RememberedEnds {
     const { clock, isReady, leaderNow, now, onRemembered, view } = this.#modules;
     if (this.#isStopping || offsetMs !== undefined || keys.length === 0) return false;
     if (this.#ends.size + keys.length > REMEMBERED_MAX || !isReady()) return false;
-    const [{ state }, time] = [view(), now()];
+    const { state } = view();
+    const time = now();
     const rows: Alert[] = [];
     for (let i = 0; i < keys.length; i++) {
       const row = get(state.alerts, keys[i] as string);
@@ -109,9 +110,11 @@ export class RememberedEnds {
       rows.push(row);
     }
     if (isChanging()) return false;
-    const [nowMs, heardAt] = [clock.monotonicMs(), leaderNow()];
+    const nowMs = clock.monotonicMs();
+    const heardAt = leaderNow();
     for (let i = 0; i < keys.length; i++) {
-      const [key, row] = [keys[i] as string, rows[i] as Alert];
+      const key = keys[i] as string;
+      const row = rows[i] as Alert;
       const { endsAt, startsAt } = alerts[i] as PushedAlert;
       const earlier = this.#ends.get(key);
       // Two replicas of a sender push different ends. As in the fold, the later end counts.
@@ -217,7 +220,8 @@ export class RememberedEnds {
 
   /** Returns the commands that add to the state what it lacks of `ends`. */
   #commandsFor(ends: readonly (readonly [string, Remembered])[]): readonly Command[] {
-    const [{ state }, { at, offsetMs }] = [this.#modules.view(), this.#modules.now()];
+    const { state } = this.#modules.view();
+    const { at, offsetMs } = this.#modules.now();
     const commands: Command[] = [];
     let refresh: { source: string; fingerprints: string[]; ends: number[] } | undefined;
     for (const [key, end] of ends) {

@@ -115,7 +115,8 @@ export class WaitingNames {
     const runSource = { source: readings.source, replaces: readings.replaces, lost };
     const known = emptyRun(runSource);
     const times = sentTimes(readings);
-    let [held, dropped] = [0, 0];
+    let held = 0;
+    let dropped = 0;
     for (let i = 0; i < ids.length; i++) {
       const position = -1 - (ids[i] as number);
       const [partOrId = -1, value] = [found[position], readings.values[i] as number];
@@ -229,7 +230,8 @@ export class WaitingNames {
 
   #observe(names: readonly string[], run: Run): Observe {
     const generation = this.#modules.seriesGeneration();
-    const [ids, values] = [Int32Array.from(run.ids), Float64Array.from(run.values)];
+    const ids = Int32Array.from(run.ids);
+    const values = Float64Array.from(run.values);
     return {
       kind: 'observe',
       ...(generation === 0 ? {} : { generation }),

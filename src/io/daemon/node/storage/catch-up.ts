@@ -253,7 +253,8 @@ export class CatchUp {
     to: string,
     hashes: readonly string[],
   ): AsyncGenerator<{ readonly hash: string; readonly bytes: Uint8Array | null }> {
-    let [from, size] = [0, 0];
+    let from = 0;
+    let size = 0;
     let count: number = READS_AT_ONCE.first;
     while (from < hashes.length) {
       const some = hashes.slice(from, from + count);

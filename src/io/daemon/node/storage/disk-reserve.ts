@@ -125,7 +125,8 @@ export class DiskReserve {
     if (!this.#isDeletionDue()) return;
     // Retention may have deleted old history since the latest measurement.
     await this.#measure();
-    const [before, shortage] = [this.#measured, this.#shortage];
+    const before = this.#measured;
+    const shortage = this.#shortage;
     if (before === null || shortage === null || !this.#isDeletionDue()) return;
     const { clock } = this.#modules;
     shortage.deletesFromMs = -Infinity;
@@ -144,7 +145,8 @@ export class DiskReserve {
   /** Notes that readings were rejected, because of the disk or because of the size in `--retention`. */
   readingsRejected(): void {
     const { clock } = this.#modules;
-    const [earlier, lastMs] = [this.#recentRejection(), clock.monotonicMs()];
+    const earlier = this.#recentRejection();
+    const lastMs = clock.monotonicMs();
     const { firstMs, since } = earlier ?? { firstMs: lastMs, since: clock.now() };
     const isCritical =
       earlier?.isCritical === true || this.isFull() || lastMs - firstMs >= LASTING_MS;

@@ -95,7 +95,8 @@ export class JournalFrames implements JournalPeers, OlderLogPeers {
   }
 
   async #answerTo(from: NodeId, request: Request): Promise<Answer | undefined> {
-    const [{ olderLog, serveJournal }, { ref }] = [this.#modules, request];
+    const { olderLog, serveJournal } = this.#modules;
+    const { ref } = request;
     return request.kind === 'wantJournal'
       ? serveJournal && { kind: 'journal', ref, ...(await serveJournal(from, request)) }
       : olderLog && { kind: 'olderLog', ref, ...(await olderLog.serve(from, request)) };

@@ -156,7 +156,8 @@ export class Retention {
    */
   async #enforceAge(): Promise<AgeLimit> {
     const { clock, log } = this.#modules;
-    const [now, state] = [clock.now(), this.#modules.state?.() ?? INITIAL_STATE];
+    const now = clock.now();
+    const state = this.#modules.state?.() ?? INITIAL_STATE;
     const expiredAt = expiredAtOf(state, now, this.#options.retentionMs);
     const snapshots = await this.#usable();
     const base = snapshots.findLast(({ at }) => at <= expiredAt);
@@ -216,7 +217,8 @@ export class Retention {
 
   /** Returns the log time from which the log stays if other programs fill the disk. A leap makes no log look older. */
   #keptFromOthersAt(): number {
-    const [now, state] = [this.#modules.clock.now(), this.#modules.state?.() ?? INITIAL_STATE];
+    const now = this.#modules.clock.now();
+    const state = this.#modules.state?.() ?? INITIAL_STATE;
     const leap = recentLeap(state.facts, now);
     return leap === null
       ? expiredAtOf(state, now, KEPT_FROM_OTHERS_MS)

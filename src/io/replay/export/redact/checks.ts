@@ -43,7 +43,8 @@ function plainKeysOf(
 function conditionOf(condition: Condition): Readonly<Record<string, unknown>> {
   const { high, kind, low, missingMs, recoverHigh, recoverLow } = condition;
   // A `recover` that equals its threshold is left out, so that it follows a what-if that moves the threshold.
-  const [hasOwnLow, hasOwnHigh] = [recoverLow !== low, recoverHigh !== high];
+  const hasOwnLow = recoverLow !== low;
+  const hasOwnHigh = recoverHigh !== high;
   const conditions = {
     above: { above: high, ...(hasOwnHigh && { recover: recoverHigh }) },
     below: { below: low, ...(hasOwnLow && { recover: recoverLow }) },

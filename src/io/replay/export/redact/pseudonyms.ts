@@ -288,7 +288,8 @@ export class Pseudonyms {
    */
   cause(recorded: string): string {
     const at = recorded.indexOf(':') + 1;
-    const [kind, subject] = [recorded.slice(0, at), recorded.slice(at)];
+    const kind = recorded.slice(0, at);
+    const subject = recorded.slice(at);
     if (kind === 'inhibited:') return kind + this.fingerprint(subject);
     if (kind !== 'interval:') return recorded;
     const [, outside = '', name = ''] = /^(outside )?([^]*)$/.exec(subject) ?? [];

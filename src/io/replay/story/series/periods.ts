@@ -33,17 +33,20 @@ export async function periodsOf(
   question: Pick<Question, 'onProgress' | 'range'>,
 ): Promise<{ readonly periods: readonly Period[]; readonly more: number }> {
   const periods: Period[] = [];
-  let [open, more] = [new Map<string, Period>(), 0];
+  let open = new Map<string, Period>();
+  let more = 0;
   const others = new WeakSet();
   let last: Config | undefined;
   const follow = (state: Configured | null | undefined, entry: EntryPosition | null): void => {
     const config = state?.config?.command.config;
     if (!state || config === undefined || config === last) return;
-    const [before, from] = [open, last === undefined ? null : entry];
+    const before = open;
+    const from = last === undefined ? null : entry;
     const names = new Set(Array.from(before.values(), ({ compiled }) => compiled.check.name));
     [open, last] = [new Map<string, Period>(), config];
     for (const compiled of runToCompletion(checksMatching(state, asked, others))) {
-      const [key, isNew] = [checkText(compiled), from !== null && !names.has(compiled.check.name)];
+      const key = checkText(compiled);
+      const isNew = from !== null && !names.has(compiled.check.name);
       const known = open.get(key) ?? before.get(key);
       const period = known ?? { compiled, config, from, to: null, isNew };
       if (known === undefined) periods.push(period);

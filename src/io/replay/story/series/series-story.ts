@@ -69,7 +69,9 @@ export async function seriesStory(
   end: State | null,
   options: SeriesOptions,
 ): Promise<SeriesStory> {
-  const [{ name }, { recording }, { onProgress, range }] = [asked, reader, options];
+  const { name } = asked;
+  const { recording } = reader;
+  const { onProgress, range } = options;
   const wallOf = (at: number): string => timeText(recording.clock.wallTimeOf(at));
   const timeOf: TimeOf = (at) => timeTextIn(recording.clock.wallTimeOf(at), options.zone ?? null);
   const { more, periods } = await periodsOf(recording, asked, {
@@ -157,7 +159,8 @@ async function measure(
     newest ?? (isWarmed ? ({ kind: 'time', at: beginsAt - warmUpMs } as const) : range.from);
   const inputs = all.some(({ computed }) => computed !== null) ? new Inputs(0) : null;
   let readings = null as Arrivals['readings'];
-  let [foldedAt, ownAt] = [0, 0];
+  let foldedAt = 0;
+  let ownAt = 0;
   const take = (row: Scanned): void => {
     const { at } = row;
     const isOwn = 'series' in row && row.series === name;
@@ -196,7 +199,8 @@ async function measure(
   const deadlineMs = performance.now() + PREVIEW_LIMITS.totalMs;
   for (const each of all) {
     const { from: began, to: ended } = each.period;
-    const [fullAt, to] = [isCold ? (scan.firstAt ?? 0) + each.warmUpMs : 0, ended?.at ?? endsAt];
+    const fullAt = isCold ? (scan.firstAt ?? 0) + each.warmUpMs : 0;
+    const to = ended?.at ?? endsAt;
     each.endSilence(to);
     if (inputs === null) continue;
     const measuredFrom = Math.max(beginsAt, began?.at ?? 0, fullAt);

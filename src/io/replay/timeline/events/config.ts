@@ -91,7 +91,8 @@ export function* configChangesIn({
   after,
   before,
 }: EntryContext): Interruptible<readonly string[] | null> {
-  const [previous, next] = [before?.config?.command, after?.config?.command];
+  const previous = before?.config?.command;
+  const next = after?.config?.command;
   return previous === undefined || next === undefined
     ? null
     : yield* changesInterruptibly(previous, next);

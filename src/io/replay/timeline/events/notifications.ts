@@ -126,10 +126,8 @@ export const decision = defineEvent(
     },
     fromCommand: {
       digest({ groups, integration, tick }, position) {
-        const [firing, resolved] = [
-          groups.flatMap((each) => each.firing),
-          groups.flatMap((each) => each.resolved),
-        ];
+        const firing = groups.flatMap((each) => each.firing);
+        const resolved = groups.flatMap((each) => each.resolved);
         if (firing.length + resolved.length === 0) return [];
         const about = { group: '', tickAt: tick, firing, resolved, muted: [] };
         return [

@@ -155,7 +155,8 @@ function checkBoundsOf(
     const { countsEvents, readsStatsd, usesSteps: hasWindow } = traitsOf(compiled);
     // A silent counter of statsd is 0 only while other readings arrive, so this check depends on every series.
     if (readsStatsd && countsEvents) return null;
-    const [memoryMs, isQuietIn] = [memoryOf(check), expressionBounds(compiled)];
+    const memoryMs = memoryOf(check);
+    const isQuietIn = expressionBounds(compiled);
     for (const glob of globsOf(compiled))
       bounds.push({ glob, name, isChanged, hasWindow, memoryMs, isQuietIn });
   }

@@ -45,7 +45,8 @@ export async function firingsOf(
   });
   await reader.read((event) => {
     if (event.what !== 'firing' && event.what !== 'deferred' && event.what !== 'resolved') return;
-    const [{ index }, series] = [event, labelValue(event.labels, 'series')];
+    const { index } = event;
+    const series = labelValue(event.labels, 'series');
     if (series === '' || ++count > EVENTS_MAX) return;
     if (event.what !== 'deferred') texts.getOrInsert(index, []).push(textOf(event.what, event));
     if (event.what === 'resolved' || event.check === null) return;

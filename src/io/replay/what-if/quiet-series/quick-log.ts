@@ -172,7 +172,8 @@ function isClock({ kind }: Command): boolean {
 
 /** A breach of an expression check also counts during its `cooldown`. */
 function hasBreach(view: StateView, name: string): boolean {
-  const [{ breaches, tracks }, id] = [view.state, view.seriesId(name)];
+  const { breaches, tracks } = view.state;
+  const id = view.seriesId(name);
   if (id < 0) return false;
   const instances = (rowAt(tracks, id) ?? []).map(({ instance }) => instance);
   return (

@@ -124,12 +124,14 @@ export function differencesOf(
 ): Differences {
   const counts = new Map<string, ReceiverCounts>();
   const integrationOf = ({ integration }: WhatIfMessage): readonly string[] => [integration];
-  const [inA, inB] = [byKey(a, integrationOf), byKey(b, integrationOf)];
+  const inA = byKey(a, integrationOf);
+  const inB = byKey(b, integrationOf);
   const rules = pairingRules(scope.toleranceMs);
   const differences: MessageDifference[] = [];
   const overdue: MessageDifference[] = [];
   const paged: Sides<WhatIfMessage[]> = { a: [], b: [] };
-  let [same, undecided] = [0, 0];
+  let same = 0;
+  let undecided = 0;
   for (const name of [...new Set([...inA.keys(), ...inB.keys()])].sort()) {
     const count = { name, a: 0, b: 0, onlyA: 0, onlyB: 0, earlierB: 0, laterB: 0 };
     for (const pair of pairMessages(inA.get(name) ?? [], inB.get(name) ?? [], rules)) {
@@ -243,7 +245,8 @@ function gotAt({ decidedAt, result, endedAt }: WhatIfMessage): number {
 
 function differenceOf(pair: MessagePair, toleranceMs: number): MessageDifference | null {
   const { a, b } = pair;
-  const [isInA, isInB] = [wasSent(a), wasSent(b)];
+  const isInA = wasSent(a);
+  const isInB = wasSent(b);
   // A message that neither side sent is not a difference, however often it was decided.
   if (!isInA && !isInB) return null;
   const at = timeOf(pair);

@@ -84,7 +84,8 @@ export class Episodes {
 
   /** Returns the breach that made a plain check's alert fire, for an alert in the starting state. */
   #breachOf(alert: Alert | undefined): Breach | undefined {
-    const [state, origin] = [this.#first, alert?.origin ?? null];
+    const state = this.#first;
+    const origin = alert?.origin ?? null;
     if (state === null || origin === null || origin.kind !== undefined) return undefined;
     const { byId } = checksOf(state.config, state.facts);
     return rowAt(state.breaches, origin.series)?.find(

@@ -66,7 +66,8 @@ export function lossesOf(
   { alerts: selected, relabelled, roleOf }: LossScope,
 ): Losses {
   if (differing.length === 0) return { lost: [], lostIncidents: [] };
-  const [notifiedInA, notifiedInB] = [notifiedAmong(a), notifiedAmong(b)];
+  const notifiedInA = notifiedAmong(a);
+  const notifiedInB = notifiedAmong(b);
   const lost = new Set<WhatIfMessage>();
   const alerts = new Map<Episode, LostAlert>();
   for (const message of differing.filter(wasSent)) {

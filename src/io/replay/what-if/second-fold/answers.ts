@@ -89,7 +89,8 @@ export class Answers implements DelayedInput {
 
   takeB(at: number, transitions: readonly Transition[]): void {
     this.#b.take(at, transitions, (key) => {
-      const [answers, prompts] = [this.#waiting.get(key), this.#b.get(key)];
+      const answers = this.#waiting.get(key);
+      const prompts = this.#b.get(key);
       if (answers === undefined) return;
       this.#waiting.delete(key);
       if (prompts === undefined && !this.#a.has(key)) return;

@@ -72,7 +72,8 @@ export function decisionOutcomesOf(
   // limit of a digest.
   const inA = decisionsOf(a, at, others.length === 0 ? [] : [...keys.keys()].map(timerOf), options);
   for (const flush of others) {
-    const [decided, own] = [inA.get(timerOf(flush)), inB.get(keys.get(flush) ?? '')];
+    const decided = inA.get(timerOf(flush));
+    const own = inB.get(keys.get(flush) ?? '');
     if (decided === undefined || own === undefined) continue;
     const isSame = isSameDecision(decided, own);
     outcomes.set(flush, isSame ? keepDecision(flush, own, a) : { what: 'replaced', flush: own });
@@ -170,7 +171,8 @@ function isSameEscalation(
   b: EscalationChange | undefined,
 ): boolean {
   if (a === undefined || b === undefined) return a === b;
-  const [one, other] = [a.next, b.next];
+  const one = a.next;
+  const other = b.next;
   if (one === null || other === null) return one === other && a.isPause === b.isPause;
   return (
     a.isStart === b.isStart &&

@@ -38,7 +38,8 @@ export class NotificationIds {
     pairs: Iterable<readonly [recorded: Flush, own: Flush]>,
     transitions: { readonly a: readonly Transition[]; readonly b: readonly Transition[] },
   ): void {
-    const [inA, inB] = [owedBy(transitions.a), owedBy(transitions.b)];
+    const inA = owedBy(transitions.a);
+    const inB = owedBy(transitions.b);
     for (const [recorded, own] of pairs) {
       const ids = inB.get(own);
       for (const [integration, id] of inA.get(recorded) ?? []) {

@@ -44,7 +44,8 @@ export function isRecordedWork({ at, key, table }: Due, folds: Folds): boolean {
 }
 
 function isRecordedSchedule(name: string, folds: Folds): boolean {
-  const [a, b] = [get(folds.a.heartbeats, name), get(folds.b.heartbeats, name)];
+  const a = get(folds.a.heartbeats, name);
+  const b = get(folds.b.heartbeats, name);
   if (a === undefined || a.scheduleAt === 0 || a.since.at !== b?.since.at) return false;
   if (a.nextRunAfter !== b.nextRunAfter) return false;
   const cronIn = (state: State) => heartbeatsOf(state).get(name)?.cron ?? null;
@@ -59,7 +60,8 @@ function isRecordedTick(key: string, tick: number, { a, b }: Folds): boolean {
 function isRecordedTry(id: string, status: 'owed' | 'trying', folds: Folds): boolean {
   const recorded = folds.ids.inA(id);
   if (recorded === undefined) return false;
-  const [a, b] = [get(folds.a.notifications, recorded), get(folds.b.notifications, id)];
+  const a = get(folds.a.notifications, recorded);
+  const b = get(folds.b.notifications, id);
   if (a?.status !== status || a.tries !== b?.tries) return false;
   return status === 'trying' || waitsAlike(folds.a, recorded, b);
 }

@@ -18,7 +18,8 @@ export function reviewInB(
   localTimeIn: LocalTimeIn,
 ): ScheduleReview | null {
   const { basedOn, clock, decidedAt, schedule } = recorded;
-  const [inA, inB] = [get(a.scheduleWatches, schedule), get(b.scheduleWatches, schedule)];
+  const inA = get(a.scheduleWatches, schedule);
+  const inB = get(b.scheduleWatches, schedule);
   if (inB === undefined || inB.reviewAt > decidedAt || inA?.version !== basedOn) return null;
   const aheadMs = clock - localTimeIn(decidedAt, 'UTC').epochMs;
   const byRecordedClock: LocalTimeIn = (at, zone) => localTimeIn(at + aheadMs, zone);

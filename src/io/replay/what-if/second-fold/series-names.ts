@@ -33,7 +33,8 @@ export class SeriesNames {
   observe(command: Observe, sides: Sides): Observe {
     const { a, b } = sides;
     const { generation = 0, ids } = command;
-    const [ofA, ofB] = [seriesGenerationOf(a.facts), seriesGenerationOf(b.state.facts)];
+    const ofA = seriesGenerationOf(a.facts);
+    const ofB = seriesGenerationOf(b.state.facts);
     if (ofA !== this.#ofA || ofB !== this.#ofB) this.#ids.fill(0);
     [this.#ofA, this.#ofB] = [ofA, ofB];
     if (generation !== ofA || ofA !== ofB) return this.#translate(command, sides);

@@ -20,7 +20,8 @@ export function withTicksOf(a: State, b: KeptState, at: number): KeptState {
   for (const [key, group] of entries(b.groups)) {
     const recorded = sameGroupIn(a, b, { key, group })?.group;
     if (recorded === undefined) continue;
-    const [inA, inB] = [routeOfGroup(a, recorded).route, routeOfGroup(b, group).route];
+    const inA = routeOfGroup(a, recorded).route;
+    const inB = routeOfGroup(b, group).route;
     const nextFlush = recorded.flushed
       ? recorded.nextFlush - inA.groupIntervalMs + inB.groupIntervalMs
       : recorded.nextFlush - inA.groupWaitMs + inB.groupWaitMs;

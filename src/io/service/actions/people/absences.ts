@@ -137,8 +137,10 @@ function* storeAbsence(
   { author, comment, cover, endsAt, isDryRun, person, startsAt }: AwayRequest,
   { newId, now, principal: { actor }, state, wallTime }: Situation,
 ): Interruptible<Planned<Entered>> {
-  const [{ config }, absence] = [configOf(state).command, { person, startsAt, endsAt }];
-  const [id, forgetAt] = [newId(), endsAt - (wallTime - now) + OVERRIDE_KEEP_MS];
+  const { config } = configOf(state).command;
+  const absence = { person, startsAt, endsAt };
+  const id = newId();
+  const forgetAt = endsAt - (wallTime - now) + OVERRIDE_KEEP_MS;
   const content = { id, person: cover, startsAt, endsAt, forgetAt, author, comment, absence };
   const withAbsence = (more: Partial<Override>): StoredOverrides =>
     editedOverrides(storedIn(state), (list, key) =>
@@ -202,7 +204,8 @@ function readAbsence(
   const end = readInstant('endsAt', parsed.data.endsAt);
   if (!end.ok) return end;
   // Shifts that have been served stay as they were.
-  const [startsAt, endsAt] = [Math.max(start.value, now), end.value];
+  const startsAt = Math.max(start.value, now);
+  const endsAt = end.value;
   if (endsAt <= startsAt)
     return bad(
       `the absence ends at ${timeText(endsAt)}`,
@@ -220,7 +223,8 @@ function* rostersNaming(
   stored: StoredOverrides,
   people: ReadonlySet<string>,
 ): Interruptible<readonly Roster[]> {
-  const [found, rosterOf]: [Roster[], RosterOf] = [[], rostersIn(config, stored)];
+  const found: Roster[] = [];
+  const rosterOf: RosterOf = rostersIn(config, stored);
   for (const { name, rotations } of config.schedules ?? []) {
     yield;
     const named = [...peopleInRotations(rotations), ...stored(name).flatMap(peopleOfOverride)];

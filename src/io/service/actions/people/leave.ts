@@ -241,7 +241,8 @@ function* answerOf(
     changed.filter(({ kind }) => kind === 'schedules').map(({ name }) => name),
   );
   const sessions = yield* sessionsWhere(before, (each) => personOf(before, each) === leaver);
-  let [overrides, pages] = [0, 0];
+  let overrides = 0;
+  let pages = 0;
   const ended = {
     acknowledgements: 0,
     sessions: sessions.size,

@@ -43,7 +43,8 @@ export function readPostedOverride(
   if (!start.ok) return start;
   const end = readInstant('endsAt', parsed.data.endsAt);
   if (!end.ok) return end;
-  const [startsAt, endsAt] = [start.value, end.value];
+  const startsAt = start.value;
+  const endsAt = end.value;
   if (endsAt <= startsAt) {
     return bad(
       `the override ends at ${timeText(endsAt)}`,

@@ -276,7 +276,8 @@ class DetailsFinder {
     const policies = policiesOf(state, alert);
     const teams = teamsOfAlert(state, alert);
     const receiversWithoutChannel = receiversWithoutChannelOf(state, alert);
-    const [notes, { reassigned }] = [notesOf(state, fingerprint), alert];
+    const notes = notesOf(state, fingerprint);
+    const { reassigned } = alert;
     const intake = intakeOriginOf(alert)?.check;
     const ofRule = alert.origin?.kind === 'rule' ? alert.origin.value : null;
     return {

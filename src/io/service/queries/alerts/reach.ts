@@ -247,7 +247,10 @@ export function* alertsReachingNobody(
   });
   if (worst === undefined) return null;
   const first = new TopN<RankedName>(NAMES_MAX, byUrgency);
-  for (const each of rankByName) yield void first.offer(each);
+  for (const each of rankByName) {
+    first.offer(each);
+    yield;
+  }
   const { isOnPurpose: _isOnPurpose, ...cause } = findingJson(worst.finding);
   const { labels, origin, page } = worst.alert;
   const owner = sourceOfRoute(worst.finding.node);

@@ -239,8 +239,10 @@ export class Evaluator {
     );
     const hasPoint = pointTest(evaluation, index);
     let seriesInStep = 0;
-    for (const each of hasPoint === null ? [] : seriesOf(index))
-      yield void (seriesInStep += Number(hasPoint?.(each)));
+    for (const each of hasPoint === null ? [] : seriesOf(index)) {
+      seriesInStep += Number(hasPoint?.(each));
+      yield;
+    }
     const readings = items.map(([id, samples]) => {
       const hasReading = samples[READ_AT] !== NEVER;
       return {

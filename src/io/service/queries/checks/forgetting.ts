@@ -150,7 +150,8 @@ export function* forgottenBetween(
   entryTimes: ReadonlySet<number>,
 ): Interruptible<Omit<ForgottenAnswer, 'warnings'>> {
   const generation = seriesGenerationOf(before.facts);
-  let [series, endedCount] = [0, 0];
+  let series = 0;
+  let endedCount = 0;
   for (const id of ids) {
     yield;
     if ((rowAt(after.generations, id) ?? 0) > generation) series++;

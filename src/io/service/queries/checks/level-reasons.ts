@@ -153,7 +153,8 @@ function conditionText(context: LevelContext): string {
   const threshold = check.levels[level]?.threshold ?? null;
   const ofWhen = `\`${check.when ?? ''}\` is ${when === 0 ? 'false' : 'true'}`;
   if (threshold === null || Number.isNaN(value)) return ofWhen;
-  const [shown, words] = [comparedValueText(value, threshold), thresholdText(threshold)];
+  const shown = comparedValueText(value, threshold);
+  const words = thresholdText(threshold);
   if (isWithinThreshold(context)) return `${shown} is not ${words}`;
   const breach = inBreach(threshold, value, false)
     ? `${shown} is ${words}`

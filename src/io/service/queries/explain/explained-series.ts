@@ -58,7 +58,8 @@ export function* askedSeries(
   state: Configured,
   whole: State | null,
 ): Interruptible<AskedSeries | null> {
-  const [series, word] = [exactValue(matchers, 'series'), exactValue(matchers, 'alertname')];
+  const series = exactValue(matchers, 'series');
+  const word = exactValue(matchers, 'alertname');
   if (series !== undefined) {
     // An alert with another name than any check may have been pushed with the label `series`.
     const isOfCheck = word === undefined || checksIn(state).some(({ name }) => name === word);
@@ -181,7 +182,8 @@ export function* nearMissLines(
 
 /** Returns the lines that help to find a series that has not arrived: its shard, and the names that the user may mean. */
 export function* absenceLines(state: State, name: string): Interruptible<readonly string[]> {
-  const [shard, parsed] = [shardOf(state), parseGlob(name)];
+  const shard = shardOf(state);
+  const parsed = parseGlob(name);
   if (shard !== undefined && !owns(shard, name))
     return [`The shard ${ownerOf(shard, name)} owns this series: ask that shard`];
   const nearest = parsed.ok ? yield* nearestSeries(state, parsed.glob) : [];
@@ -236,7 +238,8 @@ export function* hintOf(
 /** Describes a series from one state alone. */
 export function* seriesLines(state: State, asked: AskedSeries): Interruptible<readonly string[]> {
   const { name } = asked;
-  const [checks, isKnown] = [yield* checksMatching(state, asked), yield* hasArrived(state, name)];
+  const checks = yield* checksMatching(state, asked);
+  const isKnown = yield* hasArrived(state, name);
   return [
     isKnown
       ? `Readings of the series ${name} have arrived`

@@ -34,7 +34,8 @@ export function* newlyPagingNames(
   const { now, state } = at;
   const before = routingOf(configOf(state).command.config);
   const staff = { state, onCall: new OnCallNow(state, now, at.localTimeIn) };
-  const [catchAllsBefore, catchAllsAfter] = [new CatchAlls(staff), new CatchAlls(staff, after)];
+  const catchAllsBefore = new CatchAlls(staff);
+  const catchAllsAfter = new CatchAlls(staff, after);
   const countRoutes = (routing: Routing, alert: Alert): number =>
     (routing === after ? catchAllsAfter : catchAllsBefore)
       .addTo(alert.labels, routesOfAlert(routing, alert))

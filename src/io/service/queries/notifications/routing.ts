@@ -131,7 +131,8 @@ function* listRecipients(state: State, config: Config): Interruptible<readonly L
   for (const view of state.failures.size === 0 ? [] : yield* deliveriesInterruptibly(state)) {
     if (view.failures === 0) continue;
     const failure = failingChannel(view);
-    yield void failing.set(view.receiver, [...(failing.get(view.receiver) ?? []), failure]);
+    failing.set(view.receiver, [...(failing.get(view.receiver) ?? []), failure]);
+    yield;
   }
   const ofFile = new Set(fileConfigOf(config).receivers.map(({ name }) => name));
   const recipients: ListedRecipient[] = [];

@@ -77,7 +77,8 @@ export function* previewSubscription(
   const matching = yield* firingMatches(state, now, route.matchers);
   const present = yield* firingsOf(matching);
   const latest = new Map<string, Firing>();
-  const [ownRouted, signals] = [new Set<string>(), new Set<string>()];
+  const ownRouted = new Set<string>();
+  const signals = new Set<string>();
   for (const firing of [...past, ...present.values()]) {
     yield;
     const { at, fingerprint, labels, origin } = firing;
@@ -93,7 +94,8 @@ export function* previewSubscription(
     if (latest.has(fingerprint) && isMereSignal(labels)) signals.add(alertname);
   }
   const newestFirst = yield* sortInterruptibly([...latest.values()], (a, b) => b.at - a.at);
-  const [alerts, paged]: [Outcome['alerts'], Map<string, number>] = [[], new Map()];
+  const alerts: Outcome['alerts'] = [];
+  const paged: Map<string, number> = new Map();
   for (const { at, fingerprint, labels } of newestFirst) {
     yield;
     const effect = effectAt(Math.min(now, at - offsetMs));

@@ -22,7 +22,8 @@ export function* unreachableIn(state: State): Interruptible<readonly Unreachable
     const otherChannels: string[] = [];
     for (const each of integrations) {
       yield;
-      const [integration, obstacles] = [integrationKey(name, each), obstaclesOf(state, each)];
+      const integration = integrationKey(name, each);
+      const obstacles = obstaclesOf(state, each);
       for (const { obstacle, since } of obstacles) {
         const [problem, fix] = obstacleWords(obstacle, each);
         channels.push({ integration, obstacle, since: timeOrNull(since), problem, fix });

@@ -111,7 +111,8 @@ export function* lacksCover(
     const moment = new Moment(at, endsAt);
     const covers = new Covers(config, stored(ABSENCES), ABSENCES, moment);
     if (covers.seatOf(person).person === person) return true;
-    yield void (at = moment.until);
+    at = moment.until;
+    yield;
   }
   return false;
 }

@@ -81,7 +81,8 @@ export function* shiftsOfFeed(roster: Roster, now: number, person: string | null
   const from = yield* feedStart(roster, now);
   // Round to the start of a year, so that the event of an endless shift stays the same between requests.
   const farFuture = Date.UTC(new Date(now).getUTCFullYear() + ENDLESS_YEARS, 0);
-  let [futureShifts, futureContinuations] = [0, 0];
+  let futureShifts = 0;
+  let futureContinuations = 0;
   let previous: Shift | undefined;
   let shift: JoinedShift | undefined;
   let isEndless = true;
@@ -147,7 +148,8 @@ function* feedStart(roster: Roster, now: number): Interruptible<number> {
 }
 
 function* hasTooManyShifts(roster: Roster, from: number, to: number): Interruptible<boolean> {
-  let [count, parts] = [0, 0];
+  let count = 0;
+  let parts = 0;
   let last: Shift | undefined;
   for (const part of partsOf(roster, from, to)) {
     yield;

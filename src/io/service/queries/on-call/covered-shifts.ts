@@ -68,10 +68,12 @@ export function* keptParts(
     kept.push({ startsAt: Math.max(start, now), endsAt: startsAt });
   }
   if (covered.endsAt !== endsAt) return kept;
-  let [until, count] = [endsAt, 0];
+  let until = endsAt;
+  let count = 0;
   for (const part of partsOf(roster, endsAt, endsAt + RANGE_DAYS_MAX * DAY_MS)) {
     if (!hasPerson(part) || ++count > SEARCHED_PARTS_MAX) break;
-    yield void (until = part.endsAt);
+    until = part.endsAt;
+    yield;
   }
   return until === endsAt ? kept : [...kept, { startsAt: endsAt, endsAt: until }];
 }

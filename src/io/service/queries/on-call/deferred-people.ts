@@ -79,8 +79,10 @@ function* pairRotations(
   const wholeKey = (each: Rotation): string => intervalsKey(each) + peopleKey(each);
   for (const detailsOf of [wholeKey, intervalsKey, peopleKey, () => '']) {
     const keys = new Map<Rotation, string>();
-    for (const each of [...unpaired, ...draft])
-      yield void keys.set(each, `${each.start} ${each.shiftMs} ${detailsOf(each)}`);
+    for (const each of [...unpaired, ...draft]) {
+      keys.set(each, `${each.start} ${each.shiftMs} ${detailsOf(each)}`);
+      yield;
+    }
     for (const rotation of draft) {
       yield;
       const former = [...unpaired].find((each) => keys.get(each) === keys.get(rotation));
@@ -124,7 +126,9 @@ function mergeEdits(
   continued: readonly Turn[],
   edited: readonly Turn[],
 ): readonly Turn[] {
-  const [old, earlier, present] = [turnsById(former), turnsById(continued), turnsById(edited)];
+  const old = turnsById(former);
+  const earlier = turnsById(continued);
+  const present = turnsById(edited);
   const merged = [...earlier.keys()].filter((id) => present.has(id) || !old.has(id));
   const ids = [...present.keys()];
   // If the present edit reorders people, they swap their places in the continuation in the same way.

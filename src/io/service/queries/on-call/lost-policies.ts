@@ -21,9 +21,11 @@ export function* lostPolicyWarnings(
   before: State,
   after: State,
 ): Interruptible<readonly Warning[]> {
-  const [former, edited] = [configOf(before).command.config, configOf(after).command.config];
+  const former = configOf(before).command.config;
+  const edited = configOf(after).command.config;
   if (former.escalations === undefined) return [];
-  const [usedBefore, usedNow] = [yield* usedPolicies(former), yield* usedPolicies(edited)];
+  const usedBefore = yield* usedPolicies(former);
+  const usedNow = yield* usedPolicies(edited);
   const { policies } = directoryOf(edited);
   const unused = [...usedBefore].filter((name) => policies.has(name) && !usedNow.has(name));
   const warnings: Warning[] = [];

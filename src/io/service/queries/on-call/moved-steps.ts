@@ -27,7 +27,8 @@ export function* movedStepWarnings(
   after: State,
   now: number,
 ): Interruptible<readonly Warning[]> {
-  const [former, edited] = [configOf(before).command.config, configOf(after).command.config];
+  const former = configOf(before).command.config;
+  const edited = configOf(after).command.config;
   const { policies } = directoryOf(edited);
   const isKept = (policy: EscalationPolicy): boolean =>
     isSameList(firstNames(policy), firstNames(policies.get(policy.name)));
@@ -35,7 +36,8 @@ export function* movedStepWarnings(
   // Recognizing renames is expensive, so it is done only if the names of a first step differ.
   if (changed.length === 0) return [];
   const renames = yield* pairingOf(former, edited);
-  const [pagedBefore, pagedAfter] = [firstTargets(before, now), firstTargets(after, now)];
+  const pagedBefore = firstTargets(before, now);
+  const pagedAfter = firstTargets(after, now);
   const warnings: Warning[] = [];
   for (const old of changed) {
     yield;

@@ -97,7 +97,8 @@ export function* nextSteps(
 
   const staff = { state, onCall: new OnCallNow(state, now, at.localTimeIn) };
   const { config } = configOf(state).command;
-  const [alerts, steps] = [new Set<string>(), [] as NextStep[]];
+  const alerts = new Set<string>();
+  const steps = [] as NextStep[];
   let isAllMuted = true;
   let startsNewRound = false;
   for (const [group, request] of requests.byGroup) {

@@ -49,7 +49,8 @@ export function* ownBackupsIn(
   schedule: string,
   periods: readonly Period[],
 ): Interruptible<readonly OwnBackup[]> {
-  const [own, from] = [rosterOf(schedule), periods[0]?.startsAt];
+  const own = rosterOf(schedule);
+  const from = periods[0]?.startsAt;
   if (own === undefined || from === undefined) return [];
   const to = Math.min(periods.at(-1)?.endsAt ?? from, from + RANGE_DAYS_MAX * DAY_MS);
   const { zone } = own.schedule;
@@ -127,10 +128,8 @@ function withRemedy(
     const cause = hasNobodyLeft === true ? 'nobody else in the rotation is available; ' : '';
     return worded(message, cause + otherwise, { code: 'own-backup' });
   }
-  const [schedule, rest] = [
-    quoted(offer.schedule),
-    `so that it takes the next person; or ${otherwise}`,
-  ];
+  const schedule = quoted(offer.schedule);
+  const rest = `so that it takes the next person; or ${otherwise}`;
   return worded(
     message,
     `add \`backs_up: ${offer.backsUp}\` to the schedule ${schedule}, ${rest}`,
@@ -165,8 +164,9 @@ function* firstOverlaps(
   those: readonly Period[],
 ): Interruptible<ReadonlyMap<string, number>> {
   const first = new Map<string, number>();
-  let [i, k] = [0, 0];
-  for (let [a, b] = [these[0], those[0]]; a && b; [a, b] = [these[i], those[k]]) {
+  let i = 0;
+  let k = 0;
+  for (let a = these[0], b = those[0]; a && b; [a, b] = [these[i], those[k]]) {
     yield;
     const start = Math.max(a.startsAt, b.startsAt);
     if (start < Math.min(a.endsAt, b.endsAt))

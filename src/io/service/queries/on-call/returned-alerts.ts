@@ -13,10 +13,12 @@ export function* returnedAlertWarnings(
   before: State,
   after: State,
 ): Interruptible<readonly string[]> {
-  const [former, edited] = [configOf(before).command.config, configOf(after).command.config];
+  const former = configOf(before).command.config;
+  const edited = configOf(after).command.config;
   const hasOtherChats = former.yieldsToChats && former.receivers !== edited.receivers;
   if (former.escalations === edited.escalations && !hasOtherChats) return [];
-  const [old, routing] = [routingOf(former), routingOf(edited)];
+  const old = routingOf(former);
+  const routing = routingOf(edited);
   const catchAlls = routing.subscriptions.nodes.filter((node) =>
     routing.yielding.isOtherwise(node),
   );

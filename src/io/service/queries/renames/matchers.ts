@@ -93,7 +93,8 @@ function* namesakesOf(
   key: string,
   change: LabelChange,
 ): Interruptible<readonly Source[]> {
-  const [{ config }, { from, label }] = [configOf(state).command, change];
+  const { config } = configOf(state).command;
+  const { from, label } = change;
   const found: Source[] = [];
   for (const check of allChecks(config)) {
     yield;

@@ -45,7 +45,8 @@ export function* followPatterns(
   to: string,
   { refusals, warnings }: Findings,
 ): Interruptible<FollowedPatterns> {
-  const [{ config }, from] = [configOf(state).command, row.name];
+  const { config } = configOf(state).command;
+  const from = row.name;
   const own = suffixesOf(config, row).map((each) => ({
     label: 'series',
     from: `${from}.${each}`,

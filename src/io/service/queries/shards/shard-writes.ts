@@ -48,7 +48,8 @@ export function* silenceRefusal(
   state: State,
   matchers: readonly Matcher[],
 ): Interruptible<string | null> {
-  const [shard, config] = [forwardingShardOf(state), state.config?.command.config];
+  const shard = forwardingShardOf(state);
+  const config = state.config?.command.config;
   if (shard === undefined || config === undefined) return null;
   for (const node of allRoutes(routingOf(config))) {
     yield;
@@ -71,7 +72,8 @@ export function silenceWarnings(state: State): readonly string[] {
  * notifies nobody of it. Returns null otherwise.
  */
 export function* ackRefusal(state: State, alerts: readonly string[]): Interruptible<string | null> {
-  const [shard, config] = [forwardingShardOf(state), state.config?.command.config];
+  const shard = forwardingShardOf(state);
+  const config = state.config?.command.config;
   if (shard === undefined || config === undefined) return null;
   for (const fingerprint of alerts) {
     yield;

@@ -30,7 +30,8 @@ export interface HeartbeatStatus {
 
 /** Returns the status of a heartbeat, or null if no heartbeat has this name. */
 export function heartbeatStatus(state: State, name: string): HeartbeatStatus | null {
-  const [heartbeat, stored] = [heartbeatsOf(state).get(name), get(state.heartbeats, name)];
+  const heartbeat = heartbeatsOf(state).get(name);
+  const stored = get(state.heartbeats, name);
   if (heartbeat === undefined || stored === undefined) return null;
   // After a ping, the leader records the next cron time in a later entry. Until then, compute that time here.
   const row =

@@ -21,7 +21,8 @@ export function* intakesInTrouble(
   state: State,
   now: number,
 ): Interruptible<Readonly<Record<'full' | 'refusing', readonly string[]>>> {
-  const [full, refusing]: [string[], string[]] = [[], []];
+  const full: string[] = [];
+  const refusing: string[] = [];
   for (const [name, { maxOpen }] of intakesOf(state)) {
     yield;
     const { lastRefusal = null, open = 0 } = get(state.intakes, name) ?? {};

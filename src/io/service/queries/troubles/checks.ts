@@ -51,7 +51,8 @@ export class CheckWatch {
 
   /** While `isBlind`, a source of readings fails, and that trouble covers the checks. */
   *findings(scene: Scene, isBlind: boolean): Interruptible<readonly Finding[]> {
-    const [{ config, now }, last] = [scene, this.#last];
+    const { config, now } = scene;
+    const last = this.#last;
     if (last?.config === config && last.isBlind === isBlind && now - last.at < COUNT_EVERY_MS)
       return last.findings;
     this.#last = { at: now, config, isBlind, findings: yield* this.#count(scene, isBlind) };
@@ -85,8 +86,10 @@ export class CheckWatch {
     // A shard has only a part of the series, and they move between shards.
     const isShard = config.shard !== undefined;
     const unknown = new Set((yield* unknownChecks(state, now)).names);
-    const [counts, readTimes] = [yield* seriesCounts(state), yield* newestReadTimes(state)];
-    const [known, found] = [new Map<string, Known>(), [] as Finding[]];
+    const counts = yield* seriesCounts(state);
+    const readTimes = yield* newestReadTimes(state);
+    const known = new Map<string, Known>();
+    const found = [] as Finding[];
     for (const [name, checks] of checksByName(state)) {
       yield;
       const unmatched = checks.flatMap((each) =>

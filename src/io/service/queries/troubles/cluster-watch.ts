@@ -62,7 +62,8 @@ const FINDERS: readonly Finder[] = [
 /** A stream or a monitor that fails covers the checks and the rules that lack its data. */
 function* readingFindings(scene: Scene, checks: CheckWatch): Interruptible<readonly Finding[]> {
   const { config, state } = scene;
-  const [streams, monitors] = [lostStreams(scene), yield* failingMonitors(scene)];
+  const streams = lostStreams(scene);
+  const monitors = yield* failingMonitors(scene);
   const isBlind =
     streams.length > 0 ||
     config.monitors.some(

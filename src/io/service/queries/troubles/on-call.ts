@@ -28,7 +28,8 @@ export function* onCallFindings(scene: Scene): Interruptible<readonly Finding[]>
   const { schedules } = directoryOf(config);
   const onCall = new OnCallNow(state, now, localTimeIn);
   const rosterOf = (schedule: OnCallSchedule) => rosterAtLogTime(state, schedule, now, localTimeIn);
-  const [gaps, people] = [[] as Finding[], new Set<string>()];
+  const gaps = [] as Finding[];
+  const people = new Set<string>();
   const addGap = (subject: string, problem: string, remedy: string): void =>
     void gaps.push({
       kind: 'schedule-gap',

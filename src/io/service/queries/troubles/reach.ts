@@ -108,7 +108,10 @@ function* ownAlerts(state: State): Interruptible<ReadonlyMap<string, Alert>> {
   const { checks, receivers, schedules = [] } = configOf(state).command.config;
   const keys = troubleRows(state).map(([key]) => key);
   for (const { gapWarningMs, name } of schedules)
-    if (gapWarningMs !== undefined) yield void keys.push(fingerprint(gapLabels(name)));
+    if (gapWarningMs !== undefined) {
+      keys.push(fingerprint(gapLabels(name)));
+      yield;
+    }
   const check = checks.find(({ name }) => name === FAILURES_ALERT_NAME);
   for (const { integrations, name } of state.failures.size + state.obstacles.size > 0
     ? receivers
@@ -230,9 +233,11 @@ export function* unreachedAlerts(scene: Scene): Interruptible<readonly Finding[]
 /** Returns one undelivered critical alert for each name, among the alerts whose channels are all broken. */
 function* undeliveredAlerts(scene: Scene): Interruptible<ReadonlyMap<string, Alert>> {
   const { now, state } = scene;
-  const [found, names] = [new Map<string, Alert>(), new Set<string>()];
+  const found = new Map<string, Alert>();
+  const names = new Set<string>();
   if (state.failures.size + state.obstacles.size === 0) return found;
-  const [reach, finder] = [new Reach(scene), new ReachFinder(scene)];
+  const reach = new Reach(scene);
+  const finder = new ReachFinder(scene);
   const isBroken = new Map<RouteNode, boolean>();
   const deliveredIn = new Map<string, ReadonlySet<string>>();
   const hasDelivered = (group: string, key: string): boolean => {

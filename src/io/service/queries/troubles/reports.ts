@@ -128,7 +128,8 @@ export class TroubleReports {
     now: number,
     findings: readonly Finding[],
   ): Map<string, ReportedTrouble> {
-    const [since, due] = [new Map<string, number>(), new Map<string, ReportedTrouble>()];
+    const since = new Map<string, number>();
+    const due = new Map<string, ReportedTrouble>();
     const rank = ({ isCritical }: Finding): number => (isCritical === true ? 0 : 1);
     for (const finding of findings.toSorted((a, b) => rank(a) - rank(b))) {
       const { isCovered = false, isCritical = false, waitMs = WAIT_MS } = finding;

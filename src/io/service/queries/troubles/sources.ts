@@ -154,9 +154,13 @@ function isWatched(
 
 export function* failingMonitors(scene: Scene): Interruptible<readonly Finding[]> {
   const { config, now, state } = scene;
-  const [lost, failing]: [Finding[], Finding[]] = [[], []];
+  const lost: Finding[] = [];
+  const failing: Finding[] = [];
   const withFailingRules = new Set<string | undefined>();
-  for (const each of failingRules(state)) yield void withFailingRules.add(each?.monitor);
+  for (const each of failingRules(state)) {
+    withFailingRules.add(each?.monitor);
+    yield;
+  }
   for (const monitor of config.monitors) {
     yield;
     const { name, type } = monitor;
@@ -207,10 +211,8 @@ export function* failingRuleFindings(
     const heard = get(state.heardSources, monitorKey(monitor.name));
     const silentMs = (get(state.polls, monitor.name)?.polledAt ?? 0) - (heard?.lastAt ?? 0);
     const hasTrouble = failing.has(monitor.name) || silentMs > 2 * HEARD_EVERY_MS;
-    yield void isExplained.set(
-      monitor.name,
-      hasTrouble || isWatched(scene, monitor, 'failing_rules'),
-    );
+    isExplained.set(monitor.name, hasTrouble || isWatched(scene, monitor, 'failing_rules'));
+    yield;
   }
   for (const each of failingRules(state)) {
     yield;

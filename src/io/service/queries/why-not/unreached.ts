@@ -211,7 +211,8 @@ export function yieldedBlocker(
     return null;
   const found = yieldsOf(routing, alert.labels, routes).find(({ from }) => leadsThere(from));
   if (found === undefined) return null;
-  const [from, to] = [found.from.route.subscription, found.to.route.subscription];
+  const from = found.from.route.subscription;
+  const to = found.to.route.subscription;
   const why = `the subscription ${from} has "otherwise", and leaves this alert to the subscription ${to}`;
   return { kind: 'not reached', receiver: name, why };
 }

@@ -54,7 +54,8 @@ export function mutedPhrase(causes: readonly string[]): string {
  */
 export function causeName(recorded: string, state: AlertingState | null): string {
   const colon = recorded.indexOf(':');
-  const [kind, subject] = [recorded.slice(0, colon), recorded.slice(colon + 1)];
+  const kind = recorded.slice(0, colon);
+  const subject = recorded.slice(colon + 1);
   switch (kind) {
     case 'silence': {
       const silence = state === null ? undefined : get(state.silences, subject);

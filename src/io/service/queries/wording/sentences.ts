@@ -158,7 +158,8 @@ export interface Recipient {
 
 /** Looks up the channel with the key `integration`. `state` is null if it is unknown. */
 export function recipientWords(integration: string, state: AlertingState | null): Recipient {
-  const [name, config] = [receiverOf(integration), state?.config?.command.config];
+  const name = receiverOf(integration);
+  const config = state?.config?.command.config;
   if (config === undefined) return { name, isPerson: false, byChannel: '' };
   const all = integrationsOf(routingOf(config), name);
   const own = all.find((each) => integrationKey(name, each) === integration);

@@ -85,7 +85,8 @@ export class Table {
   /** Returns the newest entry for `key` in this table, or null if there is none. */
   async get(key: string): Promise<Entry | null> {
     const blocks = await this.#blocks();
-    let [low, high] = [0, blocks.length];
+    let low = 0;
+    let high = blocks.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((blocks[middle] as BlockHandle).last < key) low = middle + 1;
@@ -255,7 +256,9 @@ function entriesIn(block: Buffer): BlockEntry[] {
   const entries: BlockEntry[] = [];
   let before: Buffer = Buffer.alloc(0);
   while (!cursor.isAtEnd) {
-    const [shared, own, length] = [cursor.varint(), cursor.varint(), cursor.varint()];
+    const shared = cursor.varint();
+    const own = cursor.varint();
+    const length = cursor.varint();
     if (shared > before.length) throw new MalformedBytes('invalid shared key prefix');
     const rest = cursor.take(own);
     // A key without a shared prefix is not copied. All keys of an index block are of this kind.

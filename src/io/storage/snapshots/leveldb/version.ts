@@ -95,8 +95,11 @@ class VersionFold implements Version {
   }
 
   #add(edit: Cursor): void {
-    const [level, number, size] = [edit.varint(), edit.varint(), edit.varint()];
-    const [smallest, largest] = [userKey(edit.slice()), userKey(edit.slice())];
+    const level = edit.varint();
+    const number = edit.varint();
+    const size = edit.varint();
+    const smallest = userKey(edit.slice());
+    const largest = userKey(edit.slice());
     this.#tables.set(`${level}/${number}`, { level, number, size, smallest, largest });
   }
 }

@@ -92,7 +92,8 @@ export async function readIntakes(
   }
   const webhooks = await listIfAllowed(source, WEBHOOK, WEBHOOKS_PATH);
   const routesOfIntegration = inOrderBy(allRoutes ?? [], (route) => route.integration_id);
-  const [intakes, heartbeats] = [[] as Intake[], [] as Heartbeat[]];
+  const intakes = [] as Intake[];
+  const heartbeats = [] as Heartbeat[];
   for (const integration of integrations ?? []) {
     const { id } = integration;
     const name = integration.name || id;

@@ -136,9 +136,11 @@ export async function readPolicies(
     notes.push({ level: 'action', text, subject: null, isRoutine: true });
   }
   const ruleSets = { default: new Set<string>(), important: new Set<string>() };
-  const [policies, quiet] = [[] as Policy[], new Set<string>()];
+  const policies = [] as Policy[];
+  const quiet = new Set<string>();
   for (const chain of chains) {
-    const [id, name] = [chain.id, chain.name || chain.id];
+    const id = chain.id;
+    const name = chain.name || chain.id;
     teams.add('policy', id, teamsWithIds(chain.team_id));
     const addNote = notesAbout(notes, { kind: 'policy', id, name });
     const note = (which: NoteName, detail?: string): void => {

@@ -133,7 +133,8 @@ function rotationsOf(
   const durationMs = durationOf(shift);
   if (durationMs <= 0) return [];
   if (!shift.frequency) {
-    const [from, to] = [instantOf(shift.start, zone), instantOf(shift.start + durationMs, zone)];
+    const from = instantOf(shift.start, zone);
+    const to = instantOf(shift.start + durationMs, zone);
     return [
       { turns: groups.slice(0, 1), firstTurnAt: from, turnMs: WEEK_MS, from, to, together: false },
     ];
@@ -197,7 +198,8 @@ function plainCycles(
   periodMs: number,
   groups: Groups,
 ): readonly Cycle[] | null {
-  const [firstTurn, lengthMs] = [start + part.from, part.to - part.from];
+  const firstTurn = start + part.from;
+  const lengthMs = part.to - part.from;
   if (lengthMs === periodMs || (lengthMs > periodMs && groups.length === 1))
     return [{ turns: groups, turnMs: periodMs, firstTurn, part }];
   if (lengthMs > periodMs) {
@@ -258,7 +260,9 @@ function cyclesOnDays(
     return [{ turns: groups, turnMs: DAY_MS, firstTurn: start, part, ...hours }];
   const round = interval * groups.length;
   const weeks = isRolling ? round / greatestDivisor(round, days.length) : interval;
-  let [taken, lastDay, group]: [number, number, Groups[number]] = [0, 0, []];
+  let taken: number = 0;
+  let lastDay: number = 0;
+  let group: Groups[number] = [];
   const turnOn = (day: number): Groups[number] => {
     if (isSelected(start + day * DAY_MS) && (isRolling || day % interval === 0)) {
       lastDay = day;

@@ -129,7 +129,8 @@ function scheduleOf(
   year: Period,
   notes: Note[],
 ): Schedule {
-  const [id, name] = [given.id, given.name || given.id];
+  const id = given.id;
+  const name = given.name || given.id;
   const note = notesAbout(notes, { kind: 'schedule', id, name });
   const range = fetched.computed === null ? { from: year.from, to: year.from } : year;
   const computed = {

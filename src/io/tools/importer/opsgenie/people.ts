@@ -79,7 +79,8 @@ function noticesOf(
           return method === undefined ? [] : [{ rule, method }];
         }),
       );
-  const [starts, closes] = [stepsFor('schedule-start'), stepsFor('closed-alert')];
+  const starts = stepsFor('schedule-start');
+  const closes = stepsFor('closed-alert');
   for (const { rule } of [...starts, ...closes])
     if (!isGeneral(rule) || rule.schedules.length > 0)
       note(

@@ -87,10 +87,12 @@ export function cut(coverage: Coverage, { from, to }: Period): Coverage {
 
 /** Yields each time in which two coverages of one range have different people. */
 export function* differences(vendor: Coverage, tocsin: Coverage): Generator<Difference & Period> {
-  for (let [i, j] = [0, 0]; ;) {
-    const [theirs, ours] = [vendor[i], tocsin[j]];
+  for (let i = 0, j = 0; ;) {
+    const theirs = vendor[i];
+    const ours = tocsin[j];
     if (theirs === undefined || ours === undefined) return;
-    const [from, to] = [Math.max(theirs.from, ours.from), Math.min(theirs.to, ours.to)];
+    const from = Math.max(theirs.from, ours.from);
+    const to = Math.min(theirs.to, ours.to);
     if (!isSameList(theirs.people, ours.people)) {
       yield { at: from, from, to, vendor: theirs.people, tocsin: ours.people };
     }

@@ -48,13 +48,14 @@ function byRuns(shifts: Coverage): readonly DraftRotation[] {
 
 /** Cuts the day at the times at which shifts change. Each part of the day gets a rotation with a turn for each day. */
 function byTimesOfDay(shifts: Coverage, zone: string): readonly DraftRotation[] {
-  const [first, last] = [shifts[0]?.from ?? 0, shifts.at(-1)?.to ?? 0];
+  const first = shifts[0]?.from ?? 0;
+  const last = shifts.at(-1)?.to ?? 0;
   const minutes = minutesOfChanges(shifts);
   return minutes.map((minute, i) => {
     const length = (minutes[i + 1] ?? (minutes[0] ?? 0) + DAY_MINUTES) - minute;
     const start = first - modulo(first - minute * MINUTE_MS, DAY_MS);
     const turns: (readonly string[])[] = [];
-    for (let [at, shift] = [start, 0]; at < last; at += DAY_MS) {
+    for (let at = start, shift = 0; at < last; at += DAY_MS) {
       while ((shifts[shift]?.to ?? Infinity) <= at) shift++;
       turns.push(shifts[shift]?.people ?? []);
     }

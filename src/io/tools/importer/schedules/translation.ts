@@ -47,7 +47,8 @@ function partsOf(rotation: Rotation, reading: Reading, now: number): readonly Dr
     return { turns: turned, start: anchor + number * shiftMs, end, shiftMs, ...hours };
   };
   const number = Math.floor((from - anchor) / shiftMs);
-  const [whole, rest] = [fromTurn(number), fromTurn(number + 1)];
+  const whole = fromTurn(number);
+  const rest = fromTurn(number + 1);
   const firstEnd = Math.min(rest.start, end ?? Infinity);
   const partial = { ...whole, turns: whole.turns.slice(0, 1), start: from, end: firstEnd };
   const parts = whole.start === from || rotation.from <= now ? [whole] : [partial, rest];

@@ -109,7 +109,8 @@ export class VendorClient {
     const { apiUrl, progress, timer, vendor } = this.#access;
     const { signal } = this.#closed;
     const asked = `GET ${apiUrl}${request}`;
-    let [failures, throttlings] = [0, 0];
+    let failures = 0;
+    let throttlings = 0;
     for (;;) {
       await this.#pace.turn(signal, () => this.#explainPace());
       const outcome = this.#outcomeOf(request, await this.#send(request));

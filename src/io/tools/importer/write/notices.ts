@@ -79,7 +79,8 @@ function withShiftNotice(
     note('dropped', TEXTS.noNotice);
     return { channels: given };
   }
-  const [here, before] = [wordsFor(used.map(({ method }) => method)), wordsFor(wanted)];
+  const here = wordsFor(used.map(({ method }) => method));
+  const before = wordsFor(wanted);
   if (here !== before) note('approximated', TEXTS.otherMethods, `${here} in place of ${before}`);
   const times = new Set(
     reminders.map(({ aheadMs }) => acceptedDuration(aheadMs) || JUST_BEFORE_MS),

@@ -311,7 +311,8 @@ function destinationOf({ settings, template }: Channel): string {
 function merged(urgent: readonly Channel[], quiet: readonly Channel[]): readonly Channel[] {
   const byKey = (channels: readonly Channel[]): ReadonlyMap<string, Channel> =>
     new Map(channels.map((channel) => [`${channel.afterMs} ${destinationOf(channel)}`, channel]));
-  const [high, low] = [byKey(urgent), byKey(quiet)];
+  const high = byKey(urgent);
+  const low = byKey(quiet);
   const all = [...new Map([...low, ...high])].map(([key, channel]): Channel => {
     if (!high.has(key)) return { ...channel, urgency: 'low' };
     const needsNoKey = low.has(key) || channel.afterMs > 0 || isCall(channel.template);

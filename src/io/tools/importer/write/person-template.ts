@@ -165,7 +165,8 @@ function report(reader: Reader, problem: DefinitionProblem, written: WrittenChan
     [...valuesIn(written.item, [])].find(
       ([path]) => pathText([written.list, 0, ...path]) === problem.path,
     ) ?? [];
-  const [at, key] = [[...written.path, ...below], String(below.at(-1))];
+  const at = [...written.path, ...below];
+  const key = String(below.at(-1));
   if (!NAMES_FILE.test(key) || problem.message !== FILE_REFUSED) {
     reader.problem(at, problem.message, problem.hint);
     return;

@@ -112,8 +112,10 @@ function definitionOf(stage: Stage, team: Team, { kind, name, value }: Draft): D
 
 /** Silences a host for two hours. Some people end their silence early. */
 function* maintenance(stage: Stage, team: Team): Script {
-  const [id, createdBy] = [stage.random.uuid(), stage.pick(team.people)];
-  const [actor, host] = [actorOf('user', createdBy), stage.between(0, HOSTS_PER_TEAM)];
+  const id = stage.random.uuid();
+  const createdBy = stage.pick(team.people);
+  const actor = actorOf('user', createdBy);
+  const host = stage.between(0, HOSTS_PER_TEAM);
   stage.send({
     kind: 'silence',
     id: '',
@@ -131,7 +133,8 @@ function* maintenance(stage: Stage, team: Team): Script {
 }
 
 function override(stage: Stage, team: Team): void {
-  const [person, endsAt] = [stage.pick(team.people), stage.now + shortened(stage, 10 * HOUR_MS)];
+  const person = stage.pick(team.people);
+  const endsAt = stage.now + shortened(stage, 10 * HOUR_MS);
   stage.send({
     kind: 'override',
     schedule: `${team.name}-primary`,

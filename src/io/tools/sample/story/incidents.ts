@@ -128,7 +128,8 @@ function* incident(stage: Stage, fault: Fault, course: Course, ended: Firing[]):
   yield course.answerAfterMs;
   const author = firing.pages.at(-1)?.person;
   if (course.answer === 'escalate' && author !== undefined) {
-    const [alerts, actor] = [[firing.fingerprint], actorOf('user', author)];
+    const alerts = [firing.fingerprint];
+    const actor = actorOf('user', author);
     stage.send({ kind: 'escalate', alerts, before: ANY_INDEX, author, actor });
     yield course.answerAfterMs;
   }
@@ -200,7 +201,8 @@ function queueFault(stage: Stage, team: Team): Fault {
 }
 
 function probeFault(stage: Stage, { name: team }: Team): Fault {
-  const [intake, id] = [{ name: `${team}-probes`, severity: 'critical' }, stage.random.uuid()];
+  const intake = { name: `${team}-probes`, severity: 'critical' };
+  const id = stage.random.uuid();
   const begin: Fault['begin'] = () => {
     const request = requestOfEvent(intake, 'trigger', id, labelsFrom([['team', team]]));
     const summary = PROBE_PROBLEMS[id.charCodeAt(0) % PROBE_PROBLEMS.length] ?? '';

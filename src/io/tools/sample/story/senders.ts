@@ -71,7 +71,8 @@ export class PushedAlerts {
   }
 
   *#refreshes(): Script {
-    const [stage, fingerprints] = [this.#stage, this.fingerprints];
+    const stage = this.#stage;
+    const fingerprints = this.fingerprints;
     while (!this.#isResolved) {
       const ends = fingerprints.map(() => stage.now + VALID_RESENDS * stage.resendMs);
       stage.send({ kind: 'refresh', source: SOURCE, fingerprints, ends });

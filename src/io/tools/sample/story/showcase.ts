@@ -44,7 +44,8 @@ function* hostStorm(stage: Stage): Script {
   const author = firing.acknowledged?.by ?? '';
   const actor = actorOf('user', author);
   yield 3 * MINUTE_MS;
-  const [to, incident] = ['platform-primary', incidentAddress(firing.firedAt, firing.fingerprint)];
+  const to = 'platform-primary';
+  const incident = incidentAddress(firing.firedAt, firing.fingerprint);
   const labels = { alertname: PAGE_ALERT_NAME, id: '5d1c7e90a3b2', to, [INCIDENT_LABEL]: incident };
   const page = stage.watch('push', labels);
   const summary = `HostDown on ${STORM_HOSTS} hosts, all in rack 7. Is it the switch?`;

@@ -35,7 +35,8 @@ const STANDING_HOSTS = 10;
 export function* tellStory(options: StoryOptions, log: StoryLog): Generator<number, Ledger> {
   const { beginsAt, busyFrom, endsAt } = options;
   const stage = new Stage(options, log);
-  const [incidents, departures]: [Firing[], Departure[]] = [[], []];
+  const incidents: Firing[] = [];
+  const departures: Departure[] = [];
   setUp(stage);
   const alwaysFiring = stage.watch('push', { alertname: 'DiskFillingUp', instance: 'platform-0' });
   for (const team of stage.teams) {
@@ -69,7 +70,9 @@ export function* tellStory(options: StoryOptions, log: StoryLog): Generator<numb
 /** Starts the incidents that every story has. The returned lists are filled as these incidents end. */
 function startKnownIncidents(stage: Stage): Record<'five' | 'old' | 'stormy', readonly Firing[]> {
   const { options, spanMs, teams } = stage;
-  const [five, old, stormy]: [Firing[], Firing[], Firing[]] = [[], [], []];
+  const five: Firing[] = [];
+  const old: Firing[] = [];
+  const stormy: Firing[] = [];
   const checkout = { alertname: 'CheckoutDown', team: 'payments', instance: 'checkout-1' };
   stage.start(missedIncident(stage, checkout, old), Math.max(spanMs / 20, spanMs - 80 * DAY_MS));
   const raid = { alertname: 'RaidDegraded', team: 'storage', instance: 'archive-1' };

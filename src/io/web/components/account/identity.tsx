@@ -28,7 +28,8 @@ addEventListener('storage', ({ key, newValue }) => {
 
 export function Identity() {
   const { value } = useData(pastPoint === null ? '/directory' : null, ['config']);
-  const [name, isSignedIn] = [author.value, access.value?.signedIn !== undefined];
+  const name = author.value;
+  const isSignedIn = access.value?.signedIn !== undefined;
   useEffect(() => {
     // The server decides which person a signed-in user is, and a change of the people can alter that.
     if (isSignedIn && directory.peek() !== null) void loadAccess();

@@ -55,7 +55,8 @@ export function CloseDialog({ alerts }: { readonly alerts: readonly AlertAnswer[
 }
 
 async function close(all: readonly AlertAnswer[], author: string): Promise<void> {
-  let [closed, left] = [0, 0];
+  let closed = 0;
+  let left = 0;
   try {
     for (let from = 0; from < all.length; from += BATCH_MAX) {
       const alerts = all.slice(from, from + BATCH_MAX).map(({ fingerprint }) => fingerprint);

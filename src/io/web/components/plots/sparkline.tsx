@@ -6,11 +6,14 @@
 import type { Line } from '#base/lib/graph/thresholds.ts';
 import type { Points } from '#service/api/watched.ts';
 
-const [WIDTH, HEIGHT, EDGE] = [160, 36, 3];
+const WIDTH = 160;
+const HEIGHT = 36;
+const EDGE = 3;
 
 /** Returns a function that maps the range of `values` to 0…1. */
 function scaleOf(values: readonly number[]): (value: number) => number {
-  const [least, greatest] = [Math.min(...values), Math.max(...values)];
+  const least = Math.min(...values);
+  const greatest = Math.max(...values);
   // Halve the values first, because the difference of two large numbers can overflow.
   return (value) =>
     least === greatest ? 0.5 : (value / 2 - least / 2) / (greatest / 2 - least / 2);
@@ -24,7 +27,8 @@ interface SparklineProps {
 }
 
 export function Sparkline({ points: { at, values }, lines = [], to }: SparklineProps) {
-  const [lastAt, last] = [at.at(-1), values.at(-1)];
+  const lastAt = at.at(-1);
+  const last = values.at(-1);
   if (lastAt === undefined || last === undefined) return null;
   const limits = lines.filter(({ tone }) => tone !== 'good');
   const across = scaleOf([at[0] ?? lastAt, Math.max(to, lastAt)]);

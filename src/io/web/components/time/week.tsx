@@ -30,7 +30,8 @@ interface WeekProps {
 
 /** One week as a time line, with a bar for each shift. */
 export function Week({ monday, spans, toneOf }: WeekProps) {
-  const [from, to] = [startOf(monday), startOf(daysAfter(monday, 7))];
+  const from = startOf(monday);
+  const to = startOf(daysAfter(monday, 7));
   const today = dayOf(now.peek());
   const percent = (at: number): number => (100 * (at - from)) / (to - from);
   return (
@@ -46,7 +47,8 @@ export function Week({ monday, spans, toneOf }: WeekProps) {
         {spans
           .filter(({ end, start }) => start < to && end > from)
           .map(({ end, start, who }) => {
-            const [left, right] = [percent(Math.max(start, from)), percent(Math.min(end, to))];
+            const left = percent(Math.max(start, from));
+            const right = percent(Math.min(end, to));
             const times = `${momentText(Math.max(start, from))} to ${momentText(Math.min(end, to))}`;
             return (
               <li

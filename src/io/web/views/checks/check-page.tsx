@@ -171,7 +171,8 @@ function Namesakes({
 /** Searches for the series that a link wants to open, if it is not on the first page of instances. */
 function useLinkedSeries(answer: InstancesAnswer | null, query: URLSearchParams): void {
   useEffect(() => {
-    const [open, first] = [query.get('open'), answer?.instances[0]];
+    const open = query.get('open');
+    const first = answer?.instances[0];
     if (open === null || first === undefined || query.has('q') || query.has('page')) return;
     const isOfSeries = first.name === first.inputs[0]?.readings[0]?.series;
     const isMissing = answer?.instances.every(({ name }) => name !== open);

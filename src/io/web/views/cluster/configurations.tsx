@@ -21,7 +21,8 @@ export function Configurations({ chosen, query }: ConfigurationsProps) {
     0,
     value.findIndex(({ index }) => String(index) === chosen),
   );
-  const [shown, before] = [value[position], value[position + 1]];
+  const shown = value[position];
+  const before = value[position + 1];
   if (shown === undefined) return <p class="soft">No configuration has been applied yet.</p>;
   const isWhole = before === undefined || query.get('show') === 'file';
   return (

@@ -47,7 +47,8 @@ export function channelsOf(recipient: Definition): readonly Channel[] {
     if (type === undefined) return [];
     return mapsOf(items).map((item, i) => {
       const [destination] = DESTINATION_KEYS.map((key) => textOf(item[key])).filter(Boolean);
-      const [after, urgency] = [lengthText(item['after']), textOf(item['urgency'])];
+      const after = lengthText(item['after']);
+      const urgency = textOf(item['urgency']);
       const ofPhone = item['type'] === 'call' ? 'Call' : 'SMS';
       return {
         key: `${type}[${i}]`,
@@ -80,10 +81,8 @@ export function promisesOf({ deliver_within, digest, fallback }: Definition): re
 
 /** Describes the time intervals of a rotation or a subscription, such as `only during night`. Returns '' if it has none. */
 export function timingText(timed: Definition): string {
-  const [active, muted] = [
-    textOf(timed['active_time_intervals']),
-    textOf(timed['mute_time_intervals']),
-  ];
+  const active = textOf(timed['active_time_intervals']);
+  const muted = textOf(timed['mute_time_intervals']);
   return [active && `only during ${active}`, muted && `not during ${muted}`]
     .filter(Boolean)
     .join(', ');
@@ -148,7 +147,8 @@ export function periodsOf({ time_intervals: periods }: Definition): readonly str
 
 /** Says in one sentence who the members of a team are. */
 export function membersText(team: Definition): string {
-  const [people, groups] = [textsOf(team['people']), textsOf(team['groups'])];
+  const people = textsOf(team['people']);
+  const groups = textsOf(team['groups']);
   const parts = [
     people.length > 0 && namesText(people),
     groups.length > 0 && `whoever signs in with the group ${groups.join(' or ')}`,

@@ -66,7 +66,8 @@ function spansOf(shifts: readonly ListedShift[], isServed: boolean): readonly Sp
 
 /** Returns the past and then the future. A shift that runs through both stays one shift. */
 function joined(past: readonly Span[], future: readonly Span[]): readonly Span[] {
-  const [last, first] = [past.at(-1), future[0]];
+  const last = past.at(-1);
+  const first = future[0];
   return last !== undefined && last.end === first?.start && keyOf(last.shift) === keyOf(first.shift)
     ? [...past.slice(0, -1), { ...first, start: last.start }, ...future.slice(1)]
     : [...past, ...future];

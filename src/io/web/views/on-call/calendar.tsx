@@ -78,7 +78,8 @@ export function Calendar({ schedule, people, isAsked }: CalendarProps) {
     ...new Set([...schedule.people, ...shifts.map(({ shift }) => shift.people.join())]),
   ];
   const dayItem = (day: string) => {
-    const [dayStart, dayEnd] = [startOf(day), startOf(daysAfter(day, 1))];
+    const dayStart = startOf(day);
+    const dayEnd = startOf(daysAfter(day, 1));
     const own = shifts.filter(({ end, start }) => start < dayEnd && end > dayStart);
     return (
       <li key={day} aria-current={day === today ? 'date' : undefined}>

@@ -61,7 +61,8 @@ export async function postOverride(
     answer = await post(false);
   }
   const added = answer.overrides ?? [{ ...rest, id: answer.id }];
-  const [from, until] = [added[0]?.startsAt ?? '', added.at(-1)?.endsAt ?? ''];
+  const from = added[0]?.startsAt ?? '';
+  const until = added.at(-1)?.endsAt ?? '';
   const changed = answer.backups?.flatMap(({ shifts }) => shifts).find((each) => each.passedOver);
   const backup = changed === undefined ? '' : ` The backup is then ${namesText(changed.people)}.`;
   showMessage(`${outcome} from ${momentText(from)} until ${momentText(until)}.${backup}`, {

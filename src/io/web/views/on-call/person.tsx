@@ -186,7 +186,8 @@ function Uses({ person }: { readonly person: string }) {
 function Held({ person }: { readonly person: string }) {
   const { problem, value } = useData('/acks', ['acks', 'config']);
   const own = (value ?? []).filter(({ author }) => author === person);
-  const [byHand, similar] = [own.filter(({ held }) => !held), own.filter(({ held }) => held)];
+  const byHand = own.filter(({ held }) => !held);
+  const similar = own.filter(({ held }) => held);
   const [shown, more] = useShowMore([...byHand, ...similar], 5, 'alert');
   return (
     <section class="card parts">

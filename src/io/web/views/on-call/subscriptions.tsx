@@ -35,7 +35,8 @@ export function Subscriptions({ query }: TabProps) {
 }
 
 function Sentence({ subscription }: { readonly subscription: Definition }) {
-  const [policy, receiver] = [textOf(subscription['escalation']), textOf(subscription['receiver'])];
+  const policy = textOf(subscription['escalation']);
+  const receiver = textOf(subscription['receiver']);
   const timing = timingText(subscription);
   return (
     <p>

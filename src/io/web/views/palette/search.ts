@@ -58,7 +58,8 @@ function matchOf(word: string, title: string, all: string): number {
     let end = at + word.length;
     // The word `check` means the view Checks as much as the action New check.
     if (isInTitle && all[end] === 's') end++;
-    const [before, after] = [all[at - 1] ?? ' ', all[end] ?? ' '];
+    const before = all[at - 1] ?? ' ';
+    const after = all[end] ?? ' ';
     if (WORD_CHARACTER.test(before) || WORD_CHARACTER.test(after)) continue;
     const isValue = before === '=' || word.includes('=');
     const isKeyword = at > all.lastIndexOf('\n');

@@ -9,7 +9,8 @@ import { scheduleOf, secondaryTurns, shiftMs, type Turns } from './rotation.ts';
 import { takesBackupKey } from './team.ts';
 
 /** The fewest and the most turns for which shifts are asked. Between these limits, everybody's turn is shown. */
-const [TURNS_MIN, TURNS_MAX] = [4, 12];
+const TURNS_MIN = 4;
+const TURNS_MAX = 12;
 
 /**
  * Returns the coming shifts that the primary and the secondary schedule would have with these turns, each from the

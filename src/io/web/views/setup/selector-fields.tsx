@@ -34,7 +34,8 @@ export function useSelector({ run, subscription, team, teams }: Cluster): Select
   const [selector = first, setSelector] = useState<Selector>();
   if (selector === null)
     return { matchers: stored, otherTeams: [], isSaved: true, isComplete: true, fields: null };
-  const [label, values] = [selector.label.trim(), valuesIn(selector)];
+  const label = selector.label.trim();
+  const values = valuesIn(selector);
   const isComplete = label !== '' && label !== 'severity' && values.length > 0;
   const matchers = isComplete ? [selectorFor(label, values)] : [];
   const fields = (

@@ -52,7 +52,8 @@ export function storedTeam(cluster: Cluster, at: number): StoredTeam | null {
     return schedule?.owner === 'api' ? turnsOf(schedule.definition, at) : null;
   });
   if (!turns || second === null || steps[0]?.notify?.[0] === steps[1]?.notify?.[0]) return null;
-  const [primary, secondary] = [new Set(turns.people), new Set(second?.people ?? turns.people)];
+  const primary = new Set(turns.people);
+  const secondary = new Set(second?.people ?? turns.people);
   const people = [...new Set([...primary, ...secondary])];
   // A second schedule with other people, such as the managers, is no backup rotation, and must stay as it is.
   if (people.length - Math.min(primary.size, secondary.size) > 1) return null;
@@ -126,10 +127,12 @@ export function membersText(
   { isAdmin, team }: Cluster,
 ): string {
   if (team === undefined) return '';
-  const [members, before] = [textsOf(team.definition['people']), stored?.turns.people ?? []];
+  const members = textsOf(team.definition['people']);
+  const before = stored?.turns.people ?? [];
   const joining = turns.people.filter((name) => !members.includes(name));
   const leaving = before.filter((name) => members.includes(name) && !turns.people.includes(name));
-  const [added, removed] = [namesText(joining), namesText(leaving)];
+  const added = namesText(joining);
+  const removed = namesText(leaving);
   const isOfApi = team.owner === 'api';
   const editor = isOfApi ? 'an admin' : 'the configuration file';
   const ofJoining =

@@ -75,7 +75,8 @@ export function SilenceDetail({ id }: { readonly id: string }) {
 
 /** A progress bar that shows how much of the silence's duration has elapsed. */
 function Lifetime({ endsAt, startsAt, status }: SilenceDetails) {
-  const [from, to] = [Date.parse(startsAt), Date.parse(endsAt)];
+  const from = Date.parse(startsAt);
+  const to = Date.parse(endsAt);
   const percent = Math.min(100, Math.max(0, (100 * (now.value - from)) / Math.max(1, to - from)));
   const words = {
     active: `ends in ${spanText(to - now.value)}`,

@@ -40,7 +40,8 @@ export function* withCheckEdits(tx: Transaction, change: Interruptible<void>): I
   const names = new Set<string>();
   for (const each of changes.flatMap(({ removed }) => removed)) {
     replaced.set(each.id, each);
-    yield void names.add(each.check.name);
+    names.add(each.check.name);
+    yield;
   }
   const readTime = Math.max(listeningTime(tx.facts, tx.at), tx.facts.editReadTime ?? 0) + 1;
   let hasPlainEdit = false;

@@ -58,7 +58,8 @@ export function usesOf({
 /** Returns the definitions that a use can mean. Only the use of an escalation step can mean several. */
 export function targetsOf(use: string): readonly DefinitionName[] {
   const slash = use.indexOf('/');
-  const [prefix, name] = [use.slice(0, slash), use.slice(slash + 1)];
+  const prefix = use.slice(0, slash);
+  const name = use.slice(slash + 1);
   const kinds = prefix === NOTIFIED ? NOTIFIED_KINDS : DEFINITION_KINDS.filter((k) => k === prefix);
   return kinds.map((kind) => ({ kind, name }));
 }

@@ -62,7 +62,8 @@ export function* routesWithChangedYields(
     (after.yieldsToChats === true && before.receivers !== after.receivers);
   if (names.subscriptions.size + names.policies.size === 0 && !mayChatsDiffer) return [];
   if (!isUsedIn(before) && !isUsedIn(after)) return [];
-  const [old, now] = [yield* routingInterruptibly(before), yield* routingInterruptibly(after)];
+  const old = yield* routingInterruptibly(before);
+  const now = yield* routingInterruptibly(after);
   const changed: Route[] = [];
   for (const [i, node] of now.subscriptions.nodes.entries()) {
     if (i % PREPARED_PER_YIELD === 0) yield;
@@ -98,7 +99,8 @@ export function* reroute(
     if (subscribed.some(({ matchers }) => matchesAll(matchers, alert.labels)))
       own.set(fingerprint, alert);
   }
-  const [alerts, groups] = [new Set(own.keys()), new Set<string>()];
+  const alerts = new Set(own.keys());
+  const groups = new Set<string>();
   yield* moveDips(tx, own);
   yield* moveAlerts(tx, alerts);
   for (const fingerprint of alerts) {

@@ -83,7 +83,8 @@ export function limitReached(state: AlertingState): AlertLimit | null {
  */
 export function limitReachedIn(tx: Transaction, isNew = true, factor = 1): AlertLimit | null {
   const { added, base } = tx;
-  const [alerts, groups] = [base.alerts.size + added.alerts, base.groups.size + added.groups];
+  const alerts = base.alerts.size + added.alerts;
+  const groups = base.groups.size + added.groups;
   const limit = limitAt(tx, alerts, groups, isNew, factor);
   const isExempt = limit === 'memory' && factor > 1 && added.alerts < SUCCESSORS_BEYOND_MEMORY;
   return isExempt ? null : limit;

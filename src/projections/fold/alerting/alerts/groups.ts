@@ -391,7 +391,8 @@ export function withoutMembers(
   members: readonly string[],
   awaited: readonly string[],
 ): Group {
-  const [left, kept] = [new Set(members), new Set(awaited)];
+  const left = new Set(members);
+  const kept = new Set(awaited);
   return {
     ...withoutNotified(group, new Set(members.filter((each) => !kept.has(each)))),
     alerts: group.alerts.filter((each) => !left.has(each)),

@@ -56,7 +56,8 @@ const BEFORE_HOST = /^(?:on|host|server|node)$/i;
 /** Returns the problem that an alert reports. */
 export function problemOf(alert: AlertTexts): Problem {
   const { labels } = alert;
-  const [pod, isSent] = [labelValue(labels, 'pod'), isOfIntake(labels)];
+  const pod = labelValue(labels, 'pod');
+  const isSent = isOfIntake(labels);
   const hasOwnPod = !isAddress(pod) && !isExporterPod(pod);
   const isKindKnown = hasOwnPod || HOST_LABELS.some((name) => hasHostName(labels, name));
   const machine = (name: string): string => alikeMachine(name, isKindKnown);

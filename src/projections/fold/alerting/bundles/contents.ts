@@ -55,7 +55,8 @@ export function* bundledAlertsOf(
   const tellsOfAcks = isQuiet || row.onCall?.acknowledged?.length === row.firing.length;
   const group = tx.get('groups', row.group);
   const isOfPolicy = group !== undefined && row.receiver !== group.receiver;
-  const [firing, ended]: [BundledAlert[], BundledAlert[]] = [[], []];
+  const firing: BundledAlert[] = [];
+  const ended: BundledAlert[] = [];
   for (const alert of row.alerts) {
     yield;
     const now = tx.get('alerts', alert.fingerprint);
@@ -103,13 +104,18 @@ export function* bundleContent(
   const isByProblem = hasRule(tx, 'bundledProblems');
   const fitting = isByProblem ? setsThatFit(tx, ranked, medium) : ranked;
   const chosen = candidates.filter((set) => fitting.includes(set));
-  const [firing, resolved, unnamed]: [string[], string[], string[]] = [[], [], []];
+  const firing: string[] = [];
+  const resolved: string[] = [];
+  const unnamed: string[] = [];
   for (const set of all) {
     const isNamed = chosen.includes(set);
     counts[set.state] += set.alerts.length;
     if (hasEnded(set) ? !isNamed : set.state === 'acknowledged' && isQuiet) continue;
     const list = hasEnded(set) ? resolved : isNamed ? firing : unnamed;
-    for (const { fingerprint } of set.alerts) yield void list.push(fingerprint);
+    for (const { fingerprint } of set.alerts) {
+      list.push(fingerprint);
+      yield;
+    }
   }
   const named = isByProblem ? chosen : yield* onSpareLines(chosen);
   const examples = named.map((set) => set.alerts.slice(0, EXAMPLES_MAX));
@@ -211,7 +217,8 @@ function* inTurns(
     const key = keyOf(set);
     const turn = counts.get(key) ?? 0;
     counts.set(key, turn + 1);
-    yield void (turns[turn] ??= []).push(set);
+    (turns[turn] ??= []).push(set);
+    yield;
   }
   return turns.flat();
 }

@@ -126,7 +126,8 @@ export function shortestLineOf(
   tellingLabels: readonly string[],
 ): string {
   const { labels } = alert;
-  const [name, summary] = [labelValue(labels, 'alertname'), senderSummaryOf(alert)];
+  const name = labelValue(labels, 'alertname');
+  const summary = senderSummaryOf(alert);
   const hasOwnName = summary === '' || name !== labelValue(labels, INTAKE_LABEL);
   const problem = [cut(hasOwnName ? name || 'Alert' : '', 'name'), cut(summary, 'summary')]
     .filter((part) => part !== '')

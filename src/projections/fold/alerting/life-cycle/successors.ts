@@ -123,7 +123,10 @@ export function* releaseReplaced(tx: Transaction): Interruptible<void> {
     const successor = tx.get('alerts', key);
     // A later command of the same log entry may have made the succeeding alert fire again.
     if (successor !== undefined && !isOver(successor)) continue;
-    for (const each of predecessors) yield void tx.replacedToReview.add(each);
+    for (const each of predecessors) {
+      tx.replacedToReview.add(each);
+      yield;
+    }
     if (successor === undefined) continue;
     tx.update('alerts', key, (row) => {
       delete row.replaces;
@@ -148,7 +151,10 @@ export function* releaseReplaced(tx: Transaction): Interruptible<void> {
       delete row.replaces;
       Object.assign(row, endingOf(tx, successors), { endsAt: tx.at, updatedAt: tx.at });
     });
-    for (const each of replaces) yield void tx.replacedToReview.add(each);
+    for (const each of replaces) {
+      tx.replacedToReview.add(each);
+      yield;
+    }
   }
 }
 

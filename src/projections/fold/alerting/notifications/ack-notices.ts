@@ -223,10 +223,13 @@ function* waitingPeople(
       ? []
       : recordedKeys(group)) {
       yield;
-      const [name, sentAt] = [receiverOfKey(integration), lastSentAt(tx, group, integration)];
+      const name = receiverOfKey(integration);
+      const sentAt = lastSentAt(tx, group, integration);
       if (!hasPerson(tx, name) || tx.at - sentAt > PAGED_WITHIN_MS) continue;
-      for (const fingerprint of alertsSentTo(tx, group, integration, taken))
-        yield void add(name, fingerprint, sentAt)?.paged.add(integration);
+      for (const fingerprint of alertsSentTo(tx, group, integration, taken)) {
+        add(name, fingerprint, sentAt)?.paged.add(integration);
+        yield;
+      }
     }
     for (const [fingerprint, { takenFrom }] of taken) {
       yield;

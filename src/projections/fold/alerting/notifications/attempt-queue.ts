@@ -155,7 +155,8 @@ export class AttemptQueue {
     for (const queue of this.#held) queue.release();
     this.#held = [];
     for (const integration of this.#urgent.keys()) {
-      const [queue, failure] = [this.#shared.of(integration), get(this.#failures, integration)];
+      const queue = this.#shared.of(integration);
+      const failure = get(this.#failures, integration);
       if (queue === null || failure === undefined || !isRateLimited(failure)) continue;
       queue.holdFor(failure);
       this.#held.push(queue);
@@ -239,7 +240,8 @@ export class AttemptQueue {
   }
 
   #pausedUntil(integration: string, heap: DueHeap, urgent: boolean): number {
-    const [queue, failure] = [this.#shared.of(integration), get(this.#failures, integration)];
+    const queue = this.#shared.of(integration);
+    const failure = get(this.#failures, integration);
     if (queue === null) return pausedUntil(failure, heap.size);
     // A service that answers HTTP 429 is not down. Its shared queue sets the pace, so only a Retry-After applies here.
     const isLimited = failure !== undefined && isRateLimited(failure);

@@ -44,7 +44,9 @@ export class Contents {
   }
 
   *of(verdict: Verdict): Interruptible<NotificationContent> {
-    const [tx, group, command] = [this.#tx, this.#group, this.#command];
+    const tx = this.#tx;
+    const group = this.#group;
+    const command = this.#command;
     const { integration } = verdict;
     const { config } = configOf(tx).command;
     const receiver = usesOnCall(config, group)

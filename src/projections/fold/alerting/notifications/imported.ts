@@ -109,7 +109,8 @@ export function withImported(
       notification: IMPORTED_NOTIFICATION_ID,
     };
     if (last.notification !== IMPORTED_NOTIFICATION_ID) continue;
-    const [fired, ended] = [namedIn(firing, hashes), namedIn(resolved, hashes)];
+    const fired = namedIn(firing, hashes);
+    const ended = namedIn(resolved, hashes);
     if (fired.length === 0 && ended.length === 0) continue;
     told[integration] = {
       ...last,

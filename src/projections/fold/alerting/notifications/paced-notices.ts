@@ -48,7 +48,8 @@ export function owePacedNotice(tx: Transaction, content: NoticeContent): void {
 
 /** One text names one reassignment. The integrations can differ if an edit has given the key to another integration. */
 function canMerge(waiting: Notification, next: NoticeContent): boolean {
-  const [a, b] = [waiting.onCall?.reassigned, next.onCall?.reassigned];
+  const a = waiting.onCall?.reassigned;
+  const b = next.onCall?.reassigned;
   if (a?.author !== b?.author || a?.to !== b?.to) return false;
   return waiting.integration === next.integration && waiting.firing.length < MERGED_ALERTS_MAX;
 }

@@ -218,7 +218,8 @@ export function* tickHolds(
 ): Interruptible<void> {
   const group = tx.get('groups', key);
   if (group?.ackHolds === undefined) return;
-  const [listed, isMuted] = [new Set(firing), new Set(muted.map((each) => each.fingerprint))];
+  const listed = new Set(firing);
+  const isMuted = new Set(muted.map((each) => each.fingerprint));
   const holds = runningHolds(tx, group).map((hold) => ({ ...hold, announced: [] as string[] }));
   const begunBy = new Set(holds.flatMap((hold) => hold.begunBy));
   const holdsByLikeness = byLikeness(holds);
@@ -229,7 +230,8 @@ export function* tickHolds(
   // Sort the alerts, because their order in a group differs between members.
   for (const fingerprint of yield* sortInterruptibly(group.alerts, compareStrings)) {
     yield;
-    const [ack, alert] = [tx.get('acks', fingerprint), tx.get('alerts', fingerprint)];
+    const ack = tx.get('acks', fingerprint);
+    const alert = tx.get('alerts', fingerprint);
     if (ack === undefined || alert === undefined || !escalatesIn(alert, group)) continue;
     if (ack.isHeld === true && silenced.has(fingerprint)) releaseAlert(tx, fingerprint);
     if (ack.heldLike !== undefined) heldByLeader.push(fingerprint);

@@ -75,7 +75,8 @@ export function handBackInDip(
   // The new dip has no suspended acknowledgement, and the alert is awaited until the dip ends.
   const dip = castDraft({ awaitedUntil: dipEndOf(alert), handBack });
   tx.update('alerts', fingerprint, (row) => void (row.dip = dip));
-  const [ack, { labels }] = [suspendedAck(alert.dip, tx.at), alert];
+  const ack = suspendedAck(alert.dip, tx.at);
+  const { labels } = alert;
   if (ack === undefined) return;
   const cause = handBack.isStepRequested === true ? 'escalated' : 'by hand';
   tx.note({ kind: 'unacknowledged', fingerprint, labels, ack, cause, actor: actor ?? null });
@@ -200,7 +201,8 @@ export function restoreAck(tx: Transaction, fingerprint: string, ack: Ack): void
 
 /** Copies the acknowledgement of the replaced alert `from` to its successor `to`. The expiry time stays the same. */
 export function passAck(tx: Transaction, from: string, to: string): void {
-  const [former, successor] = [tx.get('acks', from), tx.get('alerts', to)];
+  const former = tx.get('acks', from);
+  const successor = tx.get('alerts', to);
   if (former === undefined || successor === undefined) return;
   // The successor has other labels, which the leader has not compared yet.
   const { heldLike: _outdated, ...ack } = former;

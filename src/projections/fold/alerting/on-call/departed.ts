@@ -78,7 +78,8 @@ export function* awaitedOf(
   group: Group,
   alerts: readonly string[],
 ): Interruptible<readonly string[]> {
-  const [promised, ofDigests] = [new Set<string>(), new Set<string>()];
+  const promised = new Set<string>();
+  const ofDigests = new Set<string>();
   for (const key of new Set([...recordedKeys(group), ...Object.keys(group.held ?? {})])) {
     yield;
     const held = group.held?.[key];

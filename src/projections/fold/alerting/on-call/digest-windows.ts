@@ -109,8 +109,10 @@ export function withHeld(tx: Transaction, group: Group, command: Flush): Group {
 
 /** Clears the list of held groups in every digest row. A reload calls this before it gives the groups new keys. */
 export function* unlistHeld(tx: Transaction): Interruptible<void> {
-  for (const [integration] of tx.entries('digests'))
-    yield void tx.update('digests', integration, (row) => void (row.groups = []));
+  for (const [integration] of tx.entries('digests')) {
+    tx.update('digests', integration, (row) => void (row.groups = []));
+    yield;
+  }
 }
 
 /** Delays the end of every open window after log time has jumped forward. */

@@ -81,7 +81,8 @@ export function* isEscalationOutdated(
       : running;
   if (command.held === undefined) return !(yield* hasOpenAlert(tx, alerts, index));
   // The decision's lists of held and released alerts are not applied yet.
-  const [held, freed] = [new Set(heldBy(command)), new Set(released)];
+  const held = new Set(heldBy(command));
+  const freed = new Set(released);
   if (alerts.some((each) => freed.has(each) && tx.get('acks', each)?.isHeld === true)) return false;
   const unheld = alerts.filter((each) => !held.has(each));
   return !(yield* hasOpenAlert(tx, unheld, index));

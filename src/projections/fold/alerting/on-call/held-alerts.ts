@@ -225,7 +225,8 @@ export function* reviewHeld(tx: Transaction, alerts: readonly string[]): Interru
   // Sort the alerts, because their order in a group or a table differs between members.
   for (const fingerprint of yield* sortInterruptibly(alerts, compareStrings)) {
     yield;
-    const [before, alert] = [tx.get('acks', fingerprint), tx.get('alerts', fingerprint)];
+    const before = tx.get('acks', fingerprint);
+    const alert = tx.get('alerts', fingerprint);
     if (before?.isHeld !== true || alert === undefined) continue;
     const due = heldAckOf(tx, alert, before.heldLike);
     if (due === undefined) {

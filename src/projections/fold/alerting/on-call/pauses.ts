@@ -66,7 +66,8 @@ export function* mutedAmong(
   alerts: readonly string[],
   muted: readonly Muted[],
 ): Interruptible<MutedAlerts> {
-  const [silenced, inhibited] = [new Set<string>(), new Map<string, string>()];
+  const silenced = new Set<string>();
+  const inhibited = new Map<string, string>();
   const notified = new Set(muted.length === 0 ? [] : alerts);
   for (const [i, { by, fingerprint }] of muted.entries()) {
     if (i % ALERTS_PER_YIELD === ALERTS_PER_YIELD - 1) yield;

@@ -80,7 +80,8 @@ export function* findContinuations(
     const node = isEmptied(group) ? routeOfEmptied(tx, before, group) : undefined;
     ofDeadlines.set(group, node && create(node, group.labels));
   }
-  const [sameKeys, sameGroups] = [new Map<Group, string>(), new Map<string, Group>()];
+  const sameKeys = new Map<Group, string>();
+  const sameGroups = new Map<string, Group>();
   for (const [key] of keys) {
     yield;
     const group = tx.get('groups', key);
@@ -116,7 +117,8 @@ export function* findContinuations(
   const byKey = new Map<string, Group>();
   for (const [key, all] of shares) {
     yield;
-    const [target, former] = [tx.get('groups', key) as Group, sameGroups.get(key)];
+    const target = tx.get('groups', key) as Group;
+    const former = sameGroups.get(key);
     if (all.length === 1 && all[0]?.group === former && former !== undefined) {
       byKey.set(key, former);
       continue;

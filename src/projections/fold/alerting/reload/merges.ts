@@ -54,7 +54,8 @@ export function* mergeShares(
   const shares = first === undefined ? all : [first, ...all.filter((each) => each !== first)];
   const rows: Group[] = [];
   const remainders: Group[] = [];
-  const [stepsDue, withoutIncident] = [new Set<string>(), new Set<string>()];
+  const stepsDue = new Set<string>();
+  const withoutIncident = new Set<string>();
   const owed: Record<string, string> = {};
   for (const share of shares) {
     yield* tx.yieldWithTimers('attemptTimers');

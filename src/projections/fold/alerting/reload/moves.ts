@@ -62,7 +62,8 @@ export function* movesOf(tx: Transaction, former: FormerGroup): Interruptible<re
   const moves = policies.length > 0 || (receiver?.fallback ?? receiver?.digest) !== undefined;
   const hasPolicy = ({ escalation = '' }: Route): boolean => policies.includes(escalation);
   const hasReceiver = (route: Route): boolean => route.receiver === group.receiver;
-  const [ofReceiver, ofPolicy] = [new Map<string, string>(), new Map<string, string>()];
+  const ofReceiver = new Map<string, string>();
+  const ofPolicy = new Map<string, string>();
   let isDivided = false;
   for (const [i, alert] of (moves ? former.alerts : []).entries()) {
     if (i % ALERTS_PER_YIELD === 0) yield;
@@ -138,7 +139,8 @@ function bestOf(
   keys: readonly string[],
   [required, preferred]: readonly [Test, Test],
 ): string | undefined {
-  let [best, bestRank]: [string | undefined, number] = [undefined, -1];
+  let best: string | undefined = undefined;
+  let bestRank: number = -1;
   for (const key of keys) {
     const route = routeOfKey(tx, key);
     if (route === undefined || !required(route)) continue;

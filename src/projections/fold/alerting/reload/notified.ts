@@ -52,7 +52,8 @@ export function withOpenAlertsDue(
   integrations: readonly string[],
 ): Group {
   if (group.escalation === undefined || integrations.length === 0) return group;
-  const [told, due] = [{ ...group.told }, new Set(integrations)];
+  const told = { ...group.told };
+  const due = new Set(integrations);
   const reached = group.escalation.reached.map((reach) => {
     if (reach.status === 'waiting' || !due.has(reach.integration)) return reach;
     told[reach.integration] ??= { at: tx.at, firing: [], resolved: [], notification: '' };
@@ -79,7 +80,8 @@ export function withStepsDue(
   integrations: readonly string[],
 ): Group {
   if (group.escalation === undefined || integrations.length === 0) return group;
-  const [due, dueAt] = [new Set(integrations), group.escalation.pause?.since ?? tx.at];
+  const due = new Set(integrations);
+  const dueAt = group.escalation.pause?.since ?? tx.at;
   const reached = group.escalation.reached.map((reach) =>
     due.has(reach.integration) ? { ...reach, dueAt } : reach,
   );

@@ -166,7 +166,10 @@ function* usesIn(config: Config): Interruptible<Uses[Side]> {
     for (const [i, { notify }] of steps.entries())
       yield notify.forEach((each) => addToList(uses, each, `step ${i} ${name}`));
   }
-  for (const list of uses.values()) yield void list.sort();
+  for (const list of uses.values()) {
+    list.sort();
+    yield;
+  }
   return uses;
 }
 
@@ -235,7 +238,8 @@ interface Destinations {
 }
 
 function* destinationsOf(receivers: readonly Receiver[]): Interruptible<Destinations> {
-  const [all, owners] = [new Map<Receiver, string>(), new Map<string, number>()];
+  const all = new Map<Receiver, string>();
+  const owners = new Map<string, number>();
   for (const receiver of receivers) {
     yield;
     const keys = destinationKeysOf(receiver);
@@ -319,7 +323,8 @@ function* pairIntegrations(
   const withSameDestination = new Set(pairs.found.keys());
   yield* pairs.by(({ type }) => [type]);
   for (const each of former.integrations) {
-    const [formerKey, paired] = [integrationKey(former.name, each), pairs.found.get(each)];
+    const formerKey = integrationKey(former.name, each);
+    const paired = pairs.found.get(each);
     if (paired === undefined || receiver === undefined) {
       changed.set(formerKey, null);
       continue;

@@ -236,7 +236,8 @@ function* renameDigests(tx: Transaction, pairing: Pairing): Interruptible<void> 
   const moved: (readonly [key: string, row: DigestWindow])[] = [];
   for (const former of pairing.integrations.keys()) {
     yield;
-    const [row, key] = [tx.get('digests', former), newKey(pairing, former)];
+    const row = tx.get('digests', former);
+    const key = newKey(pairing, former);
     if (row === undefined) continue;
     if (row.endsAt !== 0) tx.clearTimer('flushTimers', digestTimer(former), row.endsAt);
     tx.remove('digests', former);

@@ -37,8 +37,10 @@ export function* changeChecks(
   names: ReadonlySet<string>,
 ): Interruptible<void> {
   const last = tx.config as AppliedConfig;
-  const [before, expressionsBefore] = [checksOf(last, tx.facts), expressionChecksOf(tx)];
-  const [old, now] = [last.command.config, next.command.config];
+  const before = checksOf(last, tx.facts);
+  const expressionsBefore = expressionChecksOf(tx);
+  const old = last.command.config;
+  const now = next.command.config;
   const plain = listChanges(old.checks, now.checks);
   const others = listChanges(old.expressionChecks ?? [], now.expressionChecks ?? []);
   tx.facts = withIds(
@@ -52,7 +54,8 @@ export function* changeChecks(
   if (names.size === 0) return;
   const isNamed = ({ check }: CompiledCheck): boolean => names.has(check.name);
   const compiled = listChanges(before.all, after.all);
-  const [gone, come] = [compiled.removed.filter(isNamed), compiled.added.filter(isNamed)];
+  const gone = compiled.removed.filter(isNamed);
+  const come = compiled.added.filter(isNamed);
   const { added, removed } = listChanges(expressionsBefore.all, expressions.all);
   const ids = yield* seriesMatching(tx, [
     ...[...gone, ...come].map(({ glob }) => glob),

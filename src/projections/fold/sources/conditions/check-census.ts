@@ -213,7 +213,8 @@ function* forChangedNames(
   after: State['series'],
   take: (name: string, change: number) => void,
 ): Interruptible<void> {
-  let [work, yieldAt] = [0, 0];
+  let work = 0;
+  let yieldAt = 0;
   for (const [from, to, change] of [
     [before, after, 1],
     [after, before, -1],

@@ -130,7 +130,8 @@ function* buildIndex(
 }
 
 function inputsIn(all: readonly CompiledExpressionCheck[]): readonly [Feed[], Glob[]] {
-  const [feeds, globs]: [Feed[], Glob[]] = [[], []];
+  const feeds: Feed[] = [];
+  const globs: Glob[] = [];
   for (const compiled of all) {
     let input = 0;
     for (const { glob } of compiled.formula.inputs) {

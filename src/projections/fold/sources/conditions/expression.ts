@@ -266,7 +266,8 @@ class Parser {
     const position = this.#skip();
     const found = this.#match(NAME) ?? this.#match(NUMBER) ?? this.#match(/./suy);
     if (found === null) return new Mistake(`expected ${expected} at the end`, position, hint);
-    const [before, from] = [this.#text.slice(0, position), this.#text.slice(position)];
+    const before = this.#text.slice(0, position);
+    const from = this.#text.slice(position);
     const long = LONG_HABITS.find((each) => each[0].test(before) && each[1].test(from));
     const habit = long?.[2] ?? (Object.hasOwn(HABITS, found) ? HABITS[found] : hint);
     return new Mistake(`expected ${expected}, found "${found}"`, position, habit);

@@ -95,7 +95,8 @@ export function keptInstance(
   fresh: Instance,
   earlier: EarlierInstance,
 ): Instance {
-  const [before, after] = [meaningOf(earlier.compiled), meaningOf(compiled)];
+  const before = meaningOf(earlier.compiled);
+  const after = meaningOf(compiled);
   if (before.key === after.key) return earlier.instance;
   const held: number[] = [];
   const pairs = earlier.instance.held;

@@ -65,7 +65,8 @@ export function* evaluateMarkedInstances(tx: Transaction): Interruptible<void> {
   yield* dropHeldOfLeftSeries(tx);
   const checks = expressionChecksOf(tx);
   const shared: SharedResults = new Map();
-  const [rows, engine] = [rowsIn(tx), engineOf(tx)];
+  const rows = rowsIn(tx);
+  const engine = engineOf(tx);
   // A shared row adds its instances to this map, and the loop then visits them too.
   for (const [key, occasion] of tx.instancesToEvaluate) {
     yield* tx.yieldWithTimers('foldTimers');

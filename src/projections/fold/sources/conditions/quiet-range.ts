@@ -21,7 +21,8 @@ export function quietRangeOf(
 ): QuietRange | null {
   if (when !== null || inputs.some(({ isStepped }) => isStepped)) return null;
   if (value.kind !== 'input' && value.kind !== 'window') return null;
-  let [low, high] = [-Infinity, Infinity];
+  let low = -Infinity;
+  let high = Infinity;
   for (const { threshold } of check.levels) {
     if (threshold === null) return null;
     if (threshold.kind !== 'above') low = Math.max(low, threshold.low);

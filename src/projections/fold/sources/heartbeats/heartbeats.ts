@@ -53,7 +53,8 @@ export function heartbeatTimer(name: string): string {
 /** Folds a ping, with which a job reports a start, a success or a failure, or only logs a message. */
 export function ping(tx: Transaction, command: Ping): void {
   const { heartbeat: name, signal } = command;
-  const [heartbeat, stored] = [heartbeatsOf(tx).get(name), tx.get('heartbeats', name)];
+  const heartbeat = heartbeatsOf(tx).get(name);
+  const stored = tx.get('heartbeats', name);
   if (heartbeat === undefined || stored === undefined) {
     return tx.note({ kind: 'ignored', command: 'ping', subject: name, why: 'no such heartbeat' });
   }
@@ -175,7 +176,8 @@ export function durationReading(
  * command outdated, it is ignored and the leader appends a new one.
  */
 export function schedule(tx: Transaction, { after, cron, dueAt, heartbeat: name }: Schedule): void {
-  const [heartbeat, row] = [heartbeatsOf(tx).get(name), tx.get('heartbeats', name)];
+  const heartbeat = heartbeatsOf(tx).get(name);
+  const row = tx.get('heartbeats', name);
   if (heartbeat !== undefined && row !== undefined && isSameCron(heartbeat.cron, cron)) {
     if (row.since.at === after && row.cronDueAt === 0)
       return store(tx, heartbeat, { ...row, cronDueAt: dueAt });
@@ -191,7 +193,8 @@ export function schedule(tx: Transaction, { after, cron, dueAt, heartbeat: name 
  * moved the timer.
  */
 export function heartbeatDue(tx: Transaction, name: string, timerAt: number): void {
-  const [heartbeat, stored] = [heartbeatsOf(tx).get(name), tx.get('heartbeats', name)];
+  const heartbeat = heartbeatsOf(tx).get(name);
+  const stored = tx.get('heartbeats', name);
   if (heartbeat === undefined || stored?.wakeAt !== timerAt) return;
   const row = { ...stored, wakeAt: 0 };
   if ((row.down?.recoversAt ?? Infinity) <= tx.at)
@@ -246,7 +249,8 @@ export function* reloadHeartbeats(
   for (const [name, heartbeat] of all) {
     yield* tx.yieldWithTimers('foldTimers');
     // A renamed heartbeat already has a row, although its name is not in `before`.
-    const [last, row] = [before.get(name) ?? heartbeat, tx.get('heartbeats', name)];
+    const last = before.get(name) ?? heartbeat;
+    const row = tx.get('heartbeats', name);
     if (row === undefined) {
       store(tx, heartbeat, newRow(tx));
       continue;
@@ -340,7 +344,8 @@ export function* postponeHeartbeats(tx: Transaction, jumpMs: number): Interrupti
     yield* tx.yieldWithTimers('foldTimers');
     const row = tx.get('heartbeats', name);
     if (row === undefined) continue;
-    const [since, started] = [moved(row.since), row.started === null ? null : moved(row.started)];
+    const since = moved(row.since);
+    const started = row.started === null ? null : moved(row.started);
     const openRuns = row.openRuns?.map((run) => ({ ...run, at: run.at + jumpMs }));
     const times = { since, started, ...(openRuns && { openRuns }), cronDueAt: 0 };
     store(tx, heartbeat, { ...withoutAwaitedRun(row), ...times });

@@ -128,7 +128,8 @@ function firstStartAfter(row: HeartbeatRow, outage: Outage): HeartbeatRow['start
 
 /** Returns the sentence of the annotation `tocsin_outage`. */
 export function outageText(ms: number): string {
-  const [seconds, minutes] = [Math.max(2, Math.round(ms / 1_000)), Math.round(ms / 60_000)];
+  const seconds = Math.max(2, Math.round(ms / 1_000));
+  const minutes = Math.round(ms / 60_000);
   let length = `${Math.round(ms / 3_600_000)} hours`;
   if (minutes < 120) length = seconds < 120 ? `${seconds} seconds` : `${minutes} minutes`;
   return `Tocsin could not receive pings for ${length}, so the job may have succeeded`;

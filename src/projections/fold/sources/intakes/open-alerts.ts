@@ -78,7 +78,8 @@ export function replaceWith(
 export function closeAlert(tx: Transaction, row: OpenAlert, withdrawal: Withdrawal): void {
   removeRow(tx, row);
   if (row.isDeferred) return endAlert(tx, alertOf(row), 'deferred', 'recovered');
-  const [key, { members, senderRank }] = [fingerprint(row.labels), row];
+  const key = fingerprint(row.labels);
+  const { members, senderRank } = row;
   withdrawAlert(tx, key, { kind: 'intake' }, withdrawal);
   if ((senderRank ?? members) === undefined || !hasRule(tx, 'worseReturns')) return;
   if (tx.get('alerts', key)?.resolved !== true) return;

@@ -16,11 +16,13 @@ const UNKNOWN_RISES_MAX = 8;
 
 /** Whether an alert with the labels `after` must replace the open alert, which has the labels `before`. */
 export function hasRisen(tx: Transaction, before: Labels, after: Labels): boolean {
-  const [old, word] = [labelValue(before, 'severity'), labelValue(after, 'severity')];
+  const old = labelValue(before, 'severity');
+  const word = labelValue(after, 'severity');
   const rank = RANKED_SEVERITIES.indexOf(old);
   if (rank >= 0 && RANKED_SEVERITIES.indexOf(word) > rank) return true;
   if (!hasRule(tx, 'intakeRenewals')) return false;
-  const [from, to] = [rankOfSeverity(old), rankOfSeverity(word)];
+  const from = rankOfSeverity(old);
+  const to = rankOfSeverity(word);
   const areKnown = from > 0 && to > 0;
   if (areKnown && to < from) return false;
   // The routes decide first, so that no successor takes an alert away from a policy that pages. They may also depend on

@@ -22,7 +22,8 @@ export function withPointTimes(before: Samples, windows: readonly Window[]): Sam
   if (hasPointTimes(before)) return before;
   const samples = emptyPoints(windows);
   if (before[READ_AT] === NEVER) return samples;
-  const [newest, reading] = [before[READ_AT_LOG_TIME] as number, before[READING] as number];
+  const newest = before[READ_AT_LOG_TIME] as number;
+  const reading = before[READING] as number;
   samples[READ_AT] = before[READ_AT] as number;
   samples[READING] = reading;
   samples[READ_AT_LOG_TIME] = newest;
@@ -42,7 +43,8 @@ export function withPointTimes(before: Samples, windows: readonly Window[]): Sam
  */
 function summariesOfBuckets(samples: Samples, window: Window): readonly Summary[] {
   const { name } = window;
-  let [time, value] = [samples[READ_AT_LOG_TIME] as number, samples[READING] as number];
+  let time = samples[READ_AT_LOG_TIME] as number;
+  let value = samples[READING] as number;
   return bucketsOf(samples, window).flatMap(({ beginsAt, endsAt, total, weight }, i) => {
     if (takesDifferences(window)) {
       // In a bucket of `rate`, the weight is the time that its differences span.

@@ -27,7 +27,8 @@ export function* withCountedSteps(
   shared: SharedResults,
 ): Interruptible<NamedInstance> {
   const { changedFrom = Infinity, ...rest } = before;
-  const [rows, now] = [rowsIn(tx), listeningTime(tx.facts, tx.at)];
+  const rows = rowsIn(tx);
+  const now = listeningTime(tx.facts, tx.at);
   const times = yield* stepTimesOf(rows, compiled, before, now, shared);
   // If the clocks of all senders were set back, start counting steps again.
   const isAhead = times.newest !== 0 && times.newest < (before.lastStep ?? 0);

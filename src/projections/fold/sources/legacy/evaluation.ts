@@ -168,7 +168,11 @@ export class LegacyEvaluation implements Evaluation {
   ): Interruptible<AggregateResult> {
     const outside = this.samples[input];
     const values: number[] = [];
-    let [total, low, high, weight, incomplete] = [0, 0, 0, 0, 0];
+    let total = 0;
+    let low = 0;
+    let high = 0;
+    let weight = 0;
+    let incomplete = 0;
     this.#doubts = 0;
     for (const [id, samples] of seriesOf(input)) {
       this.#work += cost;

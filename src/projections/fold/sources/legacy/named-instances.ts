@@ -107,7 +107,8 @@ export function* markListedInstances(
 ): Interruptible<NamedInstance> {
   for (const key of itemsOf(row.instances)) {
     if (changedFrom !== undefined) noteChange(tx, key, changedFrom);
-    yield void tx.instancesToEvaluate.set(key, occasion);
+    tx.instancesToEvaluate.set(key, occasion);
+    yield;
   }
   return row;
 }

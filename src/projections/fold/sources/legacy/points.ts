@@ -136,10 +136,8 @@ function isKnown(
  * newest point.
  */
 function expectedTime(samples: Samples, { logTime }: Point): number {
-  const [silentMs, step] = [
-    logTime - (samples[READ_AT_LOG_TIME] as number),
-    samples[STEP] as number,
-  ];
+  const silentMs = logTime - (samples[READ_AT_LOG_TIME] as number);
+  const step = samples[STEP] as number;
   return newestTime(samples) + (step === 0 ? silentMs : step * Math.round(silentMs / step));
 }
 
@@ -201,7 +199,9 @@ function noteOldest(samples: number[], { windows }: Retention, time: number): vo
 /** Returns the median of the last three intervals between points, or the shorter interval if there are only two. */
 function stepOf(samples: Samples): number {
   const first = pointsAt(samples);
-  let [shortest, second, count] = [Infinity, Infinity, 0];
+  let shortest = Infinity;
+  let second = Infinity;
+  let count = 0;
   for (let at = samples.length - 2; at > first && count < 3; at -= 2) {
     const distance = (samples[at] as number) - (samples[at - 2] as number);
     if (distance === 0) continue;
@@ -237,7 +237,8 @@ function prune(samples: number[], retention: Retention, isOldestLate: boolean): 
   // Keep the newest point before the window, because `rate` and `delta` need it for their first difference.
   while (samples.length - kept > 2 * POINTS_MIN && (samples[kept + 2] as number) <= edge) kept += 2;
   const overflows = kept === first && samples.length - first > 2 * POINTS_MAX;
-  const [value, nextValue] = [samples[first + 1] as number, samples[first + 3] as number];
+  const value = samples[first + 1] as number;
+  const nextValue = samples[first + 3] as number;
   if (overflows) kept += 2;
   const next = samples[kept] as number;
   if (kept > first) samples.splice(first, kept - first);

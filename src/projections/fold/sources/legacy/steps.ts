@@ -57,7 +57,8 @@ export class Positions {
   }
 
   #add(samples: Samples): void {
-    const [newest, step] = [newestTime(samples), samples[STEP] as number];
+    const newest = newestTime(samples);
+    const step = samples[STEP] as number;
     this.#stepsByNewest.set(newest, Math.min(step, this.#stepsByNewest.get(newest) ?? step));
     let waitsFrom = newest;
     forHoldableTimes(samples, this.#now, (time) => {
@@ -136,12 +137,14 @@ export class Positions {
   /** Returns the step of the series that are awaited at `time`, or undefined if no series is awaited there. */
   #awaitedStep(time: number): number | undefined {
     const shared = this.#shared;
-    const [own, other] = [this.#stepsByNewest.get(time), shared && shared.#stepsByNewest.get(time)];
+    const own = this.#stepsByNewest.get(time);
+    const other = shared && shared.#stepsByNewest.get(time);
     if (own !== undefined || typeof other === 'number')
       return Math.min(own ?? Infinity, other ?? Infinity);
     // No series stands at `time`. But if one series went from there to the next step and another skipped that step, the
     // skipped point is lost or late, and is awaited.
-    const [a, b] = [this.#byPrevious.get(time), shared && shared.#byPrevious.get(time)];
+    const a = this.#byPrevious.get(time);
+    const b = shared && shared.#byPrevious.get(time);
     const dueTime = Math.min(a?.dueTime ?? Infinity, b?.dueTime ?? Infinity);
     return dueTime <= Math.max(a?.latest ?? 0, b?.latest ?? 0) ? 0 : undefined;
   }
@@ -164,8 +167,10 @@ function forHoldableTimes(
   now: number,
   visit: (time: number, next: number, endsAt: number, isLastChance: boolean) => void,
 ): void {
-  const [first, newest] = [pointsAt(samples), newestTime(samples)];
-  const [burstAt, beforeBurst] = [samples[BURST_AT] as number, samples[BEFORE_BURST] as number];
+  const first = pointsAt(samples);
+  const newest = newestTime(samples);
+  const burstAt = samples[BURST_AT] as number;
+  const beforeBurst = samples[BEFORE_BURST] as number;
   let next = newest;
   for (let at = samples.length - 4; at >= first && next >= beforeBurst; at -= 2) {
     const time = samples[at] as number;
@@ -202,7 +207,8 @@ export class StepTimes {
     let work = 0;
     for (const [, samples] of all) {
       if (newestTime(samples) === 0 || (samples[READ_AT] as number) < freshFrom) continue;
-      const [first, end] = [pointsAt(samples), endOfPointsUntil(samples, heldAt(samples))];
+      const first = pointsAt(samples);
+      const end = endOfPointsUntil(samples, heldAt(samples));
       for (let at = first; at < end; at += 2) {
         const time = samples[at] as number;
         const before = at === first ? 0 : (samples[at - 2] as number);

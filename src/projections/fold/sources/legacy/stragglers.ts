@@ -86,8 +86,10 @@ export class Stragglers {
 
   /** `waitsFrom` is the oldest point time at which `steps.ts` would still hold this series. */
   add(samples: Samples, waitsFrom: number): void {
-    const [time, step] = [newestTime(samples), samples[STEP] as number];
-    const [readAt, oldest] = [samples[READ_AT] as number, samples[pointsAt(samples)] as number];
+    const time = newestTime(samples);
+    const step = samples[STEP] as number;
+    const readAt = samples[READ_AT] as number;
+    const oldest = samples[pointsAt(samples)] as number;
     const beforeBurst = Math.max(samples[BEFORE_BURST] as number, oldest - 1);
     const burstPoints = (samples.length - endOfPointsUntil(samples, beforeBurst)) / 2;
     const paceMs = Math.max(burstPoints * step, samples[POLL_MS] as number);
@@ -146,7 +148,8 @@ export class Stragglers {
 
   /** Returns the positions with the same grid and step as a series, unless they are further away than a lag can be. */
   #peersOf(samples: Samples): readonly Position[] {
-    const [newest, step] = [newestTime(samples), samples[STEP] as number];
+    const newest = newestTime(samples);
+    const step = samples[STEP] as number;
     return cached(this.#peers, newest, step, () =>
       this.#recentPositions()
         .filter(
@@ -166,7 +169,8 @@ export class Stragglers {
   mixesSteps(horizon: Horizon): boolean {
     if (this.#lacksPoint) return true;
     if (this.#inputs < 2 || this.#firstWaitMs > 0) return false;
-    let [latest, firstArrival] = [0, Infinity];
+    let latest = 0;
+    let firstArrival = Infinity;
     for (const [time, { readAt }] of this.#positions) {
       latest = Math.max(latest, time);
       firstArrival = Math.min(firstArrival, readAt);
@@ -195,7 +199,8 @@ export class Stragglers {
   /** Holds a new series before its first point, until a moment after the last arrival of any point with that time. */
   #holdOfNewSeries(samples: Samples): Hold | null {
     if (this.#wildcardInputs < 2) return null;
-    const [first, step] = [samples[pointsAt(samples)] as number, samples[STEP] as number];
+    const first = samples[pointsAt(samples)] as number;
+    const step = samples[STEP] as number;
     const hasDroppedPoints =
       newestTime(samples) - first >= lagMsMax(step) ||
       samples.length - pointsAt(samples) >= 2 * POINTS_MAX;
@@ -215,7 +220,8 @@ export class Stragglers {
   /** Holds a series at the earliest position on its grid at which another series still reports. */
   #holdForLag(samples: Samples): Hold | null {
     if (this.#positions.size === 1) return null;
-    const [newest, ownStep] = [newestTime(samples), samples[STEP] as number];
+    const newest = newestTime(samples);
+    const ownStep = samples[STEP] as number;
     return cached(this.#lagHolds, newest, ownStep, () => {
       let hold: Hold | null = null;
       // Use the limit of the series that is furthest ahead, so that all series reach the limit at the same moment.

@@ -66,8 +66,10 @@ export function* upgradeConditions(tx: Transaction): Interruptible<void> {
       continue;
     let front: Samples | undefined;
     for (const input of row.held.length === 0 ? [] : compiled.formula.inputs.keys()) {
-      for (const [, samples] of seriesOfInputs(rowsIn(tx), compiled, row)(input))
-        yield void (front = front && newestTime(front) >= newestTime(samples) ? front : samples);
+      for (const [, samples] of seriesOfInputs(rowsIn(tx), compiled, row)(input)) {
+        front = front && newestTime(front) >= newestTime(samples) ? front : samples;
+        yield;
+      }
     }
     tx.put('instances', key, upgradedInstance(row, front));
     if (!tx.instancesToEvaluate.has(key)) tx.instancesToEvaluate.set(key, 'start');
@@ -86,7 +88,8 @@ function* markWrittenStaleAfter(tx: Transaction): Interruptible<void> {
   for (const check of before) {
     const text = tx.get('definitions', definitionKey('checks', check.name))?.text;
     const isWritten = check.staleAfterMs === STALE_AFTER_MS && hasStaleAfter(text);
-    yield void expressionChecks.push(isWritten ? { ...check, keepsLastValue: true } : check);
+    expressionChecks.push(isWritten ? { ...check, keepsLastValue: true } : check);
+    yield;
   }
   if (expressionChecks.every((check, i) => check === before[i])) return;
   const config = { ...last.command.config, expressionChecks };
@@ -121,7 +124,8 @@ function upgradedSamples(old: Samples, windows: readonly Window[]): Samples {
   const before = withPointTimes(old, windows);
   const samples = before.slice().fill(0, INTERVAL, HOLES);
   spliceSection(samples, HOLES, HOLES + 1, (before[HOLES] as number) - 1);
-  const [stepMs, points] = [before[STEP] as number, (before.length - pointsAt(before)) / 2];
+  const stepMs = before[STEP] as number;
+  const points = (before.length - pointsAt(before)) / 2;
   samples[STAMP] = newestTime(before);
   samples[IS_POLLED] = Number(before[POLL_MS] !== 0);
   if (stepMs === 0 || stepMs > FAR_MS) return samples.slice();
@@ -130,7 +134,8 @@ function upgradedSamples(old: Samples, windows: readonly Window[]): Samples {
   let inARow = 1;
   // Count the gaps as the new engine would have, so that a series of rare events gets no interval and owes no points.
   for (let at = pointsAt(before) + 2; at < before.length; at += 2) {
-    const [from, to] = [before[at - 2] as number, before[at] as number];
+    const from = before[at - 2] as number;
+    const to = before[at] as number;
     const isGap = to - from > 1.5 * intervalMs;
     if (isGap && inARow >= 3) addOwed(samples, from, to, before[at + 1] as number);
     inARow = isGap ? 1 : inARow + 1;

@@ -47,13 +47,16 @@ export function valueOfPoints(samples: Samples, window: Window, end: number): nu
   if (takesDifferences(window)) return valueOfDifferences(samples, window, edge, end);
   const { name } = window;
   const section = sectionOf(samples, window);
-  const [length, sectionEnd] = [summaryLength(window), endOfSection(samples, section)];
+  const length = summaryLength(window);
+  const sectionEnd = endOfSection(samples, section);
   let total = 0;
   let weight = 0;
   for (let at = section + SUMMARIES; at < sectionEnd; at += length) {
-    const [first, last] = [samples[at + FIRST] as number, samples[at + LAST] as number];
+    const first = samples[at + FIRST] as number;
+    const last = samples[at + LAST] as number;
     if (last <= edge) continue;
-    const [amount, all] = [samples[at + AMOUNT] as number, samples[at + WEIGHT] as number];
+    const amount = samples[at + AMOUNT] as number;
+    const all = samples[at + WEIGHT] as number;
     // If the window begins inside a summary, assume that the summary's points are evenly spaced.
     const inside = first > edge ? all : Math.ceil(((last - edge) * (all - 1)) / (last - first));
     const isWhole = inside === all || name === 'min' || name === 'max';
@@ -88,22 +91,23 @@ function valueOfDifferences(samples: Samples, window: Window, edge: number, end:
   let rise = 0;
   let at = end - 2;
   for (; at > first && (samples[at] as number) > edge; at -= 2) {
-    const [before, after] = [samples[at - 1] as number, samples[at + 1] as number];
-    const [from, to] = [samples[at - 2] as number, samples[at] as number];
+    const before = samples[at - 1] as number;
+    const after = samples[at + 1] as number;
+    const from = samples[at - 2] as number;
+    const to = samples[at] as number;
     const own = isRate && after < before ? after : after - before;
     // If a difference spans a hole, `delta` counts only the share that lies inside its window.
     const isCut = !isRate && from < edge && endsHole(samples, to);
     rise += isCut ? (own * (to - edge)) / (to - from) : own;
   }
-  let [time, value] = [samples[at] as number, samples[at + 1] as number];
+  let time = samples[at] as number;
+  let value = samples[at + 1] as number;
   const section = sectionOf(samples, window);
   const length = summaryLength(window);
   let summary = endOfSection(samples, section) - length;
   for (; summary >= section + SUMMARIES && time > edge; summary -= length) {
-    const [began, before] = [
-      samples[summary + FIRST] as number,
-      samples[summary + AMOUNT] as number,
-    ];
+    const began = samples[summary + FIRST] as number;
+    const before = samples[summary + AMOUNT] as number;
     const falls = samples[summary + WEIGHT] as number;
     const own = isRate && value + falls < before ? value : value + falls - before;
     rise += began < edge ? (own * (time - edge)) / (time - began) : own;

@@ -56,7 +56,8 @@ export function* continuationsOf(
   after: RuleIndex,
 ): Interruptible<ReadonlyMap<string, ConfiguredRule>> {
   const continuations = new Map<string, ConfiguredRule>();
-  const [left, free] = [new Set<ConfiguredRule>(), new Set(after.rules.values())];
+  const left = new Set<ConfiguredRule>();
+  const free = new Set(after.rules.values());
   for (const [id, last] of before.rules) {
     yield;
     const same = after.rules.get(id);
@@ -64,10 +65,12 @@ export function* continuationsOf(
     else if (free.delete(same)) continuations.set(id, same);
   }
   if (left.size === 0) return continuations;
-  const [queries, names] = [new Set<string>(), new Set<string>()];
+  const queries = new Set<string>();
+  const names = new Set<string>();
   for (const configured of free) {
     queries.add(queryOf(configured).text);
-    yield void names.add(configured.rule.name);
+    names.add(configured.rule.name);
+    yield;
   }
   for (const scope of SCOPES) {
     for (const { key, needsLostQuery } of ROUNDS) {
@@ -118,7 +121,8 @@ function* rankedPairs(
     yield;
     for (const next of isFull ? nexts : nexts.slice(i, i + 1)) {
       const similarity = [...similarityOf(last, next), Number(!names.has(last.rule.name))];
-      yield void pairs.push({ last, next, similarity });
+      pairs.push({ last, next, similarity });
+      yield;
     }
   }
   return pairs.sort((a, b) => bySimilarity(a.similarity, b.similarity));
@@ -155,6 +159,7 @@ export function editOf(
 const CHANGED_LABELS_MAX = 1_024;
 
 function differingNames(a: Labels, b: Labels): readonly string[] {
-  const [inA, inB] = [new Map(labelPairs(a)), new Map(labelPairs(b))];
+  const inA = new Map(labelPairs(a));
+  const inB = new Map(labelPairs(b));
   return [...inA.keys(), ...inB.keys()].filter((name) => inA.get(name) !== inB.get(name)).sort();
 }

@@ -50,7 +50,8 @@ export function* evaluate(tx: Transaction, command: Evaluation): Interruptible<v
   let hasEffect = at > evaluatedAt;
   for (const result of results) {
     yield;
-    const [configured, row] = [rules.get(result.rule), tx.get('alertingRules', result.rule)];
+    const configured = rules.get(result.rule);
+    const row = tx.get('alertingRules', result.rule);
     if (configured?.group !== group || (row !== undefined && !isNewer(at, row))) continue;
     hasEffect = true;
     yield* foldResult(tx, configured, row ?? newRow(at), at, result);
@@ -120,7 +121,8 @@ function* forEach<Item>(
 
 /** Handles the timer of a rule: ends its label sets if it has had no result for too long, or sets the timer again. */
 export function* ruleDue(tx: Transaction, id: string): Interruptible<void> {
-  const [configured, stored] = [ruleIndexOf(tx).rules.get(id), tx.get('alertingRules', id)];
+  const configured = ruleIndexOf(tx).rules.get(id);
+  const stored = tx.get('alertingRules', id);
   if (configured === undefined || stored === undefined) return;
   const row = { ...stored, wakeAt: 0 };
   if (expiresAt(tx, configured, row) > tx.at) return store(tx, configured, row);
@@ -146,7 +148,8 @@ export function* reloadRules(tx: Transaction, before: RuleIndex): Interruptible<
   const moved: (readonly [ConfiguredRule, RuleRow])[] = [];
   for (const [id, last] of before.rules) {
     yield* tx.yieldWithTimers('foldTimers');
-    const [continuation, row] = [continuations.get(id), tx.get('alertingRules', id)];
+    const continuation = continuations.get(id);
+    const row = tx.get('alertingRules', id);
     if (row === undefined) continue;
     if (continuation === undefined) {
       store(tx, last, yield* withoutSets(tx, last, row, 'check changed'));

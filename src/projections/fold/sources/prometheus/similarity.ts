@@ -40,7 +40,8 @@ export function queryOf({ rule }: ConfiguredRule): Query {
  * similar.
  */
 export function similarityOf(last: ConfiguredRule, next: ConfiguredRule): readonly number[] {
-  const [before, after] = [queryOf(last), queryOf(next)];
+  const before = queryOf(last);
+  const after = queryOf(next);
   const labels = new Map(labelPairs(last.rule.labels));
   const distance = before.numbers.reduce(
     (sum, number, i) => sum + Math.abs(number - (after.numbers[i] ?? 0)),

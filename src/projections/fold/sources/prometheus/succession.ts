@@ -36,8 +36,12 @@ export function* settleEdit(
   edit: RuleEdit,
 ): Interruptible<void> {
   const former = new Set<string>();
-  for (const key of itemsOf(edit.formerSets)) yield void former.add(key);
-  const [gone, fresh]: [KeyedSet[], KeyedSet[]] = [[], []];
+  for (const key of itemsOf(edit.formerSets)) {
+    former.add(key);
+    yield;
+  }
+  const gone: KeyedSet[] = [];
+  const fresh: KeyedSet[] = [];
   for (const key of itemsOf(sets.row.sets)) {
     yield;
     const set = { key, ...sets.at(key) };
@@ -146,7 +150,8 @@ function* linkEqual(
       const old = olds[(isFull ? Math.floor(i / news.length) : i) % olds.length] as KeyedSet;
       const successors = links.get(old) ?? [];
       links.set(old, successors);
-      yield void successors.push(news[i % news.length] as KeyedSet);
+      successors.push(news[i % news.length] as KeyedSet);
+      yield;
     }
   }
 }

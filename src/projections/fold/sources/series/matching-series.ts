@@ -161,7 +161,8 @@ function searchFrom(
   found: number[],
 ): number {
   const yieldAt = rowsVisited() + ROWS_PER_YIELD;
-  const [names, ofNames] = [page.rows, summaryOf(page)?.ofNames];
+  const names = page.rows;
+  const ofNames = summaryOf(page)?.ofNames;
   let row = first;
   for (let isOver = false; row < names.length && !isOver; row++) {
     if (ofNames !== undefined && ((ofNames[row] as number) & ofName) !== ofName) continue;

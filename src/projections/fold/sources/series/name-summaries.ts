@@ -13,7 +13,8 @@ import { visitNodes } from '#state/store/visited.ts';
 /** A page's filter has 2^BITS bits. If every name has one unique part, about one page in sixty is a false positive. */
 const BITS = 14;
 const MASK = (1 << BITS) - 1;
-const [DOT, SEMICOLON] = [0x2e, 0x3b];
+const DOT = 0x2e;
+const SEMICOLON = 0x3b;
 
 export interface Summary {
   readonly ofPage: Int32Array;
@@ -57,7 +58,10 @@ export function mayHave({ ofPage }: Summary, needed: NeededBits): boolean {
  */
 export function* summarizeFullPages(series: PagedTable<string>): Interruptible<void> {
   for (const [, page] of pagesIn(series)) {
-    if (isFull(page) && !summaries.has(page)) yield void summarize(page);
+    if (isFull(page) && !summaries.has(page)) {
+      summarize(page);
+      yield;
+    }
   }
 }
 
@@ -78,7 +82,8 @@ export function summarize(page: StorePage<string>): Summary {
  * filter.
  */
 function forBits(name: string, take: (bit: number) => void): number {
-  let [hash, own] = [0, 0];
+  let hash = 0;
+  let own = 0;
   for (let i = 0; i <= name.length; i++) {
     // Call the method through the prototype. V8 has several internal representations of strings, and would otherwise
     // look `charCodeAt` up for every character.

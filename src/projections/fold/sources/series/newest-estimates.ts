@@ -37,7 +37,8 @@ export function* noteSendersBehind(
 ): Interruptible<void> {
   const times = command.replaces !== true && hasRule(tx, 'oldPoints') && sentTimes(command);
   if (!times) return;
-  const [readTime, before] = [presentReadTime(tx), tx.at - BEHIND_MS];
+  const readTime = presentReadTime(tx);
+  const before = tx.at - BEHIND_MS;
   let count = 0;
   for (let i = first; (i = nextBehind(i, times, before)) < times.length; i++) {
     if (++count % POINTS_PER_YIELD === 0) yield;

@@ -110,9 +110,11 @@ function trackFrom(
   const isOld = generation < seriesGenerationOf(tx.facts);
   const yieldAt = tx.transitions.length + alertsPerYield(tx);
   const workMax = rowsVisited() + ROWS_PER_YIELD;
-  const [times, replaces] = [sentTimes(command), command.replaces === true];
+  const times = sentTimes(command);
+  const replaces = command.replaces === true;
   const pollMs = replaces ? (monitorsOf(tx).get(command.source)?.intervalMs ?? 0) : 0;
-  const [now, logTime] = [listeningTime(tx.facts, tx.at), tx.at];
+  const now = listeningTime(tx.facts, tx.at);
+  const logTime = tx.at;
   // Only a new series or an edit starts tracks. Without either, the state before the entry shows which series have any.
   const tracked =
     tx.facts === tx.base.facts && tx.config === tx.base.config ? tx.base.tracks : null;
@@ -164,7 +166,8 @@ function evaluateReadingsFrom(
     const watching = known?.checks ?? watchers(tx, id);
     if (watching.length === 0) continue;
     const time = ownTimeOf(command, i, tx.at);
-    const [value, laterValue] = [values[i] as number, laterValueOfPoll(command, i)];
+    const value = values[i] as number;
+    const laterValue = laterValueOfPoll(command, i);
     evaluatePoint(tx, id, value, time, watching, command.replaces, laterValue);
     // Count transitions rather than readings, because only a reading that begins or ends a breach is slow.
     if (tx.transitions.length >= yieldAt) return i + 1;

@@ -82,7 +82,9 @@ export function reachedBy(samples: Samples, stepMs: number): number {
 
 /** Returns null if no series of the instance has had a point. */
 export function frontOf(inputs: readonly InputSeries[]): Front | null {
-  let [newest, arrivedAt, heardAt] = [-Infinity, 0, 0];
+  let newest = -Infinity;
+  let arrivedAt = 0;
+  let heardAt = 0;
   for (const { front, latest } of inputs) {
     if (front === undefined || latest === undefined) continue;
     heardAt = Math.max(heardAt, latest[READ_AT] as number);
@@ -142,7 +144,9 @@ export function* closingOf(
   let reached = stepEndAt(front.newest, stepMs);
   for (const { newestPushed } of inputs)
     reached = Math.max(reached, stepEndAt(newestPushed, stepMs) + stepMs);
-  let [active, silent, changesAt] = [reached, Infinity, Infinity];
+  let active = reached;
+  let silent = Infinity;
+  let changesAt = Infinity;
   for (const input of inputs) {
     const found = yield* input.progression(pace, reached, now);
     [active, silent] = [Math.min(active, found.active), Math.min(silent, found.silent)];
@@ -172,7 +176,8 @@ export function* closingOf(
 
 /** Adds the wait for a step that a series has newly reached. Waits that begin close together share one item. */
 function withWait(waits: readonly Wait[], wait: Wait, delayMs: number): readonly Wait[] {
-  const [[step, since], last] = [wait, waits.at(-1)];
+  const [step, since] = wait;
+  const last = waits.at(-1);
   if (last === undefined) return [wait];
   if (step <= last[0]) return waits;
   if (since - last[1] < delayMs / WAITS_MAX) return waits.with(-1, [step, last[1]]);

@@ -167,8 +167,14 @@ export function* stepOf(
     readsStatsd,
   } = traitsOf(compiled);
   const awaited: number[] = [];
-  let [hasPoint, isEmpty, isDropped, isJoined, next] = [false, true, false, false, Infinity];
-  let [last, previous, isInGap] = [-Infinity, -Infinity, false];
+  let hasPoint = false;
+  let isEmpty = true;
+  let isDropped = false;
+  let isJoined = false;
+  let next = Infinity;
+  let last = -Infinity;
+  let previous = -Infinity;
+  let isInGap = false;
   for (const [i, input] of inputs.entries()) {
     const found = yield* input.surroundings(pace, end, keepsValueMs);
     // A counter that statsd leaves out is 0, so its last point must not add to a total. Under a lower threshold, a usual

@@ -268,7 +268,8 @@ function* markListed(
   let closed = Number.MAX_SAFE_INTEGER;
   for (const key of itemsOf(row.instances)) {
     closed = Math.min(closed, tx.get('instances', key)?.progress?.closed ?? 0);
-    yield void tx.instancesToEvaluate.set(key, occasion);
+    tx.instancesToEvaluate.set(key, occasion);
+    yield;
   }
   return withProgress(row, { closed, born: 0, valuedAt: 0 });
 }

@@ -115,11 +115,17 @@ export class StepEvaluation implements Evaluation {
 
   *#over({ input, name, of, percent }: Aggregate): Interruptible<AggregateResult> {
     const { compiled, inputs } = this.#context;
-    const [outside, values] = [this.samples[input], [] as number[]];
-    let [total, weight, work] = [0, 0, 0];
+    const outside = this.samples[input];
+    const values = [] as number[];
+    let total = 0;
+    let weight = 0;
+    let work = 0;
     [this.#doubts, this.#input, this.#unpairedAt] = [0, input, Infinity];
     for (const [id, samples] of inputs[input]?.all ?? []) {
-      if ((work += compiled.formula.cost) > SERIES_PER_YIELD) yield void (work = 0);
+      if ((work += compiled.formula.cost) > SERIES_PER_YIELD) {
+        work = 0;
+        yield;
+      }
       this.select(input, id, samples);
       const value = this.valueOf(of);
       if (Number.isNaN(value)) continue;
@@ -136,14 +142,17 @@ export class StepEvaluation implements Evaluation {
         : resultOf(name, total, weight);
     if (name === 'sum' && weight === 0) value = 0;
     const { changesAt, estimatedMs } = this;
-    const [doubts, growth, unpairedAt] = [this.#doubts, this.#growth, this.#unpairedAt];
+    const doubts = this.#doubts;
+    const growth = this.#growth;
+    const unpairedAt = this.#unpairedAt;
     return { value, changesAt, estimatedMs, doubts, growth, unpairedAt };
   }
 
   resultOf(formula: Formula): FormulaResult {
     if (this.#result?.[0] === formula) return this.#result[1];
     this.#doubts = 0;
-    const [value, ofValue] = [this.valueOf(formula.value), this.#doubts];
+    const value = this.valueOf(formula.value);
+    const ofValue = this.#doubts;
     this.#doubts = 0;
     const when = formula.when === null ? 1 : this.valueOf(formula.when);
     let result = { value, when, doubts: when === 0 ? this.#doubts : ofValue };
@@ -372,10 +381,8 @@ export class StepEvaluation implements Evaluation {
 
   #aggregated(term: Term & { readonly kind: 'aggregate' }): number {
     const { compiled, instance, step } = this.#context;
-    const [result, aggregate] = [
-      this.#aggregates[term.slot],
-      compiled.formula.aggregates[term.slot],
-    ];
+    const result = this.#aggregates[term.slot];
+    const aggregate = compiled.formula.aggregates[term.slot];
     if (result === undefined || aggregate === undefined) return NaN;
     this.#doubts |= result.doubts;
     const { input, name } = aggregate;
@@ -447,7 +454,8 @@ export class StepEvaluation implements Evaluation {
   #binary({ left, operator, right }: Term & { readonly kind: 'binary' }): number {
     const before = this.#doubts;
     this.#doubts = 0;
-    const [first, ofFirst] = [this.valueOf(left), this.#doubts];
+    const first = this.valueOf(left);
+    const ofFirst = this.#doubts;
     this.#doubts = 0;
     const second = this.valueOf(right);
     const isCertain =

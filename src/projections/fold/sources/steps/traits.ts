@@ -64,7 +64,8 @@ export function traitsOf(compiled: CompiledExpressionCheck): Traits {
 function safeRangeOf(quiet: CompiledExpressionCheck['quiet']): Traits['safeRange'] {
   if (!quiet?.window || needsFullWindow(quiet.window) || takesDifferences(quiet.window))
     return { low: Infinity, high: -Infinity };
-  const [low, high] = [Math.max(quiet.low, -MAGNITUDE_MAX), Math.min(quiet.high, MAGNITUDE_MAX)];
+  const low = Math.max(quiet.low, -MAGNITUDE_MAX);
+  const high = Math.min(quiet.high, MAGNITUDE_MAX);
   return {
     low: low + Math.abs(low) * ROUNDING_SHARE,
     high: high - Math.abs(high) * ROUNDING_SHARE,

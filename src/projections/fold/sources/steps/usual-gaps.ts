@@ -132,7 +132,8 @@ export function reviewGaps(samples: number[]): void {
 }
 
 export function silenceOf(samples: Samples): Silence {
-  const [gaps, knownMs] = [recentGaps(samples), knownInterval(samples)];
+  const gaps = recentGaps(samples);
+  const knownMs = knownInterval(samples);
   // The newest gap may be the first gap of a longer interval.
   const newestMs = gaps[0] !== undefined && gaps[0] <= FAR_MS ? gaps[0] : 0;
   if (knownMs !== 0) {

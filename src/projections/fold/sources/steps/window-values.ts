@@ -208,7 +208,8 @@ function percentileOfWindow(
   const count = weighted.reduce((sum, [weight]) => sum + weight, sorted.length);
   return percentileOf(count, window.percent, (rank) => {
     // Merge the two sorted lists up to the rank. `taken` counts the points of `sorted` that have been passed.
-    let [taken, passedWeight] = [0, 0];
+    let taken = 0;
+    let passedWeight = 0;
     for (const [weight, value] of weighted) {
       while (taken < sorted.length && (sorted[taken] as number) < value) taken++;
       if (taken + passedWeight > rank) break;

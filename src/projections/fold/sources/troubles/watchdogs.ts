@@ -71,7 +71,8 @@ function mostAlike(labels: Labels, watchdogs: readonly Entry[]): readonly Entry[
 }
 
 function begin(tx: Transaction, labels: Labels): void {
-  const [key, all] = [keyOf(labels), watchdogsOf(tx)];
+  const key = keyOf(labels);
+  const all = watchdogsOf(tx);
   const known = all.find(([other]) => other === key)?.[1];
   const alike = known === undefined ? mostAlike(labels, all) : [];
   // Once a watchdog has paged, only an unambiguous successor ends its trouble. Otherwise any new sender would end it.
@@ -91,7 +92,8 @@ function begin(tx: Transaction, labels: Labels): void {
 }
 
 function stop(tx: Transaction, fingerprint: string, labels: Labels): void {
-  const [key, all] = [keyOf(labels), watchdogsOf(tx)];
+  const key = keyOf(labels);
+  const all = watchdogsOf(tx);
   const row = all.find(([other]) => other === key)?.[1];
   // After a gap in listening, `updatedAt` is the time at which the fold extended the alert.
   const { startsAt = tx.at, updatedAt: lastAt = tx.at } = get(tx.base.alerts, fingerprint) ?? {};

@@ -26,7 +26,8 @@ const RETURN = { jumpMin: 100, factorMin: 10 } as const;
  * restart.
  */
 export function fallAfter(samples: Samples, at: number, hasRealSenders: boolean): number {
-  const [earlier, later] = [samples[at + 1] as number, samples[at + 3] as number];
+  const earlier = samples[at + 1] as number;
+  const later = samples[at + 3] as number;
   if (!hasRealSenders) return later < earlier ? earlier : 0;
   return mayHaveFallen(earlier, later) ? gainAfter(samples, at) - (later - earlier) : 0;
 }
@@ -61,8 +62,10 @@ function removeDip(samples: number[], newest: number): void {
   while (from >= first && (samples[from + 1] as number) <= (samples[newest - 1] as number))
     from -= 2;
   if (from < first) return;
-  const [time, earlier] = [samples[from] as number, samples[from + 1] as number];
-  const [gain, jump] = [later - earlier, later - (samples[newest - 1] as number)];
+  const time = samples[from] as number;
+  const earlier = samples[from + 1] as number;
+  const gain = later - earlier;
+  const jump = later - (samples[newest - 1] as number);
   const spanMs = (samples[newest] as number) - time;
   if (gain < 0 || spanMs === 0 || jump < Math.max(RETURN.jumpMin, RETURN.factorMin * gain)) return;
   // A counter that restarts again and again makes such a jump in every gap.

@@ -46,7 +46,8 @@ export function summariesLengthMax(window: Window): number {
 
 export function summariesOf(samples: Samples, window: Window): readonly Summary[] {
   const section = sectionOf(samples, window);
-  const [length, end] = [summaryLength(window), endOfSection(samples, section)];
+  const length = summaryLength(window);
+  const end = endOfSection(samples, section);
   const all: Summary[] = [];
   for (let at = section + SUMMARIES; at < end; at += length) {
     const [first = 0, amount = 0, weight = 0, last = first] = samples.slice(at, at + length);
@@ -87,7 +88,8 @@ export function addSummary(samples: number[], window: Window, summary: Summary):
 
 function insert(samples: number[], section: number, window: Window, summary: Summary): void {
   const { amount, first, last, weight } = summary;
-  const [length, slotMs] = [summaryLength(window), samples[section + SLOT_MS] as number];
+  const length = summaryLength(window);
+  const slotMs = samples[section + SLOT_MS] as number;
   const slot = Math.floor(first / slotMs);
   let at = endOfSection(samples, section) - length;
   while (at >= section + SUMMARIES && Math.floor((samples[at] as number) / slotMs) > slot)
@@ -122,7 +124,8 @@ export function dropSummariesBefore(
   next: number,
 ): void {
   const section = sectionOf(samples, window);
-  const [length, at] = [summaryLength(window), section + SUMMARIES];
+  const length = summaryLength(window);
+  const at = section + SUMMARIES;
   while (samples[section] !== SUMMARIES) {
     const isOnly = samples[section] === SUMMARIES + length;
     if ((isOnly ? next : (samples[at + length + FIRST] as number)) > edge) return;

@@ -22,7 +22,8 @@ export function keyedIndexOf<Item extends Keyed>(all: readonly Item[] | undefine
   if (all === undefined) return NONE;
   const known = indexes.get(all);
   if (known !== undefined) return known as Index<Item>;
-  const [byName, byKeyHash] = [new Map<string, Item>(), new Map<string, Item>()];
+  const byName = new Map<string, Item>();
+  const byKeyHash = new Map<string, Item>();
   for (const item of all) {
     byName.set(item.name, item);
     if (item.keyHash !== '') byKeyHash.set(item.keyHash, item);

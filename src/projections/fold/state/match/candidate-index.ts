@@ -97,7 +97,8 @@ export class CandidateIndex<Slot> {
     this.#work = 0;
     const found = this.#rest.slice();
     for (let i = 0; i < labels.length; i += 2) {
-      const [name, value] = [labels[i] as string, labels[i + 1] as string];
+      const name = labels[i] as string;
+      const value = labels[i + 1] as string;
       for (const each of this.#byDemand.equals.get(name)?.get(value) ?? []) found.push(each);
       const searched = this.#searched.get(name);
       if (searched === undefined) continue;

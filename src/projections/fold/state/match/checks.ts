@@ -118,7 +118,8 @@ export function* compileChangedChecks(
   facts: Facts,
 ): Interruptible<Checks> {
   const known = checksOf(before, facts);
-  const [last, { checks }] = [before.command.config.checks, config.command.config];
+  const last = before.command.config.checks;
+  const { checks } = config.command.config;
   if (checks === last) {
     compiled.set(config, known);
     return known;
@@ -198,7 +199,8 @@ export function watchingOf(of: Checks, name: string): Watching {
   const known = lists.get(positions);
   if (known !== undefined) return known;
   const checks = positions.map((position) => all[position] as CompiledCheck);
-  let [low, high] = [-Infinity, Infinity];
+  let low = -Infinity;
+  let high = Infinity;
   for (const { check } of checks) {
     const { condition } = check;
     if (condition.kind === 'missing') low = Infinity;

@@ -74,7 +74,8 @@ export function* definedNodesOf(
 
 function* ownNodesOf(own: OwnRoutes, root: RouteNode): Interruptible<OwnNodes> {
   yield;
-  const [all, children]: [RouteNode[], RouteNode[]] = [[], []];
+  const all: RouteNode[] = [];
+  const children: RouteNode[] = [];
   for (const route of own.removed.toReversed()) yield* nodeOf(route, root, all);
   for (const route of own.routes ?? []) children.push(yield* nodeOf(route, root, all));
   const nodes = { key: definitionKey(own.kind, own.name), children, all };

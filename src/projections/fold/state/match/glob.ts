@@ -371,7 +371,8 @@ class Parser {
 
   #sequence(ends: string): Sequence {
     const tokens: GlobToken[] = [];
-    let [count, length] = [1, 0];
+    let count = 1;
+    let length = 0;
     for (;;) {
       const char = this.#text[this.#at];
       if (char === undefined || ends.includes(char)) return { tokens, count, length };
@@ -441,7 +442,8 @@ class Parser {
       throw new GlobError(`braces stand over ${BRACE_DEPTH_MAX} deep in braces`, open);
     }
     const options: (readonly GlobToken[])[] = [];
-    let [count, length] = [0, 0];
+    let count = 0;
+    let length = 0;
     for (;;) {
       const option = this.#sequence(',}');
       options.push(option.tokens);

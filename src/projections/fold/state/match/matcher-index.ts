@@ -290,7 +290,8 @@ function inOrder<Item>(found: IndexedList<Item>[]): readonly Item[] {
 
 /** Splits lists into batches that are within the limits of one set. */
 function* inSets<List extends MatcherList>(lists: readonly List[]): Generator<readonly List[]> {
-  let [some, size]: [List[], number] = [[], 0];
+  let some: List[] = [];
+  let size: number = 0;
   for (const list of lists) {
     if (some.length === SET_LISTS_MAX || (size > 0 && size + list.size > SET_SIZE_MAX)) {
       yield some;

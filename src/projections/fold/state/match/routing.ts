@@ -210,7 +210,8 @@ function isEndedByOwnRoute(node: RouteNode | null = null): boolean {
  * A reassigned alert keeps these routes for their receivers, and has the route of its reassignment as the last route.
  */
 export function routesOfAlert(routing: Routing, alert: Alert): readonly RouteNode[] {
-  const [routes, { reassigned }] = [ownRoutesOf(routing, alert), alert];
+  const routes = ownRoutesOf(routing, alert);
+  const { reassigned } = alert;
   if (reassigned === undefined) return routes;
   return [...routes, routing.pages.reassignment(reassigned.to, reassigned.at)];
 }

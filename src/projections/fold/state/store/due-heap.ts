@@ -63,7 +63,8 @@ export class DueHeap {
     let at = position;
     for (;;) {
       let below = 2 * at + 1;
-      const [left, right] = [this.#items[below], this.#items[below + 1]];
+      const left = this.#items[below];
+      const right = this.#items[below + 1];
       if (left === undefined) break;
       if (right !== undefined && byTimeThenKey(right, left) < 0) below++;
       const child = this.#items[below] as Waiting;

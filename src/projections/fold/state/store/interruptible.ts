@@ -48,7 +48,8 @@ function* mergeRuns<Item>(
   compare: (a: Item, b: Item) => number,
 ): Interruptible<Item[]> {
   const all: Item[] = [];
-  let [i, j] = [0, 0];
+  let i = 0;
+  let j = 0;
   while (i < a.length || j < b.length) {
     const takesFirst = j >= b.length || (i < a.length && compare(a[i] as Item, b[j] as Item) <= 0);
     all.push((takesFirst ? a[i++] : b[j++]) as Item);
@@ -73,7 +74,8 @@ export function* firstOf<Item>(
   compare: (a: Item, b: Item) => number,
 ): Interruptible<First<Item>> {
   const items: Item[] = [];
-  let [count, seen] = [0, 0];
+  let count = 0;
+  let seen = 0;
   for (const item of all) {
     if (++seen % ITEMS_PER_YIELD === 0) yield;
     if (item === undefined) continue;

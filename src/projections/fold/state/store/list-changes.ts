@@ -12,7 +12,8 @@ export function positionsIn<Item>(
   after: readonly Item[],
 ): Int32Array | null {
   const positions = new Int32Array(after.length);
-  let [next, added] = [0, 0];
+  let next = 0;
+  let added = 0;
   for (let i = 0; i < after.length; i++) {
     const item = after[i] as Item;
     const position = before[next] === item ? next : before.indexOf(item, next);
@@ -39,7 +40,8 @@ export function listChanges<Item>(
   if (before === after) return { removed: [], added: [] };
   const positions = positionsIn(before, after);
   if (positions === null) return { removed: before, added: after };
-  const [removed, added]: [Item[], Item[]] = [[], []];
+  const removed: Item[] = [];
+  const added: Item[] = [];
   let next = 0;
   for (let i = 0; i < after.length; i++) {
     const position = positions[i] as number;

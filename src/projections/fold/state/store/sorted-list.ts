@@ -39,7 +39,8 @@ function chunkFor<Item extends number | string>(list: SortedList<Item>, item: It
 
 /** Returns the index of the last item that is at most `item`, or -1. The items must be in ascending order. */
 function lastAtMost<Item>(count: number, itemAt: (index: number) => Item, item: Item): number {
-  let [low, high] = [0, count];
+  let low = 0;
+  let high = count;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (itemAt(middle) <= item) low = middle + 1;

@@ -35,11 +35,13 @@ export function changesIn<Row>(
   position: number,
 ): readonly RowChange<Row>[] {
   // An empty directory is not stored.
-  const [old, current] = [before.directories[position] ?? {}, after.directories[position] ?? {}];
+  const old = before.directories[position] ?? {};
+  const current = after.directories[position] ?? {};
   const changes: RowChange<Row>[] = [];
   // Loop over the numbers, because `Object.keys` would create a string for each.
   for (let slot = 0; slot < LEVEL_SLOTS; slot++) {
-    const [left, right] = [old[slot], current[slot]];
+    const left = old[slot];
+    const right = current[slot];
     if (left === right) continue;
     for (const change of changesOfPage<Row>(left ?? NO_ROWS, right ?? NO_ROWS)) {
       changes.push(change);
@@ -59,9 +61,11 @@ function* changesOfPage<Row>(before: RowPage<Row>, after: RowPage<Row>): Generat
     }
     return;
   }
-  let [i, j] = [0, 0];
+  let i = 0;
+  let j = 0;
   while (i < before.keys.length || j < after.keys.length) {
-    const [old, current] = [before.keys[i], after.keys[j]];
+    const old = before.keys[i];
+    const current = after.keys[j];
     const isInBefore = current === undefined || (old !== undefined && old <= current);
     const isInAfter = old === undefined || (current !== undefined && current <= old);
     const change = {

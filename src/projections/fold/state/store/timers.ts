@@ -235,7 +235,8 @@ function earliestIn(node: object, levels: number): number {
  */
 export function* changesOfTimers(before: Timers, after: Timers): Generator<TimerChange> {
   for (const minute of changedSlots(before, after)) {
-    const [earlier, later] = [before[minute] ?? NONE, after[minute] ?? NONE];
+    const earlier = before[minute] ?? NONE;
+    const later = after[minute] ?? NONE;
     for (const position of changedSlots(earlier, later)) {
       const changes = changesIn({ directories: earlier }, { directories: later }, position);
       for (const { key, before: was, after: is } of changes) {

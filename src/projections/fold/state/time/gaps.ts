@@ -48,7 +48,8 @@ export function resumeListening(tx: Transaction, command: Lead): number {
   const gap = { until: tx.at, ms, ...(stepMs === 0 ? {} : { stepMs }) };
   tx.facts = { ...tx.facts, gaps: withGap(tx, gaps, gap) };
   if (quietMs > 0 && hasRule(tx, 'resumedWaits')) {
-    const [now, before] = [listeningTime(tx.facts, tx.at), tx.facts.resumedAt ?? []];
+    const now = listeningTime(tx.facts, tx.at);
+    const before = tx.facts.resumedAt ?? [];
     const open = now - (before.at(-1) ?? 0) < RETURN_MS ? before : [];
     tx.facts = { ...tx.facts, resumedAt: [...open, now].slice(-RESUMPTIONS_MAX) };
   }
@@ -104,7 +105,8 @@ function withGap(tx: Transaction, gaps: readonly Gap[], gap: Gap): readonly Gap[
   const all = [...gaps, gap];
   if (all.length <= GAPS_MAX) return all;
   const position = hasRule(tx, 'resumedWaits') ? cheapestMerge(all) : 0;
-  const [first, second] = [all[position] as Gap, all[position + 1] as Gap];
+  const first = all[position] as Gap;
+  const second = all[position + 1] as Gap;
   const stepMs = (first.stepMs ?? 0) + (second.stepMs ?? 0);
   const both = { until: second.until, ms: first.ms + second.ms };
   return all.toSpliced(position, 2, stepMs === 0 ? both : { ...both, stepMs });

@@ -24,7 +24,8 @@ export const hasShellTools = hasTool('curl') && hasTool('jq');
 
 /** Starts a node with the intake of a recipe. */
 export async function follow(heading: string, page?: PageName) {
-  const [folder, ana] = [await scratch(), await Receiver.listen()];
+  const folder = await scratch();
+  const ana = await Receiver.listen();
   const steps = [{ notify: ['ana'], wait: '1h' }];
   const team = stringify({
     route: { receiver: 'team' },

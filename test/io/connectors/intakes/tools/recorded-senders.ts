@@ -146,7 +146,8 @@ class Recorder {
         .then(async () => {
           const request = await readRequest(incoming);
           const response = await send(node, request);
-          const [status, body] = [response.status, await response.text()];
+          const status = response.status;
+          const body = await response.text();
           this.#exchanges.push({ request, answer: answerOf(status, body) });
           const type = response.headers.get('content-type') ?? 'text/plain';
           outgoing.writeHead(status, { 'content-type': type }).end(body);

@@ -44,7 +44,8 @@ export class Team {
 
   /** Writes the configuration, in which all times have their defaults. `more` has further top-level keys. */
   static async open(more = ''): Promise<Team> {
-    const [folder, webhook] = [await scratch(), await Receiver.listen()];
+    const folder = await scratch();
+    const webhook = await Receiver.listen();
     const twilio = await started(new TwilioMock());
     const intakes = Object.entries(KEYS).map(
       ([name, key]) => `  - {name: ${name}, key: ${key}, routes: [{escalation: urgent}]}`,

@@ -105,7 +105,8 @@ it(
     await sendFromZabbix('PagerDuty', zabbix, 'problem');
     await sendFromZabbix('PagerDuty', zabbix, 'acknowledgement');
     await opsgenieClient(leader, KEYS.scripts).create(BACKUP);
-    const [triggered, closed] = [new Set<string>(), new Set<string>()];
+    const triggered = new Set<string>();
+    const closed = new Set<string>();
     /** Whether the node has answered 202. These requests use `fetch`, because the SDK would retry them after the kill. */
     const isAccepted = (node: Daemon, action: string, id: string): Promise<boolean> =>
       node

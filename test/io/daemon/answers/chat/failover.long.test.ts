@@ -123,7 +123,8 @@ it.each([
   { timeout: 180_000 },
   async (_, startChat) => {
     // Given a page that has reached ana and her team's chat.
-    const [chat, ben] = [await startChat(), await Receiver.listen()];
+    const chat = await startChat();
+    const ben = await Receiver.listen();
     const all = await startCluster(chat, ben);
     const leader = await leaderOf(all);
     const survivors = all.filter((each) => each !== leader);

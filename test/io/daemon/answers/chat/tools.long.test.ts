@@ -7,7 +7,8 @@ import { SlackMock } from './slack-mock.ts';
 import { TelegramMock } from './telegram-mock.ts';
 
 it('shows a connection that is down, and names the channel of an answer', async () => {
-  const [slack, folder] = [await started(new SlackMock()), await scratch()];
+  const slack = await started(new SlackMock());
+  const folder = await scratch();
   const config = await configFile(
     folder,
     `route: {receiver: team, group_wait: 0s}
@@ -51,7 +52,8 @@ receivers: [{name: team, slack_configs: [{${slack.keys()}}]}]`,
 });
 
 it('keeps the value of a check in an edited message, and knows that only the poll fails', async () => {
-  const [telegram, folder] = [await started(new TelegramMock()), await scratch()];
+  const telegram = await started(new TelegramMock());
+  const folder = await scratch();
   const config = await configFile(
     folder,
     `route: {receiver: team, group_wait: 0s}

@@ -23,7 +23,8 @@ import { started } from '../chat/adapter.ts';
 import { SlackMock } from '../chat/slack-mock.ts';
 import { TwilioMock } from './twilio-mock.ts';
 
-const [ANA, BEN] = ['+15005550009', '+15005550010'];
+const ANA = '+15005550009';
+const BEN = '+15005550010';
 const HOSTS = ['web-1', 'web-2', 'web-3', 'web-4', 'web-5'];
 /** A message with a higher priority in ntfy wakes its reader. */
 const NORMAL_PRIORITY = 3;
@@ -114,7 +115,8 @@ it.runIf(hasTool('prometheus') && hasTool('ntfy'))(
   'five failing hosts wake one person once across a failover, and a host that fails after the recovery pages again',
   { timeout: 300_000 },
   async () => {
-    const [ntfy, slack] = [await startNtfy(), await started(new SlackMock())];
+    const ntfy = await startNtfy();
+    const slack = await started(new SlackMock());
     const twilio = await new TwilioMock().start();
     onTestFinished(() => twilio.stop());
     const all = await startCluster(ntfy, slack, twilio);

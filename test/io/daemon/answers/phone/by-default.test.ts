@@ -15,7 +15,8 @@ import { ANA, BEN, EXTERNAL, PhoneHarness, settled } from './phone-harness.ts';
 import { OUR_NUMBER, type Call } from './twilio-mock.ts';
 
 const OFFICE = 'http://10.0.0.7:9093';
-const [SMS, CALL] = ['twilio[0]', 'twilio[1]'];
+const SMS = 'twilio[0]';
+const CALL = 'twilio[1]';
 
 const ofBoth = (channels: readonly string[]): readonly string[] =>
   ['ana', 'ben'].flatMap((name) => channels.map((each) => `${name}/${each}`));

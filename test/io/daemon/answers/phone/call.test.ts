@@ -107,7 +107,8 @@ describe('a key', () => {
   test("changes nothing without Twilio's signature of this very request", async () => {
     const { call, harness, phone, twilio } = await called();
     await phone.fire('B');
-    const [good, other] = [twilio.keyPost(call, '1'), twilio.keyPost(twilio.calls[1] as Call, '1')];
+    const good = twilio.keyPost(call, '1');
+    const other = twilio.keyPost(twilio.calls[1] as Call, '1');
     const { index } = harness.node.view();
     for (const post of [
       twilio.keyPost(call, '1', { token: 'another token' }),

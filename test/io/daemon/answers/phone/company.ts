@@ -31,7 +31,8 @@ async function startNtfyMock(): Promise<{ url: string; logins: readonly unknown[
 
 /** Ana is on call, and has been paged: her push is delivered, and her SMS is refused. Sam has no push. */
 export async function startCompany(tokenIsIn: 'global' | 'each channel') {
-  const [twilio, ntfy] = [await new TwilioMock().start(), await startNtfyMock()];
+  const twilio = await new TwilioMock().start();
+  const ntfy = await startNtfyMock();
   onTestFinished(() => twilio.stop());
   const folder = await scratch();
   const login = { api_url: twilio.origin, account_sid: ACCOUNT, from: OUR_NUMBER };

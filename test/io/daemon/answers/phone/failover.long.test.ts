@@ -12,7 +12,8 @@ import {
 } from '../../../../system/blackbox/program.ts';
 import { AUTH_TOKEN, TwilioMock, type Call } from './twilio-mock.ts';
 
-const [ANA, BEN] = ['+15005550009', '+15005550010'];
+const ANA = '+15005550009';
+const BEN = '+15005550010';
 
 /** The start of links. Nothing listens there: the mock posts to a member, as a proxy would. */
 const EXTERNAL = 'http://127.0.0.1:9';
@@ -21,7 +22,8 @@ it.each(['sms', 'call'])(
   'an answer by %s during a failover stops the escalation, and the second person is not woken',
   { timeout: 180_000 },
   async (type) => {
-    const [folder, twilio] = [await scratch(), await new TwilioMock().start()];
+    const folder = await scratch();
+    const twilio = await new TwilioMock().start();
     onTestFinished(() => twilio.stop());
     const phone = (to: string) => `[{${twilio.keys(to)}, type: ${type}, interactive: true}]`;
     const config = await configFile(

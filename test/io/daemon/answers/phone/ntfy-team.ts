@@ -51,10 +51,8 @@ export async function expectOnlyNewPressesCount(
   const acks = (await node.getWhenReady('/tocsin/v1/acks')) as readonly { fingerprint: string }[];
   for (const { fingerprint } of acks)
     await node.getWhenReady(`/tocsin/v1/acks/${fingerprint}`, { method: 'DELETE' });
-  const [untouched, last] = [
-    await pageFor(node, 'Untouched', pages),
-    await pageFor(node, 'Last', pages),
-  ];
+  const untouched = await pageFor(node, 'Untouched', pages);
+  const last = await pageFor(node, 'Last', pages);
   const { body: token = '', url } = acknowledgeButton(untouched);
   const link = untouched.actions?.find(({ label }) => label === 'More actions')?.url ?? '';
   const altered = token.slice(0, -1) + (token.endsWith('a') ? 'b' : 'a');

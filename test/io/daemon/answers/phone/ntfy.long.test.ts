@@ -26,8 +26,10 @@ it.skipIf(!hasTool('ntfy'))(
   'the button acknowledges, also while the leader is dead, and a forged or replayed message does nothing',
   { timeout: 300_000 },
   async () => {
-    const [folder, ntfy] = [await scratch(), await startNtfy()];
-    const [ana, ben] = [phoneOf(ntfy, 'ana'), phoneOf(ntfy, 'ben')];
+    const folder = await scratch();
+    const ntfy = await startNtfy();
+    const ana = phoneOf(ntfy, 'ana');
+    const ben = phoneOf(ntfy, 'ben');
     const config = await teamFile(folder, ntfy);
     const member = (name: string, ...flags: readonly string[]) =>
       start({ config, dataDir: `${folder}/${name}`, name, flags });
@@ -37,10 +39,8 @@ it.skipIf(!hasTool('ntfy'))(
     await together(all);
     const leader = await leaderOf(all);
     const survivor = all.find((each) => each !== leader) ?? first;
-    const [before, after] = [
-      await pageFor(survivor, 'Before', ana),
-      await pageFor(survivor, 'After', ana),
-    ];
+    const before = await pageFor(survivor, 'Before', ana);
+    const after = await pageFor(survivor, 'After', ana);
     expect(new URL(acknowledgeButton(before).url).origin).toBe(ntfy);
 
     await pressAcknowledge(before);

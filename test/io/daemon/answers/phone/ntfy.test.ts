@@ -7,15 +7,11 @@ import { acknowledgeButton, NtfyMock, pressAcknowledge } from '../../../../suppo
 import { scratch, start } from '../../../../system/blackbox/program.ts';
 import { acksOf, expectOnlyNewPressesCount, pageFor, teamFile } from './ntfy-team.ts';
 
-const [LOOPBACK, OFFICE, PUBLIC] = [
-  'http://127.0.0.1:9093',
-  'http://10.0.0.7:9093',
-  'https://tocsin.example.com',
-];
-const [OUTSIDE, INSIDE] = [
-  "api_url: 'https://ntfy.example.com'",
-  "api_url: 'http://ntfy.internal'",
-];
+const LOOPBACK = 'http://127.0.0.1:9093';
+const OFFICE = 'http://10.0.0.7:9093';
+const PUBLIC = 'https://tocsin.example.com';
+const OUTSIDE = "api_url: 'https://ntfy.example.com'";
+const INSIDE = "api_url: 'http://ntfy.internal'";
 
 // This test only reads the configuration, and sends nothing.
 test.each([
@@ -44,7 +40,8 @@ test.each([
 });
 
 async function open() {
-  const [folder, ntfy] = [await scratch(), await NtfyMock.start()];
+  const folder = await scratch();
+  const ntfy = await NtfyMock.start();
   const options = { config: await teamFile(folder, ntfy.url), dataDir: `${folder}/data` };
   return { ntfy, pages: () => ntfy.pagesOf('ana'), startNode: () => start(options) };
 }

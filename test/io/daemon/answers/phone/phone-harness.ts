@@ -18,7 +18,9 @@ import { entries, get } from '../../../../../src/projections/fold/state/store/ta
 import { NOON, openHarness, type ApiHarness } from '../../http/harness.ts';
 import { TwilioMock } from './twilio-mock.ts';
 
-export const [ANA, BEN, STRANGER] = ['+15005550009', '+15005550010', '+15005550099'];
+export const ANA = '+15005550009',
+  BEN = '+15005550010',
+  STRANGER = '+15005550099';
 export const EXTERNAL = 'https://tocsin.example.com';
 
 /** Waits for work on real sockets. */

@@ -13,8 +13,10 @@ import { ANA } from './phone-harness.ts';
 import { ACCOUNT, OUR_NUMBER } from './twilio-mock.ts';
 
 /** These tests send nothing. */
-const [PROVIDER_URL, OWN_URL] = ['http://127.0.0.1:1/', 'http://127.0.0.1:2/'];
-const [API_KEY, SERVICE] = [`SK${'b2'.repeat(16)}`, `MG${'c3'.repeat(16)}`];
+const PROVIDER_URL = 'http://127.0.0.1:1/';
+const OWN_URL = 'http://127.0.0.1:2/';
+const API_KEY = `SK${'b2'.repeat(16)}`;
+const SERVICE = `MG${'c3'.repeat(16)}`;
 
 const LOGIN = `twilio_api_url: '${PROVIDER_URL}', twilio_account_sid: ${ACCOUNT}, twilio_auth_token: planted-1`;
 const TWILIO = `${LOGIN}, twilio_from: '${OUR_NUMBER}'`;

@@ -16,7 +16,8 @@ it(
   'the next leader takes the answer, and stops the other siren',
   { timeout: 180_000 },
   async () => {
-    const [folder, pushover] = [await scratch(), await new PushoverMock().start()];
+    const folder = await scratch();
+    const pushover = await new PushoverMock().start();
     onTestFinished(() => pushover.stop());
     const config = await configFile(
       folder,

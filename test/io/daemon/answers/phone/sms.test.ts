@@ -8,7 +8,8 @@ import { NOON } from '../../http/harness.ts';
 import { ANA, BEN, PhoneHarness, settled, STRANGER } from './phone-harness.ts';
 import { ACCOUNT, AUTH_TOKEN, OUR_NUMBER, TwilioMock } from './twilio-mock.ts';
 
-const [MINUTE, HOUR] = [60_000, 3_600_000];
+const MINUTE = 60_000;
+const HOUR = 3_600_000;
 
 /** The alert A fires, ana has got its code, and the leader polls. */
 async function paged() {

@@ -105,7 +105,8 @@ alerting: {alertmanagers: [{static_configs: [{targets: ${targets}}]}]}`,
 
 /** Opens one problem through the intake. Like a real sender, it retries while the cluster has no leader. */
 function openProblem(member: Daemon, id: number): Promise<void> {
-  const [host, env] = [`web-${id}`, ENVIRONMENTS[id % ENVIRONMENTS.length]];
+  const host = `web-${id}`;
+  const env = ENVIRONMENTS[id % ENVIRONMENTS.length];
   const problem = { alert_uid: host, title: 'Host is unreachable', host, env };
   return until(async () => {
     const response = await member.post(`/in/webhook/${INTAKE_KEY}`, problem);
@@ -201,7 +202,8 @@ it.runIf(hasTool('prometheus') && hasTool('ntfy'))(
   'a storm reaches a phone as a few bundles across a failover, and only the unanswered alerts reach the secondary',
   { timeout: 900_000 },
   async () => {
-    const [folder, ntfy] = [await scratch(), await startNtfy()];
+    const folder = await scratch();
+    const ntfy = await startNtfy();
     const twilio = await new TwilioMock().start();
     onTestFinished(() => twilio.stop());
     const ledgers = new Ledgers(twilio, ntfy);
@@ -306,7 +308,8 @@ it.runIf(hasTool('prometheus') && hasTool('ntfy'))(
     // Ana's phone has stayed usable in the first three minutes. The SMS that confirms her code counts too.
     const earlyCount = async (channel: Channel): Promise<number> =>
       (await ledgers.of('ana', channel)).filter(({ at }) => at <= startedAt + 3 * MINUTE_MS).length;
-    const [smsCount, callCount] = [await earlyCount('sms'), await earlyCount('call')];
+    const smsCount = await earlyCount('sms');
+    const callCount = await earlyCount('call');
     expect.soft(smsCount).toBeLessThanOrEqual(10);
     expect.soft(callCount).toBeLessThanOrEqual(6);
     console.info(

@@ -163,8 +163,10 @@ export class TwilioMock {
   }
 
   #create(list: string, form: URLSearchParams): Response {
-    const [from, to] = [form.get('From') ?? '', form.get('To') ?? ''];
-    const [body, twiml] = [form.get('Body') ?? '', form.get('Twiml') ?? ''];
+    const from = form.get('From') ?? '';
+    const to = form.get('To') ?? '';
+    const body = form.get('Body') ?? '';
+    const twiml = form.get('Twiml') ?? '';
     if (body.length > 1_600) return [400, { code: 21_617 }];
     if (twiml.length > 4_000) return [400, { code: 32_018 }];
     if (list === 'Messages') {
@@ -178,10 +180,8 @@ export class TwilioMock {
 
   /** Lists the newest messages first. The token of a page names the last message before that page. */
   #list(pathname: string, query: URLSearchParams): Response {
-    const [day, size] = [
-      query.get('DateSent>') ?? '1970-01-01',
-      Number(query.get('PageSize') ?? 50),
-    ];
+    const day = query.get('DateSent>') ?? '1970-01-01';
+    const size = Number(query.get('PageSize') ?? 50);
     if (!/^\d{4}-\d\d-\d\d$/.test(day) || size > 1_000) return [400, { code: 20_001 }];
     const all = this.messages
       .filter(

@@ -204,7 +204,8 @@ describe('a bad copy', () => {
     ['another history', { story: 'n9' }, 'does not lead into the log of this node'],
     ['another cluster', { clusterId: 'b' }, 'belongs to the cluster b'],
   ])('of %s is refused, and the next member is asked', async (_, options, problem) => {
-    const [source, foreign] = [await founder(30), await founder(30, options)];
+    const source = await founder(30);
+    const foreign = await founder(30, options);
     const member = await Member.create();
     await member.olderLog.close();
     await member.catchUp([source]);

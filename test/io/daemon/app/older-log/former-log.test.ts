@@ -104,7 +104,8 @@ describe('after a crash', () => {
 
   it('between a finished copy and the deletion of its segments, no entry is kept twice', async () => {
     const member = await stoppedAfterSnapshot(await founder(100), await withoutPast(110));
-    const [saved, files] = [await scratch(), await formerFiles(member)];
+    const saved = await scratch();
+    const files = await formerFiles(member);
     await cp(`${member.directory}/log`, saved, { recursive: true });
     const copies = await (await resumed(member)).copies();
     for (const file of files) await cp(`${saved}/${file}`, `${member.directory}/log/${file}`);
@@ -116,7 +117,8 @@ describe('after a crash', () => {
 
 it('after a restart in the middle of the copy, the size limit deletes a former segment, and not the newer copies', async () => {
   const member = await stoppedAfterSnapshot(await founder(100), await withoutPast(110));
-  const [saved, [oldest]] = [await scratch(), await formerFiles(member)];
+  const saved = await scratch();
+  const [oldest] = await formerFiles(member);
   await cp(`${member.directory}/log`, saved, { recursive: true });
   const [first, ...newer] = await copiesIn((await resumed(member)).directory);
   await member.olderLog.close();

@@ -64,7 +64,8 @@ it.for(Object.entries(CLIENTS))('%s', async ([name, [scopes, make]]) => {
   const { accounts, tokens } = site.node.view().state;
   const hashes =
     JSON.stringify([...entries(accounts), ...entries(tokens)]).match(/(?<="hash":")[^"]+/g) ?? [];
-  const [outcomes, expected]: Record<string, unknown>[] = [{}, {}];
+  const outcomes: Record<string, unknown> = {};
+  const expected: Record<string, unknown> = {};
   let shown = '';
   for (const [route, { scope }] of Object.entries(ROUTES)) {
     if (scope === 'public') continue;

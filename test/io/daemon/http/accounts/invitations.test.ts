@@ -36,7 +36,8 @@ it('gives one of two simultaneous users of a link the account and a session', as
 
 it('voids a link by a newer link, and after seven days', async () => {
   const { harness, invite, ok, redeem, status } = await openSite();
-  const [first, secret] = [await invite('ana'), await invite('ana')];
+  const first = await invite('ana');
+  const secret = await invite('ana');
   expect((await redeem(first)).status).toBe(410);
   harness.clock.advance(7 * DAY_MS - 1);
   expect(await status({}, 'POST invitations/check', { secret })).toBe(200);

@@ -132,7 +132,8 @@ it('catches up before a change, but not before input', async () => {
 });
 
 it('warns of a token that expires, and of a lost flag', async () => {
-  const [closed, open] = [await openSite(), await openSite({ hasAccounts: false })];
+  const closed = await openSite();
+  const open = await openSite({ hasAccounts: false });
   await closed.token({ name: 'later', scopes: ['push'], expiresAt: '2024-04-01T00:00:00Z' });
   await closed.token({ name: 'soon', scopes: ['push'], expiresAt: '2024-03-12T00:00:00Z' });
   expect(await open.ok({}, 'GET status')).not.toHaveProperty('accessWarnings');
@@ -156,7 +157,8 @@ it('says that the ntfy topic outlives a session and an account', async () => {
 
 it("ends the sessions of an account by its person's e-mail address", async () => {
   const { join, ok, send } = await openSite();
-  const [ana, ben] = [await join('ana'), await join('ben')];
+  const ana = await join('ana');
+  const ben = await join('ben');
   expect(await ok(KEY, 'DELETE sessions/Ana@example.com')).toMatchObject({ ended: 1 });
   expect((await send(ana, 'GET acks')).status).toBe(401);
   expect((await send(ben, 'GET acks')).status).toBe(200);

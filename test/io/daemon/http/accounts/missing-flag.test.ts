@@ -17,10 +17,8 @@ async function openWithoutFlag() {
 }
 
 it('keeps the port open until the cluster has run with the flag, and has an account', async () => {
-  const [unflagged, empty] = [
-    await openSite({ hasAccounts: false }),
-    await openSite({ hasAccounts: false }),
-  ];
+  const unflagged = await openSite({ hasAccounts: false });
+  const empty = await openSite({ hasAccounts: false });
   await unflagged.join('ana', 'admin');
   empty.node.fold([memberWithAccounts()]);
   for (const { status } of [unflagged, empty]) expect(await status({}, 'GET acks')).toBe(200);

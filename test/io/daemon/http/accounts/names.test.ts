@@ -4,7 +4,8 @@ import { expect, it } from 'vitest';
 import { HOOK } from '../teams/company.ts';
 import { basic, KEY, openSite } from './site.ts';
 
-const [COMPOSED, DECOMPOSED] = ['Zo\u00EB', 'Zoe\u0308'];
+const COMPOSED = 'Zo\u00EB';
+const DECOMPOSED = 'Zoe\u0308';
 
 async function openWith(...names: readonly string[]) {
   const site = await openSite();

@@ -23,7 +23,8 @@ it('answers alike for an unknown name and a wrong password, and cuts no password
   const { invite, redeem, signIn } = await openSite();
   const long = `${PASSWORD} ${'é'.repeat(100)}`;
   await redeem(await invite('ana'), `${long}a`);
-  const [wrong, unknown] = [await signIn('ana', `${long}b`), await signIn('nobody', long)];
+  const wrong = await signIn('ana', `${long}b`);
+  const unknown = await signIn('nobody', long);
   expect([wrong.status, wrong.text]).toEqual([401, unknown.text]);
   expect(unknown.status).toBe(401);
   expect((await signIn('ana', `${long.normalize('NFD')}a`)).status).toBe(200);
@@ -31,8 +32,10 @@ it('answers alike for an unknown name and a wrong password, and cuts no password
 
 it('changes a password only for the old password, and ends other sessions and links', async () => {
   const { invite, join, redeem, send, signIn, status } = await openSite();
-  const [first, second] = [await join('ana', 'viewer'), cookieOf(await signIn('ana'))];
-  const [secret, password] = [await invite('ana'), `${PASSWORD} 2`];
+  const first = await join('ana', 'viewer');
+  const second = cookieOf(await signIn('ana'));
+  const secret = await invite('ana');
+  const password = `${PASSWORD} 2`;
   expect(await status(first, 'PUT me/password', { oldPassword: 'wrong', password })).toBe(403);
   const fresh = cookieOf(await send(first, 'PUT me/password', { oldPassword: PASSWORD, password }));
   const clients = [first, second, basic('ana'), fresh, basic('ana', password)];
@@ -92,7 +95,8 @@ it('quotes no part of a malformed body', async () => {
 
 it('changes the password of one account in one request at a time', async () => {
   const { join, status } = await openSite();
-  const [ana, body] = [await join('ana'), { oldPassword: PASSWORD, password: PASSWORD }];
+  const ana = await join('ana');
+  const body = { oldPassword: PASSWORD, password: PASSWORD };
   const statuses = await Promise.all([1, 2, 3].map(() => status(ana, 'PUT me/password', body)));
   expect(statuses.toSorted((a, b) => a - b)).toEqual([200, 409, 409]);
 });

@@ -132,7 +132,8 @@ class Comparison {
   #same = 0;
 
   constructor(all: readonly Server[], i: number, tainted: Set<string>) {
-    const [theirs, ours] = [all[0]!, all[i]!];
+    const theirs = all[0]!;
+    const ours = all[i]!;
     this.#all = all;
     this.#tainted = tainted;
     this.#theirs = theirs;
@@ -205,7 +206,8 @@ class Comparison {
       // Silences with the same end are in any order.
       return path.includes('/silences') ? rows.toSorted(byComment) : rows;
     };
-    let [theirs, ours] = [await ask(this.#theirs), await ask(this.#ours)];
+    let theirs = await ask(this.#theirs);
+    let ours = await ask(this.#ours);
     // Alertmanager groups its alerts a moment after it has answered.
     const patience = this.#failures.length === 0 ? 1_000 : 10;
     for (let tries = 0; tries < patience && path.includes('groups'); tries++) {

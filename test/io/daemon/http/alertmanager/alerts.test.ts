@@ -624,7 +624,8 @@ describe('POST /api/v2/alerts: what exceeds a limit is cut', () => {
 
   it('a filter and a silence that name the whole label find its alert alone', async () => {
     const harness = await openHarness();
-    const [name, value] = ['n'.repeat(2_000), 'v'.repeat(70_000)];
+    const name = 'n'.repeat(2_000);
+    const value = 'v'.repeat(70_000);
     await harness.post('/api/v2/alerts', [
       { labels: { alertname: 'A', line: `${line}a`, [name]: `${value}a` } },
       { labels: { alertname: 'B', line: `${line}b`, [name]: `${value}b` } },

@@ -37,7 +37,8 @@ async function idsOf(harness: ApiHarness, query = ''): Promise<readonly unknown[
 describe('a member that has not caught up', () => {
   /** After a call of the result, the member is not ready and shows the state of now. */
   function keepState({ node }: ApiHarness): () => void {
-    const [view, old] = [node.view.bind(node), node.view()];
+    const view = node.view.bind(node);
+    const old = node.view();
     return () => {
       node.isReady = false;
       node.view = () => (node.isReady ? view() : old);

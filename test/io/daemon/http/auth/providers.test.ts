@@ -51,10 +51,8 @@ describe('an address', () => {
   ])(
     'with %s counts only as the provider and trust_email say',
     async (_, said, byDefault, ifTrusted) => {
-      const [plain, trusting] = [
-        await open(BY_DOMAIN),
-        await open(`trust_email: true, ${BY_DOMAIN}`),
-      ];
+      const plain = await open(BY_DOMAIN);
+      const trusting = await open(`trust_email: true, ${BY_DOMAIN}`);
       expect((await plain.signIn(said)).me).toEqual(byDefault ? ANA : null);
       expect((await trusting.signIn(said)).me).toEqual(ifTrusted ? ANA : null);
     },

@@ -152,7 +152,8 @@ describe('oidc', () => {
 
   it('accepts a callback only once, and only in the browser that began the sign-in', async () => {
     const { harness, url } = await openSite();
-    const [own, other] = [new CookieClient(), new CookieClient()];
+    const own = new CookieClient();
+    const other = new CookieClient();
     const callback = harness.url + (await own.authorize(url('/login'), 'ana'));
     expect((await other.fetch(callback)).status).toBe(400);
     await other.fetch(url('/login'));
@@ -240,7 +241,8 @@ describe('oidc', () => {
 
   it('ends a copied cookie and its event stream at a sign-out, but no other session', async () => {
     const { harness, signIn, url } = await openSite();
-    const [laptop, phone] = [await signIn('ana'), await signIn('ana')];
+    const laptop = await signIn('ana');
+    const phone = await signIn('ana');
     const headers = { cookie: laptop.browser.cookie };
     const events = await EventReader.open(url('/tocsin/v1/events'), headers);
     await events.applied();

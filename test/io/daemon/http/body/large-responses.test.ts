@@ -20,7 +20,8 @@ it('streams an explanation, which repeats the notifications for each alert', asy
 });
 
 it('renders one message at a time', async () => {
-  let [running, most] = [0, 0];
+  let running = 0;
+  let most = 0;
   const previewMessage = async (): Promise<null> => {
     most = Math.max(most, ++running);
     await setImmediate();

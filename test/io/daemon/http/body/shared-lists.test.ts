@@ -77,7 +77,8 @@ it('is made again for a request that comes a second later', async () => {
 
 it('is complete for a client that is far behind the others, and does not delay them', async () => {
   const { it, get } = server(2 * HTTP_LIMITS.sharedChunks);
-  const [fast, slow] = [await get(), await get()];
+  const fast = await get();
+  const slow = await get();
   const begin = Buffer.from((await slow?.read())?.value ?? []).toString();
   expect((await rest(fast)) === it.text).toBe(true);
   expect(it.timesMade).toBe(1);

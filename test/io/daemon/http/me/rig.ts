@@ -10,7 +10,9 @@ import { listenOnNewPort } from '../../../../support/listen.ts';
 import { ACCOUNT, AUTH_TOKEN, OUR_NUMBER, TwilioMock } from '../../answers/phone/twilio-mock.ts';
 import { openHarness, type ApiResponse } from '../harness.ts';
 
-export const [OLD, NEW, BENS] = ['+15005550009', '+15005550011', '+15005550010'];
+export const OLD = '+15005550009',
+  NEW = '+15005550011',
+  BENS = '+15005550010';
 
 export const HASH = hashSync('secret', 4);
 

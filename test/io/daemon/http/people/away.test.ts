@@ -30,7 +30,8 @@ describe('an absence', () => {
     const company = await Company.open();
     const { index } = company;
     const answer = await away(company);
-    const [{ overrides }, warnings] = [answer, warningsIn(answer)];
+    const { overrides } = answer;
+    const warnings = warningsIn(answer);
     expect(company.index).toBe(index + 1);
     expect(await company.shifts('primary')).toBe('0 ana, 3 dan, 7 ben, 14 cem');
     expect(await company.shifts('secondary')).toBe('0 ben, 7 cem, 14 dan, 17 ana');

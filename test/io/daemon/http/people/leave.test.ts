@@ -30,7 +30,8 @@ describe('a person who leaves', () => {
   it('gives their turns and overrides to the successor in one entry, and nobody else moves', async () => {
     const company = await Company.open();
     await company.override('filed', ['ben', 'cem'], 2, 4);
-    const [{ index }, before] = [company, company.harness.node.view().state];
+    const { index } = company;
+    const before = company.harness.node.view().state;
     const answer = await leave(company);
     const { state } = company.harness.node.view();
     expect([company.index, [...faultsOfDefinitions(state)]]).toEqual([index + 1, []]);

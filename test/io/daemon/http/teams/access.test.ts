@@ -322,7 +322,8 @@ async function companyAfterLeo(): Promise<Company> {
 it.for(Object.entries(ROWS))('%s', async ([route, [group, prepare, status]]) => {
   const { harness, ok, refused, send } = await companyAfterLeo();
   const allowed: readonly Client[] = ALLOWED[group];
-  const [outcomes, expected]: Record<string, unknown>[] = [{}, {}];
+  const outcomes: Record<string, unknown> = {};
+  const expected: Record<string, unknown> = {};
   let attempt: Attempt | undefined;
   for (const client of CLIENTS) {
     // A refusal commits nothing, so the next client can make the same attempt.

@@ -72,10 +72,8 @@ const buttonsOf = (page: string) =>
   [...page.matchAll(/<button[^>]*>([^<]*)/g)].map(([, text = '']) => text.trim());
 const morningOf = (page: string) => /name="until"\s+value="([^"]*)"/.exec(page)?.[1] ?? '';
 
-const [TOKYO, HAWAII] = [
-  schedule('east', 'Asia/Tokyo', 'ana'),
-  schedule('west', 'Pacific/Honolulu', 'ana'),
-];
+const TOKYO = schedule('east', 'Asia/Tokyo', 'ana');
+const HAWAII = schedule('west', 'Pacific/Honolulu', 'ana');
 const OF_BEN = schedule('india', 'Asia/Kolkata', 'ben');
 
 it.for([

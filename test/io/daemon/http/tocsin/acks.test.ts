@@ -211,7 +211,8 @@ describe('the API', () => {
 describe('a link', () => {
   it('changes nothing when it is fetched, and shows all text as text', async () => {
     const harness = await escalating({ prefix: '/am' });
-    const [link, { index }] = [`/am${linkOf(harness)}`, harness.node.view()];
+    const link = `/am${linkOf(harness)}`;
+    const { index } = harness.node.view();
     expect(link).toMatch(/^\/am\/ack\/[0-9A-Za-z]{54}$/);
     const page = await harness.get(link);
     expect((await harness.request(link, { method: 'HEAD' })).status).toBe(200);

@@ -52,7 +52,8 @@ describe('a calendar link', () => {
 
   it('is revoked by itself, and its id does not read the calendar', async () => {
     const harness = await openHarness({}, MODEL);
-    const [first, second] = [await create(harness), await create(harness)];
+    const first = await create(harness);
+    const second = await create(harness);
     const revoke = async () =>
       (await harness.request(`${LINKS}/${first.id}`, { method: 'DELETE' })).status;
     expect([await revoke(), await revoke()]).toEqual([200, 404]);

@@ -13,10 +13,8 @@ const dryRun = (company: Company, path: string, body: object) =>
 /** Adds the series `s0` to `s50999`, which are more than a dry run may copy. Each has the value 1. */
 function addManySeries({ harness: { node } }: Company): void {
   const names = Array.from({ length: 51_000 }, (_, i) => `s${i}`);
-  const [ids, values] = [
-    Int32Array.from(names, (_, i) => -1 - i),
-    Float64Array.from(names, () => 1),
-  ];
+  const ids = Int32Array.from(names, (_, i) => -1 - i);
+  const values = Float64Array.from(names, () => 1);
   node.fold([{ kind: 'observe', source: 'carbon', names, ids, values }]);
   expect(node.view().state.facts.seriesCount).toBe(names.length);
 }

@@ -222,7 +222,9 @@ it.each([
 });
 
 describe('a host whose series have paths of different depths', () => {
-  const [DISK, LOAD, TAGGED] = ['c.web-7.df.free', 'c.web-7.load.load.short', 'c.web-7.up;dc=a'];
+  const DISK = 'c.web-7.df.free';
+  const LOAD = 'c.web-7.load.load.short';
+  const TAGGED = 'c.web-7.up;dc=a';
   const OTHER = 'c.web-70.df.free';
 
   async function withHost(): Promise<ApiHarness> {

@@ -146,7 +146,8 @@ describe('the preview of a schedule', () => {
   test('has the shifts that the saved schedule has, with its overrides, and writes nothing', async () => {
     const { define, harness } = await open();
     const schedule = { name: 'primary', location: 'Europe/Berlin', rotations: [ROTATION] };
-    const [from, to] = [new Date(NOON).toISOString(), new Date(NOON + 4e8).toISOString()];
+    const from = new Date(NOON).toISOString();
+    const to = new Date(NOON + 4e8).toISOString();
     await define('people/ann', HOOK);
     await define('people/ben', HOOK);
     await define('schedules/primary', schedule);

@@ -51,7 +51,8 @@ describe('/attention', () => {
 
   test('counts requests with an unknown key for an hour, and neither shows the key nor appends to the log', async () => {
     const harness = await harnessWithIntakes();
-    const [wrong, { index }] = ['stale-key-0123456789', harness.node.view()];
+    const wrong = 'stale-key-0123456789';
+    const { index } = harness.node.view();
     for (const key of ['admin', wrong, wrong])
       expect((await harness.post(`/in/webhook/${key}`, {})).status).toBe(401);
     await harness.post('/in/pagerduty/v2/enqueue', { routing_key: wrong });

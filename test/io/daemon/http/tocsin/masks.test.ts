@@ -38,7 +38,9 @@ async function open(kind: string, channels: readonly Channel[], key = 'k'.repeat
   return { harness, exported, path, save, stored };
 }
 
-const [A, B, C] = [{ url: 'A' }, { url: 'B' }, { url: 'C' }];
+const A = { url: 'A' };
+const B = { url: 'B' };
+const C = { url: 'C' };
 const PLAIN = { url: '<secret>' };
 const QUIET = { send_resolved: false };
 
@@ -79,10 +81,8 @@ describe('a tagged mask', () => {
   });
 
   test('works neither under another key nor in another cluster', async () => {
-    const [one, other] = [
-      await open('people', [A, B]),
-      await open('people', [A, B], 'x'.repeat(72)),
-    ];
+    const one = await open('people', [A, B]);
+    const other = await open('people', [A, B], 'x'.repeat(72));
     const [a] = await one.exported();
     expect((await other.save(a)).status).toBe(400);
     const moved = { ...C, http_config: { authorization: { credentials: a.url } } };
@@ -168,7 +168,9 @@ describe('a plain mask among channels that look alike', () => {
       url,
       http_config: { authorization: { credentials } },
     });
-    const [a, b, c] = [signed('A', 'tokA'), signed('B', 'tokB'), signed('C', 'tokC')];
+    const a = signed('A', 'tokA');
+    const b = signed('B', 'tokB');
+    const c = signed('C', 'tokC');
     const { save, stored } = await open('receivers', [a, b]);
     expect((await save(signed('B'), signed('A'))).json()).not.toHaveProperty('warningParts');
     expect(stored()).toEqual([b, a]);

@@ -5,7 +5,8 @@ import { fingerprint } from '../../../../../src/commands/labels.ts';
 import { MINUTE, onCall } from '../../../../projections/on-call/scenario.ts';
 import { NOON, openHarness } from '../harness.ts';
 
-const [NOTES, REASSIGN] = ['/tocsin/v1/alerts/notes', '/tocsin/v1/alerts/reassign'];
+const NOTES = '/tocsin/v1/alerts/notes';
+const REASSIGN = '/tocsin/v1/alerts/reassign';
 const ABOUT = { alerts: [fingerprint(['alertname', 'A'])], author: 'ana' };
 const to = (name: string) => [{ notify: [name], waitMs: 10 * MINUTE }];
 

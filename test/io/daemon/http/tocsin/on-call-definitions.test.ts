@@ -36,7 +36,9 @@ async function open() {
     (method: string) =>
     (path: string, body?: unknown, headers: Record<string, string> = {}): Promise<ApiResponse> =>
       harness.request(`/tocsin/v1/${path}`, { method, headers, body: JSON.stringify(body) });
-  const [get, put, remove] = [send('GET'), send('PUT'), send('DELETE')];
+  const get = send('GET');
+  const put = send('PUT');
+  const remove = send('DELETE');
   return { harness, get, put, remove, post: send('POST') };
 }
 

@@ -296,7 +296,8 @@ describe('/tocsin/v1/openapi.json', () => {
       asked.add(operation);
       return answer;
     };
-    const [{ accounts, tokens }, password] = [API, PASSWORD];
+    const { accounts, tokens } = API;
+    const password = PASSWORD;
     const secret = (await call(accounts.invite))['url']?.split('/').at(-1);
     await call(accounts.checkInvitation, { secret });
     await call(accounts.redeem, { secret, password });

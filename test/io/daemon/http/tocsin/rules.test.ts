@@ -158,7 +158,8 @@ it('marks a stale alert in the table of alert ls, and not in its other formats',
   harness.clock.advance(50_000);
   harness.node.fold(evaluationOf(harness.node.view().state, NOON + 50_000, 'timeout', { a: 1 }));
   const states = async (format: string) => {
-    const [stdout, stderr] = [new Captured(), new Captured()];
+    const stdout = new Captured();
+    const stderr = new Captured();
     const args = ['ls', '-o', format, '--url', harness.url, '--timeout', '1m'];
     await alertCommand({ stdout, stderr, finish: () => undefined }).parseAsync(args, {
       from: 'user',

@@ -49,10 +49,8 @@ async function preview(
 describe('the list of silences', () => {
   it('says which silence withholds alerts, and which one matches nothing', async () => {
     const harness = await openHarness();
-    const [useful, useless] = [
-      await silence(harness, 'host', 'a'),
-      await silence(harness, 'host', 'x'),
-    ];
+    const useful = await silence(harness, 'host', 'a');
+    const useless = await silence(harness, 'host', 'x');
     const later = await silence(harness, 'alertname', 'Down', 30);
     await push(harness, 'a', 'b');
     harness.clock.advance(30_000);

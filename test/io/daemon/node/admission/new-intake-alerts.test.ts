@@ -13,7 +13,8 @@ import { intake } from '../../../connectors/intakes/fixtures.ts';
 /** `+a` triggers the id `a`, and `-a` closes it. */
 function request(text: string): IntakeRequest {
   const events = text.split(' ').map((word): IntakeEvent => {
-    const [id, isTrigger] = [word.slice(1), word.startsWith('+')];
+    const id = word.slice(1);
+    const isTrigger = word.startsWith('+');
     const labels = isTrigger ? ['intake', 'zabbix', 'intake_id', id] : [];
     const action = isTrigger ? 'trigger' : 'close';
     return { action, id, labels, annotations: [], url: '', senderAt: 0, user: '' };

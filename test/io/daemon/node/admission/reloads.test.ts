@@ -51,7 +51,8 @@ function stormWith(model: Config): Projection {
     instance: `${i}`,
   }));
   const names = Array.from({ length: SERIES }, (_, i) => `web-${i}`);
-  const [ids, values] = [Int32Array.from(names, (_, i) => -1 - i), new Float64Array(SERIES)];
+  const ids = Int32Array.from(names, (_, i) => -1 - i);
+  const values = new Float64Array(SERIES);
   projection.apply(1, {
     at: START,
     commands: [
@@ -65,7 +66,8 @@ function stormWith(model: Config): Projection {
   return projection;
 }
 
-const [fewGroups, manyGroups] = [stormWith(BY_NAME), stormWith(BY_INSTANCE)];
+const fewGroups = stormWith(BY_NAME);
+const manyGroups = stormWith(BY_INSTANCE);
 
 function admissionOf(
   state: State | (() => State),

@@ -110,7 +110,8 @@ function grown(early: readonly Sizes[], late: readonly Sizes[]): readonly string
   const peak = (samples: readonly Sizes[], what: string): number =>
     Math.max(...samples.map((sizes) => sizes[what] ?? 0));
   return [...new Set(late.flatMap((sizes) => Object.keys(sizes)))].flatMap((what) => {
-    const [before, after] = [peak(early, what), peak(late, what)];
+    const before = peak(early, what);
+    const after = peak(late, what);
     const margin = what.endsWith('bytes') ? 1_000 : 2;
     return after > 1.15 * before + margin ? [`${what}: from ${before} to ${after}`] : [];
   });

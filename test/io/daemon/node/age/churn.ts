@@ -88,7 +88,8 @@ function* pod(stage: Stage): Script {
 /** A sign-in, a silence, a page by hand, and an alert of an intake that its sender never closes. */
 function* workday(stage: Stage): Script {
   const name = newName(stage, 'work');
-  const [startsAt, endsAt] = [stage.now, stage.now + 8 * HOUR_MS];
+  const startsAt = stage.now;
+  const endsAt = stage.now + 8 * HOUR_MS;
   const page = labelsFrom(Object.entries({ alertname: 'Page', id: name }));
   const intake = { name: 'search-probes', severity: 'info' };
   stage.send(
@@ -130,7 +131,8 @@ function* temporaryWorker(stage: Stage): Script {
 
 /** A team with its own definitions exists for two weeks. It is deleted while its alerts fire. */
 function* project(stage: Stage): Script {
-  const [name, person] = [newName(stage, 'project'), newName(stage, 'member')];
+  const name = newName(stage, 'project');
+  const person = newName(stage, 'member');
   const owned = { team: name, labels: { squad: name }, severity: 'major' };
   const routed = { ...owned, routes: [{ receiver: name, ...SLOW }] };
   const webhook = { url: `${stage.options.receiverUrl}/chat/${name}` };
@@ -179,7 +181,8 @@ function pagingDrafts(team: string): readonly Draft[] {
 /** Lets a person create a calendar link and an override. */
 function useSchedule(stage: Stage, team: string, person: string): void {
   const common = { schedule: `${team}-rota`, id: person, person, author: person, comment: '' };
-  const [startsAt, endsAt] = [stage.now, stage.now + HOUR_MS];
+  const startsAt = stage.now;
+  const endsAt = stage.now + HOUR_MS;
   stage.send(
     { kind: 'calendarLink', ...common },
     { kind: 'override', ...common, startsAt, endsAt, forgetAt: endsAt + OVERRIDE_KEEP_MS },

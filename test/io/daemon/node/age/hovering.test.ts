@@ -159,7 +159,9 @@ async function liveThrough(dataDirectory: string) {
     { index: 0, at: 0, state: INITIAL_STATE, leader: null },
     { dataDirectory, clusterId: 'test', dayBytesMax: DAY_BYTES_MAX, chainAt: () => undefined },
   );
-  let [freedBytes, keptBytes, day] = [0, 0, 0];
+  let freedBytes = 0;
+  let keptBytes = 0;
+  let day = 0;
   const retain = async (): Promise<void> => {
     const { files } = await listJournal([dataDirectory]);
     const expiredAt = expiredAtOf(files, stage.now, 400 * DAY_MS);

@@ -37,7 +37,8 @@ function cluster() {
         if (frame.kind === 'members') b.onReport(id, frame);
       },
     });
-  const [a, b] = [member('a'), member('b')];
+  const a = member('a');
+  const b = member('b');
   /** Time passes without a frame of `c`. */
   const pass = (ms: number): void => {
     for (let i = 0; i < ms / TICK_MS; i++) {

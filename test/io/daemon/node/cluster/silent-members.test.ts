@@ -4,7 +4,9 @@ import { expect, test } from 'vitest';
 import { SilentMembers } from '../../../../../src/io/daemon/node/cluster/silent-members.ts';
 import { EMPTY_CONFIG } from '../../../../../src/raft/confchange.ts';
 
-const [MINUTE, WEEK, NOW] = [60_000, 7 * 86_400_000, 1e12];
+const MINUTE = 60_000;
+const WEEK = 7 * 86_400_000;
+const NOW = 1e12;
 
 /** Each member is given by its silence in milliseconds. Voters are named `v0`, `v1`, …, and learners `l0`, `l1`, …. */
 function leaderOf(voters, learners = [], { hasList = false, ledMs = Infinity } = {}) {

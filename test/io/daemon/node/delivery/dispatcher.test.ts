@@ -116,7 +116,8 @@ test.for(SINCE)(
 
 test('an attempt is not sent if an edit has detached it, because its key may now mean another channel', async () => {
   const time = new VirtualTime();
-  const [sent, outcomes]: [string[], Outcome[]] = [[], []];
+  const sent: string[] = [];
+  const outcomes: Outcome[] = [];
   const webhook: Notifier = {
     type: 'webhook',
     probe: () => Promise.resolve(true),

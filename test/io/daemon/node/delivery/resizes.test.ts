@@ -67,7 +67,8 @@ const COURSES: Readonly<Record<string, (resize: Resize) => Promise<World>>> = {
   },
 };
 
-const [sources, courses] = [Object.keys(SOURCES), Object.keys(COURSES)];
+const sources = Object.keys(SOURCES);
+const courses = Object.keys(COURSES);
 const all = sources.flatMap((source) => courses.map((course) => [source, course] as const));
 /** The first four courses for a dead host, and one course for a heartbeat. */
 const SHORT_RUN = [0, 1, 2, 3, 6];
@@ -81,7 +82,8 @@ test.each(cases)('the alert of %s outlasts a resize that %s', async (source, cou
   const file = (name: string, of: string): string =>
     `${FORWARDING}${SOURCES[source as keyof typeof SOURCES]}
 shard: {name: ${name}, of: [${of}], standby: ${!of.includes(name)}}`;
-  const [s1, s2] = [await tier.shard(file('s1', 's1')), await tier.shard(file('s2', 's1'))];
+  const s1 = await tier.shard(file('s1', 's1'));
+  const s2 = await tier.shard(file('s2', 's1'));
   const list: Resize['list'] = (shard, of) => {
     shard.config = configOf(file(shard === s1 ? 's1' : 's2', of));
     return shard.propose(configCommand(shard.config));
@@ -110,7 +112,8 @@ test('alerts that only `recover` or `keep_firing_for` holds outlast a resize wit
   - {name: A, series: 'h*', above: 90, recover: 70}
   - {name: B, series: 'h*', above: 90, keep_firing_for: 70s}
 shard: {name: ${name}, of: [${of}], standby: ${!of.includes(name)}}`;
-  const [s1, s2] = [await tier.shard(file('s1', 's1')), await tier.shard(file('s2', 's1'))];
+  const s1 = await tier.shard(file('s1', 's1'));
+  const s2 = await tier.shard(file('s2', 's1'));
   const story = (): readonly string[] => tier.story.filter((line) => !line.startsWith('held'));
   await s1.reading(NAME, 95);
   await tier.wait('3s');

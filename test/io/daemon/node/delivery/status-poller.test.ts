@@ -11,7 +11,8 @@ import { config, receiver, route, span } from '../../../../support/scenario-conf
 import { FOLLOWED_TYPE } from '../../../../support/simulator/receivers.ts';
 import { configCommand, World } from '../world.ts';
 
-const [A, B] = [{ alertname: 'A' }, { alertname: 'B' }];
+const A = { alertname: 'A' };
+const B = { alertname: 'B' };
 const SMS = { type: FOLLOWED_TYPE, position: 0, sendResolved: false, settings: '{}' };
 
 function model(phone: Partial<Receiver> = {}, others: Partial<Config> = {}): Config {
@@ -124,7 +125,8 @@ describe('an accepted message', () => {
   });
 
   test('uses the fallback when a reload has merged its group with another', async () => {
-    const [apart, merged] = [model({}, { route: route({ wait: '0s', interval: '10s' }) }), model()];
+    const apart = model({}, { route: route({ wait: '0s', interval: '10s' }) });
+    const merged = model();
     const people = [...ESCALATING.receivers.slice(2), ...merged.receivers];
     // Whichever group the merge begins with, one of the two worlds has the lost SMS in the other group.
     for (const ends of [

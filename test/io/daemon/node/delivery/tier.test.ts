@@ -137,7 +137,8 @@ test('silences and acknowledgements of a shard end nothing at the target', async
   const shard = await tier.shard(FORWARDING + HIGH + ALONE);
   await shard.reading('h1.x', 2);
   await tier.wait('2s');
-  const [now, alerts] = [shard.clock.now(), [...entries(shard.state.alerts)].map(([key]) => key)];
+  const now = shard.clock.now();
+  const alerts = [...entries(shard.state.alerts)].map(([key]) => key);
   const ack: Command = {
     kind: 'ack',
     alerts,
@@ -258,7 +259,8 @@ test('a redacted export names no shard and no URL, and tells the same story', as
 test('what-if and `tocsin test` take a shard and its notifying cluster', async () => {
   const { shard, tier } = await levels();
   const file = FORWARDING + LEVELS + ALONE;
-  const [own, target] = [await stored(shard, file), await stored(tier.target, NOTIFYING)];
+  const own = await stored(shard, file);
+  const target = await stored(tier.target, NOTIFYING);
   const written = async (name: string, text: string): Promise<string> => {
     await writeFile(path.join(own, '..', name), text);
     return path.join(own, '..', name);

@@ -159,7 +159,8 @@ describe('an offer to a member that follows', () => {
   test('waits for a leader without a limit, and is not counted meanwhile', async () => {
     const cluster = await twoMembers();
     const { losses, lost } = counting();
-    const [follower, leader] = [memberThat(cluster, false), memberThat(cluster, true)];
+    const follower = memberThat(cluster, false);
+    const leader = memberThat(cluster, true);
     cluster.kill(leader);
     follower.process?.node.offer(observe([['x.load', 96]]), lost);
     await cluster.time.run(30_000);

@@ -15,7 +15,8 @@ async function transfer(chunkCount: number, chunkBytes: number) {
   const hashes = Array.from({ length: chunkCount }, (_, i) => String(i));
   const wanted = new Set(hashes);
   const reading: (() => void)[] = [];
-  let [reads, turns] = [0, 0];
+  let reads = 0;
+  let turns = 0;
   const incoming = {
     manifest: { index: 7, clusterId: 'c', chunks: hashes.map((hash) => [hash, hash]) },
     missing: () => [...wanted],

@@ -17,7 +17,9 @@ const ignore = (): void => undefined;
 const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
 
 test('the node goes on without snapshots, and starts again only once the disk has room', async () => {
-  const [clock, database, failures] = [new HandClock(0), new SimulatedDatabase(), []];
+  const clock = new HandClock(0);
+  const database = new SimulatedDatabase();
+  const failures = [];
   const log = await open(createSimulatedDisk());
   const space = { totalBytes: 1e9, freeBytes: 5e8 };
   const view = () => ({ state: INITIAL_STATE, index: log.lastIndex, term: 1, at: 0 });

@@ -5,7 +5,8 @@ import { LatestSnapshot } from '../../../../../src/io/daemon/node/storage/latest
 
 /** Takes ten snapshots, of which the other member reports the first `reported`. Returns how many snapshots Raft has compacted. */
 function compacted({ entries = 100, readings = 100, minutes = 1, unreadable = 0, reported = 1 }) {
-  let [nowMs, upTo] = [0, 0];
+  let nowMs = 0;
+  let upTo = 0;
   const latest = new LatestSnapshot(
     { index: 0, root: '' },
     {

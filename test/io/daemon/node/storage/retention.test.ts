@@ -409,7 +409,9 @@ describe('readings that arrive as fast as the node accepts them', () => {
     await time.until(node.propose([{ ...readings, names, ids: ids.map((id) => -1 - id) }]));
     // when
     host.trouble = { takesMs: ({ kind }) => (kind === 'read' ? 0 : 20) };
-    let [taken, lost, most] = [0, 0, 0];
+    let taken = 0;
+    let lost = 0;
+    let most = 0;
     for (let turn = 0; taken < 2_000_000; turn++) {
       const isTaken = (): boolean => node.offer(readings, ({ count }) => (lost += count));
       while (isTaken()) taken += ids.length;

@@ -3,7 +3,8 @@
 import { describe, expect, test } from 'vitest';
 import { RootComparison } from '../../../../../src/io/daemon/node/storage/roots.ts';
 
-const [OURS, THEIRS] = ['a'.repeat(64), 'b'.repeat(64)];
+const OURS = 'a'.repeat(64);
+const THEIRS = 'b'.repeat(64);
 const INDEX = 20;
 
 type Report = readonly [from: string, root: string];

@@ -116,7 +116,8 @@ describe('thinning, whatever the history,', () => {
     });
     await fc.assert(
       fc.property(fc.array(busy, { minLength: 2, maxLength: 150 }), (steps) => {
-        let [at, readings] = [START, 0];
+        let at = START;
+        let readings = 0;
         let kept: readonly KeptSnapshot[] = [];
         for (const [i, each] of steps.entries()) {
           at += each.ms;
@@ -199,7 +200,9 @@ describe('members that count readings', () => {
       fc.property(busy, fc.iterator(fc.boolean(), { minLength: Infinity }), (steps, coin) => {
         const newest = START + sum(steps.map(({ minutes }) => minutes)) * MINUTE;
         const member = (counted: number): readonly KeptSnapshot[] => {
-          let [at, index, readings] = [START, 0, counted];
+          let at = START;
+          let index = 0;
+          let readings = counted;
           return steps.flatMap((each) => {
             index += 100;
             at += each.minutes * MINUTE;

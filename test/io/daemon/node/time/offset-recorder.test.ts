@@ -6,7 +6,8 @@ import { OffsetRecorder } from '../../../../../src/io/daemon/node/time/offset-re
 import { Scenario } from '../../../../support/scenario.ts';
 
 it('records only the offsets that the slew does not explain, and repeats a lasting offset each day', async () => {
-  const [scenario, recorded] = [new Scenario(), [] as string[]];
+  const scenario = new Scenario();
+  const recorded = [] as string[];
   const newLeader = () =>
     new OffsetRecorder('n1', {
       log: { identity: { nodeId: 'id' } },

@@ -30,7 +30,8 @@ export async function journalOf(
     chain: 'ab',
   });
   for (let i = 0; i < days; i++) {
-    const [base, reach] = [endOf(i), endOf(i + 1)];
+    const base = endOf(i);
+    const reach = endOf(i + 1);
     const day = new Date(reach.at).toISOString().slice(0, 10);
     const head = {
       format: JOURNAL_FORMAT,

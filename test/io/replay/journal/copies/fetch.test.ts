@@ -39,7 +39,8 @@ function peersOf(
 }
 
 async function fetched(peers: JournalPeers, hole = ALL, bytesMax = Infinity): Promise<string> {
-  const [dataDirectory, logger] = [await scratch(), new KeepingLogger()];
+  const dataDirectory = await scratch();
+  const logger = new KeepingLogger();
   const isFetched = await fetchHole(hole, {
     bytesMax,
     clusterId: CLUSTER,
@@ -69,7 +70,8 @@ it.each([
 });
 
 it('a file that is damaged on one member comes from the next member', async () => {
-  const [first, second] = [await journalOf(3), await journalOf(3)];
+  const first = await journalOf(3);
+  const second = await journalOf(3);
   await damageDay(first, 1);
   const peers = peersOf([first, second]);
   expect(await rangesIn(await fetched(peers))).toEqual(['1-10', '21-30']);
@@ -77,7 +79,8 @@ it('a file that is damaged on one member comes from the next member', async () =
 });
 
 it('a file that arrives damaged is not stored, and comes from the next member', async () => {
-  const [first, second] = [await journalOf(3), await journalOf(1)];
+  const first = await journalOf(3);
+  const second = await journalOf(1);
   const peers = peersOf([first, second], (bytes, member) =>
     member === '0' ? flipped(bytes) : bytes,
   );
@@ -90,7 +93,8 @@ it.each([
   [{ bytes: 9_999 }, 'instead of 9999'],
   [{ format: 99 }, 'newer tocsin'],
 ])('a file whose head has %j is refused', async (change, problem) => {
-  const [bytes, target] = [await readFile(await fileOfDay(await journalOf(1), 0)), await scratch()];
+  const bytes = await readFile(await fileOfDay(await journalOf(1), 0));
+  const target = await scratch();
   bytes.set(encodeHead({ ...decodeHead(bytes), ...change }));
   expect(await storeCopy(target, CLUSTER, bytes)).toContain(problem);
   expect(await readdir(target)).toEqual([]);

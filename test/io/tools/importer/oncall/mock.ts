@@ -91,10 +91,8 @@ function pageOf(
   size: number,
   { origin, path, query }: MockRequest,
 ): MockAnswer {
-  const [page, pages] = [
-    Number(query.get('page') ?? 1),
-    Math.max(1, Math.ceil(items.length / size)),
-  ];
+  const page = Number(query.get('page') ?? 1);
+  const pages = Math.max(1, Math.ceil(items.length / size));
   if (!(page >= 1 && page <= pages)) return { status: 404, body: { detail: 'Invalid page.' } };
   const link = (to: number): string | null =>
     to < 1 || to > pages
@@ -124,7 +122,8 @@ function finalShiftsAnswer(
   const schedule = account.schedules.find((each) => each.id === id);
   if (schedule === undefined) return NOT_FOUND;
   const dateOf = (name: string): number => Date.parse(`${query.get(name)}T00:00:00Z`);
-  const [from, to] = [dateOf('start_date'), dateOf('end_date')];
+  const from = dateOf('start_date');
+  const to = dateOf('end_date');
   if (!(from <= to && to - from <= 365 * DAY))
     return {
       status: 400,

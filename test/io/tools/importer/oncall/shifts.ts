@@ -116,7 +116,8 @@ function dutiesOf(
   for (const { at, turn } of occurrencesOf(shift, to + DAY)) {
     const endsAt = at + shift.duration * 1_000;
     if (endsAt < from - DAY) continue;
-    const [start, end] = [instant(at, zone), instant(endsAt, zone)];
+    const start = instant(at, zone);
+    const end = instant(endsAt, zone);
     if (start > until) break;
     const period = isFromWeb
       ? { from: Math.max(start, begins), to: Math.min(end, until) }
@@ -148,7 +149,8 @@ function* occurrencesOf(shift: MockShift, last: number): Generator<{ at: number;
     while (dayName(start) !== week.find((day) => days.includes(day))) start += DAY;
   }
   // `period` counts the hours, days, weeks or months since the start.
-  let [period, selected] = [0, 0];
+  let period = 0;
+  let selected = 0;
   for (let at = start; at <= last; at += frequency === 'hourly' ? HOUR : DAY) {
     const date = new Date(at);
     const opensPeriod =

@@ -175,7 +175,9 @@ function timelineOf(account: MockAccount, schedule: MockSchedule, query: URLSear
     clockAt(date === null ? account.now : Date.parse(date), schedule.timezone),
   );
   const edge = (count: number): number => {
-    const [year, month, day] = [clock.getUTCFullYear(), clock.getUTCMonth(), clock.getUTCDate()];
+    const year = clock.getUTCFullYear();
+    const month = clock.getUTCMonth();
+    const day = clock.getUTCDate();
     const days = unit === 'weeks' ? 7 * count - ((clock.getUTCDay() + 6) % 7) : count;
     const midnight =
       unit === 'months' ? Date.UTC(year, month + count) : Date.UTC(year, month, day + days);

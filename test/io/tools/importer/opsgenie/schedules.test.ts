@@ -117,7 +117,8 @@ describe("Opsgenie's schedules", () => {
   });
 
   it('keep the other rotations on call during an override of one rotation', async () => {
-    const [from, to] = [Date.parse('2027-02-02T00:00:00Z'), Date.parse('2027-02-03T00:00:00Z')];
+    const from = Date.parse('2027-02-02T00:00:00Z');
+    const to = Date.parse('2027-02-03T00:00:00Z');
     const { result } = await readOne({
       rotations: [WEEK, { ...WEEK, id: 'boss', participants: [user('eve')] }],
       overrides: [

@@ -267,7 +267,8 @@ describe('the services of PagerDuty', () => {
   it('get an intake without having an integration, if global keys may feed them', async () => {
     const parts = { schedules: [], services: [service({}, { integrations: [] })] };
 
-    const [fed, unfed] = [await read(parts), await read({ ...parts, orchestrations: [] })];
+    const fed = await read(parts);
+    const unfed = await read({ ...parts, orchestrations: [] });
 
     expect(fed.intakes).toMatchObject([
       { name: 'Shop', key: null, routes: [{ policy: 'PPAYMENTS' }] },

@@ -242,7 +242,8 @@ describe('an intake is not exact', () => {
   });
 
   it('at OnCall during its maintenance', async () => {
-    const [from, to] = ['2027-01-12T09:00:00Z', '2027-01-12T12:00:00Z'];
+    const from = '2027-01-12T09:00:00Z';
+    const to = '2027-01-12T12:00:00Z';
     const fields = {
       maintenance_mode: 'debug',
       maintenance_started_at: from,

@@ -57,10 +57,8 @@ describe('a translation that agrees with the vendor', () => {
 
   it('splits hours at midnight and at the end of the week', () => {
     const written = write({ rotations: [{ ...weekly, hours: hours(BERLIN, [5, 6], 22, 8) }] });
-    const [night, morning] = [
-      { start_time: '22:00', end_time: '24:00' },
-      { start_time: '00:00', end_time: '06:00' },
-    ];
+    const night = { start_time: '22:00', end_time: '24:00' };
+    const morning = { start_time: '00:00', end_time: '06:00' };
     expect(written.timeIntervals).toEqual([
       {
         name: 'main-hours',

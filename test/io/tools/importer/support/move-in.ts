@@ -63,8 +63,10 @@ export interface MovedIn {
 /** Imports from the mock, starts a node, applies the definitions, and posts the overrides. */
 export async function moveIn({ env = {}, mock, token, vendor }: Move): Promise<MovedIn> {
   const home = await scratch();
-  const [folder, template] = [path.join(home, 'moved'), path.join(home, 'person.yml')];
-  const [server, receiver] = [await serveVendor(mock), await Receiver.listen()];
+  const folder = path.join(home, 'moved');
+  const template = path.join(home, 'person.yml');
+  const server = await serveVendor(mock);
+  const receiver = await Receiver.listen();
   onTestFinished(() => server.close());
   const channel = `{webhook_configs: [{url: '${receiver.url}\${name}'}]}`;
   const methods = ['email', 'sms', 'call', 'app', 'chat'];

@@ -31,7 +31,8 @@ export function absenceRoutes(serve: Serve, settings: () => WebSettings): void {
 }
 
 async function getAbsences(c: Context<HttpEnv>, { node }: HttpModules): Promise<Response> {
-  const [{ state }, person] = [node.view(), c.req.param('name') ?? ''];
+  const { state } = node.view();
+  const person = c.req.param('name') ?? '';
   if (!hasPerson(state, person)) return problem(c, 404, unknownPerson(state, person));
   const { config } = configOf(state).command;
   const all = await c.get('work').steps(comingAbsences(config, storedIn(state), clientTime(node)));

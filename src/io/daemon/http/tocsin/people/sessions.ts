@@ -45,7 +45,8 @@ export async function deleteSessions(
   { node }: HttpModules,
   settings: WebSettings,
 ): Promise<Response> {
-  const [{ state }, name] = [node.view(), c.req.param('user') ?? ''];
+  const { state } = node.view();
+  const name = c.req.param('user') ?? '';
   // The session of an account has no address, so find its person by the address.
   const person = personOf(state, { name, email: name });
   const isOwn = (session: Session): boolean =>

@@ -50,7 +50,9 @@ export function ActionMenu(props: ActionMenuProps) {
   const { anchor, details, isOfIncident, main, onClose, rows } = props;
   const [form, setForm] = useState(props.form);
   const only = rows.length === 1 ? rows[0]?.alert : undefined;
-  const [open, acks, user] = [unacked(rows), acksOf(rows), knownAuthor()];
+  const open = unacked(rows);
+  const acks = acksOf(rows);
+  const user = knownAuthor();
   const own = only && acks.find((ack) => isSameName(ack.author, user) && !ack.held);
   const firing = rows.flatMap(({ alert, pending }) => (pending ? [] : alert.fingerprint));
   const policies = [...new Set(rows.flatMap(({ alert }) => alert.policies ?? []))];

@@ -79,7 +79,8 @@ function useRefreshAfterChange(key: string | undefined, refresh: () => void): vo
 /** Returns a heading that says why the alert is not reaching anybody, or undefined if all is as usual. */
 function headingOf(alert: ExplainedAlert, details: AlertDetails | undefined, wasNotified: boolean) {
   const { ack, groups, notifications, startsAt } = alert;
-  const [[silence], [inhibitor]] = [alert.silencedBy, alert.inhibitors];
+  const [silence] = alert.silencedBy;
+  const [inhibitor] = alert.inhibitors;
   if (silence !== undefined) return <a href={linkTo(['silences', silence])}>Silenced</a>;
   if (inhibitor !== undefined) {
     return (

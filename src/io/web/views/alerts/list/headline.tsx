@@ -18,7 +18,9 @@ interface HeadlineProps {
 
 export function Headline({ rows, total, unlisted, needs, children }: HeadlineProps) {
   // One pass counts everything, because this runs for all alerts after each change and each typed key.
-  let [firing, active, held] = [0, 0, 0];
+  let firing = 0;
+  let active = 0;
+  let held = 0;
   // Each of the worst severities is counted under its own word, so that an `error` is not called critical.
   const worst = new Map([['critical', 0]]);
   for (const row of rows) {
@@ -34,7 +36,8 @@ export function Headline({ rows, total, unlisted, needs, children }: HeadlinePro
     some.size === 0
       ? 0
       : rows.filter(({ alert, pending: due }) => !due && some.has(alert.fingerprint)).length;
-  const [paging, acked] = [among(needs.pagingUser), among(needs.acknowledged)];
+  const paging = among(needs.pagingUser);
+  const acked = among(needs.acknowledged);
   const unreached = among(needs.reachingNobody);
   // If a filter leaves only pending alerts, count those. "No active alert" would mislead, because the filter may hide
   // active alerts.

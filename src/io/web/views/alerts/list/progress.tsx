@@ -118,7 +118,8 @@ function ownersText(acks: readonly AckAnswer[]): string {
 
 /** Counts held alerts apart from acknowledged alerts, because nobody has looked at a held alert. */
 function Held({ acks, total }: { readonly acks: readonly AckAnswer[]; readonly total: number }) {
-  const [held, byHand] = [acks.filter((ack) => ack.held), acks.filter((ack) => !ack.held)];
+  const held = acks.filter((ack) => ack.held);
+  const byHand = acks.filter((ack) => !ack.held);
   const [end] = held.flatMap(({ expiresAt }) => expiresAt ?? []).toSorted();
   const authors = namesText([...new Set(held.map(({ author }) => author))], NAMES_MAX);
   const parts = [

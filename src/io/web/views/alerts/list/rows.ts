@@ -240,7 +240,8 @@ type Comparison = (a: Row, b: Row) => number;
 
 /** Returns the index at which `row` belongs in `sorted`. */
 function insertionIndex(row: Row, sorted: readonly Row[], compare: Comparison): number {
-  let [low, high] = [0, sorted.length];
+  let low = 0;
+  let high = sorted.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     const other = sorted[middle];

@@ -63,7 +63,8 @@ function wildcardVariants(name: string): readonly string[] {
  * `servers.*.load`.
  */
 function completePattern(typed: string, name: string): readonly string[] {
-  const [given, parts] = [typed.split('.'), name.split('.')];
+  const given = typed.split('.');
+  const parts = name.split('.');
   if (/[;\s]/.test(typed + name) || given.length > parts.length) return [];
   const completed = parts.map((part, i) => completePart(given[i] ?? '', part));
   return completed.includes(null) ? [] : [completed.join('.')];

@@ -231,7 +231,8 @@ export function withRoutingTree(check: Definition): Definition {
 
 export function withoutRoute(check: Definition, position: number): Definition {
   const all = routesOf(check);
-  const [removed, rest] = [all[position], all.toSpliced(position, 1)];
+  const removed = all[position];
+  const rest = all.toSpliced(position, 1);
   const last = rest.at(-1);
   // If the removed route was the last and kept alerts from reaching the routing tree, the new last route must do the
   // same.

@@ -46,7 +46,8 @@ export function NotifyField({
         <ul class="own-routes" aria-label="Own routes">
           {routes.map((route, i) => {
             const keys = Object.keys(route).filter((key) => !SHOWN_KEYS.includes(key));
-            const [name, policy] = [receiverOf(route), policyOf(route)];
+            const name = receiverOf(route);
+            const policy = policyOf(route);
             const isDefault = route['receiver'] === undefined;
             // Next to a policy, a default receiver without integrations is neither chosen nor notified.
             const isNamed = !(isDefault && policy !== '' && isRootSilent);

@@ -19,7 +19,8 @@ export function TeamField({ form }: { readonly form: Form }) {
   const id = useId();
   const path = access.value?.teams === undefined ? null : '/definitions/teams';
   const teams = useData(path, ['config']).value ?? [];
-  const [chosen, faults] = [fieldText(form.check['team']), form.faultsOf('team')];
+  const chosen = fieldText(form.check['team']);
+  const faults = form.faultsOf('team');
   if (path === null && chosen === '') return null;
   const offered = teams.map(({ name }) => name).filter((name) => !isOtherTeam(name));
   return (

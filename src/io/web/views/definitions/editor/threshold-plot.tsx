@@ -123,7 +123,8 @@ function useScale(
 ) {
   const kept = useRef<Extent | null>(null);
   const values = [...(extentOf(readings) ?? []), ...sliders.map(({ value }) => value)];
-  const [least, greatest] = [Math.min(...values), Math.max(...values)];
+  const least = Math.min(...values);
+  const greatest = Math.max(...values);
   const margin = Math.max(greatest - least, Math.abs(greatest) / 20) / 4 || 1;
   const [low, high] = kept.current ?? [0, 0];
   const edge = (high - low) / 50;
@@ -150,7 +151,8 @@ function Threshold(props: ThresholdProps) {
   const { level, side, value } = bound;
   /** The vertical distance between the pointer and the line during a drag, and otherwise null. */
   const grip = useRef<number | null>(null);
-  const [least, greatest] = [snapToStep(scale[0], step), snapToStep(scale[1], step)];
+  const least = snapToStep(scale[0], step);
+  const greatest = snapToStep(scale[1], step);
   const byKey: Readonly<Record<string, number>> = {
     ArrowUp: value + step,
     ArrowRight: value + step,

@@ -17,7 +17,8 @@ export function faultOf(form: FormField, definition: unknown, problem: KeyProble
   const { key, parts, text } = problem;
   if (parts === undefined) return { path: key === CHANNELS_KEY ? [key] : [], text };
   const path: (string | number)[] = [];
-  let [field, rest] = [form, parts.path];
+  let field = form;
+  let rest = parts.path;
   for (let found = STEP.exec(rest); found !== null; found = STEP.exec(rest)) {
     const [whole, word, index, quoted = '""'] = found;
     const step = index === undefined ? (word ?? (JSON.parse(quoted) as string)) : Number(index);

@@ -43,7 +43,8 @@ export function movedUp(
   items: readonly unknown[],
   position: number,
 ): readonly [items: readonly unknown[], position: number] {
-  const [above, own] = [items[position - 1], items[position]];
+  const above = items[position - 1];
+  const own = items[position];
   if (isJoined(own)) {
     const swapped = [joined(own, position > 1 && isJoined(above)), joined(above, true)];
     return [items.toSpliced(position - 1, 2, ...swapped), position - 1];

@@ -33,7 +33,8 @@ export function ShiftsPreview({ schedule }: { readonly schedule: Definition }) {
   const [page, setPage] = useState(0);
   const present = now.peek();
   const first = daysAfter(mondayOf(dayOf(present)), page * WEEKS * 7);
-  const [from, to] = [startOf(first), startOf(daysAfter(first, WEEKS * 7))];
+  const from = startOf(first);
+  const to = startOf(daysAfter(first, WEEKS * 7));
   const draft = withoutBlanks(schedule);
   const body = {
     schedule: draft ?? {},

@@ -47,7 +47,8 @@ export function withoutCodes(
 /** `form` is the form of the definition that the warning is about. Without a form, no warning has a field. */
 export function warningOf(parts: FormMessage, form?: FormField): ShownWarning {
   const steps = `${parts.path}.${parts.field ?? ''}`.match(/[\w-]+/g) ?? [];
-  const [path, titles]: [(string | number)[], string[]] = [[], []];
+  const path: (string | number)[] = [];
+  const titles: string[] = [];
   let field = form;
   for (const step of steps) {
     // An item of a list has a title only if it is a group of fields, such as a step or a channel.

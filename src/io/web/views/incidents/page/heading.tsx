@@ -54,7 +54,8 @@ export function subjectOfAlert({ alert, severity }: Row, count: number): Subject
 
 export function Heading(props: Subject & { readonly isFiring: boolean }) {
   const { alertCount, endedAt, firingCount, isFiring, severity, startedAt, teams, title } = props;
-  const [tone, start] = [toneOfSeverity(severity), Date.parse(startedAt)];
+  const tone = toneOfSeverity(severity);
+  const start = Date.parse(startedAt);
   return (
     <div class="titled">
       <h1 title={title}>

@@ -33,7 +33,8 @@ export function useRefreshing(data: Data<IncidentDocument>, canChange: boolean):
   useEffect(() => {
     if (!canChange) return undefined;
     let timer: ReturnType<typeof setTimeout> | undefined;
-    let [askedAt, dueAt] = [Date.now(), Infinity];
+    let askedAt = Date.now();
+    let dueAt = Infinity;
     const ask = (): void => {
       [askedAt, dueAt] = [Date.now(), Infinity];
       if (newest.current.error === undefined) newest.current.refresh();

@@ -119,7 +119,8 @@ export function Hours({ review }: ReviewProps) {
       </td>
     );
   };
-  const [weekdays, hours] = [WEEKDAYS, HOURS.map(hourText)];
+  const weekdays = WEEKDAYS;
+  const hours = HOURS.map(hourText);
   return (
     <Section
       review={review}

@@ -70,7 +70,8 @@ export function Figure<Figures>({
   unit = 'count',
 }: FigureProps<Figures>) {
   const shown = (which: keyof Compared<Figures>): ComponentChildren => {
-    const [figures, period] = [row[which], review.periods[which]];
+    const figures = row[which];
+    const period = review.periods[which];
     if (figures === null) return 'unknown';
     const value = of(figures);
     if (value === undefined) return '–';

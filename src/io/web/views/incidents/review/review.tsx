@@ -97,7 +97,8 @@ function presetsOn(today: string): Readonly<Record<string, Dates>> {
 }
 
 function OwnDates({ days }: ReviewPeriod) {
-  const [first, last] = [useRef<HTMLInputElement>(null), useRef<HTMLInputElement>(null)];
+  const first = useRef<HTMLInputElement>(null);
+  const last = useRef<HTMLInputElement>(null);
   const show = (): void =>
     setQuery({ from: first.current?.value ?? '', to: daysAfter(last.current?.value ?? '', 1) });
   return (
@@ -179,7 +180,8 @@ function UnknownTimes({ unknown }: ReviewPeriod) {
 
 /** Formats a period. If it consists of whole days, the text names its first and its last day. */
 function periodText(period: Pick<ReviewPeriod, 'from' | 'to'>): string {
-  const [from, to] = [Date.parse(period.from), Date.parse(period.to)];
+  const from = Date.parse(period.from);
+  const to = Date.parse(period.to);
   if (hourText(from) === '00:00' && hourText(to) === '00:00')
     return `${momentText(from, 'day')} to ${momentText(Math.max(from, to - 1), 'day')}`;
   return `${momentText(from)} to ${momentText(to)}`;

@@ -99,7 +99,8 @@ interface CalendarsProps {
 export function ResultingCalendars({ calendars, marked }: CalendarsProps) {
   const [wantedPage, setPage] = useState(0);
   const shifts = calendars[0]?.shifts ?? [];
-  const [from, to] = [shifts[0]?.startsAt, shifts.at(-1)?.endsAt];
+  const from = shifts[0]?.startsAt;
+  const to = shifts.at(-1)?.endsAt;
   if (from === undefined || to === undefined) return null;
   const mondays = [mondayOf(dayOf(Date.parse(from)))];
   for (

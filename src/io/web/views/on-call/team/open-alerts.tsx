@@ -76,7 +76,8 @@ export function OpenAlerts({ team }: { readonly team: string }) {
       {!isLoading && all.length === 0 && <p>The team has no open alert.</p>}
       <ul class="lines">
         {shown.map(([key, group]) => {
-          const [alert, count] = [group[0], group.length];
+          const alert = group[0];
+          const count = group.length;
           const { acknowledgedBy, annotations, fingerprint, labels } = alert;
           const summary =
             count > 1

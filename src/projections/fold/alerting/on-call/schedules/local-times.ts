@@ -44,7 +44,8 @@ export function clockChange(
   const offset = offsetAt(from, zone, localTimeIn);
   if (offsetAt(to, zone, localTimeIn) === offset) return null;
   // Zones change their offset at whole minutes, so bisect over minutes.
-  let [low, high] = [Math.floor(from / MINUTE_MS), Math.floor(to / MINUTE_MS)];
+  let low = Math.floor(from / MINUTE_MS);
+  let high = Math.floor(to / MINUTE_MS);
   while (high - low > 1) {
     const middle = Math.floor((low + high) / 2);
     if (offsetAt(middle * MINUTE_MS, zone, localTimeIn) === offset) low = middle;

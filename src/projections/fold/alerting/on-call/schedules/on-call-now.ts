@@ -119,7 +119,8 @@ export class OnCallNow {
     const schedule = directoryOf(config).schedules.get(name);
     if (schedule === undefined) return this.#followAbsences(name).until;
     const { clock, roster } = rosterAtLogTime(this.#state, schedule, this.#now, this.#localTimeIn);
-    let [until, count] = [clock + 1, 0];
+    let until = clock + 1;
+    let count = 0;
     for (const { endsAt, people } of partsOf(roster, clock, clock + LOOK_AHEAD_MS)) {
       if (!isSameList(people, this.people(name))) break;
       until = endsAt;

@@ -326,7 +326,8 @@ function change(tx: Transaction, schedule: string, list: readonly Override[]): v
 }
 
 function store(tx: Transaction, schedule: string, list: readonly Override[]): void {
-  const [before, timer] = [listOf(tx, schedule), overridesTimer(schedule)];
+  const before = listOf(tx, schedule);
+  const timer = overridesTimer(schedule);
   if (before.length > 0) tx.clearTimer('foldTimers', timer, firstForgetAt(before));
   if (list.length === 0) return tx.remove('overrides', schedule);
   tx.put('overrides', schedule, { list });

@@ -221,7 +221,8 @@ class Announcer {
   #sendTo(name: string, shift: ShiftNotice, validUntil: number): void {
     const receiver = this.#receiverNamed(name);
     if (receiver === undefined) return;
-    const [tx, about] = [this.#tx, { schedule: this.#schedule, shift }];
+    const tx = this.#tx;
+    const about = { schedule: this.#schedule, shift };
     const isAboutChange = shift.kind !== 'upcoming' && shift.kind !== 'started';
     const expiresAt = tx.at + validUntil - this.#clock;
     for (const integration of quietIntegrations(receiver.integrations))

@@ -103,7 +103,8 @@ function* canMoveShifts(tx: Transaction, former: FormerConfig): Interruptible<bo
   if (!isSameData(timeIntervals, former.timeIntervals)) return true;
   if (isSameData(people, former.people)) return false;
   // An override or an absence applies only while its people exist.
-  const [before, after] = [new Set(former.people), new Set(people)];
+  const before = new Set(former.people);
+  const after = new Set(people);
   for (const [, { list }] of tx.entries('overrides')) {
     yield;
     if (list.flatMap(peopleNamedBy).some((name) => before.has(name) !== after.has(name)))
@@ -116,7 +117,8 @@ function* canMoveShifts(tx: Transaction, former: FormerConfig): Interruptible<bo
 export function* renameFormerShifts(tx: Transaction, pairing: Pairing): Interruptible<void> {
   const untold = untoldOf(tx);
   if (untold === undefined) return;
-  const [person, schedule] = [renamerOf(pairing.receivers), renamerOf(pairing.schedules)];
+  const person = renamerOf(pairing.receivers);
+  const schedule = renamerOf(pairing.schedules);
   const overrides = untold.overrides.map(({ key, list }) => ({
     key: schedule(key),
     list: list.map((each) => withRenamedOverride(each, person, schedule)),
@@ -127,7 +129,8 @@ export function* renameFormerShifts(tx: Transaction, pairing: Pairing): Interrup
 
 function* withNewNames(former: FormerConfig, pairing: Pairing): Interruptible<FormerConfig> {
   if (pairing.receivers.size + pairing.schedules.size === 0) return former;
-  const [person, schedule] = [renamerOf(pairing.receivers), renamerOf(pairing.schedules)];
+  const person = renamerOf(pairing.receivers);
+  const schedule = renamerOf(pairing.schedules);
   const schedules: OnCallSchedule[] = [];
   for (const each of former.schedules) {
     yield;

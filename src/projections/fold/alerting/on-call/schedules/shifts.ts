@@ -80,7 +80,8 @@ export function rosterOf(
   stored: StoredOverrides,
   localTimeIn: LocalTimeIn,
 ): Roster {
-  const [overrides, absences] = [stored(schedule.name), stored(ABSENCES)];
+  const overrides = stored(schedule.name);
+  const absences = stored(ABSENCES);
   const backedUpOverrides = schedule.backsUp === undefined ? [] : stored(schedule.backsUp);
   return { config, schedule, overrides, absences, backedUpOverrides, localTimeIn };
 }
@@ -124,7 +125,8 @@ export function* uncutStart(
 ): Interruptible<number> {
   let parts = 0;
   const earliest = Math.max(0, shift.startsAt - LOOK_BACK_MS);
-  let [low, high] = [earliest - 1, shift.startsAt];
+  let low = earliest - 1;
+  let high = shift.startsAt;
   while (high - low > 1) {
     const middle = Math.floor((low + high) / 2);
     for (const part of partsOf(roster, middle, high)) {
@@ -289,7 +291,8 @@ function rotationsAt(
   const { active, count, people } = examineRotations(config, schedule, { at, shown }, localTimeIn);
   // The search for the next change is expensive, and a question about a single instant does not need it.
   if (moment.until <= at + 1) return { active, count, people, shown };
-  let [local, until] = [Infinity, Infinity];
+  let local = Infinity;
+  let until = Infinity;
   for (const rotation of active) local = Math.min(local, nextHandOver(rotation, shown));
   // A rotation after the deciding chain cannot put anybody on call before one of the examined rotations changes.
   for (const rotation of schedule.rotations.slice(0, count)) {

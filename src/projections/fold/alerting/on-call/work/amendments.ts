@@ -27,7 +27,9 @@ export function* withdrawNote(tx: Transaction, command: WithdrawNote): Interrupt
   const own = fingerprint(labels);
   for (const key of [own, ...(tx.get('alerts', own)?.replacedBy ?? [])]) {
     yield;
-    const [alert, ack, notes] = [tx.get('alerts', key), tx.get('acks', key), notesIn(tx, key)];
+    const alert = tx.get('alerts', key);
+    const ack = tx.get('acks', key);
+    const notes = notesIn(tx, key);
     if (alert === undefined) continue;
     const kept = notes.filter(
       (note) =>

@@ -92,10 +92,8 @@ export class CatchAlls {
   ): Interruptible<readonly string[]> {
     const { state } = this.#staff;
     if (!this.#routing.yielding.isTaker(node)) return [];
-    const [hasHadRound, isUnreachable] = [
-      isBeyondFirstRound(state, next),
-      this.#isUnreachableTaker(node),
-    ];
+    const hasHadRound = isBeyondFirstRound(state, next);
+    const isUnreachable = this.#isUnreachableTaker(node);
     const { acks, alerts } = state;
     const shared = yield* holdsWithCatchAll(state, group, (each) => get(alerts, each));
     if (!isUnreachable && !hasHadRound && shared.length === 0) return [];
@@ -105,7 +103,8 @@ export class CatchAlls {
     for (const fingerprint of firing) {
       yield;
       if (joining.length === MOVED_MAX) break;
-      const [alert, ack] = [get(alerts, fingerprint), get(acks, fingerprint)];
+      const alert = get(alerts, fingerprint);
+      const ack = get(acks, fingerprint);
       if (alert === undefined || alert.isWithCatchAll || !escalatesIn(alert, group)) continue;
       const isUnannounced = ack?.isHeld === true && !announced.has(fingerprint);
       if (ack !== undefined && !isUnannounced) continue;
@@ -227,7 +226,8 @@ export function* markCatchAllAlerts(tx: Transaction, command: Flush): Interrupti
     const alert = tx.get('alerts', fingerprint);
     const isJoining = i < toCatchAll.length;
     if (alert?.resolved !== false || isJoining === (alert.isWithCatchAll === true)) continue;
-    const [{ labels }, unmarked] = [alert, withoutCatchAll(alert)];
+    const { labels } = alert;
+    const unmarked = withoutCatchAll(alert);
     const { heldLike, isHeld } = tx.get('acks', fingerprint) ?? {};
     const isInSharedHold = isHeld === true && holdOf(tx, shared, alert, heldLike) !== undefined;
     const joinCause = isInSharedHold ? 'held-with-catch-all' : teamCause;
@@ -255,7 +255,8 @@ export function* tickCatchAlls(tx: Transaction): Interruptible<void> {
   const marked: string[] = [];
   for (const fingerprint of yield* sortInterruptibly([...tx.alertsToMove], compareStrings)) {
     yield;
-    const [before, alert] = [get(tx.base.alerts, fingerprint), tx.get('alerts', fingerprint)];
+    const before = get(tx.base.alerts, fingerprint);
+    const alert = tx.get('alerts', fingerprint);
     if (!alert?.isWithCatchAll || before?.isWithCatchAll) continue;
     marked.push(fingerprint);
     for (const key of alert.groups)

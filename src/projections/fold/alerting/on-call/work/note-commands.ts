@@ -56,7 +56,8 @@ function* writeNotes(
   const noted: Alert[] = [];
   for (const fingerprint of alerts) {
     yield;
-    const [alert, notes] = [tx.get('alerts', fingerprint), notesIn(tx, fingerprint)];
+    const alert = tx.get('alerts', fingerprint);
+    const notes = notesIn(tx, fingerprint);
     // A longer acknowledgement sends its comment again, also after somebody else has written a note.
     const compared = reported.has(fingerprint) ? notes : notes.slice(-1);
     const isRepeated = compared.some((each) => each.text === text && each.author === author);

@@ -50,7 +50,8 @@ function hasUrgentPolicy(config: Config, routes: readonly RouteNode[]): boolean 
 export function* reassign(tx: Transaction, command: Reassign): Interruptible<void> {
   const { actor, author, before, to } = command;
   const policy = tx.config && directoryOf(tx.config.command.config).policies.get(to);
-  const [taken, freed] = [new Map<string, Alert>(), new Map<string, Alert>()];
+  const taken = new Map<string, Alert>();
+  const freed = new Map<string, Alert>();
   const formerAuthors = new Map<string, string>();
   for (const fingerprint of policy ? new Set(command.alerts) : []) {
     yield;
@@ -102,8 +103,10 @@ function* unusedTime(
   for (let at = tx.at; ; at++) {
     const node = pages.reassignment(to, at);
     let isUsed = false;
-    for (const { labels } of alerts.values())
-      yield void (isUsed ||= tx.get('groups', groupOf(node, labels).key) !== undefined);
+    for (const { labels } of alerts.values()) {
+      isUsed ||= tx.get('groups', groupOf(node, labels).key) !== undefined;
+      yield;
+    }
     if (!isUsed) return at;
   }
 }
@@ -147,14 +150,16 @@ function endEscalation(tx: Transaction, key: string): void {
 
 /** Ends the reassignments whose policy an edit has deleted, or has left less urgent than it was or than the alert's routes. */
 export function* reviewReassignments(tx: Transaction): Interruptible<void> {
-  const [before, { config }] = [tx.base.config?.command.config, configOf(tx).command];
+  const before = tx.base.config?.command.config;
+  const { config } = configOf(tx).command;
   const isUnchanged =
     before?.escalations === config.escalations &&
     before?.route === config.route &&
     before.defined?.routes === config.defined?.routes;
   if (isUnchanged || !hasRule(tx, 'reassignments')) return;
   const alerts = yield* tx.selected('alerts', ({ reassigned }) => reassigned !== undefined);
-  const [deleted, lowered]: [string[], string[]] = [[], []];
+  const deleted: string[] = [];
+  const lowered: string[] = [];
   // Sort the keys, because members iterate over a table in different orders.
   for (const fingerprint of yield* sortInterruptibly([...alerts.keys()], compareStrings)) {
     yield;

@@ -6,8 +6,11 @@ import { followScript } from '../recipe.ts';
 import { acknowledgeAll, acknowledgers } from '../team.ts';
 import { startMonitor, type MonitorName } from './nagios-and-icinga.ts';
 
-const [OK, WARNING, CRITICAL] = [0, 1, 2];
-const [UP, DOWN] = [0, 1];
+const OK = 0;
+const WARNING = 1;
+const CRITICAL = 2;
+const UP = 0;
+const DOWN = 1;
 
 const service = (state: number, output = 'fine'): string =>
   `PROCESS_SERVICE_CHECK_RESULT;db-1;disk;${state};${output}`;

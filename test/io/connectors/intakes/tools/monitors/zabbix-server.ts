@@ -54,7 +54,8 @@ export interface Zabbix {
 
 /** `parameters` replace the parameters of the media type Opsgenie. */
 export async function startZabbix(parameters: Readonly<Record<string, string>>): Promise<Zabbix> {
-  const [folder, port] = [await scratch(), await freePort()];
+  const folder = await scratch();
+  const port = await freePort();
   const query = await startDatabase(folder);
   const shipped = (name: string): string =>
     gunzipSync(readFileSync(`${UNPACKED}/usr/share/zabbix-server-pgsql/${name}.sql.gz`)).toString();
