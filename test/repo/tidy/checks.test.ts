@@ -101,6 +101,19 @@ it('lint: a view may not spell a path of the API', () => {
   expect(reported).toEqual(new Set(['src/io/web/views/a.ts', 'src/io/web/views/b.ts']));
 });
 
+it('lint: refuses `yield void` and paired declarations, but not a swap or the parts of a result', () => {
+  plant('src/io/a.ts', 'export function* a(b: Set<number>): Generator { yield void b.add(1); }');
+  plant('src/io/b.ts', 'export const [a, b] = [1, 2];');
+  plant(
+    'src/io/c.ts',
+    `export let [a, b] = 'a b'.split(' ');
+     [a, b] = [b, a];`,
+  );
+
+  const reported = new Set(lint().map((line) => line.split(':')[0]));
+  expect(reported).toEqual(new Set(['src/io/a.ts', 'src/io/b.ts']));
+});
+
 describe('arrows: who may import whom', () => {
   it('reports each import against an arrow', () => {
     const planted: readonly (readonly [rule: string, folder: string, to: string])[] = [
