@@ -88,7 +88,17 @@ checks:
 
 const MISSPELT = `matchers: ['severity="critcal"']`;
 const ANY_SEVERITY = `matchers: ['severity=~".+"']`;
-const ONLY_PAGER = fileOf(`{${CRITICAL}, receiver: pager}`, 'pager');
+const DB = `matchers: ['team="db"']`;
+const AUDIT = '{receiver: audit, continue: true}';
+const TO_PAGER = `{${CRITICAL}, receiver: pager}`;
+const ONLY_PAGER = fileOf(TO_PAGER, 'pager');
+const chatNamed = (name: string) =>
+  `{name: ${name}, slack_configs: [{api_url: 'http://127.0.0.1:1/${name}', channel: '#${name}'}]}`;
+const withPolicies = (matchers: string, urgent: string, other: string) =>
+  `route: {receiver: rest, group_by: [alertname], routes: [{${matchers}, escalation: urgent}, {escalation: other}]}
+receivers: [${['rest', urgent, other].map(chatNamed).join(', ')}]
+escalations: [{name: urgent, steps: [{notify: [${urgent}], wait: 1h}]}, {name: other, steps: [{notify: [${other}], wait: 1h}]}]
+checks: [{name: HighCpu, series: cpu, above: 90, severity: critical}]`;
 const toBoth = (chat: string, pager: string, continues = true) =>
   fileOf(
     `{${CRITICAL}, receiver: ${chat}, continue: ${continues}}, {${CRITICAL}, receiver: ${pager}}`,
@@ -179,11 +189,62 @@ test.for([
     ONLY_PAGER.replaceAll('rest', 'talk').replace(', receiver: pager', ''),
   ],
   [
-    'renames the pager, and widens its matchers',
-    'ok',
+    'renames the pager with a misspelt matcher, and adds an audit webhook',
+    'lost',
     ONLY_PAGER,
-    fileOf(`{${ANY_SEVERITY}, receiver: beeper}`, 'beeper'),
+    fileOf(`${AUDIT}, {${MISSPELT}, receiver: beeper}`, 'beeper', 'audit'),
   ],
+  [
+    'adds a chat with continue below the route of the pager',
+    'lost',
+    ONLY_PAGER,
+    fileOf(
+      `{${CRITICAL}, receiver: pager, routes: [{${DB}, receiver: chat, continue: true}]}`,
+      'pager',
+      'chat',
+    ),
+  ],
+  [
+    'adds a chat for all severities in front of the pager, and forgets continue',
+    'lost',
+    ONLY_PAGER,
+    fileOf(`{${ANY_SEVERITY}, receiver: chat}, ${TO_PAGER}`, 'pager', 'chat'),
+  ],
+  [
+    'moves an old chat in front of the pager, and adds an audit webhook',
+    'lost',
+    fileOf(`${TO_PAGER}, {${DB}, receiver: chat}`, 'pager', 'chat'),
+    fileOf(`${AUDIT}, {${DB}, receiver: chat}, ${TO_PAGER}`, 'pager', 'chat', 'audit'),
+  ],
+  [
+    'adds a chat with the matcher of the pager, and misspells that matcher for the pager',
+    'lost',
+    ONLY_PAGER,
+    fileOf(
+      `{${CRITICAL}, receiver: chat, continue: true}, {${MISSPELT}, receiver: pager}`,
+      'pager',
+      'chat',
+    ),
+  ],
+  [
+    'misspells the matcher of a policy, and renames the chat of another policy',
+    'lost',
+    withPolicies(CRITICAL, 'duty', 'chat'),
+    withPolicies(MISSPELT, 'duty', 'talk'),
+  ],
+  [
+    'renames the chats of two policies',
+    'ok',
+    withPolicies(CRITICAL, 'duty', 'chat'),
+    withPolicies(CRITICAL, 'watch', 'talk'),
+  ],
+  [
+    'labels a check with its team, and adds a route for that team',
+    'ok',
+    ONLY_PAGER.replace(', labels: {team: db}', ''),
+    byTeam('own', 'pager'),
+  ],
+  ['renames the pager, and adds a route for one team', 'ok', ONLY_PAGER, byTeam('own', 'beeper')],
   [
     'gives one team a new webhook below the route of the pager',
     'ok',

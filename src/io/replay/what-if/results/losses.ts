@@ -6,6 +6,7 @@
  * page, or by a message to the same integration or to a new integration that takes its place.
  */
 
+import type { Labels } from '#commands/labels.ts';
 import { addToList } from '#state/store/collections.ts';
 import { LOUDNESS } from '../../messages/loudness.ts';
 import { overlaps } from '../../messages/message.ts';
@@ -68,14 +69,18 @@ export function lossesOf(
   if (differing.length === 0) return { lost: [], lostIncidents: [] };
   const notifiedInA = notifiedAmong(a);
   const notifiedInB = notifiedAmong(b);
+  const labelsInB = new Map<string, Labels>();
+  for (const message of b)
+    for (const { fingerprint, labels } of message.alerts) labelsInB.set(fingerprint, labels);
   const lost = new Set<WhatIfMessage>();
   const alerts = new Map<Episode, LostAlert>();
   for (const message of differing.filter(wasSent)) {
     for (const [i, fingerprint] of message.firing.entries()) {
       if (selected?.has(fingerprint) === false) continue;
       const episode = message.firingEpisodes[i] as Episode;
+      const otherKey = relabelled?.get(fingerprint) ?? fingerprint;
       const isAdded = (key: string): boolean => {
-        const role = roleOf?.(key, message);
+        const role = roleOf?.(key, message, labelsInB.get(otherKey) ?? labelsInB.get(fingerprint));
         if (role !== 'stand-in') return role === 'successor';
         // A receiver that the change brings back replaces nothing if it has heard of the alert in A too.
         return !notifiedInA(fingerprint, episode).some(([integration]) => integration === key);
@@ -84,7 +89,6 @@ export function lossesOf(
         loudness === LOUDNESS.mayWake && message.loudness === LOUDNESS.mayWake
           ? integration === message.integration || isAdded(integration)
           : loudness >= message.loudness;
-      const otherKey = relabelled?.get(fingerprint) ?? fingerprint;
       const inB = [fingerprint, otherKey].flatMap((key) => notifiedInB(key, episode));
       if (inB.some(replacesMessage)) continue;
       lost.add(message);
