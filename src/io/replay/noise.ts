@@ -22,8 +22,8 @@ import { isNight, zoneOfPerson } from './messages/nights.ts';
 import { pageKey } from './messages/pages.ts';
 import { sectionsOf, type Question } from './reader/question.ts';
 import type { HistoryReader } from './reader/reader.ts';
-import { labelsInKey } from './recording/recorded-lookup.ts';
-import type { IsOfTeam } from './review/past-owners.ts';
+import type { IsOfTeam } from './shifts/past-owners.ts';
+import { labelsInKey } from './timeline/recorded-lookup.ts';
 import type { EventOf, TimelineEvent } from './timeline/timeline-event.ts';
 
 /** What the rows are grouped by: `check`, `receiver`, `person`, `hour`, or the name of any label. */

@@ -7,7 +7,7 @@ import { askTool } from '../../../src/io/cli/history/ask-tool.ts';
 import { runTool } from '../../../src/io/cli/node-tools.ts';
 import { withSubcommands } from '../../../src/io/cli/shared/subcommands.ts';
 import { periodOf, timeParser, withLocalTimes } from '../../../src/io/cli/shared/time-flags.ts';
-import { parseRange, type RangeTexts } from '../../../src/io/replay/recording/written-range.ts';
+import { parseRange, type RangeTexts } from '../../../src/io/replay/reader/written-range.ts';
 import { NOON, openHarness } from '../daemon/http/harness.ts';
 import { incident, recorded } from '../replay/incident.ts';
 import { Captured } from './recording.ts';

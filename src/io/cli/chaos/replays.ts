@@ -4,7 +4,7 @@
 
 import type { Folded } from '#replay/recording/fold.ts';
 import { openOwnRecording } from '#replay/recording/recording.ts';
-import { Replay } from '#replay/recording/run.ts';
+import { Replay } from '#replay/timeline/run.ts';
 import type { Member } from './member.ts';
 
 export interface ReplayResult {

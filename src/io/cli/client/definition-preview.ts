@@ -11,7 +11,7 @@ import { offsetText } from '#base/lib/time/time-text.ts';
 import { offsetAt } from '#base/lib/time/zone.ts';
 import { REFERRED_KINDS } from '#commands/config/definitions.ts';
 import { labelsFrom, labelsText } from '#commands/labels.ts';
-import { parseRange, type WrittenRange } from '#replay/recording/written-range.ts';
+import { parseRange, type WrittenRange } from '#replay/reader/written-range.ts';
 import { PREVIEW_OPERATIONS, type Preview } from '#service/api/preview.ts';
 import { ask, printFailure, type NodeFlags } from '../shared/ask-node.ts';
 import type { Terminals } from '../shared/command-io.ts';

@@ -5,8 +5,8 @@
 
 import { Option, type Command } from 'commander';
 import type { Parsed } from '#base/lib/parsed.ts';
+import { parseRange, type ReadRange } from '#replay/reader/written-range.ts';
 import type { Clock } from '#replay/recording/point.ts';
-import { parseRange, type ReadRange } from '#replay/recording/written-range.ts';
 import { durationFlag } from '../shared/flag-values.ts';
 import { zoneOption, type ZoneFlag } from '../shared/time-flags.ts';
 

@@ -2,11 +2,11 @@
 
 import { EXIT, type ExitCode } from '#base/exit.ts';
 import { withTimes } from '#replay/reader/times.ts';
+import { clampNotes, rangeIn, type WrittenRange } from '#replay/reader/written-range.ts';
 import { openRecordingOrBackup } from '#replay/recording/backup-recording.ts';
 import { withCheckpoints } from '#replay/recording/checkpoints.ts';
 import type { Range } from '#replay/recording/point.ts';
 import { limitedTo, openRecording, type Recording } from '#replay/recording/recording.ts';
-import { clampNotes, rangeIn, type WrittenRange } from '#replay/recording/written-range.ts';
 import type { Terminals } from '../shared/command-io.ts';
 import { Output } from '../shared/render-output.ts';
 import { sentenceOf } from './range-options.ts';

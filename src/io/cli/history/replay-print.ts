@@ -7,8 +7,8 @@
 import { csvHead, csvLine } from '#base/lib/text/csv.ts';
 import { markdownHead, markdownLine } from '#base/lib/text/markdown.ts';
 import { timeTextIn } from '#base/lib/time/time-text.ts';
+import type { TableRow } from '#replay/table/table-rows.ts';
 import { eventJson } from '#replay/timeline/event-json.ts';
-import type { TableRow } from '#replay/timeline/table-rows.ts';
 import {
   detailText,
   whoText,

@@ -13,9 +13,10 @@ import { EXIT, type ExitCode } from '#base/exit.ts';
 import { parseDuration } from '#base/lib/time/durations.ts';
 import { localTimeIn } from '#base/lib/time/zone.ts';
 import { outageNotes } from '#replay/reader/outages.ts';
+import type { WrittenRange } from '#replay/reader/written-range.ts';
 import type { Range } from '#replay/recording/point.ts';
 import type { Recording } from '#replay/recording/recording.ts';
-import type { WrittenRange } from '#replay/recording/written-range.ts';
+import { tableRows } from '#replay/table/table-rows.ts';
 import {
   parseAlertOrSeries,
   parseAlertQuery,
@@ -30,7 +31,6 @@ import {
   type EventFilter,
 } from '#replay/timeline/event-filter.ts';
 import { withIntervals } from '#replay/timeline/interval-events.ts';
-import { tableRows } from '#replay/timeline/table-rows.ts';
 import type { TimelineEvent } from '#replay/timeline/timeline-event.ts';
 import { causeName } from '#service/queries/wording/names.ts';
 import type { CommandIo, Terminals } from '../shared/command-io.ts';

@@ -9,8 +9,8 @@
 import { EXIT, type ExitCode } from '#base/exit.ts';
 import { timeText } from '#base/lib/time/time-text.ts';
 import { VERSION } from '#base/version.ts';
+import type { WrittenRange } from '#replay/reader/written-range.ts';
 import type { Recording } from '#replay/recording/recording.ts';
-import type { WrittenRange } from '#replay/recording/written-range.ts';
 import { AlertFilter } from '#replay/timeline/alert-filter.ts';
 import { documentOf } from '#replay/what-if/document.ts';
 import { QuietSeriesFinder } from '#replay/what-if/quiet-series/quiet-series.ts';

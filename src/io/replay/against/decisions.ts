@@ -12,8 +12,8 @@ import type { State } from '#state/state.ts';
 import { addToList } from '#state/store/collections.ts';
 import { entries, get } from '#state/store/table.ts';
 import { contentKey, type Message, type Span } from '../messages/message.ts';
-import { labelsTextInKey } from '../recording/recorded-lookup.ts';
-import type { Replay } from '../recording/run.ts';
+import { labelsTextInKey } from '../timeline/recorded-lookup.ts';
+import type { Replay } from '../timeline/run.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 
 type DecisionEvent = Extract<TimelineEvent, { readonly what: 'notify' | 'withhold' }>;

@@ -7,8 +7,8 @@ import type { SelectedEntry, SeriesSelection } from '#log/by-series/select.ts';
 import type { LogItem } from '#log/read-log.ts';
 import { isAfter, isBefore, type Range } from '../recording/point.ts';
 import { knownUntil, type Recording } from '../recording/recording.ts';
-import { isInRange } from '../recording/run.ts';
 import { touches, unknownOf, type Unknown, type UnknownCause } from '../recording/unknown.ts';
+import { isInRange } from '../timeline/run.ts';
 
 /** What a reader has made of an entry. `at` is its log time, or null for an entry of Raft, which has no time. */
 export interface Decoded<Row> {

@@ -8,9 +8,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { SelectedEntry, SeriesSelection } from '#log/by-series/select.ts';
 import { INITIAL_STATE } from '#state/initial.ts';
 import type { State } from '#state/state.ts';
+import { snapshotTables } from '../reader/state-at.ts';
 import { earliestKnown } from '../recording/range.ts';
 import type { ManifestHead, Recording } from '../recording/recording.ts';
-import { snapshotTables } from '../recording/state-at.ts';
 import type { Inputs } from './inputs.ts';
 
 /** The point at which reading begins. */

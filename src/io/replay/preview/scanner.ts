@@ -14,9 +14,9 @@ import { LIMITS } from '#commands/limits.ts';
 import { seriesGenerationOf } from '#fold/sources/series/series-ids.ts';
 import type { SelectedEntry, SeriesSelection } from '#log/by-series/select.ts';
 import { rowsOf } from '#state/store/paged-table.ts';
+import { snapshotTables } from '../reader/state-at.ts';
 import { readEntry, type OtherCommands, type ReadingsHandler } from '../readings/entry-readings.ts';
 import type { Recording } from '../recording/recording.ts';
-import { snapshotTables } from '../recording/state-at.ts';
 import { REPLAYED_KINDS, type Inputs } from './inputs.ts';
 import { Reader, type Bounds, type Start } from './reader.ts';
 

@@ -11,10 +11,10 @@ import { INITIAL_STATE } from '#state/initial.ts';
 import { runToCompletion } from '#state/store/interruptible.ts';
 import { Masks } from '../journal/masks.ts';
 import type { RecordedConfiguration } from '../recording/configurations.ts';
-import type { Revision } from '../recording/definition-history.ts';
 import { COMMANDS } from '../recording/fold.ts';
 import type { Recording } from '../recording/recording.ts';
 import { contentOf } from '../timeline/configuration-changes.ts';
+import type { Revision } from './definition-history.ts';
 import { originalOf } from './revisions.ts';
 
 /** The most earlier configurations of the same shape with which a configuration is compared through the log. */

@@ -1,6 +1,6 @@
 /** Sums up what a history reader has found out about the stored data, in the form that a replay gives. */
 
-import type { Replay } from '../recording/run.ts';
+import type { Replay } from '../timeline/run.ts';
 import type { HistoryReader } from './reader.ts';
 
 /** The counts and the proof are only about the entries that were really folded. */

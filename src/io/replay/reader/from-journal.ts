@@ -35,7 +35,7 @@ import {
 import type { Stretch } from '../journal/stretches.ts';
 import { isAfter, isBefore } from '../recording/point.ts';
 import type { Recording } from '../recording/recording.ts';
-import { isInRange } from '../recording/run.ts';
+import { isInRange } from '../timeline/run.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import type { Cursor, EntryLookup } from './cursor.ts';
 import { ALERT_SECTIONS, isTooThin, NOTIFICATION_SECTIONS, type Moment } from './question.ts';

@@ -19,9 +19,8 @@ import { inSlices } from '../recording/checkpoints.ts';
 import { isAfter, isBefore } from '../recording/point.ts';
 import { earliestKnown } from '../recording/range.ts';
 import { knownUntil, type Recording } from '../recording/recording.ts';
-import type { Replay } from '../recording/run.ts';
-import { stateAt } from '../recording/state-at.ts';
 import { touches, type Unknown, type UnknownCause } from '../recording/unknown.ts';
+import type { Replay } from '../timeline/run.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 import { gapEventOf } from '../timeline/unknown-events.ts';
 import { Amendments } from './amendments.ts';
@@ -30,6 +29,7 @@ import { FromJournal } from './from-journal.ts';
 import { FromLog, momentOf } from './from-log.ts';
 import { beginsEpoch, journalOf, lostByRestore, replacing, stretchesIn } from './plan.ts';
 import { isTooThin, type Moment, type Question } from './question.ts';
+import { stateAt } from './state-at.ts';
 import { WallView } from './wall-view.ts';
 
 /** Events in runs. A run from the journal is synchronous, because a promise for each event would double its cost. */

@@ -14,9 +14,9 @@ import {
   type ConfigurationsRead,
   type RecordedConfiguration,
 } from '../recording/configurations.ts';
-import { revisionsInLog, type Revision } from '../recording/definition-history.ts';
 import { limitedTo, type Recording } from '../recording/recording.ts';
 import { changesBetween } from '../timeline/configuration-changes.ts';
+import { revisionsInLog, type Revision } from './definition-history.ts';
 import { journalOf, replacing, stretchesIn } from './plan.ts';
 
 export interface RevisionsRead extends ConfigurationsRead {

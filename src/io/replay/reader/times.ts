@@ -16,11 +16,11 @@ import { recordsIn } from '../journal/records.ts';
 import { stretchesOf, type Stretch } from '../journal/stretches.ts';
 import { BelievedClock, type Correction } from '../recording/believed-clock.ts';
 import type { Recording } from '../recording/recording.ts';
-import { snapshotTables } from '../recording/state-at.ts';
 import { unknownOf, type Unknown } from '../recording/unknown.ts';
-import type { WrittenRange } from '../recording/written-range.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import { lostByRestore } from './plan.ts';
+import { snapshotTables } from './state-at.ts';
+import type { WrittenRange } from './written-range.ts';
 
 /** A new leader records the offset within this time. Such a record applies from the leader's first entry on. */
 const FIRST_RECORD_MS = 5_000;

@@ -7,8 +7,8 @@
 
 import type { State } from '#state/state.ts';
 import { rowAt, rowsOf } from '#state/store/paged-table.ts';
+import { snapshotTables, stateAt } from '../reader/state-at.ts';
 import type { ManifestHead, Recording } from '../recording/recording.ts';
-import { snapshotTables, stateAt } from '../recording/state-at.ts';
 
 export interface SeriesIdentity {
   readonly name: string;

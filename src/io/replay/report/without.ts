@@ -8,9 +8,9 @@
 
 import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
 import { fileCommandOf } from '#state/config/lists.ts';
+import { stateAt } from '../reader/state-at.ts';
 import { earliestKnown } from '../recording/range.ts';
 import type { Recording } from '../recording/recording.ts';
-import { stateAt } from '../recording/state-at.ts';
 import { ChangeRefused, type RequestedChange } from '../what-if/changes.ts';
 import { RecordedReceivers } from '../what-if/receivers.ts';
 import { deferredSentence, lacksMemory } from '../what-if/results/deferrals.ts';

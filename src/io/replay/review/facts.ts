@@ -10,11 +10,11 @@ import { Noise } from '../noise.ts';
 import type { Question } from '../reader/question.ts';
 import type { HistoryReader } from '../reader/reader.ts';
 import type { Recording } from '../recording/recording.ts';
+import { PastOwners } from '../shifts/past-owners.ts';
 import type { Served } from '../shifts/served-shifts.ts';
 import type { CountedFiring, Span } from './counted.ts';
 import type { Facts, Scope } from './figures.ts';
 import { INTERRUPTION_MS } from './interruptions.ts';
-import { PastOwners } from './past-owners.ts';
 
 /** `latest` is the state at the end of the history; null if it is unknown. */
 export async function readFacts(

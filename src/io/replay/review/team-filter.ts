@@ -9,7 +9,7 @@ import type { Question } from '../reader/question.ts';
 import { HistoryReader } from '../reader/reader.ts';
 import type { Recording } from '../recording/recording.ts';
 import { NameChanges, RENAME_SECTIONS } from '../shifts/name-changes.ts';
-import { PastOwners, type IsOfTeam } from './past-owners.ts';
+import { PastOwners, type IsOfTeam } from '../shifts/past-owners.ts';
 import { readEnd, teamsOf } from './review.ts';
 
 /** Reads who owned each policy during the range. Returns undefined without a team, and an error for an unknown team. */

@@ -12,8 +12,8 @@ import { matchesAll } from '#state/match/matching.ts';
 import type { AlertingState } from '#state/state.ts';
 import { entries } from '#state/store/table.ts';
 import type { Transition } from '#state/transitions.ts';
-import { labelsInKey } from '../recording/recorded-lookup.ts';
 import type { SelectedAlerts } from './event-definition.ts';
+import { labelsInKey } from './recorded-lookup.ts';
 import { definitionOf, type TimelineEvent } from './timeline-event.ts';
 
 /** The value of `--alert`: a fingerprint, or matchers on labels. */

@@ -36,7 +36,7 @@ import { stretchesOf } from '../journal/stretches.ts';
 import type { Folded } from '../recording/fold.ts';
 import { earliestKnown } from '../recording/range.ts';
 import type { Recording } from '../recording/recording.ts';
-import { Replay } from '../recording/run.ts';
+import { Replay } from '../timeline/run.ts';
 import type { TimelineEvent } from '../timeline/timeline-event.ts';
 
 export interface JournalReport {

@@ -10,7 +10,7 @@ import { nextTimer } from '#state/store/timers.ts';
 import type { StateView } from '#views/sources/source.ts';
 import type { Folded } from '../recording/fold.ts';
 import type { ManifestHead, Recording } from '../recording/recording.ts';
-import { Replay, type Follower } from '../recording/run.ts';
+import { Replay, type Follower } from '../timeline/run.ts';
 import type { LogPosition } from './change.ts';
 import { QuickLog } from './quiet-series/quick-log.ts';
 import type { QuietSeries } from './quiet-series/quiet-series.ts';

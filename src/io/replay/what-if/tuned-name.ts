@@ -10,8 +10,8 @@ import { allChecks } from '#views/conditions/check-of-alert.ts';
 import type { Span } from '../messages/message.ts';
 import { sectionsOf } from '../reader/question.ts';
 import { HistoryReader } from '../reader/reader.ts';
+import { snapshotTables } from '../reader/state-at.ts';
 import type { Recording } from '../recording/recording.ts';
-import { snapshotTables } from '../recording/state-at.ts';
 import { ChangeRefused } from './changes.ts';
 
 export interface TunedName {

@@ -11,8 +11,8 @@ import { changedLists, fileCommandOf, withLists } from '#state/config/lists.ts';
 import type { State } from '#state/state.ts';
 import type { MergedConfig } from '#state/tables/config.ts';
 import { PageHashes } from '#storage/snapshots/root.ts';
+import { stateAt } from '../reader/state-at.ts';
 import { recordedState, type Recording } from '../recording/recording.ts';
-import { stateAt } from '../recording/state-at.ts';
 import { definitionEdits, applyEdits, type RequestedChange } from './changes.ts';
 import { editedDefinitions } from './definitions.ts';
 

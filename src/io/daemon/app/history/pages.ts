@@ -2,7 +2,7 @@
 
 import { timeText } from '#base/lib/time/time-text.ts';
 import { labelPairs } from '#commands/labels.ts';
-import { pagesIn } from '#replay/journal/pages-in.ts';
+import { pagesIn } from '#replay/reader/pages-in.ts';
 import type { Recording } from '#replay/recording/recording.ts';
 import type { RecordedPages } from '#service/api/history.ts';
 import type { Work } from './event-queries.ts';

@@ -11,6 +11,7 @@ import { HOUR_MS, MINUTE_MS, parseDuration } from '#base/lib/time/durations.ts';
 import { NOTED_FIRINGS_PATH } from '#base/ports/noted-firings.ts';
 import { Previewer } from '#replay/preview/previewer.ts';
 import { withTimes } from '#replay/reader/times.ts';
+import { parseRange, rangeIn, type WrittenRange } from '#replay/reader/written-range.ts';
 import { readingsOf, type ReadingsOptions } from '#replay/readings/readings.ts';
 import { RecentReader } from '#replay/readings/recent.ts';
 import { identityOf } from '#replay/readings/series-identity.ts';
@@ -19,7 +20,6 @@ import type { Point, Range } from '#replay/recording/point.ts';
 import { entryUpTo } from '#replay/recording/range.ts';
 import { limitedTo, type Recording } from '#replay/recording/recording.ts';
 import { touches } from '#replay/recording/unknown.ts';
-import { parseRange, rangeIn, type WrittenRange } from '#replay/recording/written-range.ts';
 import { unknownText } from '#replay/timeline/unknown-events.ts';
 import {
   HISTORY_PATHS,

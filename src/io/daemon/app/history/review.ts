@@ -3,8 +3,8 @@
 import type { Parsed } from '#base/lib/parsed.ts';
 import { csvBody } from '#base/lib/text/csv.ts';
 import { zoneNamed } from '#base/lib/time/zone.ts';
+import { parseRange, rangeIn } from '#replay/reader/written-range.ts';
 import type { Recording } from '#replay/recording/recording.ts';
-import { parseRange, rangeIn } from '#replay/recording/written-range.ts';
 import { readReview } from '#replay/review/review.ts';
 import { csvLines } from '#replay/review/tables.ts';
 import { REVIEW_TABLES } from '#service/api/review.ts';

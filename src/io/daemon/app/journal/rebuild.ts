@@ -9,7 +9,7 @@ import { withCheckpoints, type Checkpoint } from '#replay/recording/checkpoints.
 import type { Folded } from '#replay/recording/fold.ts';
 import { leaderAt } from '#replay/recording/leader-at.ts';
 import { openRecording, type Recording } from '#replay/recording/recording.ts';
-import { Replay } from '#replay/recording/run.ts';
+import { Replay } from '#replay/timeline/run.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { checkFreeSpace } from './limits.ts';
 import type { RebuildOrder } from './repair.ts';

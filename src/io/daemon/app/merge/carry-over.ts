@@ -143,7 +143,7 @@ export async function carryOver(merge: Merge, modules: CarryOverModules): Promis
 async function readOldState(folder: string): Promise<OldState | string | null> {
   // Load these modules on demand, because few processes ever merge.
   const { openRecording } = await import('#replay/recording/recording.ts');
-  const { stateAt } = await import('#replay/recording/state-at.ts');
+  const { stateAt } = await import('#replay/reader/state-at.ts');
   const opened = await openRecording(folder);
   if (!opened.ok) return opened.message;
   try {

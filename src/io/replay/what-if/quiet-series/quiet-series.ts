@@ -6,8 +6,8 @@
  * nothing. Instead, A must reproduce the firings in the journal. If it does not, the what-if runs again with more readings.
  */
 
+import { snapshotTables } from '../../reader/state-at.ts';
 import type { Recording } from '../../recording/recording.ts';
-import { snapshotTables } from '../../recording/state-at.ts';
 import { ChangeRefused, type RequestedChange } from '../changes.ts';
 import { needsOf } from './check-bounds.ts';
 import { namedExcerpts, recordedExcerpts, scannedExcerpts, type Excerpt } from './excerpts.ts';

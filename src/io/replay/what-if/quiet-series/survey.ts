@@ -8,9 +8,9 @@ import { hasRule } from '#state/fold-rules.ts';
 import { reducerVersionOf } from '#state/reducers.ts';
 import type { State } from '#state/state.ts';
 import { rowsOf } from '#state/store/paged-table.ts';
+import { snapshotTables } from '../../reader/state-at.ts';
 import { readEntry, type ReadingsHandler } from '../../readings/entry-readings.ts';
 import type { Recording } from '../../recording/recording.ts';
-import { snapshotTables } from '../../recording/state-at.ts';
 import type { LogPosition } from '../change.ts';
 import { Extents } from './extents.ts';
 

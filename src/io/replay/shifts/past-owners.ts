@@ -11,8 +11,8 @@ import { teamOfPaged } from '#service/queries/alerts/alert-teams.ts';
 import type { AlertingState } from '#state/state.ts';
 import { isSameList } from '#state/store/collections.ts';
 import type { EntryPosition } from '../journal/chunks.ts';
-import type { NameChanges } from '../shifts/name-changes.ts';
-import type { Period } from '../shifts/served-shifts.ts';
+import type { NameChanges } from './name-changes.ts';
+import type { Period } from './served-shifts.ts';
 
 /** Returns whether a certain team owned one of the policies that had these names at the time `at`. */
 export type IsOfTeam = (policies: readonly string[], at: number) => boolean;

@@ -11,11 +11,11 @@ import { peopleOfOverride } from '#commands/on-call/overrides.ts';
 import type { AlertingState } from '#state/state.ts';
 import { entries } from '#state/store/table.ts';
 import { isOnRoutes } from '../story/definitions.ts';
+import type { EventFilter } from '../timeline/event-filter.ts';
+import type { EventKind, TimelineEvent } from '../timeline/timeline-event.ts';
+import type { TimelineSource } from '../timeline/timeline-source.ts';
 import { Bursts } from './bursts.ts';
-import type { EventFilter } from './event-filter.ts';
 import { mutedTexts, rowTexts, type RowText } from './row-texts.ts';
-import type { EventKind, TimelineEvent } from './timeline-event.ts';
-import type { TimelineSource } from './timeline-source.ts';
 
 export interface TableRow extends RowText {
   /** The first event that the row stands for. */

@@ -10,8 +10,8 @@ import { fingerprint, labelsFrom, type Labels } from '#commands/labels.ts';
 import { parseMatchers } from '#config/matcher-text.ts';
 import type { State } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
-import type { TimelineEvent } from '../timeline/timeline-event.ts';
-import type { Folded } from './fold.ts';
+import type { Folded } from '../recording/fold.ts';
+import type { TimelineEvent } from './timeline-event.ts';
 
 type Subject = Pick<
   Extract<TimelineEvent, { readonly what: 'attempt' }>,

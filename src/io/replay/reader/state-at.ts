@@ -6,11 +6,11 @@ import { INITIAL_STATE } from '#state/initial.ts';
 import type { KeptState } from '#state/state.ts';
 import type { TableName } from '#state/tables.ts';
 import { PageHashes } from '#storage/snapshots/root.ts';
-import { COMMANDS } from './fold.ts';
-import { isBefore, type Point } from './point.ts';
-import { earliestKnown, entryUpTo } from './range.ts';
-import { recordedState, type ManifestHead, type Recording } from './recording.ts';
-import { Replay } from './run.ts';
+import { COMMANDS } from '../recording/fold.ts';
+import { isBefore, type Point } from '../recording/point.ts';
+import { earliestKnown, entryUpTo } from '../recording/range.ts';
+import { recordedState, type ManifestHead, type Recording } from '../recording/recording.ts';
+import { Replay } from '../timeline/run.ts';
 
 export interface StateAt extends KeptView {
   /** The SHA-256 root hash of the state, in hex. */

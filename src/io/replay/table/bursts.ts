@@ -3,7 +3,7 @@
 import { MINUTE_MS } from '#base/lib/time/durations.ts';
 import { INTAKE_ID_LABEL } from '#commands/input/intakes.ts';
 import { fingerprint, labelValue } from '#commands/labels.ts';
-import type { EventKind, TimelineEvent } from './timeline-event.ts';
+import type { EventKind, TimelineEvent } from '../timeline/timeline-event.ts';
 
 /** A burst is the same event for many alerts of one name, within this time. */
 const BURST_MS = MINUTE_MS;

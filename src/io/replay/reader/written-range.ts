@@ -13,9 +13,7 @@ import { loadChunks } from '../journal/files.ts';
 import { recordsIn } from '../journal/records.ts';
 import { tableOf } from '../journal/sections.ts';
 import type { Stretch } from '../journal/stretches.ts';
-import { journalOf, stretchesIn } from '../reader/plan.ts';
-import { revisionsOf } from '../reader/revisions.ts';
-import { COMMANDS } from './fold.ts';
+import { COMMANDS } from '../recording/fold.ts';
 import {
   assumptionOf,
   endOfDay,
@@ -27,9 +25,11 @@ import {
   type Point,
   type Range,
   type WrittenPoint,
-} from './point.ts';
-import { clampRange, entryUpTo, pointProblem } from './range.ts';
-import type { Recording } from './recording.ts';
+} from '../recording/point.ts';
+import { clampRange, entryUpTo, pointProblem } from '../recording/range.ts';
+import type { Recording } from '../recording/recording.ts';
+import { journalOf, stretchesIn } from './plan.ts';
+import { revisionsOf } from './revisions.ts';
 
 /** The range as the user wrote it. An absent end means the start or the end of the log. */
 export interface RangeTexts {

@@ -29,8 +29,8 @@ import { OUTAGE_REASONS } from '../reader/outages.ts';
 import { firingLine, resolvedLine } from '../story/alert-lines.ts';
 import { onCallText } from '../story/escalation-trail.ts';
 import * as sentences from '../story/progress.ts';
-import { lonePageSentence } from './events/lone-pages.ts';
-import { GIVEN_UP } from './events/notifications.ts';
+import { lonePageSentence } from '../timeline/events/lone-pages.ts';
+import { GIVEN_UP } from '../timeline/events/notifications.ts';
 import {
   definitionOf,
   whoText,
@@ -38,8 +38,8 @@ import {
   type EventKind,
   type EventOf,
   type TimelineEvent,
-} from './timeline-event.ts';
-import type { TimelineSource } from './timeline-source.ts';
+} from '../timeline/timeline-event.ts';
+import type { TimelineSource } from '../timeline/timeline-source.ts';
 
 /** The number of characters that are shown of a sender's id that is a hash. */
 const SHORT_ID = 8;

@@ -1,11 +1,11 @@
 /** Lists the pages of a range, newest first. It reads only the journal's section `pages`. */
 
+import type { AnnexPage } from '../journal/annexes.ts';
+import type { EntryPosition } from '../journal/chunks.ts';
 import { resultOfPage } from '../messages/pages.ts';
-import { newestIn, type Newest } from '../reader/newest.ts';
-import type { Question } from '../reader/question.ts';
 import type { Recording } from '../recording/recording.ts';
-import type { AnnexPage } from './annexes.ts';
-import type { EntryPosition } from './chunks.ts';
+import { newestIn, type Newest } from './newest.ts';
+import type { Question } from './question.ts';
 
 /** How a page has ended on one channel of its person. */
 export interface ListedPage extends AnnexPage, EntryPosition {

@@ -11,20 +11,20 @@ import { FOLD_RULES } from '#state/fold-rules.ts';
 import { INITIAL_STATE } from '#state/initial.ts';
 import type { KeptState, State } from '#state/state.ts';
 import {
-  eventsOf,
-  recordedEvents,
-  type EventOf,
-  type TimelineEvent,
-} from '../timeline/timeline-event.ts';
-import {
   byOf,
   configuringIn,
   type Configuring,
   type ConfigurationsRead,
   type RecordedConfiguration,
-} from './configurations.ts';
-import type { WithDefinitions } from './definitions.ts';
-import type { Recording } from './recording.ts';
+} from '../recording/configurations.ts';
+import type { WithDefinitions } from '../recording/definitions.ts';
+import type { Recording } from '../recording/recording.ts';
+import {
+  eventsOf,
+  recordedEvents,
+  type EventOf,
+  type TimelineEvent,
+} from '../timeline/timeline-event.ts';
 
 export interface Revision {
   /** The configuration file in force. If `isReload` is true, this entry applied it. */

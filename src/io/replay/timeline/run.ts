@@ -14,16 +14,27 @@ import { INITIAL_STATE } from '#state/initial.ts';
 import type { Alert, KeptState, State } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
 import { PageHashes, rootOf } from '#storage/snapshots/root.ts';
-import type { AlertFilter } from '../timeline/alert-filter.ts';
-import type { TimelineEvent } from '../timeline/timeline-event.ts';
-import { Timeline } from '../timeline/timeline.ts';
-import { gapEventOf, isUnknownPart } from '../timeline/unknown-events.ts';
-import { Fold, type Folded, type FoldOptions, type PartialItem, type Tally } from './fold.ts';
-import { isAfter, isBefore, type Range } from './point.ts';
-import { Proof } from './proof.ts';
+import {
+  Fold,
+  type Folded,
+  type FoldOptions,
+  type PartialItem,
+  type Tally,
+} from '../recording/fold.ts';
+import { isAfter, isBefore, type Range } from '../recording/point.ts';
+import { Proof } from '../recording/proof.ts';
+import {
+  knownUntil,
+  recordedState,
+  type ManifestHead,
+  type Recording,
+} from '../recording/recording.ts';
+import { touches, type Unknown } from '../recording/unknown.ts';
+import type { AlertFilter } from './alert-filter.ts';
 import { RecordedLookup } from './recorded-lookup.ts';
-import { knownUntil, recordedState, type ManifestHead, type Recording } from './recording.ts';
-import { touches, type Unknown } from './unknown.ts';
+import type { TimelineEvent } from './timeline-event.ts';
+import { Timeline } from './timeline.ts';
+import { gapEventOf, isUnknownPart } from './unknown-events.ts';
 
 /** A consumer that receives every state and entry of the replay, including the entries before the range. */
 export interface Follower {

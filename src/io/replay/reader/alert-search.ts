@@ -10,9 +10,9 @@ import { alertTexts } from '#base/template/alert-texts.ts';
 import { fingerprint as fingerprintOf, labelPairs, type Labels } from '#commands/labels.ts';
 import { matcherText } from '#commands/matchers.ts';
 import { entries } from '#state/store/table.ts';
-import { sectionsOf, type Question } from '../reader/question.ts';
-import { HistoryReader } from '../reader/reader.ts';
 import type { Recording } from '../recording/recording.ts';
+import { sectionsOf, type Question } from './question.ts';
+import { HistoryReader } from './reader.ts';
 
 /** The most selectors that are remembered and listed. Beyond it, the oldest selector is dropped. */
 export const SELECTORS_MAX = 10;
