@@ -47,6 +47,20 @@ export const ackSchema = record(
 
 export type Acknowledge = { readonly kind: 'ack' } & WithOptional<typeof ackSchema, 'actor'>;
 
+/**
+ * What a person states with an acknowledgement. Rows, holds, events and answers of the API copy it whole, with
+ * {@link statementOf}, so that a new field cannot get lost on its way.
+ */
+export type Statement = Pick<Acknowledge, 'author' | 'comment'>;
+
+export function statementOf({ author, comment }: Statement): Statement {
+  return { author, comment };
+}
+
+export function isSameStatement(a: Statement, b: Statement): boolean {
+  return JSON.stringify(statementOf(a)) === JSON.stringify(statementOf(b));
+}
+
 /** With an actor of the kind `node`, this author only pauses the escalation of an alert that is probably over. */
 export const PAUSE_AUTHOR = 'Tocsin';
 
@@ -75,6 +89,13 @@ export const noteSchema = record({
 
 /** The command `note` adds a person's text to alerts. It notifies nobody. The comment of an `ack` needs no such command. */
 export type AddNote = { readonly kind: 'note' } & WithOptional<typeof noteSchema, 'actor'>;
+
+/** What a person states with a note, like a {@link Statement}. The comment of a close, an escalation or a reassignment is a note. */
+export type NoteStatement = Pick<AddNote, 'author' | 'text'>;
+
+export function noteStatementOf({ author, text }: NoteStatement): NoteStatement {
+  return { author, text };
+}
 
 export const reassignSchema = record({
   alerts: fingerprints,

@@ -1,6 +1,6 @@
 /** The command `page` opens a page by hand, and the command `closePage` closes it. `closePage` also closes the alert of an intake, and the trouble of a lost source. */
 
-import { actorField } from '../actor.ts';
+import { actorField, type Actor } from '../actor.ts';
 import { labelsSchema } from '../labels.ts';
 import { LIMITS } from '../limits.ts';
 import { mark, record, text, type WithOptional } from '../schema.ts';
@@ -44,3 +44,13 @@ export type ClosePage = { readonly kind: 'closePage' } & WithOptional<
   typeof closePageSchema,
   'actor'
 >;
+
+/** Who has closed an alert. Rows and events carry this whole. */
+export interface ClosedBy {
+  readonly author: string;
+  readonly actor: Actor | null;
+}
+
+export function closerOf({ actor, closedBy }: ClosePage): ClosedBy {
+  return { author: closedBy ?? actor?.name ?? '', actor: actor ?? null };
+}

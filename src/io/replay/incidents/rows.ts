@@ -2,6 +2,7 @@
 
 import { timeText } from '#base/lib/time/time-text.ts';
 import { labelPairs } from '#commands/labels.ts';
+import { noteStatementOf } from '#commands/on-call/acks.ts';
 import type { IncidentRow } from '#service/api/incidents.ts';
 import { combinedFiring, commonLabels } from './combined.ts';
 import { answerOf, endingOf, textsOf, type Firing, type FiringNote } from './firing.ts';
@@ -55,6 +56,6 @@ export function answerJson(answer: Firing['acknowledged']): IncidentRow['acknowl
   return answer && { at: timeText(answer.at), by: answer.by };
 }
 
-export function noteJson({ at, author, text }: FiringNote): IncidentRow['notes'][number] {
-  return { at: timeText(at), author, text };
+export function noteJson(note: FiringNote): IncidentRow['notes'][number] {
+  return { at: timeText(note.at), ...noteStatementOf(note) };
 }

@@ -1,11 +1,11 @@
 /** Acknowledges alerts. With `take`, the author also takes over the alerts that somebody else has acknowledged. */
 
 import type { Principal } from '#base/ports/principal.ts';
-import type { Acknowledge } from '#commands/on-call/acks.ts';
+import type { Acknowledge, Statement } from '#commands/on-call/acks.ts';
 import { commandsFor, type Planned, type SelectedAlerts } from './action.ts';
 import { mayAct } from './may-act.ts';
 
-export type AckTerms = Pick<Acknowledge, 'comment' | 'durationMs' | 'take'>;
+export type AckTerms = Omit<Statement, 'author'> & Pick<Acknowledge, 'durationMs' | 'take'>;
 
 export function acknowledge(
   principal: Principal,

@@ -10,11 +10,14 @@ export const ACKS_PER_REQUEST = 100_000;
 /** The maximum number of alerts that get a note in one request. */
 export const NOTED_PER_REQUEST = 10_000;
 
+/** The fields of a statement, for each answer and each timeline event that has one. */
+export const STATEMENT = { author: z.string(), comment: z.string() };
+export const NOTE_STATEMENT = { author: z.string(), text: z.string() };
+
 export const ackSchema = z.object({
   fingerprint: z.string(),
   labels,
-  author: z.string(),
-  comment: z.string(),
+  ...STATEMENT,
   at: time,
   expiresAt: optionalTime.describe('Null if the acknowledgement lasts until the alert resolves.'),
   held: trueOrAbsent.describe(
@@ -75,7 +78,7 @@ export const escalateRequestSchema = z.object({
   comment: ackRequestSchema.shape.comment,
 });
 
-export const noteSchema = z.object({ at: time, author: z.string(), text: z.string() });
+export const noteSchema = z.object({ at: time, ...NOTE_STATEMENT });
 
 const SELECTION = {
   alerts: stringList

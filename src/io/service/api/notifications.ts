@@ -1,6 +1,7 @@
 /** The API schemas for notifications, for the delivery statistics of integrations, and for `GET explain`. */
 
 import { z } from 'zod';
+import { STATEMENT } from './acks.ts';
 import { labels, optionalTime, stringList, trueOrAbsent } from './common-schemas.ts';
 import { checkStatusSchema } from './definitions.ts';
 import { evaluationSchema, limitsSchema } from './evaluations.ts';
@@ -371,8 +372,7 @@ export const explainedAlertSchema = z.lazy(() =>
     mutedBy: stringList,
     ack: z
       .object({
-        author: z.string(),
-        comment: z.string(),
+        ...STATEMENT,
         at: optionalTime,
         expiresAt: optionalTime,
         held: trueOrAbsent,

@@ -22,9 +22,11 @@ import type { Flush, Reason } from '#commands/notifications/decisions.ts';
 import type { FinalOutcome, Outcome } from '#commands/notifications/delivery.ts';
 import type { LonePage, LonePages } from '#commands/notifications/lone-pages.ts';
 import type { Obstacle, ReportObstacle } from '#commands/notifications/obstacles.ts';
+import type { NoteStatement } from '#commands/on-call/acks.ts';
 import type { AddLateNote, WithdrawNote } from '#commands/on-call/amendments.ts';
+import type { ClosedBy } from '#commands/on-call/pages.ts';
 import type { Notification, Silence } from './state.ts';
-import type { ClosedBy, PageByHand } from './tables/alerts.ts';
+import type { PageByHand } from './tables/alerts.ts';
 import type { Escalation, Pause } from './tables/groups.ts';
 import type { LastEvent } from './tables/intakes.ts';
 import type { Ack } from './tables/on-call/acks.ts';
@@ -403,10 +405,10 @@ interface StepRequested {
 }
 
 /** A person has written a note on an alert. The comment of an acknowledgement is reported by `acknowledged` alone. */
-type Noted = Omit<StepRequested, 'kind'> & {
-  readonly kind: 'noted';
-  readonly text: string;
-} & Partial<Pick<AddLateNote, 'incidentStartedAt' | 'incidentEndedAt'>>;
+type Noted = Omit<StepRequested, 'kind'> &
+  NoteStatement & { readonly kind: 'noted' } & Partial<
+    Pick<AddLateNote, 'incidentStartedAt' | 'incidentEndedAt'>
+  >;
 
 /** A person has given an alert to `policy`, or the routes of the alert apply again. `author` has reassigned the alert. */
 type ReassignmentChanged = Omit<StepRequested, 'kind'> & { readonly policy: string } & (

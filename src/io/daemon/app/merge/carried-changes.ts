@@ -16,7 +16,7 @@ import {
 } from '#commands/config/definitions.ts';
 import { labelsText } from '#commands/labels.ts';
 import { LIMITS } from '#commands/limits.ts';
-import type { Acknowledge } from '#commands/on-call/acks.ts';
+import { statementOf, type Acknowledge } from '#commands/on-call/acks.ts';
 import { ABSENCES, type SetOverride } from '#commands/on-call/overrides.ts';
 import type { CreateCalendarLink } from '#commands/on-call/schedules.ts';
 import { withHashedKey } from '#config/definitions/stored-keys.ts';
@@ -129,12 +129,13 @@ export function revokedCalendarLinks(state: State): readonly string[] {
  * before the alerts of intakes were carried over.
  */
 export function carriedAck(
-  [fingerprint, { at, author, comment, expiresAt, isHeld }]: readonly [string, Ack],
+  [fingerprint, ack]: readonly [string, Ack],
   states: MergeStates,
   actor: Actor,
   beforeIntakes: State,
 ): Carried<Acknowledge> {
   const { now, present } = states;
+  const { at, expiresAt, isHeld } = ack;
   const alert = get(present.alerts, fingerprint);
   const hasExpired = expiresAt !== 0 && expiresAt <= now;
   if (hasExpired || get(present.acks, fingerprint) !== undefined) return 'known';
@@ -148,5 +149,5 @@ export function carriedAck(
   if (mayBeRemoved([labelsText(alert.labels), SEVERAL_ALERTS], at, states)) return 'stale';
   const durationMs = expiresAt === 0 ? null : expiresAt - now;
   const before = (alert.firedIndex ?? 0) + 1;
-  return { kind: 'ack', alerts: [fingerprint], author, comment, durationMs, before, actor };
+  return { kind: 'ack', alerts: [fingerprint], ...statementOf(ack), durationMs, before, actor };
 }

@@ -3,7 +3,9 @@
 import { z } from 'zod';
 import { channelSuffix, type Actor } from '#commands/actor.ts';
 import { fingerprint as fingerprintOf, labelValue, type Labels } from '#commands/labels.ts';
+import { noteStatementOf, statementOf } from '#commands/on-call/acks.ts';
 import type { AddLateNote, WithdrawNote } from '#commands/on-call/amendments.ts';
+import { NOTE_STATEMENT, STATEMENT } from '#service/api/acks.ts';
 import { alertName } from '#service/queries/wording/names.ts';
 import {
   ackEndSentence,
@@ -51,7 +53,7 @@ export const ack = defineEvent(
   'ack',
   {
     ...ACK_FIELDS,
-    comment: z.string(),
+    ...STATEMENT,
     /** When the acknowledgement expires; 0 if it lasts until the alert resolves. */
     expiresAt: timeField,
     /**
@@ -73,17 +75,9 @@ export const ack = defineEvent(
     text: (event) => ackWords(event).text + otherActorSuffix(event),
     shortText: (event) => ackWords(event).text,
     fromTransition: {
-      acknowledged(
-        {
-          ack: { author, comment, expiresAt, isHeld, takenFrom },
-          actor,
-          fingerprint,
-          isRestored,
-          labels,
-        },
-        position,
-      ) {
-        const fields = { fingerprint, labels, author, comment, expiresAt, actor };
+      acknowledged({ ack, actor, fingerprint, isRestored, labels }, position) {
+        const { expiresAt, isHeld, takenFrom } = ack;
+        const fields = { fingerprint, labels, ...statementOf(ack), expiresAt, actor };
         return [
           {
             ...position,
@@ -97,9 +91,10 @@ export const ack = defineEvent(
       },
     },
     fromCommand: {
-      ack({ actor = null, alerts, author, comment, durationMs }, position) {
+      ack(command, position) {
+        const { actor = null, alerts, durationMs } = command;
         const expiresAt = durationMs === null ? 0 : position.at + durationMs;
-        const fields = { labels: [], author, comment, expiresAt, actor };
+        const fields = { labels: [], ...statementOf(command), expiresAt, actor };
         return alerts.map((fingerprint) => ({ ...position, what: 'ack', fingerprint, ...fields }));
       },
     },
@@ -190,7 +185,7 @@ export const noted = defineEvent(
   'noted',
   {
     ...ACK_FIELDS,
-    text: z.string(),
+    ...NOTE_STATEMENT,
     /** The times of the incident. They are present if the alert had resolved before the note. */
     incidentStartedAt: timeField.optional(),
     incidentEndedAt: timeField.optional(),
@@ -210,8 +205,9 @@ export const noted = defineEvent(
     },
     alwaysEmittedBy: { lateNote: (command) => [command] },
     fromCommand: {
-      note({ actor = null, alerts, author, text }, position) {
-        const fields = { what: 'noted', labels: [], author, text, actor } as const;
+      note(command, position) {
+        const { actor = null, alerts } = command;
+        const fields = { what: 'noted', labels: [], ...noteStatementOf(command), actor } as const;
         return alerts.map((fingerprint) => ({ ...position, ...fields, fingerprint }));
       },
     },

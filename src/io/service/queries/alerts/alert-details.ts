@@ -6,6 +6,7 @@ import { problemOf, type Problem } from '#base/lib/text/problem-text.ts';
 import { timeText } from '#base/lib/time/time-text.ts';
 import { labelValue } from '#commands/labels.ts';
 import type { Matcher } from '#commands/matchers.ts';
+import { noteStatementOf } from '#commands/on-call/acks.ts';
 import { isAlertStale } from '#decisions/stale-rule-alerts.ts';
 import { Suppressions } from '#decisions/suppressors/suppressions.ts';
 import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
@@ -302,7 +303,7 @@ class DetailsFinder {
       ...(unreached !== null && { reachesNobody: findingJson(unreached) }),
       acknowledgedBy,
       ...(notes.length > 0 && {
-        notes: notes.map(({ at, author, text }) => ({ at: timeText(at), author, text })),
+        notes: notes.map((note) => ({ at: timeText(note.at), ...noteStatementOf(note) })),
       }),
       ...(reassigned && {
         reassigned: { to: reassigned.to, author: reassigned.author, at: timeText(reassigned.at) },

@@ -12,6 +12,7 @@ import { alertTexts } from '#base/template/alert-texts.ts';
 import { integrationKey } from '#commands/config/config.ts';
 import { fingerprint as fingerprintOf, type Labels } from '#commands/labels.ts';
 import { causesByField, causeText } from '#commands/notifications/causes.ts';
+import { statementOf } from '#commands/on-call/acks.ts';
 import { repeatsAt } from '#decisions/decide.ts';
 import { isAlertStale } from '#decisions/stale-rule-alerts.ts';
 import { Suppressions } from '#decisions/suppressors/suppressions.ts';
@@ -231,8 +232,7 @@ function alertJson(
     mutedBy,
     ...(ack && {
       ack: {
-        author: ack.author,
-        comment: ack.comment,
+        ...statementOf(ack),
         at: timeOrNull(ack.at),
         expiresAt: timeOrNull(ack.expiresAt),
         ...(ack.isHeld && { held: true }),

@@ -3,6 +3,7 @@
 import { timeOrNull } from '#base/lib/time/time-text.ts';
 import type { Matcher } from '#commands/matchers.ts';
 import type { Reach } from '#commands/notifications/decisions.ts';
+import { statementOf } from '#commands/on-call/acks.ts';
 import { Suppressions } from '#decisions/suppressors/suppressions.ts';
 import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
 import { hasReached } from '#fold/alerting/notifications/followed.ts';
@@ -49,8 +50,7 @@ function rowOf(state: State, fingerprint: string, ack: Ack): AckAnswer {
   return {
     fingerprint,
     labels: labelsObject(get(state.alerts, fingerprint)?.labels ?? []),
-    author: ack.author,
-    comment: ack.comment,
+    ...statementOf(ack),
     at: new Date(ack.at).toISOString(),
     expiresAt: timeOrNull(ack.expiresAt),
     ...(ack.isHeld === true && { held: true }),

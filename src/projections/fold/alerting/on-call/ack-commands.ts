@@ -3,7 +3,12 @@
  * only that author can change the acknowledgement, until somebody takes it over.
  */
 
-import { PAUSE_AUTHOR, type Acknowledge, type Unacknowledge } from '#commands/on-call/acks.ts';
+import {
+  PAUSE_AUTHOR,
+  statementOf,
+  type Acknowledge,
+  type Unacknowledge,
+} from '#commands/on-call/acks.ts';
 import { audit } from '#state/audit.ts';
 import { hasRule } from '#state/fold-rules.ts';
 import type { Alert } from '#state/state.ts';
@@ -36,7 +41,7 @@ export function* acknowledge(tx: Transaction, command: Acknowledge): Interruptib
   const termsFor = (alert: Alert): Ack => {
     const durationMs = command.durationMs ?? ackTimeoutMsOf(tx, alert);
     const expiresAt = durationMs === Infinity ? 0 : tx.at + durationMs;
-    return { author, comment, at: tx.at, expiresAt, ...(outlastsDips && { outlastsDips }) };
+    return { ...statementOf(command), at: tx.at, expiresAt, ...(outlastsDips && { outlastsDips }) };
   };
   const takes = command.take === true && hasRule(tx, 'ackTakeOvers');
   const taken: Alert[] = [];

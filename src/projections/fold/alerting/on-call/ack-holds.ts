@@ -9,6 +9,7 @@
  */
 
 import type { Flush } from '#commands/notifications/decisions.ts';
+import { statementOf } from '#commands/on-call/acks.ts';
 import { hasRule } from '#state/fold-rules.ts';
 import { groupOf } from '#state/match/routing.ts';
 import type { Alert, Group } from '#state/state.ts';
@@ -104,8 +105,9 @@ export function* beginHolds(tx: Transaction, acks: ReadonlyMap<string, Ack>): In
       if (hold === undefined && holds.length + begun.length >= ACK_HOLDS_MAX) continue;
       const { alerts, ...likeness } = alike;
       const own = [...alerts].map((each) => acks.get(each) as Ack);
-      const { author, comment, expiresAt: ackExpiresAt, lastSteps: recorded = [] } = own[0] as Ack;
-      const terms = { author, comment, ackExpiresAt };
+      const first = own[0] as Ack;
+      const { author, expiresAt: ackExpiresAt, lastSteps: recorded = [] } = first;
+      const terms = { ...statementOf(first), ackExpiresAt };
       if (hold === undefined) {
         const { escalation } = group;
         const lastSteps =

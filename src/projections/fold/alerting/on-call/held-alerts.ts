@@ -13,6 +13,7 @@ import {
   sameLabels,
   type Labels,
 } from '#commands/labels.ts';
+import { isSameStatement, statementOf } from '#commands/on-call/acks.ts';
 import { openAlertKey } from '#state/config/intakes.ts';
 import { hasRule } from '#state/fold-rules.ts';
 import type { Alert, Group, State } from '#state/state.ts';
@@ -182,12 +183,10 @@ export function heldAckOf(tx: GroupsAt, alert: Alert, like: string | undefined):
     holds.push(hold);
   }
   if (holds[0] === undefined) return undefined;
-  const { author, comment } = holds[0];
   const expiresAt = Math.min(...holds.map(endOfHold));
   const lastSteps = holds.flatMap((each) => each.lastSteps);
   return {
-    author,
-    comment,
+    ...statementOf(holds[0]),
     at: tx.at,
     expiresAt,
     isHeld: true,
@@ -231,12 +230,8 @@ export function* reviewHeld(tx: Transaction, alerts: readonly string[]): Interru
     const due = heldAckOf(tx, alert, before.heldLike);
     if (due === undefined) {
       releaseAlert(tx, fingerprint);
-    } else if (
-      due.author !== before.author ||
-      due.expiresAt !== before.expiresAt ||
-      due.comment !== before.comment
-    ) {
-      const ack = { ...before, author: due.author, comment: due.comment, expiresAt: due.expiresAt };
+    } else if (due.expiresAt !== before.expiresAt || !isSameStatement(due, before)) {
+      const ack = { ...before, ...statementOf(due), expiresAt: due.expiresAt };
       putAck(tx, fingerprint, ack);
       tx.note({ kind: 'acknowledged', fingerprint, labels: alert.labels, ack, actor: null });
     }

@@ -17,7 +17,7 @@ import {
   type Labels,
 } from '#commands/labels.ts';
 import { LIMITS } from '#commands/limits.ts';
-import type { ClosePage } from '#commands/on-call/pages.ts';
+import { closerOf, type ClosePage } from '#commands/on-call/pages.ts';
 import { audit } from '#state/audit.ts';
 import { intakesOf, openAlertKey } from '#state/config/intakes.ts';
 import { hasRule } from '#state/fold-rules.ts';
@@ -266,8 +266,13 @@ function answer(
 export function closeByHand(tx: Transaction, origin: Origin, command: ClosePage): void {
   const row = tx.get('intakeAlerts', openAlertKey(origin.check, origin.intakeId ?? ''));
   if (row === undefined) return;
-  const { actor, closedBy: author = actor?.name ?? '' } = command;
-  audit(tx, { action: 'closeAlert', subject: labelsText(row.labels), actor, createdBy: author });
-  closeAlert(tx, row, { cause: 'closed', closedBy: { author, actor: actor ?? null } });
+  const closedBy = closerOf(command);
+  audit(tx, {
+    action: 'closeAlert',
+    subject: labelsText(row.labels),
+    actor: command.actor,
+    createdBy: closedBy.author,
+  });
+  closeAlert(tx, row, { cause: 'closed', closedBy });
   notifyNow(tx, row);
 }

@@ -7,7 +7,7 @@ import {
   type ReportTroubles,
 } from '#commands/cluster/troubles.ts';
 import { fingerprint, labelsText, labelValue, sameLabels } from '#commands/labels.ts';
-import type { ClosePage } from '#commands/on-call/pages.ts';
+import { closerOf, type ClosePage } from '#commands/on-call/pages.ts';
 import { audit } from '#state/audit.ts';
 import { raisesTroubles } from '#state/config/trouble-alerts.ts';
 import { hasRule } from '#state/fold-rules.ts';
@@ -73,10 +73,15 @@ export function isOfLostSource({ labels, origin }: Alert): boolean {
 
 /** Closes the trouble of a lost source, and forgets that source until it delivers again. */
 export function closeTrouble(tx: Transaction, { labels }: Alert, command: ClosePage): void {
-  const { actor, closedBy: author = actor?.name ?? '', fingerprint: key } = command;
+  const { actor, fingerprint: key } = command;
+  const closedBy = closerOf(command);
   forgetSource(tx, labelValue(labels, 'subject'));
   tx.remove('troubles', key);
-  audit(tx, { action: 'closeAlert', subject: labelsText(labels), actor, createdBy: author });
-  const closedBy = { author, actor: actor ?? null };
+  audit(tx, {
+    action: 'closeAlert',
+    subject: labelsText(labels),
+    actor,
+    createdBy: closedBy.author,
+  });
   withdrawAlert(tx, key, { kind: 'trouble' }, { cause: 'closed', closedBy });
 }

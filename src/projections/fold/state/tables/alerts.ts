@@ -6,6 +6,7 @@
 import type { LastResort } from '#commands/cluster/troubles.ts';
 import type { ForgottenBy } from '#commands/input/series.ts';
 import { labelsText, type Labels } from '#commands/labels.ts';
+import type { ClosedBy } from '#commands/on-call/pages.ts';
 import { entries, type Table } from '../store/table.ts';
 import type { ByClientClock } from '../time/client-time.ts';
 import type { LastStep } from './groups.ts';
@@ -130,9 +131,6 @@ export interface Alert extends ByClientClock {
    */
   readonly replaces?: readonly string[];
 }
-
-/** The person who has closed the alert of an intake. */
-export type ClosedBy = ForgottenBy;
 
 export interface PageByHand {
   /** The name of the paged policy, schedule or person. It follows renames, whereas the label `to` never changes. */

@@ -6,6 +6,7 @@
 import type { Labels } from '#commands/labels.ts';
 import type { EscalationChange, Muted, Reason } from '#commands/notifications/decisions.ts';
 import type { Receipt } from '#commands/notifications/delivery.ts';
+import type { Statement } from '#commands/on-call/acks.ts';
 import { compareStrings } from '../store/compare-strings.ts';
 import { sortInterruptibly } from '../store/interruptible.ts';
 import { entries, type Table } from '../store/table.ts';
@@ -89,11 +90,11 @@ export interface Group {
 }
 
 /**
- * A hold acknowledges the alerts of its group that the leader finds to be like one of `begunBy`. The first five fields say
+ * A hold acknowledges the alerts of its group that the leader finds to be like one of `begunBy`. The fields from `alertname` to `summaryHash` say
  * which further acknowledgements join this hold, and begin none of their own: see `likenessOf` and `on-call/ack-holds.ts`.
  * Before reducer version 14, they also say which alerts are held.
  */
-export interface AckHold {
+export interface AckHold extends Statement {
   readonly alertname: string;
   readonly severity: string;
   /** Only in reducer version 11: the labels, such as `env`, that name the environment of the alerts, if they have any. */
@@ -102,8 +103,6 @@ export interface AckHold {
   readonly sharedLabels?: Labels;
   /** For the alerts of an intake: a hash of what their sender says is wrong. */
   readonly summaryHash?: string;
-  readonly author: string;
-  readonly comment: string;
   readonly since: number;
   /** When `ack_hold` has passed. */
   readonly until: number;

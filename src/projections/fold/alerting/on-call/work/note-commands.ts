@@ -1,6 +1,6 @@
 /** Folds the command `note`, and turns the comment of an acknowledgement into a note. */
 
-import type { Acknowledge, AddNote } from '#commands/on-call/acks.ts';
+import { noteStatementOf, type Acknowledge, type AddNote } from '#commands/on-call/acks.ts';
 import { audit } from '#state/audit.ts';
 import { hasRule } from '#state/fold-rules.ts';
 import type { Alert } from '#state/state.ts';
@@ -49,10 +49,11 @@ export function* noteComment(
 /** Returns the alerts that have got the note. A request that is sent again, such as for a longer acknowledgement, adds none. */
 function* writeNotes(
   tx: Transaction,
-  { actor, alerts, author, before, text }: Omit<AddNote, 'kind'>,
+  command: Omit<AddNote, 'kind'>,
   reported: ReadonlyMap<string, unknown>,
 ): Interruptible<readonly Alert[]> {
-  const note = { at: tx.at, author, text, copies: alerts.length };
+  const { actor, alerts, author, before, text } = command;
+  const note = { at: tx.at, ...noteStatementOf(command), copies: alerts.length };
   const noted: Alert[] = [];
   for (const fingerprint of alerts) {
     yield;
@@ -71,8 +72,7 @@ function* writeNotes(
       kind: 'noted',
       fingerprint,
       labels: alert.labels,
-      author,
-      text,
+      ...noteStatementOf(command),
       actor: actor ?? null,
       ...(alert.resolved &&
         hasRule(tx, 'lateNotes') && {

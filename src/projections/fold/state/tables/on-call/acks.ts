@@ -1,12 +1,11 @@
 /** The table of acknowledgements, keyed by the fingerprint of the alert. A row is removed when its alert resolves. */
 
+import type { Statement } from '#commands/on-call/acks.ts';
 import { entries, type Table } from '../../store/table.ts';
 import type { LastStep } from '../groups.ts';
 import { keyed, section } from '../layout.ts';
 
-export interface Ack {
-  readonly author: string;
-  readonly comment: string;
+export interface Ack extends Statement {
   readonly at: number;
   /**
    * When the acknowledgement expires, which is also the time of its timer in `foldTimers`; 0 if it lasts until the

@@ -1,12 +1,11 @@
 /** The table of notes, keyed by the fingerprint of their alert. A row never outlasts the row of its alert. */
 
+import type { NoteStatement } from '#commands/on-call/acks.ts';
 import { entries, type Table } from '../../store/table.ts';
 import { keyed, section } from '../layout.ts';
 
-export interface Note {
+export interface Note extends NoteStatement {
   readonly at: number;
-  readonly author: string;
-  readonly text: string;
   /** How many alerts got the note in one command. */
   readonly copies: number;
 }
