@@ -17,7 +17,7 @@ const PROJECTIONS = [
   'fold/alerting/',
   'fold/sources/',
   'fold/admin/',
-  'fold/(projection|fire-timers).ts',
+  'fold/(projection|fire-timers|review-groups).ts',
   'decisions/',
   'views/',
 ];

@@ -36,12 +36,12 @@ import type { Interruptible } from '#state/store/interruptible.ts';
 import { get } from '#state/store/table.ts';
 import { hasDue, oldestDue, someDue } from '#state/store/timers.ts';
 import { gapsSince } from '#state/time/gaps.ts';
-import { alertsNow } from './group-alerts.ts';
+import { alertsNow, type GroupAlerts } from './group-alerts.ts';
 import { DigestCounts } from './on-call/digest-verdicts.ts';
-import { planEscalation } from './on-call/escalation-plan.ts';
+import { planEscalation, type EscalationPlan } from './on-call/escalation-plan.ts';
 import { addEscalationVerdicts } from './on-call/escalation-verdicts.ts';
 import { addFallbackVerdicts } from './on-call/fallback-verdicts.ts';
-import { planHolds } from './on-call/hold-plan.ts';
+import { planHolds, type HoldPlan } from './on-call/hold-plan.ts';
 import { addHoldVerdicts } from './on-call/hold-verdicts.ts';
 import { hasMissedResolution } from './on-call/missed-resolutions.ts';
 import { isAlertStale } from './stale-rule-alerts.ts';
@@ -144,43 +144,92 @@ function* flushOf(
   now: number,
   timer: string,
   stored: Group,
-  { catchAlls, digests, onCall, suppressions }: SharedContext,
+  shared: SharedContext,
   { onOmitted, integrationTypes }: Pick<DecideOptions, 'onOmitted' | 'integrationTypes'>,
 ): Interruptible<Flush> {
-  const { config } = configOf(base).command;
+  const situation = yield* situationOf({ base, now, integrationTypes }, timer, stored, shared);
+  const plain = receiverDecision(situation);
+  const decision = usesOnCall(configOf(base).command.config, situation.group)
+    ? yield* withOnCall(plain, situation, shared)
+    : plain;
+  return yield* fitted(decision, situation.current, onOmitted);
+}
+
+/** A decision before its muted alerts are added, and before it is cut to the size of an entry. */
+type Decision = Omit<Flush, 'muted'>;
+
+/** What a decision about one group starts from. */
+interface Situation {
+  readonly base: State;
+  /** `base`, with the alerts that this decision holds or releases. */
+  readonly state: State;
+  readonly now: number;
+  readonly integrationTypes: ReadonlySet<string>;
+  readonly key: string;
+  readonly isTick: boolean;
+  readonly node: RouteNode;
+  /** The group without `fromCatchAll`. The catch-all must not page for the alerts that leave its group with this decision. */
+  readonly group: Group;
+  readonly fromCatchAll: readonly string[];
+  readonly current: GroupAlerts;
+  readonly holdLists: HoldPlan['lists'];
+  /** The alerts that the decision lists as firing. */
+  readonly firing: readonly string[];
+}
+
+/** Finds the alerts of the group, and which of them are muted, held, or leave the catch-all. */
+function* situationOf(
+  given: Pick<Situation, 'base' | 'integrationTypes' | 'now'>,
+  timer: string,
+  stored: Group,
+  { catchAlls, suppressions }: SharedContext,
+): Interruptible<Situation> {
+  const { base, integrationTypes, now } = given;
   const key = groupOfTimer(timer);
   const isTick = key === timer;
   const node = routeOfGroup(base, stored);
-  const { isInUse: hasCatchAlls } = routingOf(config).yielding;
-  const fromCatchAll = hasCatchAlls ? yield* catchAlls.leaving(stored, node) : [];
-  // The catch-all must not page for the alerts that leave its group with this decision.
+  const fromCatchAll = hasCatchAlls(base) ? yield* catchAlls.leaving(stored, node) : [];
   const group = fromCatchAll.length === 0 ? stored : withoutAlerts(stored, fromCatchAll);
-  const { alerts, count, hasReplaced, muted, mutedResolved, mutedFiring } = yield* alertsNow(
-    base,
-    group,
-    suppressions,
-  );
-  const { lists, state } = yield* planHolds({ state: base, now, group, muted, isTick });
-  const { resolved, triggering } = alerts;
+  const current = yield* alertsNow(base, group, suppressions);
+  const { alerts, muted } = current;
+  const { lists: holdLists, state } = yield* planHolds({ state: base, now, group, muted, isTick });
   // Between two ticks, only a triggering alert can cause a notification. Without one, list no accompanying alert: the
   // fold would resume its delivery deadline, which this decision has to end, and the deadline would stay due for ever.
-  const firing = isTick || triggering.length > 0 ? alerts.firing : [];
-  const receiver = routingOf(config).receivers.get(group.receiver);
-  let verdicts: readonly Verdict[] = (isTick ? (receiver?.integrations ?? []) : []).flatMap(
+  const firing = isTick || alerts.triggering.length > 0 ? alerts.firing : [];
+  return {
+    base,
+    state,
+    now,
+    integrationTypes,
+    key,
+    isTick,
+    node,
+    group,
+    fromCatchAll,
+    current,
+    holdLists,
+    firing,
+  };
+}
+
+function hasCatchAlls(state: State): boolean {
+  return routingOf(configOf(state).command.config).yielding.isInUse;
+}
+
+/** Decides about the integrations of the group's receiver, as Alertmanager would. Only a tick has such verdicts. */
+function receiverDecision(situation: Situation): Decision {
+  const { current, firing, group, holdLists, integrationTypes, isTick, key, node, now, state } =
+    situation;
+  const { alerts, hasReplaced, muted } = current;
+  const { triggering } = alerts;
+  const receiver = routingOf(configOf(state).command.config).receivers.get(group.receiver);
+  const verdicts = (isTick ? (receiver?.integrations ?? []) : []).flatMap(
     (integration): Verdict[] => {
       const name = integrationKey(group.receiver, integration);
       if (receiver === undefined || !isDecidedNext(group, name)) return [];
-      const selection = selectionFor(group, name, receiver, true, alerts);
+      const { resolved } = selectionFor(group, name, receiver, true, alerts);
       const reason = integrationTypes.has(integration.type)
-        ? reasonFor(state, now, {
-            group,
-            name,
-            node,
-            integration,
-            firing,
-            triggering,
-            resolved: selection.resolved,
-          })
+        ? reasonFor(state, now, { group, name, node, integration, firing, triggering, resolved })
         : 'this build has no such integration';
       const isWaiting = hasReplaced && muted.length === 0 && reason === 'every alert is muted';
       return [
@@ -192,61 +241,99 @@ function* flushOf(
       ];
     },
   );
-  let about: Omit<Flush, 'muted' | 'verdicts'> = {
+  const { resolved } = alerts;
+  return {
     kind: 'flush',
     group: key,
     tick: group.nextFlush,
     firing,
     resolved,
-    ...lists,
+    ...holdLists,
+    verdicts,
   };
-  if (usesOnCall(config, group)) {
-    const plan = yield* planEscalation({
-      state,
-      now,
-      onCall,
-      group,
-      muted,
-      route: node.route,
-      firing: triggering,
-      isTick,
-    });
-    const input = { state, group, alerts, plan, integrationTypes, isTick };
-    const { overdue, verdicts: all } = yield* addFallbackVerdicts(
-      yield* addEscalationVerdicts(verdicts, input),
-      {
-        ...input,
-        now,
-        asReceiver: (name, { integration }, selection) =>
-          reasonFor(state, now, { ...selection, triggering, group, name, node, integration }),
-      },
-    );
-    verdicts =
-      isTick && group.ackHolds !== undefined
-        ? yield* addHoldVerdicts(all, { ...input, onCall })
-        : all;
-    verdicts = yield* digests.applyLimits(verdicts.slice(0, VERDICTS_MAX), group, triggering);
-    // A group without alerts exists only to send owed resolutions. Do not record verdicts that merely withhold a
-    // notification.
-    if (group.alerts.length === 0)
-      verdicts = verdicts.filter(
-        (each) => each.notify || each.reason === HELD || each.reason === STILL_SENDING,
-      );
-    if (overdue.length > 0) about = { ...about, overdue };
-    const next = plan.change?.next ?? undefined;
-    const afterHolds = state === base ? catchAlls : new CatchAlls({ state, onCall });
-    const toCatchAll = hasCatchAlls ? yield* afterHolds.joining(group, node, triggering, next) : [];
-    if (toCatchAll.length > 0) about = { ...about, toCatchAll };
-    if (fromCatchAll.length > 0) about = { ...about, fromCatchAll };
-    if (plan.change !== undefined) about = { ...about, escalation: plan.change };
-    if (!isTick) about = { ...about, tick: offTickAt(group), isOffTick: true };
-  }
-  let flush = fitFlush({ ...about, muted: fitMuted(muted), verdicts });
+}
+
+/** Adds the next step of the group's escalation, the verdicts about people, and the alerts that join or leave a catch-all. */
+function* withOnCall(
+  plain: Decision,
+  situation: Situation,
+  shared: SharedContext,
+): Interruptible<Decision> {
+  const { base, current, fromCatchAll, group, isTick, node, now, state } = situation;
+  const { onCall } = shared;
+  const {
+    alerts: { triggering },
+    muted,
+  } = current;
+  const { route } = node;
+  const plan = yield* planEscalation({
+    state,
+    now,
+    onCall,
+    group,
+    muted,
+    route,
+    firing: triggering,
+    isTick,
+  });
+  const { overdue, verdicts } = yield* onCallVerdicts(plain.verdicts, plan, situation, shared);
+  const next = plan.change?.next ?? undefined;
+  const catchAlls = state === base ? shared.catchAlls : new CatchAlls({ state, onCall });
+  const toCatchAll = hasCatchAlls(base)
+    ? yield* catchAlls.joining(group, node, triggering, next)
+    : [];
+  return {
+    ...plain,
+    verdicts,
+    ...(overdue.length > 0 && { overdue }),
+    ...(toCatchAll.length > 0 && { toCatchAll }),
+    ...(fromCatchAll.length > 0 && { fromCatchAll }),
+    ...(plan.change !== undefined && { escalation: plan.change }),
+    ...(!isTick && { tick: offTickAt(group), isOffTick: true }),
+  };
+}
+
+/** Adds the verdicts of the escalation, of fallbacks and of holds to the verdicts of the receiver, and then applies digests. */
+function* onCallVerdicts(
+  ofReceiver: readonly Verdict[],
+  plan: EscalationPlan,
+  { current: { alerts }, group, integrationTypes, isTick, node, now, state }: Situation,
+  { digests, onCall }: SharedContext,
+): Interruptible<Required<Pick<Decision, 'overdue' | 'verdicts'>>> {
+  const { triggering } = alerts;
+  const input = { state, group, alerts, plan, integrationTypes, isTick };
+  const escalated = yield* addEscalationVerdicts(ofReceiver, input);
+  const { overdue, verdicts: withFallbacks } = yield* addFallbackVerdicts(escalated, {
+    ...input,
+    now,
+    asReceiver: (name, { integration }, selection) =>
+      reasonFor(state, now, { ...selection, triggering, group, name, node, integration }),
+  });
+  const withHolds =
+    isTick && group.ackHolds !== undefined
+      ? yield* addHoldVerdicts(withFallbacks, { ...input, onCall })
+      : withFallbacks;
+  const verdicts = yield* digests.applyLimits(withHolds.slice(0, VERDICTS_MAX), group, triggering);
+  if (group.alerts.length > 0) return { overdue, verdicts };
+  // A group without alerts exists only to send owed resolutions. Do not record verdicts that merely withhold a
+  // notification.
+  const isOwed = ({ notify, reason }: Verdict): boolean =>
+    notify || reason === HELD || reason === STILL_SENDING;
+  return { overdue, verdicts: verdicts.filter(isOwed) };
+}
+
+/** Adds the muted alerts to a decision, and cuts it to the size of an entry. */
+function* fitted(
+  decision: Decision,
+  { count, muted, mutedFiring, mutedResolved }: GroupAlerts,
+  onOmitted: DecideOptions['onOmitted'],
+): Interruptible<Flush> {
+  let flush = fitFlush({ ...decision, muted: fitMuted(muted) });
   if (flush.muted.length < muted.length && mutedResolved.length > 0) {
     // Not all muted alerts fit into the decision. List the resolved ones first, because a resolved alert can leave its
     // group only if a decision lists it.
     yield;
-    flush = fitFlush({ ...about, muted: fitMuted(mutedResolved.concat(mutedFiring)), verdicts });
+    flush = fitFlush({ ...decision, muted: fitMuted(mutedResolved.concat(mutedFiring)) });
   }
   const omitted = count - muted.length - flush.firing.length - flush.resolved.length;
   if (omitted > 0) onOmitted?.(omitted);

@@ -31,7 +31,6 @@ import { withCheckEdits } from './admin/config/check-edits.ts';
 import { applyConfig } from './admin/config/config.ts';
 import { foldChannelCode } from './admin/definitions/channel-codes.ts';
 import { define } from './admin/definitions/define.ts';
-import { moveAlerts } from './admin/definitions/reroute.ts';
 import { postponeAlerts, pushAlerts, refreshAlerts } from './alerting/alerts/alerts.ts';
 import { deferredCount, limitReached, setAlertCapacity } from './alerting/alerts/deferrals.ts';
 import { flush } from './alerting/alerts/flushes.ts';
@@ -39,26 +38,17 @@ import { postponeGroups } from './alerting/alerts/groups.ts';
 import { takeAnswer } from './alerting/answers/answers.ts';
 import { reportConnections } from './alerting/answers/connections.ts';
 import { recordEdits } from './alerting/answers/messages.ts';
-import {
-  attemptOrBundle,
-  outcomeOfMessage,
-  reviewWaitingPages,
-} from './alerting/bundles/bundles.ts';
-import { duringEdit, releaseReplaced } from './alerting/life-cycle/successors.ts';
+import { attemptOrBundle, outcomeOfMessage } from './alerting/bundles/bundles.ts';
+import { duringEdit } from './alerting/life-cycle/successors.ts';
 import { expireSilence, postponeSilences, setSilence } from './alerting/muting/silences.ts';
-import { announceAcks } from './alerting/notifications/ack-notices.ts';
 import { reportObstacle } from './alerting/notifications/failures.ts';
 import { importNotified } from './alerting/notifications/imported.ts';
 import { attempt } from './alerting/notifications/notifications.ts';
 import { acknowledge, unacknowledge } from './alerting/on-call/ack-commands.ts';
 import { postponeAcks, setLinkKey } from './alerting/on-call/acks.ts';
 import { digest } from './alerting/on-call/digests.ts';
-import { reviewEscalations } from './alerting/on-call/escalation-ends.ts';
-import { reviewAllHeld } from './alerting/on-call/held-alerts.ts';
 import { closePage, openPage } from './alerting/on-call/pages.ts';
-import { wakeAffected } from './alerting/on-call/pauses.ts';
-import { resendRefusedPages, wakeObstructed } from './alerting/on-call/refused-pages.ts';
-import { requestNextStep, requestStepsOfReturns } from './alerting/on-call/requested-steps.ts';
+import { requestNextStep } from './alerting/on-call/requested-steps.ts';
 import {
   createCalendarLink,
   revokeCalendarLink,
@@ -71,12 +61,10 @@ import {
 } from './alerting/on-call/schedules/overrides.ts';
 import { reviewSchedule } from './alerting/on-call/schedules/reviews.ts';
 import { addLateNote, withdrawNote } from './alerting/on-call/work/amendments.ts';
-import { tickCatchAlls } from './alerting/on-call/work/catch-alls.ts';
 import { addNote } from './alerting/on-call/work/note-commands.ts';
-import { trimNotes } from './alerting/on-call/work/notes.ts';
-import { reassign, reviewReassignments } from './alerting/on-call/work/reassignments.ts';
-import { followSuccessors } from './alerting/reload/successor-escalations.ts';
+import { reassign } from './alerting/on-call/work/reassignments.ts';
 import { fireTimers } from './fire-timers.ts';
+import { reviewGroups } from './review-groups.ts';
 import { expressionChecksOf } from './sources/conditions/compiled-checks.ts';
 import { evaluateMarkedInstances } from './sources/conditions/named-instances.ts';
 import { evaluateMarkedTracks } from './sources/conditions/tracks.ts';
@@ -248,27 +236,6 @@ export class Projection {
     this.#state = state;
     return { batch: commands === batch.commands ? batch : { at: batch.at, commands }, transitions };
   }
-}
-
-/** Does the work on alerts, groups and escalations that reducers have queued for the end of the entry. */
-function* reviewGroups(tx: Transaction): Interruptible<void> {
-  if (tx.endedSuccessors.size + tx.replacedToReview.size > 0) yield* releaseReplaced(tx);
-  if (tx.alertsToMove.size > 0) {
-    yield* moveAlerts(tx, tx.alertsToMove);
-    yield* tickCatchAlls(tx);
-  }
-  if (tx.linkedAlerts.size > 0) yield* followSuccessors(tx);
-  if (tx.config !== tx.base.config) yield* reviewReassignments(tx);
-  if (tx.facts.notesSize !== tx.base.facts.notesSize) yield* trimNotes(tx);
-  if (tx.config !== tx.base.config || tx.hasReplacedAlerts) yield* reviewAllHeld(tx);
-  if (tx.escalatedReturns.size > 0) yield* requestStepsOfReturns(tx);
-  if (tx.acknowledgedAlerts.size > 0) yield* announceAcks(tx);
-  if (tx.escalationsToReview.size > 0) yield* reviewEscalations(tx);
-  if (tx.hasSetSilence && tx.mayHaveRows('allowances')) yield* reviewWaitingPages(tx);
-  if (tx.hasEndedObstacle) yield* resendRefusedPages(tx);
-  if (tx.mayHaveRows('obstacles')) yield* wakeObstructed(tx);
-  if (tx.changedSchedules.size + tx.changedPolicies.size > 0 || tx.hasEndedInhibition)
-    yield* wakeAffected(tx);
 }
 
 /**
