@@ -35,7 +35,10 @@ export type OpenPage = { readonly kind: 'page' } & WithOptional<typeof pageSchem
 export const closePageSchema = record(
   { fingerprint: text(16), actor: actorField },
   {
-    /** The name of the person who closes the alert, as the client gave it. */
+    /**
+     * The name of the person who closes the alert, as the client gave it. It is absent if the close means that the matter is
+     * over: for an ordinary page by hand, and for a request for help that ends with its incident.
+     */
     closedBy: name,
   },
 );

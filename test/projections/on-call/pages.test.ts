@@ -8,7 +8,7 @@ import { lacksLinkKey } from '../../../src/projections/fold/alerting/on-call/ack
 import { get } from '../../../src/projections/fold/state/store/table.ts';
 import { longIt } from '../../support/long.ts';
 import { config, receiver, route } from '../../support/scenario-config.ts';
-import type { Scenario } from '../../support/scenario.ts';
+import { Scenario } from '../../support/scenario.ts';
 import {
   ack,
   scenarioOf,
@@ -61,6 +61,21 @@ describe('a page by hand', () => {
       '31:00 ben | escalation step | firing',
     ]);
   });
+
+  it.for([
+    [14, 'closed'],
+    [13, 'resolved'],
+  ])(
+    'at reducer version %i, ends as %s if a person cancels it as a request for help',
+    ([reducers, ending]) => {
+      const fingerprint = fingerprintOf(labelsOf('ben'));
+      const scenario = page(new Scenario({ config: onCall(), reducers }), 'ben').at('1:00');
+
+      scenario.append({ kind: 'closePage', fingerprint, closedBy: 'dee' }).at('2:00');
+
+      expect(endingOf(get(scenario.state.alerts, fingerprint))).toBe(ending);
+    },
+  );
 
   it('ends after one round if it only tests a phone', () => {
     const labels = labelsFrom(Object.entries(labelsOf('ben')));

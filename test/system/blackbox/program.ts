@@ -309,7 +309,9 @@ export class Receiver {
           ...(JSON.parse(body) as ReceivedNotification),
           headers: request.headers,
         });
-        response.writeHead(this.answers.shift() ?? 200).end();
+        // ntfy confirms a message with its id.
+        const confirmation = body.startsWith('{"topic":') ? '{"id":"1"}' : '';
+        response.writeHead(this.answers.shift() ?? 200).end(confirmation);
       });
     });
   }

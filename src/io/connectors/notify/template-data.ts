@@ -9,11 +9,11 @@
 import { alertLink } from '#base/lib/alert-link.ts';
 import { isOfIntake } from '#base/lib/text/alert-places.ts';
 import { describeBreach } from '#base/lib/text/breach-text.ts';
-import { INCIDENT_LABEL } from '#base/lib/text/incident-id.ts';
 import { listText, oneLine } from '#base/lib/text/message-words.ts';
 import type { DescribedAlert } from '#base/lib/text/problem-text.ts';
 import { quoteMeta } from '#base/lib/text/quote-meta.ts';
 import { readerZone, timeText } from '#base/lib/text/reader-time.ts';
+import { incidentOfRequest } from '#base/lib/text/responder-summary.ts';
 import type { Delivery } from '#base/ports/notifier.ts';
 import { alertTexts, type Spend } from '#base/template/alert-texts.ts';
 import {
@@ -31,7 +31,6 @@ import type { OnCallData } from '#base/template/on-call-data.ts';
 import { summaryValue, type Frame, type SummaryTexts } from '#base/template/summary-data.ts';
 import type { GoStruct, GoValue } from '#base/template/values.ts';
 import type { Config } from '#commands/config/config.ts';
-import { labelValue } from '#commands/labels.ts';
 import type { Notification, NotifiedAlert } from '#state/state.ts';
 import {
   runToCompletion,
@@ -253,7 +252,7 @@ function sourceOf(
   const { fingerprint, generatorUrl, labels, value } = alert;
   const isOwn = value !== null || generatorUrl.includes(`#/alerts/${fingerprint}?tocsin-via=`);
   const lacksUrl = generatorUrl === '' && isOfIntake(labels);
-  const isResponder = generatorUrl === '' && labelValue(labels, INCIDENT_LABEL) !== '';
+  const isResponder = generatorUrl === '' && incidentOfRequest(labels) !== null;
   if (incidentOf && (isOwn || lacksUrl || isResponder))
     return `${externalUrl.replace(/\/$/, '')}/#/incidents/${incidentOf(alert)}`;
   return isOwn || lacksUrl ? alertLink(externalUrl, fingerprint) : generatorUrl;

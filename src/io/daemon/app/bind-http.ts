@@ -45,6 +45,7 @@ import type { ConfigThread } from './config/config-thread.ts';
 import { warnOfLinkPrefix } from './config/link-prefix.ts';
 import { exposure, type WebAccess } from './config/web-access.ts';
 import { writeBackupKey } from './data/backup-key.ts';
+import { HelpRequests } from './history/help-requests.ts';
 import { HistoryThread } from './history/history-thread.ts';
 import { httpFormats } from './http-formats.ts';
 import { backupFor } from './journal/backups.ts';
@@ -128,6 +129,13 @@ export async function bindHttp(options: DaemonOptions, modules: HttpPortModules)
         : [],
   });
   cleanups.add('alerts of troubles', troubleAlerts.start(realClock, logger));
+  const helpRequests = new HelpRequests({
+    node,
+    history: shared.history,
+    clock: realClock,
+    logger,
+  });
+  cleanups.add('requests for help', helpRequests.start());
   const first = await listen(options, options.http, shared);
   onAddress(first.address);
   const servers = [first];

@@ -1,5 +1,6 @@
 /** Closes the alerts of intakes, pages by hand, and the troubles of lost sources. Any other alert goes on firing until its source resolves it. */
 
+import { incidentOfRequest } from '#base/lib/text/responder-summary.ts';
 import type { Principal } from '#base/ports/principal.ts';
 import type { ClosePage } from '#commands/on-call/pages.ts';
 import type { Alert } from '#state/state.ts';
@@ -47,7 +48,8 @@ export function* close(
 }
 
 function closeCommand(fingerprint: string, alert: Alert, { actor, author }: Principal): ClosePage {
-  const closedBy = alert.page === undefined && { closedBy: author.toWellFormed() };
+  const isOrdinaryPage = alert.page !== undefined && incidentOfRequest(alert.labels) === null;
+  const closedBy = !isOrdinaryPage && { closedBy: author.toWellFormed() };
   return { kind: 'closePage', fingerprint, actor, ...closedBy };
 }
 

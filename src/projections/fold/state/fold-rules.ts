@@ -67,6 +67,9 @@ export const NEW_RULES = {
   /** The links that a person has made to the calendars of whole schedules end when an edit deletes that person. */
   endedCalendarLinks: { since: 14 },
 
+  /** A request for help that a person closes ends as closed, and not as resolved, because its incident may still fire. */
+  closedRequests: { since: 14 },
+
   /** A series is not forgotten while its `missing` alert fires and nobody has acknowledged that alert. */
   missingOutlastsExpiry: { since: 14 },
 

@@ -165,8 +165,6 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
     expect(await ackedBy(labels)).toBe('ana');
 
     await resolve([labels]);
-    await standing().toContain('The request for help to gita is still open');
-    await button('Close the request to gita').click();
     await textOf(section('People')).toContain('The page ended at');
   });
 

@@ -1,6 +1,7 @@
 /** Finds the note that a message shows, and words it at the length for which the message has space. */
 
 import { oneLine } from '#base/lib/text/message-words.ts';
+import { notedAlertsOf } from '#base/lib/text/responder-summary.ts';
 import { isNotice } from '#commands/notifications/decisions.ts';
 import { notesOf } from '#fold/alerting/on-call/work/notes.ts';
 import type { NotifiedAlert } from '#state/state.ts';
@@ -33,9 +34,10 @@ export function* newestNoteOf(
   let alerts: NotifiedAlert[] = [];
   for (const alert of examined) {
     yield;
-    const note = notesOf(state(), alert.fingerprint).findLast(
-      ({ at }) => at <= notification.decidedAt,
-    );
+    const note = notedAlertsOf(alert)
+      .flatMap((each) => notesOf(state(), each))
+      .sort((one, other) => one.at - other.at)
+      .findLast(({ at }) => at <= notification.decidedAt);
     if (note === undefined || note.at < (newest?.at ?? 0)) continue;
     if (note.at !== newest?.at || note.text !== newest.text) [newest, alerts] = [note, []];
     alerts.push(alert);

@@ -25,7 +25,12 @@ export function openingOf(story: Story, extent: Extent, hasTitle: boolean): Open
     const isTitleCut = lines.length === 0 && title.length > READABLE_TITLE_MAX;
     return { problems: isTitleCut ? [title] : lines, places: phrases.placeLines(leading, extent) };
   }
-  if (topic === 'resolved' || (hasTitle && story.unrecovered.length > 0 && topic !== 'downgraded'))
+  const isRequest = story.requestEnd !== '';
+  if (
+    isRequest ||
+    topic === 'resolved' ||
+    (hasTitle && story.unrecovered.length > 0 && topic !== 'downgraded')
+  )
     return endingOf(story, extent, hasTitle);
   const whole = headline(story, extent);
   const rest = hasTitle && whole.startsWith(title) ? whole.slice(title.length) : whole;
@@ -39,6 +44,11 @@ function endingOf(story: Story, extent: Extent, hasTitle: boolean): Opening {
   const alerts = unrecovered[0]?.alerts ?? resolved;
   const [kind, ...others] = alerts.kinds;
   const problem = kind && others.length === 0 ? phrases.problemSuffix(kind, extent) : '';
+  if (story.requestEnd !== '')
+    return {
+      problems: [hasTitle ? '' : story.requestEnd, `The request was${problem}`],
+      places: [],
+    };
   const news =
     topic !== 'resolved'
       ? 'No recovery was reported.'

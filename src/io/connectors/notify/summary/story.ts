@@ -9,7 +9,12 @@
 
 import { isTrouble } from '#base/lib/text/alert-places.ts';
 import { counted } from '#base/lib/text/counted.ts';
-import { ENDING_WORDS, endedBy, UNRECOVERED_ENDINGS } from '#base/lib/text/endings.ts';
+import {
+  endedBy,
+  ENDING_WORDS,
+  requestEndText,
+  UNRECOVERED_ENDINGS,
+} from '#base/lib/text/endings.ts';
 import { severityBeforeRise } from '#base/lib/text/intake-text.ts';
 import { COMMENT_MAX, listText, oneLine } from '#base/lib/text/message-words.ts';
 import type { DescribedAlert } from '#base/lib/text/problem-text.ts';
@@ -67,6 +72,8 @@ export interface Story {
   /** Absent unless a later step sends the message, and people who were paged before have not answered. */
   readonly unanswered: Unanswered | undefined;
   readonly note: NoteLines;
+  /** Why the request for help that the message is about has ended. Empty for any other message. */
+  readonly requestEnd: string;
   /** Absent unless the message has unacknowledged alerts whose acknowledgement has expired. */
   readonly expiredAcks: ExpiredAcks | undefined;
   /** The firing alerts, in the order in which the message names them. */
@@ -146,8 +153,17 @@ export function* storyOf(delivery: Summarized): Interruptible<Story> {
     catchAllReason: catchAllReasonOf(delivery),
     unanswered: yield* unansweredOf(delivery),
     note: yield* noteLinesOf(delivery, firing, phrases),
+    requestEnd: requestEndOf(delivery),
     expiredAcks: yield* expiredAcksOf(delivery, firing, leading.count || fallen.length, authors),
   };
+}
+
+/** A page by hand has a group of its own, so it is the only alert of its message. */
+function requestEndOf({ notification: { alerts }, state }: Summarized): string {
+  const [only] = alerts;
+  return state && only?.resolved && alerts.length === 1
+    ? requestEndText(state(), only.fingerprint)
+    : '';
 }
 
 function* unreportedOf(
@@ -298,6 +314,7 @@ function fallText(downgrades: readonly Downgrade[]): string {
 /** Returns the first line of a message: what has happened, and where. */
 export function headline(story: Story, extent: Extent): string {
   const { firing, leading, phrases, resolved, topic } = story;
+  if (story.requestEnd !== '') return story.requestEnd;
   if (topic === 'firing') return phrases.line(leading, extent);
   if (topic === 'resolved') return phrases.line(resolved, extent);
   if (topic === 'downgraded') return downgradeLine(story, extent);

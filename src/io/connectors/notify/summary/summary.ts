@@ -6,6 +6,7 @@ import { counted } from '#base/lib/text/counted.ts';
 import { isNamedBySummary } from '#base/lib/text/intake-text.ts';
 import { oneLine, sentence } from '#base/lib/text/message-words.ts';
 import { PROBLEM_MAX } from '#base/lib/text/problem-text.ts';
+import { incidentOfRequest } from '#base/lib/text/responder-summary.ts';
 import type { Layout } from '#base/template/summary-data.ts';
 import { channelTraits } from '#commands/config/channel-traits.ts';
 import { labelValue } from '#commands/labels.ts';
@@ -104,6 +105,7 @@ export function* summaryOf(delivery: Summarized): Interruptible<Summary> {
   const tag = topic === 'firing' ? `[${word}:${taggedCount(story)}]` : `[${word}]`;
   const [first] = isNotice(notification.reason) ? [] : leading.kinds;
   const ended = [...story.unrecovered.map(({ alerts }) => alerts), story.resolved];
+  const isRequest = incidentOfRequest(firing[0]?.labels ?? []) !== null;
   const help = () => (first === undefined ? { runbook: '', dashboard: '' } : phrases.help(first));
   const links = ({ hasRunbookButton }: Layout): readonly string[] => [
     ...linkLines('Runbook', hasRunbookButton === true ? '' : help().runbook),
@@ -112,7 +114,8 @@ export function* summaryOf(delivery: Summarized): Interruptible<Summary> {
   return {
     ...incidentLinksOf(delivery, [leading, story.downgraded, ...ended]),
     tag,
-    title: () => `${tag} ${headline(story, TITLE)}`,
+    // The text of a request for help begins with the title of its incident.
+    title: () => `${tag} ${headline(story, isRequest ? SUBJECT : TITLE)}`,
     subject: () => `${tag} ${inSentences([headline(story, SUBJECT), ...ownerLines(story)])}`,
     lines: (layout) => {
       const following = [delivery.ackUrl ?? '', ...links(layout)].join('\n').length + STEP_LENGTH;

@@ -47,8 +47,10 @@ function escalatedText(subject: string, rows: readonly EscalationAnswer[]): stri
 }
 
 export function closePage(fingerprint: string, to: string): void {
-  call('DELETE /pages/{fingerprint}', { fingerprint }).then(
-    () => showMessage(`The page to ${to} is closed.`),
-    showError,
+  withAuthor((author) =>
+    call('POST /alerts/close', { body: { alerts: [fingerprint], author } }).then(
+      () => showMessage(`The page to ${to} is closed.`),
+      showError,
+    ),
   );
 }

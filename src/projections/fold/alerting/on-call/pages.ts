@@ -5,8 +5,9 @@
  */
 
 import { annotationsFrom, fingerprint } from '#commands/labels.ts';
-import { PAGE_LASTS_MS, type ClosePage, type OpenPage } from '#commands/on-call/pages.ts';
+import { closerOf, PAGE_LASTS_MS, type ClosePage, type OpenPage } from '#commands/on-call/pages.ts';
 import { audit } from '#state/audit.ts';
+import { hasRule } from '#state/fold-rules.ts';
 import type { Alert } from '#state/state.ts';
 import type { Transaction } from '#state/transaction.ts';
 import { closeByHand } from '../../sources/intakes/events.ts';
@@ -74,7 +75,10 @@ export function closePage(tx: Transaction, command: ClosePage): void {
   } = alert;
   tx.note({ kind: 'pageClosed', fingerprint: key, labels, to, author, actor: actor ?? null });
   audit(tx, { action: 'closePage', subject: to, detail: key, actor });
-  resolveAlert(tx, key, { ...alert, endsAt: tx.at, resolved: true, updatedAt: tx.at }, 'closed');
+  const ended = { ...alert, endsAt: tx.at, resolved: true, updatedAt: tx.at };
+  const isCancelled = command.closedBy !== undefined && hasRule(tx, 'closedRequests');
+  const marks = isCancelled && ({ unrecovered: 'closed', closedBy: closerOf(command) } as const);
+  resolveAlert(tx, key, { ...ended, ...marks }, 'closed');
   for (const each of alert.groups)
     if (tx.get('groups', each)?.pageTo !== undefined) tickNow(tx, each);
 }

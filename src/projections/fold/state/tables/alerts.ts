@@ -50,7 +50,7 @@ export interface Alert extends ByClientClock {
    * Present on an alert that is resolved without a recovery. It has `expired` if its pushes, its readings or the results
    * of its rule stopped, or if it is a test page that nobody acknowledged. It was `edited` if a change of the
    * configuration ended it. It was `forgotten` if a person forgot its series, and `closed` if a person closed the alert
-   * of an intake.
+   * of an intake, or a request for help.
    */
   readonly unrecovered?: 'expired' | 'edited' | 'forgotten' | 'closed';
   /** Present if `unrecovered` is `forgotten`. */
