@@ -22,7 +22,7 @@ import { isDecidedNext, STILL_SENDING } from '#fold/alerting/alerts/missed-ticks
 import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
 import { certainlyNotified } from '#fold/alerting/notifications/uncertain-deliveries.ts';
 import { selectionFor } from '#fold/alerting/on-call/announced.ts';
-import { HELD, integrationOfTimer } from '#fold/alerting/on-call/digest-windows.ts';
+import { integrationOfTimer, WAITS_FOR_DIGEST } from '#fold/alerting/on-call/digest-windows.ts';
 import { canEscalate } from '#fold/alerting/on-call/directory.ts';
 import { usesOnCall } from '#fold/alerting/on-call/group-parts.ts';
 import { OnCallNow } from '#fold/alerting/on-call/schedules/on-call-now.ts';
@@ -318,7 +318,7 @@ function* onCallVerdicts(
   // A group without alerts exists only to send owed resolutions. Do not record verdicts that merely withhold a
   // notification.
   const isOwed = ({ notify, reason }: Verdict): boolean =>
-    notify || reason === HELD || reason === STILL_SENDING;
+    notify || reason === WAITS_FOR_DIGEST || reason === STILL_SENDING;
   return { overdue, verdicts: verdicts.filter(isOwed) };
 }
 

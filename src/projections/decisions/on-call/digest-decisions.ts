@@ -1,9 +1,9 @@
 /**
- * Decides, on the leader, what a digest contains when its window ends: the current alerts of each group that was held
+ * Decides, on the leader, what a digest contains when its window ends: the current alerts of each group that was collected
  * back for it.
  *
  * The result is a pure function of the state and the time, and always fits into one log entry. Groups that do not fit
- * stay held, and go into another digest as soon as this one is delivered.
+ * stay collected, and go into another digest as soon as this one is delivered.
  */
 
 import { digestPartBytes, ENTRY_BYTES } from '#commands/entry-size.ts';
@@ -80,7 +80,7 @@ function* digestOf(
 }
 
 /**
- * Returns the alerts of a held group that go into the digest of integration `key`. The selection is empty if the group
+ * Returns the alerts of a collected group that go into the digest of integration `key`. The selection is empty if the group
  * has nothing left to report.
  */
 function* heldAlerts(

@@ -1,8 +1,8 @@
-/** Decides, on the leader, which notifications are sent now and which are held back for a digest. */
+/** Decides, on the leader, which notifications are sent now and which are collected for a digest. */
 
 import type { Matcher } from '#commands/matchers.ts';
 import { COVERED, type Reason, type Verdict } from '#commands/notifications/decisions.ts';
-import { HELD, NO_WINDOW } from '#fold/alerting/on-call/digest-windows.ts';
+import { NO_WINDOW, WAITS_FOR_DIGEST } from '#fold/alerting/on-call/digest-windows.ts';
 import {
   isPersonIn,
   policyOfGroup,
@@ -21,7 +21,7 @@ import { get } from '#state/store/table.ts';
 const ALERTS_PER_YIELD = 256;
 
 /**
- * Reasons to skip a resolved notification. They do not apply while the firing notification is held back for a digest.
+ * Reasons to skip a resolved notification. They do not apply while the firing notification is collected for a digest.
  */
 const SKIPPED_RESOLUTION_REASONS: ReadonlySet<Reason> = new Set([
   'resolved before anyone was told',
@@ -59,7 +59,7 @@ export class DigestCounts {
       if (digest === undefined) {
         const isHeld =
           group.held?.[integration] !== undefined && SKIPPED_RESOLUTION_REASONS.has(reason);
-        applied.push(isHeld ? { ...verdict, reason: HELD } : verdict);
+        applied.push(isHeld ? { ...verdict, reason: WAITS_FOR_DIGEST } : verdict);
         continue;
       }
       const { except, limit } = digest;
@@ -70,7 +70,7 @@ export class DigestCounts {
     }
     if (group.held === undefined || !hasRule(this.#state, 'digestsOnce')) return applied;
     return applied.map((each) =>
-      each.reason === HELD && group.held?.[each.integration] !== undefined
+      each.reason === WAITS_FOR_DIGEST && group.held?.[each.integration] !== undefined
         ? { ...each, wasHeld: true }
         : each,
     );
@@ -90,7 +90,7 @@ export class DigestCounts {
     const isUrgentStep = isStep && policyOfGroup(this.#state, group)?.urgency !== 'low';
     const allowed = isUrgentStep ? 2 * limit : limit;
     if (!isExempt && (count + added >= allowed || group.held?.[integration] !== undefined))
-      return { ...verdict, notify: false, reason: HELD };
+      return { ...verdict, notify: false, reason: WAITS_FOR_DIGEST };
     this.#added.set(integration, added + 1);
     return { ...verdict, isCounted: true };
   }

@@ -8,7 +8,7 @@
 
 import type { Evaluation, RuleResult } from '#commands/input/evaluation.ts';
 import { sameLabels, type Labels } from '#commands/labels.ts';
-import { isHeld, lackingReplicas, withLacking } from '#fold/sources/prometheus/replicas.ts';
+import { awaitsReplica, lackingReplicas, withLacking } from '#fold/sources/prometheus/replicas.ts';
 import { hasRule } from '#state/fold-rules.ts';
 import type { State } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
@@ -123,7 +123,7 @@ export function* evaluationCommands(
       present.add(fingerprint);
       const goesOn =
         set.phase === 'firing' && (endsNothing || stillSeen?.has(fingerprint) === true);
-      if (alert === undefined && !goesOn && !isHeld(replicas, lackedBefore)) {
+      if (alert === undefined && !goesOn && !awaitsReplica(replicas, lackedBefore)) {
         next().vanished.push(fingerprint);
         continue;
       }

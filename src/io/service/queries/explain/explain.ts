@@ -44,7 +44,7 @@ import { limitsOf } from '../checks/formula-text.ts';
 import { recoverText } from '../checks/note-texts.ts';
 import { byDecision, notificationJson } from '../notifications/notification-rows.ts';
 import { notifiedAndTried } from '../on-call/acks.ts';
-import { heldText } from '../shards/senders.ts';
+import { forwardHoldText } from '../shards/senders.ts';
 import {
   blockerText,
   shortBlockerText,
@@ -98,7 +98,7 @@ export function* explain(
     const isEvaluated = alert.origin?.kind === 'expression';
     const evaluation = isEvaluated ? yield* evaluator.ofAlert(alert.labels, seriesId) : null;
     const origin = originOf(stateAt.state, fingerprint, alert, evaluation);
-    const held = heldText(state, alert);
+    const held = forwardHoldText(state, alert);
     const missing = yield* noData.of(alert);
     alerts.push({
       ...alertJson(stateAt, fingerprint, alert, suppressions, own),

@@ -7,7 +7,7 @@ import type { Announcement, MovedAnswer } from '#base/ports/announcement.ts';
 import type { View } from '#base/ports/node.ts';
 import { marksOf, senderOf, HAND_OVER_MAX, type MovedSeries } from '#commands/input/senders.ts';
 import { fingerprint } from '#commands/labels.ts';
-import { isHeld } from '#fold/alerting/alerts/forward-holds.ts';
+import { hasForwardHold } from '#fold/alerting/alerts/forward-holds.ts';
 import { settledMs } from '#fold/alerting/alerts/shard-moves.ts';
 import { owns } from '#state/match/ownership.ts';
 import type { Alert, State } from '#state/state.ts';
@@ -82,7 +82,7 @@ function hasMoved(
     if (marksOf(url, 'via').at(-1) !== asker.cluster) return true;
     // A shard that gave a series up and got it back no longer refreshes the old alert.
     const staleMs = Math.min(ANNOUNCEMENTS_UNTIL_STALE * asker.periodMs, asker.refreshMs / 2);
-    return isHeld(alert) || at - alert.updatedAt > staleMs;
+    return hasForwardHold(alert) || at - alert.updatedAt > staleMs;
   }
   const row = get(senders, sender);
   // Ignore alerts from unrelated shards: another installation may also forward to this cluster.

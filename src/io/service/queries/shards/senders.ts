@@ -3,7 +3,7 @@
 import { timeOrNull } from '#base/lib/time/time-text.ts';
 import { senderOf } from '#commands/input/senders.ts';
 import { byCodePoint } from '#commands/labels.ts';
-import { isHeld } from '#fold/alerting/alerts/forward-holds.ts';
+import { hasForwardHold } from '#fold/alerting/alerts/forward-holds.ts';
 import { isMoving } from '#fold/alerting/alerts/shard-moves.ts';
 import type { Alert, State } from '#state/state.ts';
 import { entries, get } from '#state/store/table.ts';
@@ -32,8 +32,8 @@ export function senderText({ senders }: State, name: string): string {
  * Explains why an alert keeps firing although its sender no longer refreshes it. Returns undefined if the alert is not
  * held.
  */
-export function heldText(state: State, alert: Alert): string | undefined {
-  const name = isHeld(alert) ? senderOf(alert.generatorUrl) : null;
+export function forwardHoldText(state: State, alert: Alert): string | undefined {
+  const name = hasForwardHold(alert) ? senderOf(alert.generatorUrl) : null;
   if (name === null) return undefined;
   if (isMoving(state.senders, name, alert)) {
     return `${senderText(state, name)}. The alert may be moving to another shard. It fires until all shards are up, have the same \`of\`, and have had time to raise it`;

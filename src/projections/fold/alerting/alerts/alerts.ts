@@ -38,7 +38,7 @@ import { afterFiring } from '../on-call/returns.ts';
 import { withWorkContinued, withWorkSuspended } from '../on-call/work/continuation.ts';
 import { removeNotes } from '../on-call/work/notes.ts';
 import { countCheckAlert } from './deferrals.ts';
-import { holdAlert, isHeld } from './forward-holds.ts';
+import { extendForwardHold, hasForwardHold } from './forward-holds.ts';
 import { joinGroups, joinForResolution } from './groups.ts';
 import {
   FORWARDED_CAUSES,
@@ -360,9 +360,10 @@ export function alertDue(tx: Transaction, key: string): void {
   if (stored === undefined) return;
   const alert = withSettledSuccessors(tx, key, { ...stored, wakeAt: 0 });
   const isKept = alert.origin === null && alert.unreportedSince !== undefined;
-  const expiresAt = isKept || isHeld(alert) ? tx.at : expiryOf(tx, alert);
+  const expiresAt = isKept || hasForwardHold(alert) ? tx.at : expiryOf(tx, alert);
   const hasExpired = !alert.resolved && expiresAt !== 0 && expiresAt <= tx.at;
-  const heldUntil = hasExpired && !isKept && !alert.isRecovering ? holdAlert(tx, key, alert) : 0;
+  const heldUntil =
+    hasExpired && !isKept && !alert.isRecovering ? extendForwardHold(tx, key, alert) : 0;
   if (heldUntil !== 0) {
     tx.setTimer('foldTimers', alertTimer(key), heldUntil);
     tx.put('alerts', key, { ...alert, endsAt: 0, wakeAt: heldUntil });

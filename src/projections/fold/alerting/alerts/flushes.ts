@@ -26,7 +26,7 @@ import { withSupersededDoubt } from '../notifications/uncertain-deliveries.ts';
 import { tickHolds } from '../on-call/ack-holds.ts';
 import { isGuaranteedResolutions, withoutOwedResolutions } from '../on-call/announced.ts';
 import { awaitedOf } from '../on-call/departed.ts';
-import { isHoldOutdated, windowMs, withHeld } from '../on-call/digest-windows.ts';
+import { isOutdatedByDigest, windowMs, withDigestWaits } from '../on-call/digest-windows.ts';
 import { directoryOf, receiverOfKey, recipientOf, type Recipient } from '../on-call/directory.ts';
 import { applyEscalationChange } from '../on-call/escalation-decisions.ts';
 import { withoutOwedSteps } from '../on-call/escalation-ends.ts';
@@ -97,13 +97,13 @@ export function* flush(tx: Transaction, command: Flush): Interruptible<void> {
     tx.note({ kind: 'ignored', command: 'flush', subject: key, why });
     return;
   }
-  if (isHoldOutdated(group, command)) {
+  if (isOutdatedByDigest(group, command)) {
     const why = `a digest has delivered what its group was holding: ${key}`;
     tx.note({ kind: 'ignored', command: 'flush', subject: key, why });
     return;
   }
   const holding = command.held === undefined ? group : yield* applyHoldLists(tx, command);
-  const escalated = withHeld(
+  const escalated = withDigestWaits(
     tx,
     withFallbacks(tx, yield* applyEscalationChange(tx, holding, command), command),
     command,
@@ -250,7 +250,7 @@ function* foldTick(tx: Transaction, group: Group, command: Flush): Interruptible
     owed,
     nextFlush,
     flushed: true,
-    // Keep resolved alerts while a notification is being sent or held. It may report them as firing, and then their
+    // Keep resolved alerts while a notification is being sent, or is collected for a digest. It may report them as firing, and then their
     // resolution must follow later.
     leaving:
       isStillSending || group.held !== undefined ? [] : yield* leavingMembers(tx, group, command),

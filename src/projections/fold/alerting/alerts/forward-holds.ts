@@ -1,10 +1,10 @@
 /**
- * Holds the alerts of a forwarding shard that has gone silent. Otherwise they would expire, and look as if they had
+ * A forward hold keeps the alerts of a forwarding shard firing while that shard is silent. Otherwise they would expire, and look as if they had
  * recovered.
  *
  * A forwarded alert expires only if its shard announces itself on time and has had time to refresh the alert. So no
- * alert expires between the failure of a shard and the moment it is declared down. An alert is held for at most a week
- * after its last refresh.
+ * alert expires between the failure of a shard and the moment it is declared down. A forward hold lasts at most a week
+ * after the alert's last refresh.
  */
 
 import { SENDER_KEEP_MS, senderOf } from '#commands/input/senders.ts';
@@ -15,14 +15,14 @@ import { gapsSince, listeningTime } from '#state/time/gaps.ts';
 import type { Transaction } from '#state/transaction.ts';
 import { isMoving } from './shard-moves.ts';
 
-/** The shortest time between two checks of a held alert. It limits the work while a forwarding shard stays down. */
+/** The shortest time between two checks of a forward hold. It limits the work while a forwarding shard stays down. */
 const RECHECK_MS_MIN = 5_000;
 
 /**
- * Whether a pushed alert is being kept from expiring because its shard is silent. A held alert has `endsAt` 0 until it is
+ * Whether a pushed alert is being kept from expiring because its shard is silent. Such an alert has `endsAt` 0 until it is
  * pushed again. So has an unreported alert; every other pushed alert has an `endsAt`.
  */
-export function isHeld({ endsAt, origin, resolved, unreportedSince }: Alert): boolean {
+export function hasForwardHold({ endsAt, origin, resolved, unreportedSince }: Alert): boolean {
   return origin === null && !resolved && endsAt === 0 && unreportedSince === undefined;
 }
 
@@ -32,10 +32,10 @@ export function isSilent({ since, state, terms }: ForwardingShard, now: number):
 }
 
 /**
- * Decides whether to hold an alert that would expire now. Returns the log time at which to check again, or 0 to let the
+ * Decides whether a forward hold keeps an alert that would expire now. Returns the log time at which to check again, or 0 to let the
  * alert expire.
  */
-export function holdAlert(tx: Transaction, fingerprint: string, alert: Alert): number {
+export function extendForwardHold(tx: Transaction, fingerprint: string, alert: Alert): number {
   const sender = senderOf(alert.generatorUrl);
   const row = sender === null ? undefined : tx.get('senders', sender);
   if (sender === null || row === undefined) return 0;
@@ -44,7 +44,7 @@ export function holdAlert(tx: Transaction, fingerprint: string, alert: Alert): n
   const isOpen = isSilent(row, now) || waitsForShards;
   const leftMs = Math.min(isOpen ? Infinity : row.holdsUntil - now, longestHoldMs(tx, alert));
   if (leftMs <= 0) return 0;
-  if (!isHeld(alert)) {
+  if (!hasForwardHold(alert)) {
     const isRemovedShard =
       row.state === 'left' && row.readyAt !== undefined && row.terms.shards.length > 0;
     const mayMove = isRemovedShard || (waitsForShards && !isSilent(row, now));
@@ -55,7 +55,7 @@ export function holdAlert(tx: Transaction, fingerprint: string, alert: Alert): n
 }
 
 /**
- * Returns how much longer the alert can be held at most. This bound applies even if the shards never agree on their
+ * Returns how much longer the alert's forward hold can last at most. This bound applies even if the shards never agree on their
  * membership, or the alert's shard keeps failing.
  */
 function longestHoldMs(tx: Transaction, { updatedAt }: Alert): number {

@@ -37,7 +37,7 @@ import {
   countAwaited,
   withOwedResolutions,
 } from '../on-call/departed.ts';
-import { listHeld, unlistHeld } from '../on-call/digest-windows.ts';
+import { clearDigestLists, listForDigest } from '../on-call/digest-windows.ts';
 import { filterRecord, usesOnCall, withPart } from '../on-call/group-parts.ts';
 import { findContinuations, settleEmptied } from '../reload/continuations.ts';
 import { RELOAD } from '../reload/merges.ts';
@@ -64,7 +64,7 @@ export function* regroup(
     keys.set(key, true);
     if (group.departed !== undefined) yield* countAwaited(tx, group.departed, -1);
   }
-  yield* unlistHeld(tx);
+  yield* clearDigestLists(tx);
   for (const row of tx.walk('alerts')) {
     yield;
     if (row === undefined) continue;
@@ -277,7 +277,7 @@ function* keepForResolutions(tx: Transaction, key: string, old: Group): Interrup
 }
 
 /**
- * Stores `group` under `key`, carrying over from `old` its past and owed notifications, held digests, deadlines,
+ * Stores `group` under `key`, carrying over from `old` its past and owed notifications, what is collected for digests, deadlines,
  * fallbacks and escalation. The holds of acknowledgements end if the alerts were regrouped. The row is new, so it is
  * written directly.
  */
@@ -289,7 +289,7 @@ export function inherit(
   departed: readonly string[],
 ): void {
   const { told, deadlines, doubts, escalation, fallbacks, held, owed, last } = old;
-  for (const integration of Object.keys(held ?? {})) listHeld(tx, integration, key);
+  for (const integration of Object.keys(held ?? {})) listForDigest(tx, integration, key);
   if (escalation !== undefined) tx.escalationsToReview.add(key);
   tx.put('groups', key, {
     ...withPart(group, 'departed', departed),

@@ -16,8 +16,8 @@ import { recipientOf } from './directory.ts';
 import { recordRejection } from './escalations.ts';
 import { expireDeadline } from './fallbacks.ts';
 
-/** Sets the alerts that a group holds back for the digest of `integration`. An empty list releases the group. */
-export function holdForDigest(
+/** Sets the alerts that a group collects for the digest of `integration`. An empty list releases the group. */
+export function setDigestAlerts(
   tx: Transaction,
   key: string,
   integration: string,
@@ -54,14 +54,14 @@ export function* digestOutcome(
       continue;
     }
     // If the digest was rejected, later ticks notify the firing alerts again. Alerts that resolved before they were
-    // ever notified would be lost, so they stay held for the next digest.
+    // ever notified would be lost, so they stay collected for the next digest.
     const done = new Set(
       isSent
         ? [...sent.firing, ...sent.resolved]
         : [...sent.firing, ...announcedTo(group, integration)],
     );
     const rest = alerts.filter((each) => !done.has(each));
-    holdForDigest(tx, key, integration, rest);
+    setDigestAlerts(tx, key, integration, rest);
     const told = { at: tx.at, ...sent };
     if (result === 'delivered') yield* markNotified(tx, key, integration, told);
     else if (isSent)
@@ -78,7 +78,7 @@ export function* digestOutcome(
 }
 
 /**
- * Stores the digest row of an integration, keeping only the groups that are still held. If groups remain, but no window
+ * Stores the digest row of an integration, keeping only the groups that are still collected. If groups remain, but no window
  * is open and no digest is owed, opens a window that ends at `nextAt` so that they are sent. The given `row` replaces
  * the stored row.
  */

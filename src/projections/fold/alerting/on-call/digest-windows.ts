@@ -1,9 +1,9 @@
 /**
- * Maintains the digest window of each integration: how many notifications were sent in it, and which groups are held
+ * Maintains the digest window of each integration: how many notifications were sent in it, and which groups are collected
  * back until it ends.
  *
- * Every held group is listed in the digest row of its integration, and that row has an open window or an owed digest.
- * So no held group is forgotten. A row that may be new is written directly.
+ * Every collected group is listed in the digest row of its integration, and that row has an open window or an owed digest.
+ * So no collected group is forgotten. A row that may be new is written directly.
  */
 
 import type { Flush } from '#commands/notifications/decisions.ts';
@@ -15,14 +15,14 @@ import type { Transaction } from '#state/transaction.ts';
 import { receiverOfKey, recipientOf } from './directory.ts';
 import { withPart } from './group-parts.ts';
 
-export const HELD = 'held for the digest';
+export const WAITS_FOR_DIGEST = 'held for the digest';
 
 /**
  * Marks the key of a digest's timer in `flushTimers`. It cannot collide with the key of a group, which begins with a
  * digit.
  */
 const PREFIX = '*';
-/** The length of the window if a reload has removed `digest` from the receiver while groups are still held. */
+/** The length of the window if a reload has removed `digest` from the receiver while groups are still collected. */
 const LAST_WINDOW_MS = 60_000;
 
 export const NO_WINDOW: DigestWindow = { openedAt: 0, endsAt: 0, count: 0, groups: [], owed: null };
@@ -55,10 +55,10 @@ export function openWindow(
 }
 
 /**
- * Adds group `key` to the groups held for the integration's digest, and makes sure that a window is open. The end of
+ * Adds group `key` to the groups collected for the integration's digest, and makes sure that a window is open. The end of
  * that window also replaces an earlier digest that could not be delivered.
  */
-export function listHeld(tx: Transaction, integration: string, key: string): void {
+export function listForDigest(tx: Transaction, integration: string, key: string): void {
   const row = openWindow(tx, integration, tx.get('digests', integration) ?? NO_WINDOW);
   const groups = tx.own(row.groups);
   groups.push(key);
@@ -67,34 +67,35 @@ export function listHeld(tx: Transaction, integration: string, key: string): voi
 
 /**
  * Whether a digest was delivered after the leader made this decision but before it was folded. The decision is then
- * outdated: it would hold back the delivered alerts a second time.
+ * outdated: it would collect the delivered alerts a second time.
  */
-export function isHoldOutdated({ held }: Group, { verdicts }: Flush): boolean {
+export function isOutdatedByDigest({ held }: Group, { verdicts }: Flush): boolean {
   return verdicts.some((each) => each.wasHeld === true && held?.[each.integration] === undefined);
 }
 
 /**
  * Applies a decision to the digest windows. Counts the notifications that are sent, and returns the group with the
- * notifications that are held back recorded in `held`.
+ * notifications that are collected recorded in `held`.
  */
-export function withHeld(tx: Transaction, group: Group, command: Flush): Group {
+export function withDigestWaits(tx: Transaction, group: Group, command: Flush): Group {
   const { firing, group: key, verdicts } = command;
   const isConcerned =
-    group.held !== undefined || verdicts.some((each) => each.isCounted ?? each.reason === HELD);
+    group.held !== undefined ||
+    verdicts.some((each) => each.isCounted ?? each.reason === WAITS_FOR_DIGEST);
   if (!isConcerned) return group;
   const held = { ...group.held };
   for (const { fallbackFor, integration, isCounted, notify, reason, via } of verdicts) {
     const row = tx.get('digests', integration) ?? NO_WINDOW;
     const before = held[integration];
-    if (reason === HELD) {
-      if (before === undefined) listHeld(tx, integration, key);
+    if (reason === WAITS_FOR_DIGEST) {
+      if (before === undefined) listForDigest(tx, integration, key);
       const isNotified =
         (via ?? fallbackFor) !== undefined || receiverOfKey(integration) === group.receiver;
       const alerts = [...new Set([...(before?.alerts ?? []), ...(isNotified ? firing : [])])];
       held[integration] = { ...before, alerts };
     } else if (notify && (before?.sent === undefined || before.sent.notification !== row.owed)) {
       // The group is notified directly, so it no longer needs the digest. The exception is a group in a digest that is
-      // still being sent: that digest may arrive after this notification, so the group stays held.
+      // still being sent: that digest may arrive after this notification, so the group stays collected.
       delete held[integration];
     }
     if (isCounted === true)
@@ -107,8 +108,8 @@ export function withHeld(tx: Transaction, group: Group, command: Flush): Group {
   return withPart(group, 'held', held);
 }
 
-/** Clears the list of held groups in every digest row. A reload calls this before it gives the groups new keys. */
-export function* unlistHeld(tx: Transaction): Interruptible<void> {
+/** Clears the list of collected groups in every digest row. A reload calls this before it gives the groups new keys. */
+export function* clearDigestLists(tx: Transaction): Interruptible<void> {
   for (const [integration] of tx.entries('digests')) {
     tx.update('digests', integration, (row) => void (row.groups = []));
     yield;

@@ -1,7 +1,7 @@
 /**
- * Folds the `digest` command, which ends a digest window and creates one notification for all groups held back in it.
+ * Folds the `digest` command, which ends a digest window and creates one notification for all groups collected in it.
  *
- * The command names the end time of its window, so it takes effect only once. A group stays held until a digest with
+ * The command names the end time of its window, so it takes effect only once. A group stays collected until a digest with
  * its alerts is delivered. So a failed digest loses nothing: it is replaced at the end of the next window.
  */
 
@@ -16,7 +16,7 @@ import { alertsOf } from '../notifications/contents.ts';
 import { oweNotification } from '../notifications/creation.ts';
 import { replaceNotification } from '../notifications/notifications.ts';
 import { announcedTo } from './announced.ts';
-import { closeDigest, holdForDigest } from './digest-outcomes.ts';
+import { closeDigest, setDigestAlerts } from './digest-outcomes.ts';
 import { digestTimer } from './digest-windows.ts';
 import { recipientOf, type Recipient } from './directory.ts';
 import { withDeadline } from './fallbacks.ts';
@@ -40,7 +40,7 @@ export function* digest(tx: Transaction, command: Digest): Interruptible<void> {
     window.count = 0;
   });
   const before = tx.get('notifications', row.owed ?? '');
-  // The previous digest is still being sent. What happens to the held groups is decided when its outcome is folded.
+  // The previous digest is still being sent. What happens to the collected groups is decided when its outcome is folded.
   if (before?.status === 'trying') return;
   const id = tx.newNotificationId();
   const recipient = recipientOf(configOf(tx).command.config, integration);
@@ -99,7 +99,7 @@ function* takeGroups(
     if (group === undefined || held === undefined) continue;
     const { alerts, firing, resolved } = yield* alertsOf(tx, part);
     const announced = announcedTo(group, integration);
-    // A group that is held again still contains the resolved alerts that its last notification reported. Do not report
+    // A group that is collected again still contains the resolved alerts that its last notification reported. Do not report
     // these resolutions twice.
     const notifiedResolutions = new Set(
       hasRule(tx, 'digestsOnce') ? group.told[integration]?.resolved : [],
@@ -108,7 +108,7 @@ function* takeGroups(
     const news = alerts.filter(
       (each) => !each.resolved || !notifiedResolutions.has(each.fingerprint),
     );
-    // Without `send_resolved`, leave out resolved alerts, except an alert that fired and resolved while it was held.
+    // Without `send_resolved`, leave out resolved alerts, except an alert that fired and resolved while it was collected.
     // Otherwise the integration would never hear of that alert.
     const shown = news.filter(
       (each) =>
@@ -117,7 +117,7 @@ function* takeGroups(
         !announced.has(each.fingerprint),
     );
     if (recipient === undefined || shown.length === 0) {
-      holdForDigest(tx, key, integration, []);
+      setDigestAlerts(tx, key, integration, []);
       continue;
     }
     groups++;

@@ -29,7 +29,10 @@ type Lacking = Pick<RuleAlert, 'lackedBy'>;
  * Whether to keep a label set that is in no result, because a replica that had it has been failing for only a few
  * intervals.
  */
-export function isHeld(replicas: readonly ReplicaStatus[], lackedBy: readonly string[]): boolean {
+export function awaitsReplica(
+  replicas: readonly ReplicaStatus[],
+  lackedBy: readonly string[],
+): boolean {
   return replicas.some(
     ({ failures, id }) => failures > 0 && failures <= KEPT_INTERVALS && !lackedBy.includes(id),
   );

@@ -14,7 +14,7 @@ import type { RuleAlert, RuleEdit } from '#state/tables/prometheus.ts';
 import type { Transaction } from '#state/transaction.ts';
 import type { ConfiguredRule } from './definitions.ts';
 import type { RuleLabelSets } from './label-sets.ts';
-import { isConfirmed, isHeld } from './replicas.ts';
+import { awaitsReplica, isConfirmed } from './replicas.ts';
 
 interface KeyedSet {
   readonly key: string;
@@ -70,7 +70,7 @@ export function* settleEdit(
     yield;
   }
   // An evaluation that started before the reload may have used the old rule, so it does not complete the edit.
-  let isOver = sets.row.evaluatedAt >= edit.at && !isHeld(sets.row.replicas ?? [], []);
+  let isOver = sets.row.evaluatedAt >= edit.at && !awaitsReplica(sets.row.replicas ?? [], []);
   for (const old of gone) {
     const successors = (links.get(old) ?? []).map(({ key }) => key);
     for (const key of old.alert.phase === 'firing' ? successors : []) {

@@ -10,7 +10,7 @@ export interface DigestWindow {
   /** The number of notifications that were sent in this window. */
   readonly count: number;
   /**
-   * The keys of the groups that are held back, in the order in which they were held. The list is cleaned up only at the
+   * The keys of the groups that are collected, in the order in which they were collected. The list is cleaned up only at the
    * next digest, so it may have duplicates, and groups that were released or removed.
    */
   readonly groups: readonly string[];

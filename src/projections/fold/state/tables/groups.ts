@@ -69,7 +69,7 @@ export interface Group {
   /** The integrations that are or were notified as a fallback, by integration key. */
   readonly fallbacks?: Readonly<Record<string, ActiveFallback>>;
   /**
-   * What is held back for the digest of each integration. No resolved alert leaves the group while anything is held.
+   * What is collected for the digest of each integration. No resolved alert leaves the group while anything is collected.
    */
   readonly held?: Readonly<Record<string, Held>>;
   /**
@@ -138,7 +138,7 @@ interface ActiveFallback {
 }
 
 interface Held {
-  /** The alerts that were firing when a notification was held back. */
+  /** The alerts that were firing when a notification was collected for the digest. */
   readonly alerts: readonly string[];
   /** The group's alerts in a digest that was created but is not delivered yet. */
   readonly sent?: Pick<LastNotified, 'notification' | 'firing' | 'resolved'>;
