@@ -107,7 +107,7 @@ describe('the time line', () => {
       '20  04:15.000Z  withhold  team/webhook[0]  nothing new, repeat interval not elapsed; 1 firing; 1 muted by silence s1 of alice; {}:{alertname="HighCpu"}',
       '21  05:00.000Z  resolved  HighCpu{series="servers.a.cpu"}  recovered [a81378ab9c173a34]',
       '22  05:30.000Z  expired  alice  silence s1: its time was over',
-      '22  06:00.000Z  gap  -  nobody listened for 1m',
+      '22  06:00.000Z  gap  -  Tocsin recorded nothing for 1m: it was not running, or had no leader, for all or part of that time',
       '22  06:00.000Z  leader  node-2  leads from here on, term 1, after 1m without a leader',
       '23  06:00.000Z  withhold  team/webhook[0]  nothing new, repeat interval not elapsed; 1 firing; {}:{alertname="Pushed"}',
       '23  06:00.000Z  notify  team/webhook[0]  new alerts added; 1 firing; 1 resolved; {}:{alertname="HighCpu"}',

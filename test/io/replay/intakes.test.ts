@@ -55,16 +55,16 @@ describe('the history', () => {
   test('says how each alert began and ended, and counts repeated triggers in one line', async () => {
     const disk = await story('disk');
     expect(disk).toContain('opened through the intake zabbix with the id "private-disk"');
-    expect(disk.match(/repeated the trigger.*/g)).toEqual(['repeated the trigger | ×30']);
+    expect(disk.match(/repeated an open alert.*/g)).toEqual(['repeated an open alert | ×30']);
     expect(disk).toMatch(
-      /sender's clock[^]*message is missing[^]*its sender closed it[^]*no alert with this id/,
+      /sender's clock[^]*message is missing[^]*its sender closed it[^]*alert that was not open/,
     );
     expect(await story('fan')).toContain('ana closed it');
     expect(await story('b')).toContain('without a recovery: its intake was removed');
     expect(await story('link')).toMatch(
       /last trigger came at 20:00.*close_after \(20m\) ends it at 40:00/,
     );
-    expect(await story('group')).toContain('no alert with this id was open');
+    expect(await story('group')).toContain('tried to close an alert that was not open');
   });
 
   test('calls a rise of the severity neither an edit nor a recovery', async () => {
@@ -131,7 +131,7 @@ describe('the history', () => {
 
   test('tells what the intake last got if no alert matches', async () => {
     const { talk } = await ask(explainCommand, folder, 'intake_id=private-unknown');
-    expect(talk).toMatch(/"close" for the id "private-unknown".*ignored.*message is missing/);
+    expect(talk).toMatch(/"close" for the id "private-unknown".*was not open.*message is missing/);
   });
 
   test("names alerts by their summaries, and a sender's text stays text", async () => {
@@ -211,13 +211,13 @@ describe('the explanation of a running node', () => {
       'close_after (20m) ends it at 2026-01-05T00:21:00',
       (scenario) => scenario.sends('trigger', 'a', says('', { severity: 'info' })),
     ],
-    ['Its sender closed it', (scenario) => scenario.sends('close', 'a')],
-    ['ana closed it by hand', (scenario) => scenario.closesByHand('a')],
+    ['Then its sender closed it', (scenario) => scenario.sends('close', 'a')],
+    ['Then ana closed it', (scenario) => scenario.closesByHand('a')],
     [
       'no trigger came for close_after',
       (scenario) => scenario.sends('acknowledge', 'a').at('20:01'),
     ],
-    ['the intake was removed', (scenario) => scenario.reload(BASE)],
+    ['its intake was removed', (scenario) => scenario.reload(BASE)],
     ['was renamed', (scenario) => scenario.reload(FILE.replace('name: zabbix', 'name: new'))],
     [
       'has raised the severity',
@@ -232,7 +232,7 @@ describe('the explanation of a running node', () => {
 
   test.each([
     ['alertname=zabbix', 'Its last event was "close" for the id "a"'],
-    ['intake=zabbix', 'it was ignored, because no alert with this id was open'],
+    ['intake=zabbix', 'it tried to close an alert that was not open'],
     ['intake_id=a', 'The intake zabbix has no open alert'],
     ['intake=grafana', 'It has accepted no event'],
     ['intake=zabix', 'did you mean zabbix?'],

@@ -135,7 +135,7 @@ describe('the record', () => {
       report.onCall?.flatMap(({ people, what }) => people.map((name) => `${what} ${name}`)),
     ).toEqual(['step anabel', 'step anabel', 'ack anabel', 'step benedict', 'ack benedict']);
     expect((await ask(reportCommand, folder, '-o', 'md')).text).toMatch(
-      /Who was tried[^]*step 2 tries benedict; reached benedict/,
+      /Who was tried[^]*escalated to benedict · step 2 of the policy operations; reached benedict/,
     );
     const { text } = await ask(replayCommand, folder, '--receiver', 'benedict', '-o', 'json');
     const [id] = replaySchema
@@ -274,7 +274,9 @@ describe('across a reload that renames and regroups', () => {
     const told = await whyNot('cyrus');
     expect(told).toContain('cyrus was not reached: anna was on call in first');
     expect(told).toMatch(/chatroom is now named room, anabel is now named anna/);
-    expect(told).toContain('escalation operations moved after step 1 to the group {}:{}');
+    expect(told).toContain(
+      'escalation operations moved after step 1 from the group Disk to the group without labels',
+    );
     expect(told).not.toContain('instead of');
     for (const name of ['anna', 'anna/webhook[0]', 'anabel', 'room', 'chatroom'])
       expect(await whyNot(name)).toMatch(/why not \S+: the receiver was notified at \S*00:00:00/);

@@ -47,11 +47,11 @@ async function stepsOf(scenario: Scenario): Promise<readonly string[]> {
 
 test('explain, report and replay say that a step was passed over in an empty turn', async () => {
   const folder = await recorded(firing(['data', 'zoe']).at('1:00'));
-  const sentence = 'step 1 was passed over because nobody was on call in data; step 2 tries zoe';
-  expect((await ask(explainCommand, folder, 'Disk')).text).toContain(
-    'it escalated to zoe; step 1 was passed over because nobody was on call in data',
+  const sentence = 'it escalated to zoe; step 1 was passed over because nobody was on call in data';
+  expect((await ask(explainCommand, folder, 'Disk')).text).toContain(sentence);
+  expect((await ask(reportCommand, folder, '-o', 'md')).text).toContain(
+    `${sentence} · step 2 of the policy ops; reached zoe`,
   );
-  expect((await ask(reportCommand, folder, '-o', 'md')).text).toContain(`${sentence}; reached zoe`);
   const { text } = await ask(replayCommand, folder, '--what', 'step', '-o', 'json');
   expect(replaySchema.parse(JSON.parse(text)).moments).toMatchObject([
     {

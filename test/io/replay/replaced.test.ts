@@ -29,7 +29,7 @@ it('`explain` names the successor, and calls the edit no recovery', async () => 
   expect(text).toContain(`its problem goes on as Load{series="a", team="db"} [${NEW}]`);
   expect(text).not.toMatch(/resolved|recovered/);
   expect((await ask(explainCommand, folder, NEW)).text).toContain(
-    'it fired after an edit · in place of',
+    'an edit gave it new labels · in place of',
   );
   const json = await ask(explainCommand, folder, OLD, '-o', 'json');
   expect(storiesSchema.parse(JSON.parse(json.text)).stories[0]?.replacedBy).toEqual([NEW]);

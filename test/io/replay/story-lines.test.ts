@@ -3,20 +3,21 @@
 import { expect, it } from 'vitest';
 import { mergeLines } from '../../../src/io/replay/story/merged-lines.ts';
 import { foldLines } from '../../../src/io/replay/story/shorten.ts';
-import { stepName } from '../../../src/io/service/queries/wording/names.ts';
 
 const line = (text: string) =>
   ({ what: 'config', receiver: '', text, times: 1, at: 0, until: 0, untilIndex: 0 }) as const;
 
-it.each([
-  ['fires at 97.5 for 1h30m', 'fires at 120 for 2h5m', 1],
-  [stepName({ step: 1, round: 1 }), stepName({ step: 2, round: 1 }), 2],
-  [stepName({ step: 1, round: 2 }), stepName({ step: 1, round: 3 }), 2],
-  ['ended after step 1', 'ended after step 2', 2],
-  ['ended after step 11', 'ended after step 12', 2],
-  ['acknowledged by user1', 'acknowledged by user2', 2],
-])('"%s" and "%s" make %i lines', (a, b, count) => {
-  expect(mergeLines([line(a), line(b)])).toHaveLength(count);
+it('merges lines by their sentences, whatever their details are', () => {
+  const paged = (name: string, details: string) => ({
+    ...line(`${name} was paged · ${details}`),
+    shortText: `${name} was paged`,
+  });
+  const lines = [
+    paged('user1', 'in bundle 7.0'),
+    paged('user2', 'step 2'),
+    paged('user1', 'in bundle 9.0'),
+  ];
+  expect(mergeLines(lines).map(({ times }) => times)).toEqual([2, 1]);
 });
 
 it('keeps outages of different lengths apart', () => {
@@ -31,7 +32,10 @@ it.each([
   [[91, 91], '91 is above 90'],
   [[91, 99, 95, 91], '91 is above 90 (the first time; later details differ)'],
 ])('merges the readings %j into "%s"', (readings, text) => {
-  const lines = readings.map((reading) => line(`${reading} is above 90`));
+  const lines = readings.map((reading) => ({
+    ...line(`${reading} is above 90`),
+    what: 'breach' as const,
+  }));
   expect(mergeLines(lines)).toMatchObject([{ text, times: readings.length }]);
 });
 

@@ -119,7 +119,7 @@ describe('the story of an alert', () => {
         "  00:00:15.000                 #5       it fired",
         "  00:00:17.000 – 00:00:59.932  #8       web was not reached by webhook: 503 (33 tries of 5 notifications)",
         "  00:01:00.000                 #77      new configuration: goes to chat instead of web",
-        "  00:01:00.000                 #77      web will not get the pending message by webhook: the new configuration has no such group for it",
+        "  00:01:00.000                 #77      web will not get the pending message by webhook: the new configuration has no such group for its receiver",
         "  00:01:00.000                 #80      chat was notified by webhook · first notification  55s after it began = 10s for + 45s routing",
         "  00:02:00.000                 #81      new configuration: goes to web instead of chat",
         "  00:02:00.000                 #84      web was notified by webhook · first notification  1m55s after it began = 10s for + 2s group wait + 1m routing + 43s receiver",
@@ -159,7 +159,7 @@ describe('the story of an alert', () => {
     scenario.append({ kind: 'lost', node: 'n2', withinMs: 60_000, losses });
     const { lines } = await explained(scenario, 'HighCpu');
     expect(lines.at(-1)).toMatch(
-      /#\d+ +the node n2: 1200 readings lost within 1m \(1200 queue-full\)$/,
+      /#\d+ +the node n2 lost 1200 readings within 1m \(1200 queue-full\)$/,
     );
   });
 

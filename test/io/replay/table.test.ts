@@ -31,7 +31,7 @@ test('a page is one line with its alert and recipient, and a repetition is count
       "02:15 | withhold | InstanceDown on x | nothing was sent to chat by webhook: muted by silence s-1 of alice (×6, last at 07:15)",
       "05:00 | resolved | HighCpu on servers.a.cpu | it resolved · recovered",
       "05:15 | outcome | HighCpu on servers.a.cpu | web-pager was told by webhook that it resolved",
-      "07:10 | resolved | InstanceDown on x | it ended without a recovery: it expired: no push or rule renewed it before its end time",
+      "07:10 | resolved | InstanceDown on x | it expired without a recovery, because nothing had renewed it",
     ]
   `);
 });

@@ -125,7 +125,7 @@ test('explain and the timeline have the time, the author and the actor, and a re
     'ended without a recovery: anabel (with the token deployer) forgot its series',
   );
   expect(await ask(replayCommand, folder)).toMatch(
-    /forget +servers.gone.\* +anabel forgot 1 series, actor: token deployer\n.*resolved.*anabel .*forgot its series/,
+    /forget +servers.gone.\* +anabel \(with the token deployer\) forgot 1 series, actor: token deployer\n.*resolved.*anabel .*forgot its series/,
   );
   const copy = path.join(await temporaryFolder(), 'copy');
   await ask(exportCommand, folder, '--out', copy, '--redact');

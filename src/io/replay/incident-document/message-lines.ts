@@ -14,7 +14,7 @@ import {
 import type { AlertingState } from '#state/state.ts';
 import type { Members } from '../incidents/members.ts';
 import type { AnnexPage } from '../journal/annexes.ts';
-import { answerOf } from '../story/progress.ts';
+import { answerText } from '../timeline/message-sentences.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import { timesSuffix, wordList, type Line, type Lines } from './lines.ts';
 
@@ -133,7 +133,7 @@ export class MessageLines {
     result: Parameters<typeof failureSentence>[1],
     recipient: Recipient,
   ): void {
-    const sentence = failureSentence(recipient, result, oneLine(answerOf(event)));
+    const sentence = failureSentence(recipient, result, oneLine(answerText(event) || result));
     this.#lines.add(
       { at: event.at, what: 'failed' },
       {

@@ -4,26 +4,30 @@
  */
 
 import { countedWithCommas } from '#base/lib/text/counted.ts';
-import { ENDINGS_BY_CAUSE } from '#base/lib/text/endings.ts';
 import { numberText } from '#base/lib/text/evaluation-text.ts';
 import { oneLine } from '#base/lib/text/message-words.ts';
 import { MINUTE_MS } from '#base/lib/time/durations.ts';
 import { singular } from '#commands/config/definitions.ts';
 import { labelValue, type Labels } from '#commands/labels.ts';
 import { alertName, causeName, mutedPhrase } from '#service/queries/wording/names.ts';
-import { ackEndSentence, actionSentence, bySuffix } from '#service/queries/wording/sentences.ts';
-import { matchesAll } from '#state/match/matching.ts';
+import { bySuffix } from '#service/queries/wording/sentences.ts';
 import type { AlertingState } from '#state/state.ts';
 import type { Incident } from '../incidents/incident.ts';
 import type { Member, Members } from '../incidents/members.ts';
 import type { Annex } from '../journal/annexes.ts';
 import { sectionsOf } from '../reader/question.ts';
-import { replacedText } from '../story/alert-lines.ts';
-import { causeText } from '../timeline/events/alerts.ts';
 import { changesText } from '../timeline/events/config.ts';
-import { escalateText, pageText, reassignmentText } from '../timeline/events/on-call.ts';
 import { passedOverText } from '../timeline/passed-over-steps.ts';
-import { textsOfEvent, type EventOf, type TimelineEvent } from '../timeline/timeline-event.ts';
+import {
+  alertsOf,
+  briefText,
+  definitionOf,
+  EVENT_KINDS,
+  mergeKeyOf,
+  sentenceOf,
+  type EventOf,
+  type TimelineEvent,
+} from '../timeline/timeline-event.ts';
 import { Answers } from './answers.ts';
 import { Lines, type Line, type Told } from './lines.ts';
 import { MessageLines } from './message-lines.ts';
@@ -31,9 +35,17 @@ import { MessageLines } from './message-lines.ts';
 /** The sections of the journal that the timeline needs. */
 export const TIMELINE_SECTIONS = sectionsOf(
   [
-    ...(['firing', 'resolved', 'ack', 'unack', 'escalate', 'reassigned', 'rerouted'] as const),
-    ...(['page', 'close', 'step', 'notify', 'withhold', 'accepted', 'outcome'] as const),
-    ...(['silence', 'expired', 'config', 'definition', 'leader', 'lonePage'] as const),
+    ...EVENT_KINDS.filter((what) => definitionOf({ what }).lineKind !== undefined),
+    ...([
+      'notify',
+      'withhold',
+      'accepted',
+      'outcome',
+      'config',
+      'definition',
+      'leader',
+      'lonePage',
+    ] as const),
   ],
   ['repeats', 'routine.sample', 'routine.withhold'],
 );
@@ -42,8 +54,11 @@ export const TIMELINE_SECTIONS = sectionsOf(
 const FLAP_FIRINGS_MIN = 3;
 /** The most alerts whose labels are remembered. Beyond this number, an inhibiting alert is named by its fingerprint. */
 const OTHERS_MAX = 20_000;
-/** The most characters of a sentence that quotes a silence or a change of the configuration. */
+/** The most characters of a sentence. It may quote the comment of a silence, or a change of the configuration. */
 const SENTENCE_MAX = 300;
+
+/** The kinds of lines that change who has the incident. A page after such a line is news. */
+const TURNS: ReadonlySet<string | undefined> = new Set(['acknowledged', 'escalation', 'silence']);
 
 export class IncidentTimeline {
   readonly lines = new Lines();
@@ -93,53 +108,67 @@ export class IncidentTimeline {
         return this.#takeMuted(event, state);
       case 'step':
         return this.#takeStep(event);
-      case 'silence':
-      case 'expired':
-        return this.#takeSilence(event);
       case 'config':
       case 'definition':
         return this.#takeChange(event);
-      default: {
-        const members =
-          'fingerprint' in event ? this.#members.among([event.fingerprint], event.at) : [];
-        if (members[0] !== undefined) this.#takeOfMember(event, members[0]);
-      }
+      case 'noted':
+        return;
+      default:
+        for (const member of this.#membersOf(event)) this.#takeOfMember(event, member);
     }
   }
 
+  /** Returns the members in whose history the event has a line. */
+  #membersOf(event: TimelineEvent): readonly Member[] {
+    const definition = definitionOf(event);
+    if (definition.lineKind === undefined) return [];
+    if (!('isAbout' in definition)) return this.#members.among(alertsOf(event), event.at);
+    if (event.at > this.#endedAt) return [];
+    return this.#members.all.filter(({ latest: { labels } }) =>
+      definition.isAbout?.(event, {
+        labels,
+        check: labelValue(labels, 'alertname'),
+        needsReadings: false,
+      }),
+    );
+  }
+
   #takeOfMember(event: TimelineEvent, member: Member): void {
-    /** Adds a sentence that calls the alerts "it". */
-    const tell = (sentence: string, merging: Told['merging']): void => {
-      const text = (line: Line): string => sentence + this.#members.suffix(line.members);
-      this.lines.add(event, { kind: sentence, merging, members: [member], text });
+    const { at, what } = event;
+    if (what === 'escalate') this.answers.add('escalated', event, member);
+    if (what === 'reassigned') this.answers.add('reassigned', event, member);
+    if (['firing', 'unack', 'reassigned', 'rerouted'].includes(what))
+      this.answers.reopen(member, at);
+    if (what === 'silence') this.#silences.add(`silence:${event.id}`);
+    if (what === 'firing') this.#takeFiring(event, member);
+    else if (what === 'resolved') this.#takeEnd(event, member);
+    else if (what === 'ack') this.#takeAck(event, member);
+    else this.#tellEvent(event, member);
+  }
+
+  /** Adds the event's own sentence, and returns its line. A sentence that is only a detail gets no line. */
+  #tellEvent(
+    event: TimelineEvent,
+    member: Member,
+    { isAgain = false, reading = '' } = {},
+  ): Line | undefined {
+    if (sentenceOf(event).isDetail) return undefined;
+    const text = ({ members }: Line): string => {
+      if (members.size === 0) return '';
+      const name = this.#members.name(members);
+      const isPlural = members.size > 1;
+      const sentence = briefText(event, { name, isPlural, isAgain, state: null });
+      const suffix = sentence.includes(name) ? '' : this.#members.suffix(members);
+      return oneLine(sentence, SENTENCE_MAX) + (isPlural ? '' : reading) + suffix;
     };
-    switch (event.what) {
-      case 'firing':
-        this.answers.reopen(member, event.at);
-        return this.#takeFiring(event, member);
-      case 'resolved':
-        return this.#takeEnd(event, member);
-      case 'ack':
-        return this.#takeAck(event, member);
-      case 'unack':
-        this.answers.reopen(member, event.at);
-        // Each other cause has a line of its own.
-        if (['by hand', 'expired', 'hold ended'].includes(event.cause))
-          tell(ackEndSentence(event), 'turn');
-        return;
-      case 'escalate':
-        this.answers.add('escalated', event, member);
-        return tell(escalateText(event), 'turn');
-      case 'reassigned':
-      case 'rerouted':
-        if (event.what === 'reassigned') this.answers.add('reassigned', event, member);
-        this.answers.reopen(member, event.at);
-        return tell(reassignmentText(event), 'turn');
-      case 'page':
-      case 'close':
-        return tell(pageText(event), 'burst');
-      default:
-    }
+    let merging: Told['merging'] = TURNS.has(definitionOf(event).lineKind) ? 'turn' : 'burst';
+    if (event.what === 'ack' && event.isHeld) merging = 'repeat';
+    return this.lines.add(event, {
+      kind: `${isAgain} ${mergeKeyOf(event)}`,
+      merging,
+      members: [member],
+      text,
+    });
   }
 
   /** Adds a line whose sentence names its alerts. `sentence` gets that name, and the number of these alerts. */
@@ -154,24 +183,15 @@ export class IncidentTimeline {
   }
 
   #takeFiring(event: EventOf<'firing'>, member: Member): void {
-    const { at, hasRisen, isPage, replaces, value } = event;
-    // The line of its `page` event says who has paged whom.
-    if (isPage) return;
-    const burst = { merging: 'burst', members: [member] } as const;
-    if (replaces !== undefined && !hasRisen) {
-      this.#tell(event, { ...burst, kind: 'edit' }, (name) => `an edit gave ${name} other labels`);
-      return;
-    }
-    const isAgain = at > member.first.seenAt;
+    const { at, hasRisen, replaces, value } = event;
+    const isEdit = replaces !== undefined && !hasRisen;
+    const isAgain = at > member.first.seenAt && !isEdit;
     if (isAgain && member.firings >= FLAP_FIRINGS_MIN) {
       this.#returns++;
       return this.#tellFlap(at, member);
     }
-    const how = isAgain ? ' again' : hasRisen ? ' after a rise of the severity' : '';
-    this.#tell(event, { ...burst, kind: how }, (name, count) => {
-      const reading = count === 1 && value !== null ? `, at a value of ${numberText(value)}` : '';
-      return `${name} fired${how}${reading}`;
-    });
+    const reading = value === null || isEdit ? '' : `, at a value of ${numberText(value)}`;
+    this.#tellEvent(event, member, { isAgain, reading });
   }
 
   #tellFlap(at: number, member: Member): void {
@@ -184,37 +204,20 @@ export class IncidentTimeline {
   }
 
   #takeEnd(event: EventOf<'resolved'>, member: Member): void {
-    const { at, cause, closedBy, forgottenBy, hasRisen } = event;
+    const { at, cause, closedBy } = event;
     const isLast = at >= (member.latest.end?.at ?? Infinity);
     // The successor's line tells of an edit, and the `close` event tells of the end of a page by hand.
     if ((cause === 'replaced' && !isLast) || (cause === 'closed' && closedBy === undefined)) return;
     if (!isLast && member.firings >= FLAP_FIRINGS_MIN) return this.#tellFlap(at, member);
-    const sentence = (name: string, count: number): string => {
-      if (closedBy !== undefined) return actionSentence(closedBy, `closed ${name}`);
-      if (cause === 'replaced')
-        return `${name} ${count > 1 ? 'were' : 'was'} ${replacedText(hasRisen)}`;
-      if (forgottenBy === undefined && ENDINGS_BY_CAUSE[cause] === 'resolved')
-        return `${name} resolved`;
-      if (cause === 'expired')
-        return `${name} expired without a recovery, because nothing had renewed ${count > 1 ? 'them' : 'it'}`;
-      return `${name} ended without a recovery (${count > 1 ? 'for each, ' : ''}${causeText(event)})`;
-    };
-    this.#tell(event, { kind: sentence('', 1), merging: 'burst', members: [member] }, sentence);
+    this.#tellEvent(event, member);
   }
 
   #takeAck(event: EventOf<'ack'>, member: Member): void {
-    const { at, author, isHeld, isRestored, takenFrom } = event;
+    const { at, isHeld, isRestored } = event;
     if (isRestored) return;
     if (!isHeld) this.answers.add('acknowledged', event, member);
-    const sentence = (name: string, count: number): string => {
-      if (isHeld)
-        return `${name} ${count > 1 ? 'were' : 'was'} held, because ${author} had acknowledged a similar alert`;
-      const action =
-        takenFrom === undefined ? `acknowledged ${name}` : `took over ${name} from ${takenFrom}`;
-      return actionSentence(event, action);
-    };
-    const merging = isHeld ? 'repeat' : 'turn';
-    const line = this.#tell(event, { kind: sentence('', 1), merging, members: [member] }, sentence);
+    // The document lists the comment among its notes. And if the acknowledgement has expired, that has its own line.
+    const line = this.#tellEvent({ ...event, comment: '', expiresAt: 0 }, member);
     // A client acknowledges a storm in several requests. The first request then holds the alerts of the later requests.
     if (isHeld) this.#held = line;
     else if (this.#held && at - this.#held.until < MINUTE_MS) this.#held.members.delete(member);
@@ -265,18 +268,6 @@ export class IncidentTimeline {
   #causeName(cause: string, state: AlertingState | null): string {
     const labels = this.#others.get(cause.replace(/^inhibited:/, ''));
     return labels === undefined ? causeName(cause, state) : `inhibited by ${alertName(labels)}`;
-  }
-
-  #takeSilence(event: EventOf<'silence' | 'expired'>): void {
-    const { at, id, matchers, what } = event;
-    // A replaced silence goes on under another id.
-    if (at > this.#endedAt || (what === 'expired' && event.cause === 'replaced')) return;
-    const members = this.#members.all.filter(({ latest }) => matchesAll(matchers, latest.labels));
-    if (members.length === 0) return;
-    this.#silences.add(`silence:${id}`);
-    const sentence = oneLine(textsOfEvent(event).shortText, SENTENCE_MAX);
-    const text = (line: Line): string => sentence + this.#members.suffix(line.members);
-    this.lines.add(event, { kind: sentence, merging: 'turn', members, text });
   }
 
   #takeChange(event: EventOf<'config' | 'definition'>): void {

@@ -12,6 +12,7 @@ import { GAP_MS } from '#state/time/gaps.ts';
 import type { Stretch } from '../journal/stretches.ts';
 import type { BelievedClock } from '../recording/believed-clock.ts';
 import { isAfter, isBefore, type Range } from '../recording/point.ts';
+import { NO_LEADER } from '../timeline/events/cluster.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 import { PLANNED_MOVE_MS } from './plan.ts';
 
@@ -64,8 +65,7 @@ const FORCED = 'the cluster was recovered by force, with --standalone or from a 
 
 /** The reason for each kind of outage. */
 export const OUTAGE_REASONS: Readonly<Record<Outage['kind'], string>> = {
-  // After a crash, the outage seems to begin at the last entry of the log. On a quiet node, that entry may be hours old.
-  'no leader': 'it was not running, or had no leader, for all or part of that time',
+  'no leader': NO_LEADER,
   recovery: `it had no leader until ${FORCED}`,
   'lost history': `${FORCED}, which lost any record of that time`,
 };

@@ -6,7 +6,6 @@
  */
 
 import { BUNDLE, isTakenNotice } from '#commands/notifications/decisions.ts';
-import { isReceiverStatus } from '#commands/notifications/delivery.ts';
 import type { Unrecovered } from '#service/api/stories.ts';
 import { unrecoveredIn } from '#service/queries/wording/endings.ts';
 import { integrationName } from '#service/queries/wording/names.ts';
@@ -15,7 +14,7 @@ import { compareStrings } from '#state/store/compare-strings.ts';
 import { entries } from '#state/store/table.ts';
 import { Deliveries, WAITING, type Delivery } from '../messages/deliveries.ts';
 import { isRepeat, type Message } from '../messages/message.ts';
-import { GIVEN_UP } from '../timeline/events/notifications.ts';
+import { answerText, GIVEN_UP } from '../timeline/message-sentences.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import { ReceiverAttempts } from './attempts.ts';
 
@@ -54,6 +53,9 @@ const NAMED_BEYOND = 100;
  * replaces the last attempt in its list.
  */
 const ATTEMPTS_MAX = 200_000;
+
+/** Says why a message was given up if the newer decision about its group has sent nothing. */
+const NO_LONGER_DUE = 'its alerts had resolved, or needed no message any more';
 
 export function attemptCount({ attempts, moreAttempts = 0 }: ReportedNotification): number {
   return attempts.length + moreAttempts;
@@ -121,11 +123,9 @@ export class Notifications {
 
   onOutcome(event: EventOf<'outcome'>, state: AlertingState | null): void {
     if (this.#joinsBundle(event, state)) return;
-    const { at, notification, result, status } = event;
+    const { at, notification, result } = event;
     const message = this.#messageOf(event, state);
-    const detail = [isReceiverStatus(status) ? String(status) : '', event.detail]
-      .filter(Boolean)
-      .join(': ');
+    const detail = answerText(event);
     if (++this.#attempts > ATTEMPTS_MAX && message.attempts.length > 1) {
       message.attempts.pop();
       message.moreAttempts = (message.moreAttempts ?? 0) + 1;
@@ -175,7 +175,7 @@ export class Notifications {
     const newer = replacedBy === null ? undefined : this.#deliveries.waiting(replacedBy);
     this.#deliveries.onGivenUp(notification, at);
     if (replacedBy === null || newer === undefined) {
-      message.detail = GIVEN_UP_DETAILS[cause];
+      message.detail = cause === 'newer decision' ? NO_LONGER_DUE : GIVEN_UP[cause];
       return;
     }
     // The new notification continues the same message, with new content.
@@ -229,10 +229,3 @@ export class Notifications {
     return known ?? this.#add(id, { ...event, reason: 'decided before', decidedAt: at }, state);
   }
 }
-
-/** Says why a message was given up. Two causes have other words than in the timeline. */
-const GIVEN_UP_DETAILS: typeof GIVEN_UP = {
-  ...GIVEN_UP,
-  'newer decision': 'its alerts had resolved, or needed no message any more',
-  'group gone': 'its group was gone',
-};

@@ -1,13 +1,21 @@
 /** Collects the acknowledgements and escalation steps of a range, in order. */
 
+import { AlikeRuns } from '#base/lib/text/alike-runs.ts';
 import type { Notification } from '#state/state.ts';
-import { onCallText, type OnCallEvent } from '../story/escalation-trail.ts';
+import {
+  alertsOf,
+  definitionOf,
+  mergeKeyOf,
+  sentenceOf,
+  type EventKind,
+  type TimelineEvent,
+} from '../timeline/timeline-event.ts';
 
 /** A row of the report's on-call table. These fields appear unchanged in the JSON document. */
 export interface OnCallRow {
   readonly at: number;
   readonly index: number;
-  readonly what: OnCallEvent['what'];
+  readonly what: EventKind;
   /** The author of an acknowledgement, a request to escalate or a page, or the people and receivers that a step tried to reach. */
   readonly people: readonly string[];
   /** The people and receivers to whom a notification of the step was delivered; absent if there are none. */
@@ -22,6 +30,8 @@ export interface OnCallRow {
 /** The most rows in a report. Further events are only counted. */
 const ROWS_MAX = 10_000;
 const ALERTS_MAX = 100;
+/** An event gets a row if its line in the history of an alert has one of these kinds. */
+const LINE_KINDS: ReadonlySet<string | undefined> = new Set(['acknowledged', 'note', 'escalation']);
 
 function stepKey(
   group: string,
@@ -46,6 +56,7 @@ export class OnCallRows {
   more = 0;
   /** The newest row of each step, keyed by {@link stepKey}. It is never larger than `all`. */
   readonly #steps = new Map<string, OnCallRow>();
+  readonly #runs = new AlikeRuns<OnCallRow | null>();
 
   /** Called when a notification was delivered. */
   onDelivered(notification: Notification | undefined): void {
@@ -57,33 +68,31 @@ export class OnCallRows {
     row.reached = [...new Set([...(row.reached ?? []), receiver])];
   }
 
-  take(event: OnCallEvent): void {
-    const { at, index, what } = event;
-    if (event.effectUnknown === true || (event.what === 'unack' && event.cause === 'resolved'))
-      return;
-    const text = onCallText(event);
-    const last = this.all.at(-1);
+  take(event: TimelineEvent): void {
+    const { at, effectUnknown, index } = event;
+    if (effectUnknown || !LINE_KINDS.has(definitionOf(event).lineKind)) return;
+    if (event.what === 'unack' && event.cause === 'resolved') return;
     // One request may acknowledge many alerts. They share a row.
-    if ('fingerprint' in event && last?.index === index && last.text === text) {
-      if (last.alerts.length < ALERTS_MAX) last.alerts.push(event.fingerprint);
-      else last.moreAlerts = (last.moreAlerts ?? 0) + 1;
-    } else if (this.all.length < ROWS_MAX) {
-      const alerts = 'alerts' in event ? event.alerts.slice(0, ALERTS_MAX) : [event.fingerprint];
-      const moreAlerts = 'alerts' in event ? event.alerts.length - alerts.length : 0;
-      const reached = 'reached' in event ? event.reached.map(({ name }) => name) : [];
-      const row: OnCallRow = {
-        at,
-        index,
-        what,
-        people: 'author' in event ? [event.author] : reached,
-        alerts,
-        ...(moreAlerts > 0 && { moreAlerts }),
-        text,
-      };
-      this.all.push(row);
-      if (event.what === 'step') this.#steps.set(stepKey(event.group, event), row);
-    } else {
+    const row = this.#runs.runOf(`${index} ${mergeKeyOf(event)}`, at, () => this.#add(event));
+    if (row === null) {
       this.more++;
+      return;
     }
+    for (const fingerprint of alertsOf(event)) {
+      if (row.alerts.length < ALERTS_MAX) row.alerts.push(fingerprint);
+      else row.moreAlerts = (row.moreAlerts ?? 0) + 1;
+    }
+  }
+
+  /** Adds a row without alerts. Returns null if the table is full. */
+  #add(event: TimelineEvent): OnCallRow | null {
+    if (this.all.length >= ROWS_MAX) return null;
+    const { at, index, what } = event;
+    const reached = 'reached' in event ? event.reached.map(({ name }) => name) : [];
+    const people = 'author' in event ? [event.author] : reached;
+    const row = { at, index, what, people, alerts: [], text: sentenceOf(event).text };
+    this.all.push(row);
+    if (event.what === 'step') this.#steps.set(stepKey(event.group, event), row);
+    return row;
   }
 }

@@ -190,21 +190,6 @@ export class ReportData {
       case 'replaced':
         this.notifications.onGivenUp(event, state);
         return;
-      case 'ack':
-      case 'unack':
-      case 'escalate':
-      case 'noted':
-      case 'reassigned':
-      case 'rerouted':
-      case 'page':
-      case 'close':
-      case 'step':
-      case 'paused':
-      case 'resumed':
-      case 'moved':
-      case 'stopped':
-        this.onCall.take(event);
-        return;
       case 'leader':
         this.#onLeader(event);
         return;
@@ -242,6 +227,7 @@ export class ReportData {
         this.problems.push(event);
         return;
       default:
+        this.onCall.take(event);
     }
   }
 

@@ -7,6 +7,7 @@
 import { isOfIntake } from '#base/lib/text/alert-places.ts';
 import { timeOrNull, timeText } from '#base/lib/time/time-text.ts';
 import { alertTexts } from '#base/template/alert-texts.ts';
+import type { Config } from '#commands/config/config.ts';
 import { SOURCE_KINDS } from '#commands/config/kinds.ts';
 import { labelPairs, type Labels } from '#commands/labels.ts';
 import { valueOf } from '#fold/alerting/alerts/values.ts';
@@ -22,36 +23,34 @@ import {
   receiverOf,
   roundedSpan,
 } from '#service/queries/wording/names.ts';
-import { recipientWords } from '#service/queries/wording/sentences.ts';
 import { deferredText } from '#service/queries/wording/waiting.ts';
 import { routesOfLabels, routingOf } from '#state/match/routing.ts';
 import type { AlertingState } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
 import { GAP_MS } from '#state/time/gaps.ts';
+import type { AlertLimit } from '#state/transitions.ts';
 import { checkOfAlert } from '#views/conditions/check-of-alert.ts';
 import type { WaitingAlert } from '#views/sources/source.ts';
 import { breachWords, readingText } from '../checks/breach-words.ts';
-import { droppedText } from '../timeline/events/alerts.ts';
 import { joinsCatchAll } from '../timeline/events/on-call.ts';
+import { GIVEN_UP, nothingSent } from '../timeline/message-sentences.ts';
 import {
+  briefText,
   definitionOf,
   detailText,
+  mergeKeyOf,
+  sentenceOf,
   type EventOf,
   type TimelineEvent,
 } from '../timeline/timeline-event.ts';
-import { resolvedLine, firingLine, type Beginning } from './alert-lines.ts';
 import { definitionLine, keepsReceivers, reloadLine } from './definitions.ts';
-import { EscalationTrail, type OnCallEvent } from './escalation-trail.ts';
+import { EscalationTrail } from './escalation-trail.ts';
 import { withLoneLines } from './lone-lines.ts';
 import {
   addReceiverLine,
-  nothingSent,
-  noticeLine,
   noteOutcome,
   noteOwed,
   noteWithheld,
-  GIVEN_UP,
-  givenUpSentence,
   joinsLate,
   newProgress,
   noteAccepted,
@@ -73,6 +72,16 @@ import { Waits } from './waits.ts';
 import { whyNot, type RangeEnd } from './why-not.ts';
 
 type Decision = EventOf<'notify' | 'withhold'>;
+
+/** The parts of the state before the range that the first lines of a history need. */
+interface Beginning {
+  /** Says why the breach has no event. */
+  readonly note: string;
+  /** The index of the entry before the range. */
+  readonly index: number;
+  readonly limit: AlertLimit | null;
+  readonly config: Config | undefined;
+}
 
 const ENDED = { state: 'ended', firesAt: null, endedAt: null, limit: null } as const;
 
@@ -234,7 +243,7 @@ export class AlertStory {
     this.#texts = { annotations: alertTexts({ annotations, labels, value }), generatorUrl };
     this.#receivers = this.#receiversIn(state);
     this.#ending = {};
-    this.#lines.add(event, firingLine(event, state, this.#firings > 1));
+    this.#addLine(event, state);
   }
 
   onResolved(event: EventOf<'resolved'>, state: AlertingState | null): void {
@@ -246,7 +255,7 @@ export class AlertStory {
     this.#resolvedAt = event.at;
     this.#receiversAtEnd = this.#receivers;
     this.#state = 'resolved';
-    this.#lines.add(event, resolvedLine(event, state));
+    this.#addLine(event, state);
     this.#end(event);
   }
 
@@ -263,14 +272,13 @@ export class AlertStory {
     this.#lines.addOrRepeat(event, line);
   }
 
-  onDropped(event: EventOf<'dropped'>): void {
-    this.#lines.add(event, { what: 'given up', text: droppedText(event) });
-  }
-
-  onEscalation(event: OnCallEvent, state: AlertingState | null): void {
+  /** Takes an event that has a `lineKind`, and that lists this alert. */
+  tell(event: TimelineEvent, state: AlertingState | null): void {
     if (event.what === 'rerouted' && joinsCatchAll(event.cause))
       this.#receivers = this.#receiversIn(state);
-    this.#lines.add(event, this.#trail.take(event));
+    const isRepeat = event.what === 'ack' && this.#trail.repeatsComment(event);
+    this.#addLine(isRepeat ? { ...event, comment: '' } : event, state);
+    this.#trail.take(event);
   }
 
   onDecision(event: Decision, state: AlertingState | null): void {
@@ -328,10 +336,10 @@ export class AlertStory {
     event: EventOf<'accepted' | 'attempt' | 'outcome' | 'replaced'>,
     state: AlertingState | null,
   ): void {
-    const row = state === null ? undefined : get(state.notifications, event.notification);
-    const line = event.what === 'outcome' ? noticeLine(event, row?.reason, state) : undefined;
+    if (event.what !== 'outcome' || !['delivered', 'rejected'].includes(event.result)) return;
+    const what = event.result === 'delivered' ? 'notified' : 'refused';
     const receiver = integrationName(event.integration, state);
-    if (line !== undefined) this.#lines.add(event, { ...line, receiver });
+    this.#lines.add(event, { what, receiver, ...sentenceOf(event, { state }), isDetail: true });
   }
 
   onAbandoned(event: EventOf<'replaced'>, state: AlertingState | null): void {
@@ -343,7 +351,7 @@ export class AlertStory {
     const text = `will not get its pending notification: ${GIVEN_UP[cause]}`;
     addReceiverLine(this.#lines, progress, event, {
       what: 'given up',
-      text: givenUpSentence(recipientWords(integration, state), GIVEN_UP[cause]),
+      text: briefText(event, { state }),
       blocker: { kind: 'given up', text },
     });
   }
@@ -403,15 +411,14 @@ export class AlertStory {
     this.#lines.add(event, { what: 'no leader', text, key: 'nobody led' });
   }
 
-  /** Adds the line that the event's `storyLine` writes for this alert, if there is one. */
+  /** Takes an event that lists no alerts, such as a silence. Adds its line if the event is about this alert. */
   mention(event: TimelineEvent, state: AlertingState | null): void {
     if (this.#isIdle) return;
     const kind = (state && get(state.alerts, this.fingerprint))?.origin?.kind ?? 'expression';
     const needsReadings =
       this.#check !== null && kind === 'expression' && !isOfIntake(this.#labels);
     const alert = { labels: this.#labels, check: this.#check, needsReadings };
-    const line = definitionOf(event).storyLine?.(event, alert) ?? null;
-    if (line !== null) this.#lines.add(event, line);
+    if (definitionOf(event).isAbout?.(event, alert)) this.#addLine(event, state);
   }
 
   /** Marks a part of the log, before or after this event, in which the alert's events are unknown. */
@@ -504,6 +511,12 @@ export class AlertStory {
           ? null
           : { receiver: why, ...whyNot(integrationName(asked, state), named, about) },
     };
+  }
+
+  #addLine(event: TimelineEvent, state: AlertingState | null): void {
+    const what = definitionOf(event).lineKind;
+    const sentence = sentenceOf(event, { name: 'it', state, isAgain: this.#firings > 1 });
+    if (what !== undefined) this.#lines.add(event, { what, ...sentence, key: mergeKeyOf(event) });
   }
 
   #begin(stage: 'for' | 'group', at: number): void {

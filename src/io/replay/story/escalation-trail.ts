@@ -1,7 +1,4 @@
-/**
- * Follows the acknowledgements and escalation steps of one alert. It writes their lines in the alert's history, and
- * explains why a person was not reached.
- */
+/** Follows the acknowledgements and escalation steps of one alert. It explains why a person was not reached. */
 
 import type { Config, Route } from '#commands/config/config.ts';
 import { escalatesIn } from '#fold/alerting/on-call/directory.ts';
@@ -14,74 +11,11 @@ import {
   type EscalationProgress,
   type Reached,
 } from '#service/queries/why-not/unreached.ts';
-import { receiverOf, stepName } from '#service/queries/wording/names.ts';
-import { ackEndSentence, noteWords, worded } from '#service/queries/wording/sentences.ts';
+import { receiverOf } from '#service/queries/wording/names.ts';
 import { routingOf } from '#state/match/routing.ts';
 import type { AlertingState } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
-import {
-  movedText,
-  pausedText,
-  resumedText,
-  stepSentence,
-  stepText,
-  stoppedText,
-} from '../timeline/events/escalations.ts';
-import { ackWords, escalateText, pageText, reassignmentText } from '../timeline/events/on-call.ts';
-import type { EventOf } from '../timeline/timeline-event.ts';
-import type { LineContent } from './story-lines.ts';
-
-export type OnCallEvent = EventOf<
-  | 'ack'
-  | 'unack'
-  | 'escalate'
-  | 'noted'
-  | 'reassigned'
-  | 'rerouted'
-  | 'page'
-  | 'close'
-  | 'step'
-  | 'paused'
-  | 'resumed'
-  | 'moved'
-  | 'stopped'
->;
-
-export function onCallText(event: OnCallEvent): string {
-  switch (event.what) {
-    case 'ack':
-      return ackWords(event).text;
-    case 'unack':
-      return ackEndSentence(event);
-    case 'escalate':
-      return escalateText(event);
-    case 'noted':
-      return noteWords(event).text;
-    case 'reassigned':
-    case 'rerouted':
-      return reassignmentText(event);
-    case 'page':
-    case 'close':
-      return pageText(event);
-    case 'step':
-      return `escalation ${event.escalation}: ${stepText(event)}`;
-    case 'paused':
-      return `escalation ${event.escalation} ${pausedText(event)}`;
-    case 'resumed':
-      return `escalation ${event.escalation} ${resumedText(event)}`;
-    case 'moved':
-      return `escalation ${event.escalation} ${movedText(event)}`;
-    case 'stopped':
-      return `escalation ${event.escalation} ${stoppedText(event)}`;
-  }
-}
-
-/** The first step is a detail, because the pages that follow it say the same. */
-function stepLine(event: EventOf<'step'>): LineContent {
-  const details = `${stepName(event)} of the policy ${event.escalation}`;
-  const isDetail = event.round === 1 && event.step === 1;
-  return { what: 'escalation', ...worded(`it ${stepSentence(event)}`, { details }), isDetail };
-}
+import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 
 export class EscalationTrail {
   #config: Config | undefined;
@@ -148,39 +82,39 @@ export class EscalationTrail {
     });
   }
 
-  /** Records an event and returns its line. */
-  take(event: OnCallEvent): LineContent {
-    if (event.what === 'ack') {
-      // A person who changes the duration of an acknowledgement sends its comment again.
-      const isRepeated = this.#ack?.author === event.author && this.#comment === event.comment;
-      [this.#ack, this.#comment] = [event, event.comment];
-      return { what: 'acknowledged', ...ackWords(isRepeated ? { ...event, comment: '' } : event) };
+  /** Whether a person has only changed the duration of their acknowledgement, which sends its comment again. */
+  repeatsComment({ author, comment }: EventOf<'ack'>): boolean {
+    return this.#ack?.author === author && this.#comment === comment;
+  }
+
+  take(event: TimelineEvent): void {
+    switch (event.what) {
+      case 'ack':
+        this.#ack = event;
+        this.#comment = event.comment;
+        return;
+      case 'unack':
+        // After a resolution, the acknowledgement still explains why later steps reached nobody.
+        if (!['suspended', 'resolved'].includes(event.cause)) this.#ack = undefined;
+        return;
+      case 'reassigned':
+      case 'rerouted':
+        this.#reassigned =
+          event.what === 'reassigned' ? { author: event.author, to: event.policy } : undefined;
+        return;
+      case 'step':
+        this.#last = event;
+        this.#lastByPolicy.set(event.escalation, event);
+        return this.#note(event.reached);
+      case 'resumed':
+        this.#last = event;
+        return;
+      case 'paused':
+      case 'stopped':
+        if (!['acknowledged', 'resolved'].includes(event.cause)) this.#last = null;
+        return;
+      default:
     }
-    if (event.what === 'unack') {
-      // After a resolution, the acknowledgement still explains why later steps reached nobody.
-      if (!['suspended', 'resolved'].includes(event.cause)) this.#ack = undefined;
-      // For the other causes, another line says what has happened.
-      const isDetail = !['by hand', 'expired', 'hold ended'].includes(event.cause);
-      return { what: 'acknowledged', text: onCallText(event), isDetail };
-    }
-    if (event.what === 'noted') return { what: 'note', ...noteWords(event) };
-    if (event.what === 'reassigned') this.#reassigned = { author: event.author, to: event.policy };
-    else if (event.what === 'rerouted') this.#reassigned = undefined;
-    if (event.what === 'step') {
-      this.#last = event;
-      this.#lastByPolicy.set(event.escalation, event);
-      this.#note(event.reached);
-      return stepLine(event);
-    }
-    if (event.what === 'resumed') {
-      this.#last = event;
-    } else if (
-      'cause' in event &&
-      ['inhibited', 'muted', 'reassigned', 'reload'].includes(event.cause ?? '')
-    ) {
-      this.#last = null;
-    }
-    return { what: 'escalation', text: onCallText(event), isDetail: 'escalation' in event };
   }
 
   /**

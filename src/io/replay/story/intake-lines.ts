@@ -1,7 +1,7 @@
 /** Writes the lines of a history for the events of an intake that neither fire nor end the alert. */
 
+import { effectText } from '#base/lib/text/intake-effect.ts';
 import { isWarning } from '#base/lib/text/refusal-text.ts';
-import { effectText } from '#service/queries/explain/intakes.ts';
 import type { EventOf } from '../timeline/timeline-event.ts';
 import type { LineContent } from './story-lines.ts';
 
@@ -19,12 +19,6 @@ function textOf(event: IntakeEvent): string | null {
   if (event.what === 'intakeRefusal')
     return `its intake refused a request, which may have been about another alert: ${event.reason}`;
   const { action, effect } = event;
-  if (
-    effect === 'not open' ||
-    effect === 'outdated' ||
-    (effect === 'updated' && action === 'close')
-  )
-    return `its sender sent "${action}"; ${effectText({ action, effect })}`;
-  if (effect !== 'updated') return null;
-  return action === 'trigger' ? 'its sender repeated the trigger' : 'its sender changed its texts';
+  const hasNoOtherLine = effect === 'not open' || effect === 'outdated' || effect === 'updated';
+  return hasNoOtherLine ? `its sender ${effectText({ action, effect })}` : null;
 }

@@ -6,7 +6,7 @@ import { roundedSpan } from '#service/queries/wording/names.ts';
 
 export type Mergeable = Pick<
   StoryLine,
-  'what' | 'receiver' | 'text' | 'times' | 'isIrregular' | 'flap' | 'textWithoutTries'
+  'what' | 'receiver' | 'text' | 'shortText' | 'times' | 'isIrregular' | 'flap' | 'textWithoutTries'
 > & {
   readonly at: number | string;
   readonly until: number | string;
@@ -14,11 +14,13 @@ export type Mergeable = Pick<
   readonly key?: string;
 };
 
-/**
- * Matches a number in which two lines that say the same may differ. It leaves out a number in a name, and the numbers
- * that `stepName` writes. A line of the API has no `key`, so its text is compared without these amounts.
- */
-const AMOUNT = /(?<!step |round |\d|\b[a-z][\w.-]*)\d+(?:\.\d+)?/gi;
+/** Two lines of one of these kinds say the same, although their sentences have other readings, counts or answers. */
+const WITH_AMOUNTS: ReadonlySet<Mergeable['what']> = new Set([
+  'breach',
+  'lost',
+  'not reached',
+  'no answer',
+]);
 
 /** Merges all lines that say the same into one line, at the position of the first. Lines in `apart` stay as they are. */
 export function mergeLines<L extends Mergeable>(
@@ -27,10 +29,10 @@ export function mergeLines<L extends Mergeable>(
 ): readonly L[] {
   const byKey = new Map<string | L, L>();
   for (const line of lines) {
-    const said = line.flap?.hasFired ?? line.key;
-    // The length of an outage is the point of its line, so it is not ignored like other numbers.
-    const pattern = line.what === 'no leader' ? line.text : line.text.replace(AMOUNT, '0');
-    const key = apart?.has(line) ? line : `${line.what} ${line.receiver} ${said ?? pattern}`;
+    // A line of the API has no `key`.
+    const sentence = WITH_AMOUNTS.has(line.what) ? '' : (line.shortText ?? line.text);
+    const said = line.flap?.hasFired ?? line.key ?? sentence;
+    const key = apart?.has(line) ? line : `${line.what} ${line.receiver} ${said}`;
     const same = byKey.get(key);
     const { until, untilIndex } = line;
     if (same === undefined) {

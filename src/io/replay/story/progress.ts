@@ -1,11 +1,8 @@
 /** Tracks how far an alert has come towards one integration during one episode. */
 
 import { counted } from '#base/lib/text/counted.ts';
-import { firstObstacleWords } from '#base/lib/text/obstacle-text.ts';
-import { ACK_ENDED, REASSIGNED } from '#commands/notifications/decisions.ts';
-import { isReceiverStatus } from '#commands/notifications/delivery.ts';
 import { isUnconfirmedAlert } from '#fold/alerting/notifications/followed.ts';
-import { isQuiet, isSilent } from '#fold/alerting/on-call/urgency.ts';
+import { isQuiet } from '#fold/alerting/on-call/urgency.ts';
 import type { Unrecovered } from '#service/api/stories.ts';
 import { BLOCKING_REASONS, withheldBlocker } from '#service/queries/why-not/blocker.ts';
 import { reasonWithoutRecovery, unrecoveredIn } from '#service/queries/wording/endings.ts';
@@ -19,15 +16,21 @@ import {
   deliverySentence,
   failureSentence,
   recipientWords,
-  unconfirmedSentence,
   worded,
-  type DeliveryKind,
-  type Recipient,
 } from '#service/queries/wording/sentences.ts';
 import { configOf, integrationsOf, routesOfAlert, routingOf } from '#state/match/routing.ts';
-import type { Alert, AlertingState, Notification } from '#state/state.ts';
+import type { Alert, AlertingState } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
-import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
+import {
+  answerText,
+  BUNDLE_WAIT,
+  deliveryKindOf,
+  endingSentence,
+  failureText,
+  nothingSent,
+  pendingSentence,
+} from '../timeline/message-sentences.ts';
+import { briefText, type EventOf, type TimelineEvent } from '../timeline/timeline-event.ts';
 import type { StageClock } from './stage-clock.ts';
 import { UNSHOWN_KEY, type Line, type LineContent, type StoryLines } from './story-lines.ts';
 
@@ -99,20 +102,13 @@ export function noteAccepted(
   state: AlertingState | null,
 ): void {
   const reason = progress.owed?.reason ?? UNKNOWN_REASON;
-  const sentence = unconfirmedSentence(recipientWords(event.integration, state));
   const line = addReceiverLine(lines, progress, event, {
     what: 'unconfirmed',
-    ...worded(sentence, { details: `${reason}; ${event.detail}` }),
+    ...worded(briefText(event, { state }), { details: `${reason}; ${event.detail}` }),
     blocker: { kind: 'unconfirmed', at: event.at },
   });
   (progress.accepted ??= new Map()).set(event.notification, { line, reason });
   progress.owed = null;
-}
-
-/** Begins the sentence for a decision not to notify. `integration` is empty if the route's receiver has no channel. */
-export function nothingSent(integration: string, state: AlertingState | null): string {
-  const { byChannel, name } = recipientWords(integration, state);
-  return `nothing was sent${name && ` to ${name}${byChannel}`}`;
 }
 
 /**
@@ -223,7 +219,6 @@ export function noteOutcome(
   alert: AlertInState,
 ): void {
   const { notification, result } = event;
-  const answer = answerOf(event);
   const acceptedFor = progress.accepted?.get(notification);
   progress.accepted?.delete(notification);
   // The line about the acceptance already says that the delivery is unconfirmed.
@@ -231,6 +226,8 @@ export function noteOutcome(
   // The line about the outcome takes the place of the line about the acceptance.
   if (acceptedFor?.line.times === 1) acceptedFor.line.isDetail = true;
   const recipient = recipientWords(event.integration, alert.state);
+  // A service that has accepted the message later reports that it has reached nobody. That is no rejection of the message.
+  const why = (acceptedFor && answerText(event)) || failureText(event, alert.state);
   const reason = acceptedFor?.reason ?? progress.owed?.reason ?? UNKNOWN_REASON;
   // If the service had accepted this notification earlier, `owed` now refers to a later notification and must stay.
   if (acceptedFor === undefined && (result === 'delivered' || result === 'rejected'))
@@ -242,9 +239,6 @@ export function noteOutcome(
       return void addReceiverLine(lines, progress, event, { ...line, text: line.text + receipt });
     }
     case 'rejected': {
-      const [problem = 'the message was rejected'] =
-        (alert.state && firstObstacleWords(alert.state, event.integration)) ?? [];
-      const why = acceptedFor === undefined ? `${problem} (${answer})` : answer;
       const text = failureSentence(recipient, result, why);
       const line = addReceiverLine(lines, progress, event, { what: 'refused', text });
       const lastResult = `${acceptedFor === undefined ? 'not reached' : 'tried'}: ${why}`;
@@ -254,8 +248,8 @@ export function noteOutcome(
     case 'retry':
     case 'unknown': {
       const what = result === 'retry' ? 'not reached' : 'no answer';
-      const lastResult = `${result === 'retry' ? 'not reached' : 'may have got it'}: ${answer}`;
-      const text = failureSentence(recipient, result, answer);
+      const lastResult = `${result === 'retry' ? 'not reached' : 'may have got it'}: ${why}`;
+      const text = failureSentence(recipient, result, why);
       progress.failed.add(notification);
       const line = addReceiverLine(lines, progress, event, { what, text, key: what });
       const tries = `${line.times} tries of ${counted(progress.failed.size, 'notification')}`;
@@ -264,28 +258,6 @@ export function noteOutcome(
     }
   }
 }
-
-/** Returns what the receiver has answered to an attempt, such as `503: Service Unavailable`. */
-export function answerOf({ detail, result, status }: EventOf<'outcome'>): string {
-  return (
-    [isReceiverStatus(status) ? String(status) : '', detail].filter(Boolean).join(': ') || result
-  );
-}
-
-/** Says that a recipient was told how an alert has ended. */
-export function endingSentence(
-  { byChannel, name }: Recipient,
-  ending: keyof typeof ENDINGS,
-): string {
-  return `${name} was told${byChannel} that ${ENDINGS[ending]}`;
-}
-
-const ENDINGS: Readonly<Record<Unrecovered | 'resolved', string>> = {
-  resolved: 'it resolved',
-  closed: 'it was closed',
-  expired: 'it expired',
-  ended: 'it ended without a recovery',
-};
 
 /** Records a delivery, and returns the line that says so. */
 function noteDelivered(
@@ -321,14 +293,6 @@ function noteDelivered(
   return { what: 'notified', ...worded(sentence, { details: reason }), isDetail, latency, blocker };
 }
 
-/** `row` is undefined if the notification is unknown. Nothing then says that it has paged somebody. */
-export function deliveryKindOf(row: Notification | undefined): DeliveryKind {
-  if (row === undefined) return 'message';
-  if (isQuiet(row)) return 'quiet';
-  if (row.reason === 'repeat interval elapsed') return 'reminder';
-  return isSilent(row) ? 'message' : 'page';
-}
-
 /**
  * Returns when each receiver and integration was last notified of the current firing of an alert, according to `state`.
  */
@@ -360,56 +324,12 @@ export function* owedLines(
     if (owed === null || failed.size > 0) continue;
     const receiver = integrationName(integration, state);
     const { at: decidedAt, reason, waitsUntil } = owed;
-    const sentence = owedSentence(recipientWords(integration, state), waitsUntil);
+    const stage = waitsUntil === undefined ? 'has not been delivered yet' : BUNDLE_WAIT;
+    const sentence = pendingSentence(integration, state, stage);
     const texts = worded(sentence, { details: reason });
     yield [
       owed,
       { what: 'owed', receiver, ...texts, blocker: { kind: 'queued', decidedAt, waitsUntil } },
     ];
   }
-}
-
-/** `waitsUntil` is set if the message waits for a bundle. */
-export function owedSentence({ byChannel, name }: Recipient, waitsUntil?: number): string {
-  const wait = waitsUntil === undefined ? 'has not been delivered yet' : 'waits for a bundle';
-  return `a message to ${name}${byChannel} ${wait}`;
-}
-
-export function givenUpSentence({ byChannel, name }: Recipient, why: string): string {
-  return `${name} will not get the pending message${byChannel}: ${why}`;
-}
-
-/** The wording of each cause for which an undelivered notification is abandoned. */
-export const GIVEN_UP = {
-  reload: 'the new configuration has no such group for it',
-  'group gone': 'its group was gone',
-  'alerts dropped': 'all alerts of its group ended over a day ago',
-  'escalation ended': 'the escalation has ended',
-  'escalation paused': 'the escalation has paused',
-  'notice outdated': 'the notice is outdated',
-  'notice merged': 'a newer notice names its alerts too',
-  'off call': 'the person is no longer on call',
-  'alerts changed': 'its alerts were acknowledged or changed while it waited for a bundle',
-  'bundle failed': 'the notifications of this bundle wait for a new bundle',
-  'integration gone': 'the receiver no longer has this channel',
-} as const;
-
-/** Returns the line for the outcome of a notice with this `reason`, or undefined if the outcome does not end the notice. */
-export function noticeLine(
-  { integration, resolved, result }: EventOf<'outcome'>,
-  reason: string | undefined,
-  state: AlertingState | null,
-): LineContent | undefined {
-  const ended = resolved.length > 0 ? 'the resolution' : 'the end of the acknowledgement';
-  const taken = reason === REASSIGNED ? 'the reassignment' : 'the acknowledgement';
-  const news = reason === ACK_ENDED ? ended : taken;
-  const { byChannel, name } = recipientWords(integration, state);
-  if (result === 'delivered')
-    return { what: 'notified', text: `${name} was told${byChannel} of ${news}`, isDetail: true };
-  if (result !== 'rejected') return undefined;
-  return {
-    what: 'refused',
-    text: `${name} did not get the notice of ${news}${byChannel}`,
-    isDetail: true,
-  };
 }

@@ -18,6 +18,7 @@ import type { HistoryReader } from '../reader/reader.ts';
 import type { AlertFilter } from '../timeline/alert-filter.ts';
 import { LONE_EVENTS_MAX, lonePageKey } from '../timeline/events/lone-pages.ts';
 import {
+  alertsOf,
   definitionOf,
   detailText,
   type EventOf,
@@ -161,37 +162,11 @@ export class StoryCollector {
           for (const story of this.#ofIntake(event, state)) story.onIntake(event, line);
         return;
       }
-      case 'held':
-        this.#storyOf(fingerprint(event.labels), event.labels, state)?.mention(event, state);
-        return;
-      case 'dropped':
-        this.#storyOf(event.fingerprint, event.labels, state)?.onDropped(event);
-        return;
-      case 'ack':
-      case 'unack':
-      case 'escalate':
-      case 'noted':
-      case 'reassigned':
-      case 'rerouted':
-      case 'page':
-      case 'close':
-      case 'step':
-      case 'paused':
-      case 'resumed':
-      case 'moved':
-      case 'stopped':
-        if (event.effectUnknown === true) return;
-        for (const story of this.#named(
-          'alerts' in event ? event.alerts : [event.fingerprint],
-          state,
-        ))
-          story.onEscalation(event, state);
-        return;
       case 'notify':
       case 'withhold': {
         if (isNotice(event.reason)) return;
         const muted = event.muted.map((each) => each.fingerprint);
-        const named = [...event.firing, ...event.resolved, ...muted];
+        const named = [...alertsOf(event), ...muted];
         for (const story of this.#named(named, state)) {
           if (event.effectUnknown === true) story.onUnknownDecision(event);
           else story.onDecision(event, state);
@@ -204,7 +179,7 @@ export class StoryCollector {
       case 'replaced':
         // A latency cannot be computed from a decision whose effect is unknown.
         if (event.effectUnknown === true) return;
-        for (const story of this.#named([...event.firing, ...event.resolved], state)) {
+        for (const story of this.#named(alertsOf(event), state)) {
           if (isAboutNotice(event, state)) story.onNotice(event, state);
           else if (event.what === 'attempt') story.onAttempt(event, state);
           else if (event.what === 'accepted') story.onAccepted(event, state);
@@ -247,8 +222,7 @@ export class StoryCollector {
           for (const story of this.#stories.values()) story.onSnapshot(event, state);
         return;
       default:
-        if (definitionOf(event).storyLine === undefined) return;
-        for (const story of this.#stories.values()) story.mention(event, state);
+        this.#takeLine(event, state);
     }
   }
 
@@ -295,6 +269,16 @@ export class StoryCollector {
       ),
     );
     return { stories, more: this.#others.size };
+  }
+
+  /** Passes an event that needs nothing but its line to the histories of its alerts. */
+  #takeLine(event: TimelineEvent, state: AlertingState | null): void {
+    const definition = definitionOf(event);
+    if (definition.lineKind === undefined) return;
+    if ('isAbout' in definition)
+      for (const story of this.#stories.values()) story.mention(event, state);
+    else if (!event.effectUnknown)
+      for (const story of this.#named(alertsOf(event), state)) story.tell(event, state);
   }
 
   #takeLonePage(event: EventOf<'lonePage'>, state: AlertingState | null): void {

@@ -18,7 +18,7 @@ const NEWEST_LINES = 500;
 const LASTING: ReadonlySet<Line['what']> = new Set(['held back', 'not reached', 'no answer']);
 
 /** The kinds of lines that are details, unless the line says otherwise. */
-const DETAILS: ReadonlySet<Line['what']> = new Set(['held back', 'config', 'intake', 'lost']);
+const DETAILS: ReadonlySet<Line['what']> = new Set(['held back', 'config', 'intake']);
 
 /** The key of a line that answers `--why-not`, but that the history does not show. */
 export const UNSHOWN_KEY = 'unshown';
@@ -131,7 +131,7 @@ export class StoryLines {
     const own = this.#lines.slice(start);
     const [first] = own;
     const last = own.at(-1);
-    const isQuiet = own.every(({ key, what }) => EPISODE.has(what) && key !== EDIT_KEY);
+    const isQuiet = own.every(({ isIrregular, what }) => EPISODE.has(what) && !isIrregular);
     if (first === undefined || last === undefined || !isQuiet) {
       this.#quiet = null;
       return;
@@ -192,11 +192,6 @@ function latencyJson(
     ...(withoutLeader && { withoutLeader }),
   };
 }
-
-/**
- * The key of a line that says that a successor replaced the alert. An episode with such a line is no flap.
- */
-export const EDIT_KEY = 'edit';
 
 const EPISODE: ReadonlySet<Line['what']> = new Set(['breach', 'recovered', 'firing', 'resolved']);
 

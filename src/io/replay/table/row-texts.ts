@@ -1,42 +1,22 @@
-/** Words timeline events for the default table of `tocsin replay`, with the sentences of `tocsin explain`. */
+/** Fills the columns WHO/ALERT and DETAIL of the default table of `tocsin replay`. */
 
 import { alertTitle } from '#base/lib/text/alert-title.ts';
 import { numberText } from '#base/lib/text/evaluation-text.ts';
 import { readableIdOf } from '#base/lib/text/intake-text.ts';
-import { preciseSpanText } from '#base/lib/time/time-text.ts';
 import type { KeyValues } from '#base/template/data.ts';
 import { INTAKE_ID_LABEL } from '#commands/input/intakes.ts';
 import { labelValue, type Labels } from '#commands/labels.ts';
-import { isNotice } from '#commands/notifications/decisions.ts';
-import { reasonWithoutRecovery, unrecoveredIn } from '#service/queries/wording/endings.ts';
-import {
-  causeName,
-  contextText,
-  groupName,
-  mutedPhrase,
-  readableReason,
-} from '#service/queries/wording/names.ts';
-import {
-  deliverySentence,
-  failureSentence,
-  recipientWords,
-  unconfirmedSentence,
-  worded,
-} from '#service/queries/wording/sentences.ts';
-import { get } from '#state/store/table.ts';
+import { causeName, groupName, mutedPhrase } from '#service/queries/wording/names.ts';
 import { labelsObject } from '#views/views.ts';
-import { OUTAGE_REASONS } from '../reader/outages.ts';
-import { firingLine, resolvedLine } from '../story/alert-lines.ts';
-import { onCallText } from '../story/escalation-trail.ts';
-import * as sentences from '../story/progress.ts';
-import { lonePageSentence } from '../timeline/events/lone-pages.ts';
-import { GIVEN_UP } from '../timeline/events/notifications.ts';
+import { nothingSent } from '../timeline/message-sentences.ts';
 import {
+  alertsOf,
   definitionOf,
+  sentenceOf,
+  technicalText,
   whoText,
   withUnknownEffect,
   type EventKind,
-  type EventOf,
   type TimelineEvent,
 } from '../timeline/timeline-event.ts';
 import type { TimelineSource } from '../timeline/timeline-source.ts';
@@ -55,11 +35,12 @@ export interface RowText {
 
 /** Returns the texts of an event's rows. `run` must still be at the entry of the event. */
 export function rowTexts(event: TimelineEvent, run: TimelineSource): readonly RowText[] {
-  const alerts = alertsOf(event);
+  // The labels of an intake's event are only a guess at its alert.
+  const alerts = event.what === 'intakeEvent' ? [] : alertsOf(event);
   const muted = mutedTexts(event, run);
   const isAllMuted = event.what === 'withhold' && event.reason === 'every alert is muted';
   if (muted.length > 0 && (isAllMuted || !isSelected(alerts, run))) return muted;
-  const detail = withUnknownEffect(event, sentenceOf(event, run.state));
+  const detail = withUnknownEffect(event, detailOf(event, run));
   return [{ what: event.what, ...subjectOf(event, alerts, run), detail }, ...muted];
 }
 
@@ -75,7 +56,7 @@ export function mutedTexts(event: TimelineEvent, run: TimelineSource): readonly 
     if (!byCause.has(cause)) byCause.set(cause, []);
     byCause.get(cause)?.push(fingerprint);
   }
-  const nothing = sentences.nothingSent(event.integration, run.state);
+  const nothing = nothingSent(event.integration, run.state);
   return Array.from(byCause, ([cause, alerts]) => {
     const detail = withUnknownEffect(event, `${nothing}: ${cause}`);
     return { what: 'withhold', ...subjectOf(event, alerts, run), detail };
@@ -84,12 +65,6 @@ export function mutedTexts(event: TimelineEvent, run: TimelineSource): readonly 
 
 function isSelected(fingerprints: readonly string[], { alertFilter }: TimelineSource): boolean {
   return alertFilter?.hasAny(fingerprints) ?? true;
-}
-
-function alertsOf(event: TimelineEvent): readonly string[] {
-  if ('firing' in event) return [...event.firing, ...event.resolved];
-  if ('escalation' in event && 'alerts' in event) return event.alerts;
-  return 'fingerprint' in event ? [event.fingerprint] : [];
 }
 
 /** Names the newest firing alert that `--alert` selects, because that alert is the most likely cause of the event. */
@@ -125,88 +100,13 @@ function summaryOf(labels: Labels, { description = '', summary = '' }: KeyValues
   return readableIdOf(labels) || `id ${labelValue(labels, INTAKE_ID_LABEL).slice(0, SHORT_ID)}`;
 }
 
-function sentenceOf(event: TimelineEvent, state: TimelineSource['state']): string {
-  switch (event.what) {
-    case 'firing': {
-      const value = event.value === null ? '' : ` · value ${numberText(event.value)}`;
-      return `${firingLine(event, state, false).text}${value} [${event.fingerprint}]`;
-    }
-    case 'resolved':
-      return resolvedLine(event, state).text;
-    case 'withhold':
-      return `${sentences.nothingSent(event.integration, state)}: ${readableReason(event.reason)}`;
-    case 'notify':
-    case 'attempt':
-    case 'accepted':
-    case 'outcome':
-    case 'replaced':
-      if (event.integration !== '') return notificationSentence(event, state);
-      break;
-    case 'ack':
-    case 'unack':
-    case 'escalate':
-    case 'noted':
-    case 'step':
-    case 'paused':
-    case 'resumed':
-    case 'stopped':
-      return onCallText(event);
-    case 'lonePage':
-      return lonePageSentence(event, state, true);
-    case 'gap':
-      if (event.cause !== 'nobody listened') break;
-      return `Tocsin recorded nothing for ${preciseSpanText(event.quietMs)}: ${OUTAGE_REASONS['no leader']}`;
-    case 'ignored':
-      if (event.command !== 'attempt') break;
-      return `an attempt was skipped, because it was no longer due · ${event.why}`;
-    case 'moved':
-      return `escalation ${event.escalation} ${definitionOf(event).shortText?.(event)}`;
-    default:
-  }
-  return definitionOf(event).text(event, (cause) => causeName(cause, state));
-}
-
-function notificationSentence(
-  event: EventOf<'notify' | 'withhold' | 'attempt' | 'accepted' | 'outcome' | 'replaced'>,
-  state: TimelineSource['state'],
-): string {
-  const recipient = recipientWords(event.integration, state);
-  const row = state === null ? undefined : get(state.notifications, event.notification ?? '');
-  const [unrecovered] = ('unrecovered' in event && event.unrecovered) || [];
-  const reason = 'reason' in event ? event.reason : (row?.reason ?? '');
-  const context = contextText(row?.onCall);
-  const wordedReason = unrecovered === undefined ? reason : reasonWithoutRecovery(reason);
-  const { firing, resolved } = event;
-  const details = [
-    reason === 'escalation step' && context !== '' ? '' : wordedReason,
-    context,
-    firing.length > 0 && resolved.length > 0
-      ? `${firing.length} firing, ${resolved.length} ended`
-      : '',
-    'bundle' in event && event.bundle !== undefined ? `in bundle ${event.bundle}` : '',
-  ].filter(Boolean);
-  const withDetails = (sentence: string) => worded(sentence, { details: details.join(', ') }).text;
-  const to = recipient.name + recipient.byChannel;
-  if ('reason' in event) {
-    const { waitsUntil } = event;
-    if (waitsUntil === undefined) return withDetails(`a message to ${to} is due`);
-    return withDetails(sentences.owedSentence(recipient, waitsUntil));
-  }
-  if (event.what === 'replaced') return sentences.givenUpSentence(recipient, GIVEN_UP[event.cause]);
-  if (event.what === 'accepted') return withDetails(unconfirmedSentence(recipient));
-  if (event.what === 'attempt') {
-    const doubt = event.possibleDuplicate ? ', and may be a duplicate' : '';
-    return `a message to ${to} is being sent${doubt} · notification ${event.notification}`;
-  }
-  if (event.result !== 'delivered') {
-    const answer = sentences.answerOf(event);
-    const why = event.result === 'rejected' ? `the message was rejected (${answer})` : answer;
-    return failureSentence(recipient, event.result, why);
-  }
-  if (row !== undefined && isNotice(row.reason) && row.reason !== 'shift')
-    return sentences.noticeLine(event, row.reason, state)?.text ?? '';
-  if (firing.length > 0 || resolved.length === 0)
-    return withDetails(deliverySentence(recipient, sentences.deliveryKindOf(row)));
-  const ending = unrecovered === undefined ? 'resolved' : unrecoveredIn(state, unrecovered);
-  return sentences.endingSentence(recipient, ending ?? 'ended');
+function detailOf(event: TimelineEvent, { state }: TimelineSource): string {
+  // In an unknown part of the log, an attempt and its outcome have only the id of their notification.
+  const lacksRecipient = 'integration' in event && event.integration === '' && !('reason' in event);
+  // A reader needs the ids of an input, such as the id of a silence, to look it up or to undo it.
+  if (lacksRecipient || definitionOf(event).stage === 'input') return technicalText(event);
+  const { text } = sentenceOf(event, { state });
+  if (event.what !== 'firing') return text;
+  const value = event.value === null ? '' : ` · value ${numberText(event.value)}`;
+  return `${text}${value} [${event.fingerprint}]`;
 }

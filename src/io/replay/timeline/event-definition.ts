@@ -10,10 +10,11 @@ import { z } from 'zod';
 import type { Command } from '#commands/command.ts';
 import type { Labels } from '#commands/labels.ts';
 import type { Matcher } from '#commands/matchers.ts';
+import type { StoryLine } from '#service/api/stories.ts';
 import { alertName } from '#service/queries/wording/names.ts';
-import type { State } from '#state/state.ts';
+import type { AlertNaming, Worded } from '#service/queries/wording/sentences.ts';
+import type { AlertingState, State } from '#state/state.ts';
 import type { Transition } from '#state/transitions.ts';
-import type { LineContent } from '../story/story-lines.ts';
 import { timeField } from './event-fields.ts';
 
 /** The events of one entry are sorted by these stages, so that causes come before their effects. */
@@ -60,13 +61,28 @@ export interface SelectedAlerts {
   isMatchedBy(matchers: readonly Matcher[]): boolean;
 }
 
-/** The alert whose history `tocsin explain` shows. */
+/** An alert whose history a tool shows. */
 export interface StoryAlert {
   readonly labels: Labels;
   /** The name of the alert's check; null for a pushed alert. */
   readonly check: string | null;
   /** Whether readings decide the alert. That is so for a check, and not for an intake, a heartbeat or a rule. */
   readonly needsReadings: boolean;
+}
+
+/** What a tool can tell a sentence besides its event. */
+export interface SentenceContext extends AlertNaming {
+  /** The state after the event; null if it is unknown. */
+  readonly state: AlertingState | null;
+  /** For a firing: whether the tool has already shown a firing of the alert. */
+  readonly isAgain?: boolean;
+}
+
+export interface Sentence extends Worded {
+  /** True if most readers can skip the sentence. An incident leaves it out, and the page of an alert shows it under Details. */
+  readonly isDetail?: boolean;
+  /** True if an alert has fired in place of another alert, or has ended without a recovery. That is no flapping. */
+  readonly isIrregular?: true;
 }
 
 /** Turns a recorded cause of muting, such as `silence:ID`, into the text to show. */
@@ -81,19 +97,28 @@ export interface EventBehavior<Event> {
   readonly stage: (typeof STAGES)[number];
   /** Returns the text of the column WHO/ALERT. Without this method, the column is empty. */
   subject?(event: Event): string;
-  /** Returns the text of the column DETAIL. If the event has a `fingerprint`, the column adds it after this text. */
-  text(event: Event, causeText: CauseText): string;
+  /** Says in a person's words what has happened, such as `ana acknowledged`. All tools show this sentence. */
+  sentence?(event: Event, context: SentenceContext): Sentence;
+  /**
+   * Returns the technical text, with all ids, for the column DETAIL of `tocsin replay --full`. The default is the
+   * sentence with its actor. An event without a sentence needs this method.
+   */
+  text?(event: Event, causeText: CauseText): string;
   /** Returns the word that labels the event in the tab Events, such as `fired`. The default is the event's kind. */
   label?(event: Event): string;
-  /** Returns the text that follows the label and the name in the tab Events. It has no ids. The default is `text`. */
+  /** Returns words that continue the label and the name in the tab Events. The default is the sentence, or else `text`. */
   shortText?(event: Event): string;
+  /**
+   * Returns the values in which two events with the same label must agree to share a line, apart from their alerts. The
+   * default is the sentence with its note, or else `text`.
+   */
+  mergeKey?(event: Event): readonly unknown[];
   /** Returns whether `--alert` shows the event. */
   concerns(event: Event, alerts: SelectedAlerts): boolean;
-  /**
-   * Returns the event's line in the history of `alert`, or null for no line. It is called for each alert that is in
-   * breach or firing.
-   */
-  storyLine?(event: Event, alert: StoryAlert): LineContent | null;
+  /** Gives the sentence a line of this kind in the histories of the event's alerts, in reports and in incidents. */
+  readonly lineKind?: StoryLine['what'];
+  /** For an event with a `lineKind` that does not list its alerts, such as a silence: returns whether it is about `alert`. */
+  isAbout?(event: Event, alert: StoryAlert): boolean;
   /** Creates the event from a transition that a reducer has reported. */
   readonly fromTransition?: ByKind<Transition, [Position, EntryContext], Event>;
   /**
@@ -135,11 +160,13 @@ const POSITION = {
     .describe('The state is not known: whether this took effect is not known either.'),
 };
 
+type HasWords = { readonly sentence: object } | { readonly text: object };
+
 /** Defines one kind of event, or several that have the same fields. */
 export function defineEvent<const What extends string, Shape extends z.ZodRawShape>(
   what: What | readonly What[],
   fields: Shape,
-  behavior: NoInfer<EventBehavior<EventWith<What, Shape>>>,
+  behavior: NoInfer<EventBehavior<EventWith<What, Shape>>> & HasWords,
 ): EventDefinition<EventWith<What, Shape>> {
   const kinds: readonly string[] = typeof what === 'string' ? [what] : what;
   const schemas = kinds.map((kind) =>

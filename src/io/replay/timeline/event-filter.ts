@@ -9,6 +9,7 @@ import { hasIntegrations } from '#commands/config/definitions.ts';
 import { labelPairs } from '#commands/labels.ts';
 import { receiverOf } from '#service/queries/wording/names.ts';
 import {
+  alertsOf,
   definitionOf,
   detailText,
   EVENT_KINDS,
@@ -143,12 +144,9 @@ function concerns(event: TimelineEvent, receiver: string): boolean {
   if (event.what === 'dropped') return event.receiver === receiver;
   if (event.what === 'definition') return hasIntegrations(event.kind) && event.name === receiver;
   if (event.what === 'step') return event.reached.some(({ name }) => name === receiver);
-  if (event.what === 'ack' || event.what === 'unack' || event.what === 'escalate')
-    return event.author === receiver;
-  if (event.what === 'noted' || event.what === 'withdrawn' || event.what === 'reassigned')
-    return event.author === receiver;
   if (event.what === 'page' || event.what === 'close') return event.to === receiver;
   if (event.what === 'override' || event.what === 'cancel') return event.people.includes(receiver);
+  if ('fingerprint' in event && 'author' in event) return event.author === receiver;
   if (!('integration' in event)) return false;
   return event.integration === receiver || receiverOf(event.integration) === receiver;
 }
@@ -192,7 +190,7 @@ function hasText(event: TimelineEvent, word: string, run: TimelineSource): boole
   const has = (text: string): boolean => text.toLowerCase().includes(word);
   if (has(whoText(event)) || has(detailText(event))) return true;
   if (!('firing' in event)) return false;
-  return [...event.firing, ...event.resolved].some((fingerprint) => {
+  return alertsOf(event).some((fingerprint) => {
     const labels = run.labelsOf(fingerprint) ?? [];
     return [...labelPairs(labels)].some(([, value]) => has(value));
   });

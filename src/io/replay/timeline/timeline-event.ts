@@ -5,7 +5,11 @@
  * To add an event, define it in `events/` and list it in {@link DEFINITIONS}.
  */
 
+import { channelSuffix } from '#commands/actor.ts';
 import type { Batch, Command, CommandKind } from '#commands/command.ts';
+import { fingerprint } from '#commands/labels.ts';
+import type { EventTexts } from '#service/api/history.ts';
+import { worded } from '#service/queries/wording/sentences.ts';
 import type { Transition } from '#state/transitions.ts';
 import {
   STAGES,
@@ -15,7 +19,10 @@ import {
   type EventDefinition,
   type EventIn,
   type Position,
+  type Sentence,
+  type SentenceContext,
 } from './event-definition.ts';
+import { actorSuffix } from './event-fields.ts';
 import * as alerts from './events/alerts.ts';
 import { calendarLink } from './events/calendar-links.ts';
 import * as checks from './events/checks.ts';
@@ -199,23 +206,67 @@ export function whoText(event: TimelineEvent): string {
   return definitionOf(event).subject?.(event) ?? '';
 }
 
-/** Returns the text of the column DETAIL. Without `causeText`, causes of muting are shown as they were recorded. */
-export function detailText(event: TimelineEvent, causeText: CauseText = (cause) => cause): string {
+/** Returns the fingerprints of the alerts that an event lists. */
+export function alertsOf(event: TimelineEvent): readonly string[] {
+  if ('firing' in event) return [...event.firing, ...event.resolved];
+  if ('alerts' in event) return event.alerts;
+  if ('fingerprint' in event) return [event.fingerprint];
+  return 'labels' in event ? [fingerprint(event.labels)] : [];
+}
+
+/** Says in a person's words what has happened. An event without a sentence of its own gets its technical text. */
+export function sentenceOf(
+  event: TimelineEvent,
+  context: SentenceContext = { state: null },
+): Sentence {
+  return definitionOf(event).sentence?.(event, context) ?? worded(technicalText(event));
+}
+
+/** Returns the sentence with what a person wrote, but without its details. */
+export function briefText(event: TimelineEvent, context?: SentenceContext): string {
+  const { note = '', shortText } = sentenceOf(event, context);
+  return worded(shortText, { note }).text;
+}
+
+/** Returns the text of an event with all its ids. Without `causeText`, causes of muting are shown as they were recorded. */
+export function technicalText(
+  event: TimelineEvent,
+  causeText: CauseText = (cause) => cause,
+): string {
+  const own = definitionOf(event).text?.(event, causeText);
+  if (own !== undefined) return own;
+  const actor = 'actor' in event ? event.actor : null;
+  // If a person has answered a notification, the sentence already names that person.
+  const by = actor && channelSuffix(actor) === '' ? actorSuffix(actor) : '';
+  return sentenceOf(event).text + by;
+}
+
+/** Returns the text of the column DETAIL. */
+export function detailText(event: TimelineEvent, causeText?: CauseText): string {
   const suffix = 'fingerprint' in event ? ` [${event.fingerprint}]` : '';
-  return withUnknownEffect(event, definitionOf(event).text(event, causeText) + suffix);
+  return withUnknownEffect(event, technicalText(event, causeText) + suffix);
+}
+
+function labelOf(event: TimelineEvent): string {
+  return definitionOf(event).label?.(event) ?? event.what;
+}
+
+/** Returns a key that is equal for events that say the same, even about different alerts. Such events may share a line. */
+export function mergeKeyOf(event: TimelineEvent): string {
+  const own = definitionOf(event).mergeKey?.(event) ?? [briefText(event)];
+  return JSON.stringify([event.what, labelOf(event), ...own]);
 }
 
 /** Returns the texts of an event for `GET /history/timeline?texts=true`. */
-export function textsOfEvent(
-  event: TimelineEvent,
-): Readonly<Record<'subject' | 'text' | 'label' | 'shortText', string>> {
+export function textsOfEvent(event: TimelineEvent): EventTexts {
   const definition = definitionOf(event);
-  const short = definition.shortText?.(event) ?? definition.text(event, (cause) => cause);
   return {
     subject: whoText(event),
     text: detailText(event),
-    label: definition.label?.(event) ?? event.what,
-    shortText: withUnknownEffect(event, short),
+    label: labelOf(event),
+    shortText: withUnknownEffect(event, definition.shortText?.(event) ?? briefText(event)),
+    isSentence: 'sentence' in definition && !('shortText' in definition),
+    mergeKey: mergeKeyOf(event),
   };
 }
 

@@ -216,7 +216,7 @@ export const HISTORY_OPERATIONS = {
       ),
       inQuery(
         'texts',
-        'If true, each event has `subject` and `text`, as in the table of `tocsin replay`, and `label` and `shortText`, as in the tab Events. A failed attempt also has `failingSince`, the time since which its channel has failed.',
+        'If true, each event has `subject` and `text`, as in the table of `tocsin replay`, and `label`, `shortText`, `isSentence` and `mergeKey`, which the tab Events uses. A failed attempt also has `failingSince`, the time since which its channel has failed.',
         z.boolean(),
       ),
       limitParameter('Maximum number of events (default: 1,000).'),
@@ -305,3 +305,16 @@ export const HISTORY_OPERATIONS = {
     answer: { 'application/x-ndjson': toolLineSchema },
   },
 } as const satisfies Operations;
+
+/** The fields that each event of `GET /history/timeline` has with `texts=true`. */
+export interface EventTexts {
+  readonly subject: string;
+  readonly text: string;
+  /** The word that labels the event, such as `fired`. */
+  readonly label: string;
+  readonly shortText: string;
+  /** Whether `shortText` is a whole sentence. Otherwise it continues the name of the event's subject. */
+  readonly isSentence: boolean;
+  /** Events with the same key say the same, although they may be about different alerts. */
+  readonly mergeKey: string;
+}

@@ -143,21 +143,7 @@ export const reportSchema = z.object({
       z.object({
         at: time,
         index: z.number(),
-        what: z.enum([
-          'ack',
-          'unack',
-          'step',
-          'stopped',
-          'paused',
-          'resumed',
-          'moved',
-          'escalate',
-          'page',
-          'close',
-          'noted',
-          'reassigned',
-          'rerouted',
-        ]),
+        what: z.string().describe('The kind of the timeline event, such as `ack` or `step`.'),
         people: stringList.describe(
           'The author, or the people and receivers that a step has tried.',
         ),

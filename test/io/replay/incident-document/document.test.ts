@@ -166,7 +166,7 @@ it('has lines for holds, expired acknowledgements, reassignments, silences and r
       "01:00 ana was paged by webhook and webhook 2",
       "02:00 ana acknowledged Down on h1",
       "03:00 Down on h2 fired",
-      "04:00 2 alerts were held, because ana had acknowledged a similar alert",
+      "04:00 2 alerts are held, because ana acknowledged a similar alert",
       "04:00 the hold under the acknowledgement of ana ended (Down on h3)",
       "04:00 Down on h3 was muted by silence s-0 of alice",
       "04:00 ana was notified by webhook and webhook 2",
@@ -174,9 +174,9 @@ it('has lines for holds, expired acknowledgements, reassignments, silences and r
       "07:00 the acknowledgement of ana expired (Down on h1)",
       "07:00 the hold under the acknowledgement of ana ended (Down on h2)",
       "07:00 ana was paged by webhook and webhook 2",
-      "12:00 alice silenced host="h2", until 2026-01-05T00:14:00.000Z (Down on h2)",
+      "12:00 alice silenced Down on h2, until 2026-01-05T00:14:00.000Z",
       "14:00 the silence of alice ran out (Down on h2)",
-      "15:00 ana reassigned it to help-desk (2 alerts)",
+      "15:00 ana reassigned 2 alerts to help-desk",
       "15:00 tickets was notified by webhook",
     ]
   `);

@@ -31,11 +31,26 @@ it.each([
 });
 
 it('counts only messages with the same content as repeats', () => {
-  const delivery = { ...EVENT, what: 'outcome', result: 'delivered', group: 'g' };
-  const page = { ...delivery, firing: ['a'] };
-  const resolution = { ...delivery, resolved: ['a'] };
-  const groups = groupRepeats([{ ...resolution, unrecovered: ['a'] }, resolution, page, page]);
-  expect([...groups.values()].map(({ length }) => length)).toEqual([1, 1, 2]);
+  const delivery = (fields: object) => {
+    const event = {
+      what: 'outcome',
+      result: 'delivered',
+      group: 'g',
+      firing: [],
+      resolved: [],
+      nextTryAt: 0,
+      ...fields,
+    };
+    return { ...event, ...textsOf(event), ...EVENT };
+  };
+  const page = delivery({ firing: ['a'] });
+  const resolutions = [
+    { resolved: ['a'], unrecovered: ['a'] },
+    { resolved: ['a'] },
+    { resolved: ['b'] },
+  ];
+  const groups = groupRepeats([...resolutions.map(delivery), page, page]);
+  expect([...groups.values()].map(({ length }) => length)).toEqual([1, 1, 1, 2]);
 });
 
 it('says that the service, and not the person, accepted a message', () => {
@@ -156,7 +171,7 @@ it.each<[label: string, shortText: string, fields: object]>([
   [
     'silence ended',
     'the silence of ana ran out',
-    { what: 'expired', createdBy: 'ana', cause: 'its time was over' },
+    { what: 'expired', id: ID, createdBy: 'ana', cause: 'its time was over' },
   ],
   ['created', 'by the token ci', { ...CHECK, change: 'created' }],
   ['renamed', 'by the token ci', { ...CHECK, change: 'created', otherName: 'Cpu' }],

@@ -80,7 +80,9 @@ escalations: [{name: ops, steps: [{notify: [ana], wait: 1h}]}]`,
       return {
         page: await (await fetch(survivor.url(link ?? ''))).text(),
         story: (await tocsin('explain', store, alertname)).stdout,
-        steps: report.split('\n').findLast((line) => line.includes('step 1 tries ana;')),
+        steps: report
+          .split('\n')
+          .findLast((line) => /step 1 of the policy .*; (reached|only tried) ana/.test(line)),
       };
     };
 

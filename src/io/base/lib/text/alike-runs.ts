@@ -1,6 +1,6 @@
 /**
- * Merges alike events that follow each other closely, so that a storm takes one line. The browser's list of events and the
- * timeline of an incident both use it.
+ * Merges alike events that follow each other closely, so that a storm takes one line. The table of `tocsin replay`, the
+ * report, the tab Events and the timeline of an incident use it. An event's `mergeKey` says which events are alike.
  */
 
 /** Alike events share a run if each is at most this far from the event before it. */
@@ -10,18 +10,31 @@ const KINDS_MAX = 10_000;
 
 /** The events may come oldest first or newest first. */
 export class AlikeRuns<Run> {
-  readonly #open = new Map<string, { readonly run: Run; lastAt: number }>();
+  readonly #open = new Map<
+    string,
+    { readonly run: Run; readonly firstAt: number; lastAt: number }
+  >();
+  readonly #spanMs: number;
+
+  /** With `spanMs`, a run ends this long after its first event, however closely the events follow each other. */
+  constructor({ spanMs = Infinity } = {}) {
+    this.#spanMs = spanMs;
+  }
 
   /** Returns the run that an event of this kind joins. If there is no such run, `begin` creates it. */
   runOf(kind: string, at: number, begin: () => Run, gapMs = ALIKE_GAP_MS): Run {
     const open = this.#open.get(kind);
-    if (open !== undefined && Math.abs(at - open.lastAt) <= gapMs) {
+    if (
+      open !== undefined &&
+      Math.abs(at - open.lastAt) <= gapMs &&
+      Math.abs(at - open.firstAt) < this.#spanMs
+    ) {
       open.lastAt = at;
       return open.run;
     }
     if (this.#open.size >= KINDS_MAX) this.#open.clear();
     const run = begin();
-    this.#open.set(kind, { run, lastAt: at });
+    this.#open.set(kind, { run, firstAt: at, lastAt: at });
     return run;
   }
 

@@ -3,19 +3,21 @@
 import { z } from 'zod';
 import { ENDING_WORDS, ENDINGS_BY_CAUSE } from '#base/lib/text/endings.ts';
 import { numberText } from '#base/lib/text/evaluation-text.ts';
-import { listText } from '#base/lib/text/message-words.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
 import { alertTexts } from '#base/template/alert-texts.ts';
-import type { ForgottenBy } from '#commands/input/series.ts';
 import { labelValue, type Labels } from '#commands/labels.ts';
-import type { ClosedBy } from '#commands/on-call/pages.ts';
 import { valueOf } from '#fold/alerting/alerts/values.ts';
 import { ID_ANNOTATION } from '#fold/sources/conditions/composites.ts';
+import { comparedValueText, thresholdText } from '#service/queries/checks/formula-text.ts';
 import { replacementOf } from '#service/queries/why-not/replacement.ts';
-import { alertName } from '#service/queries/wording/names.ts';
-import { actionSentence, authorName } from '#service/queries/wording/sentences.ts';
-import type { Alert as AlertRow } from '#state/state.ts';
+import { endCauseText, replacedText, unrecoveredIn } from '#service/queries/wording/endings.ts';
+import { alertName, alertsText } from '#service/queries/wording/names.ts';
+import { authorName, firedSentence, worded } from '#service/queries/wording/sentences.ts';
+import { isShortOfRecover } from '#state/match/checks.ts';
+import type { Alert as AlertRow, AlertingState } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
 import type { ResolvedCause } from '#state/transitions.ts';
+import { checkOfAlert, levelsOf } from '#views/conditions/check-of-alert.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { actorField, actorSuffix, labelsField, openEnum, timeField } from '../event-fields.ts';
 
@@ -80,12 +82,35 @@ const FIRING_FIELDS = {
   ...INTAKE_FIELDS,
 };
 
+type FiringFields = z.input<z.ZodObject<typeof FIRING_FIELDS>>;
+
 export const firing = defineEvent('firing', FIRING_FIELDS, {
   ...ABOUT_ALERT,
   stage: 'alert',
+  lineKind: 'firing',
   label: () => 'fired',
-  text: (event) => firedText(event) + summarySuffix(event),
-  shortText: (event) => firedText(event) + shortSummarySuffix(event),
+  sentence(event, { isAgain = false, name = 'it', state }) {
+    const { check, hasRisen, intake, isPage, replaces } = event;
+    const fired = firedSentence(isAgain, name);
+    // The event `page` follows, and says who has paged whom.
+    if (isPage) return { ...worded(`${fired} as a page by hand`), isDetail: true };
+    if (replaces !== undefined) {
+      const details = `in place of ${alertsText(replaces, state)}`;
+      const sentence = hasRisen
+        ? `${name} fired after a rise of the severity`
+        : `an edit gave ${name} new labels`;
+      return { ...worded(sentence, { details }), isIrregular: true };
+    }
+    // The breach of a check has a line of its own, which shows the reading.
+    const isOfCheck = check !== null && intake === undefined;
+    return isOfCheck
+      ? worded(fired + sustainedText(event, state))
+      : worded(fired, { details: originText(event) });
+  },
+  text: (event) => originText(event) + summarySuffix(event),
+  shortText: (event) =>
+    (event.intake && !event.replaces ? 'opened by its sender' : originText(event)) +
+    shortSummarySuffix(event),
   fromTransition: {
     firing(alert, { at, index }, { after }) {
       const { annotations, check, fingerprint, generatorUrl, labels, pushedBy, startsAt } = alert;
@@ -123,60 +148,28 @@ export const firing = defineEvent('firing', FIRING_FIELDS, {
   },
 });
 
-function firedText(event: z.input<z.ZodObject<typeof FIRING_FIELDS>>): string {
-  const { check, generatorUrl, hasRisen, intake, isPage, pushedBy, replaces, value } = event;
+/** Explains a firing at a value that only `recover` has kept in breach. Returns the empty string for any other firing. */
+function sustainedText({ labels, value }: FiringFields, state: AlertingState | null): string {
+  const found = checkOfAlert(state?.config?.command.config, labels);
+  const threshold = (found && levelsOf(found.check)[found.level]?.threshold) ?? null;
+  if (threshold === null || value === null || !isShortOfRecover(threshold, value)) return '';
+  const shown = comparedValueText(value, threshold);
+  return `, although ${shown} is not ${thresholdText(threshold)}: a pending breach lasts until the value passes \`recover\``;
+}
+
+/** Says what has made an alert fire. */
+function originText(event: FiringFields & { readonly at: number }): string {
+  const { at, check, generatorUrl, intake, isPage, pushedBy, replaces, startsAt, value } = event;
   if (isPage) return 'a page by hand';
-  if (replaces !== undefined) {
-    const former = listText(replaces.slice(0, 1), replaces.length);
-    return `in place of ${former}, after ${hasRisen ? 'a rise of the severity' : 'an edit'}`;
-  }
-  if (intake !== undefined) return 'opened by its sender';
+  if (replaces !== undefined)
+    return `in place of ${alertsText(replaces, null)}, after ${event.hasRisen ? 'a rise of the severity' : 'an edit'}`;
+  if (intake !== undefined)
+    return `opened through the intake ${intake.name} with the id ${JSON.stringify(intake.id)}`;
   if (value !== null) return `value ${numberText(value)}`;
   // An alert that was not pushed has a generator URL only if it comes from a Prometheus rule.
   if (check !== null) return generatorUrl === '' ? 'no reading' : 'a result of its rule';
-  return pushedBy === null ? 'pushed' : `pushed by ${pushedBy}`;
-}
-
-const CAUSES: Readonly<Record<ResolvedCause, string>> = {
-  recovered: 'recovered',
-  pushed: 'its sender resolved it',
-  expired: 'it expired: no push or rule renewed it before its end time',
-  closed: 'the page was closed',
-  'page expired': 'nobody closed the page before it expired',
-  'check changed': 'its check has changed',
-  replaced: 'it has not recovered: an edit has replaced it with an alert that has other labels',
-  'series forgotten': 'its series had no reading for series_expiry and was forgotten',
-  released: 'it was handed over to another shard, so no resolution is notified',
-};
-
-const CAUSES_AT_INTAKE: Readonly<Partial<Record<ResolvedCause, string>>> = {
-  pushed: 'its sender closed it',
-  expired:
-    'it expired, because no trigger came for close_after, or its sender closed it without a recovery',
-  'check changed': 'its intake was removed',
-  replaced: 'it has not recovered: its intake was renamed, and a successor replaces it',
-};
-
-/** Says why the alert of an intake has ended. Returns undefined for any other alert, and for a close by hand. */
-function endAtIntakeText(event: OfIntake & { readonly cause: ResolvedCause }): string | undefined {
-  if (event.hasRisen)
-    return 'it has not recovered: its severity has risen, and a successor replaces it';
-  return event.intake && CAUSES_AT_INTAKE[event.cause];
-}
-
-/** Says why an alert has ended, unless a person has closed it. */
-export function causeText(
-  event: OfIntake & {
-    readonly cause: ResolvedCause;
-    readonly forgottenBy?: ForgottenBy | undefined;
-  },
-): string {
-  if (event.forgottenBy) return actionSentence(event.forgottenBy, 'forgot its series');
-  return endAtIntakeText(event) ?? CAUSES[event.cause];
-}
-
-function closedText({ actor, author }: ClosedBy): string {
-  return `${author || 'somebody'} closed it by hand${actorSuffix(actor ?? undefined)}`;
+  const began = startsAt !== 0 && startsAt < at ? `; it began at ${timeText(startsAt)}` : '';
+  return `pushed by ${pushedBy ?? 'somebody'}${began}`;
 }
 
 export const resolved = defineEvent(
@@ -207,14 +200,44 @@ export const resolved = defineEvent(
       if (cause === 'replaced') return cause;
       return ENDING_WORDS[forgottenBy ? 'forgotten' : ENDINGS_BY_CAUSE[cause]];
     },
+    lineKind: 'resolved',
+    sentence(event, { isPlural, name = 'it', state }) {
+      const {
+        cause,
+        closedBy,
+        fingerprint,
+        forgottenBy,
+        hasRisen,
+        intake,
+        replacedBy = [],
+      } = event;
+      const irregular = (sentence: string, details = '') =>
+        ({ ...worded(sentence, { details }), isIrregular: true }) as const;
+      if (closedBy !== undefined) return irregular(endCauseText(event, name));
+      if (cause === 'replaced') {
+        const sentence = `${name} ${isPlural ? 'were' : 'was'} ${replacedText(hasRisen)}`;
+        return irregular(sentence, `its problem goes on as ${alertsText(replacedBy, state)}`);
+      }
+      if (cause === 'expired' && intake === undefined)
+        return irregular(
+          `${name} expired without a recovery, because nothing had renewed ${isPlural ? 'them' : 'it'}`,
+        );
+      // To close a page by hand is its ordinary end.
+      const isOrdinary = cause === 'closed' || ENDINGS_BY_CAUSE[cause] === 'resolved';
+      if (isOrdinary && !forgottenBy && unrecoveredIn(state, fingerprint) === undefined)
+        return worded(`${name} resolved`, { details: endCauseText(event) });
+      return irregular(
+        `${name} ended without a recovery: ${isPlural ? 'for each, ' : ''}${endCauseText(event)}`,
+      );
+    },
     text: (event) =>
-      (event.closedBy ? closedText(event.closedBy) : causeText(event)) +
-      actorSuffix(event.forgottenBy?.actor ?? undefined) +
+      endCauseText(event) +
+      actorSuffix((event.closedBy ?? event.forgottenBy)?.actor ?? undefined) +
       summarySuffix(event),
     shortText: (event) =>
       event.closedBy
         ? `by ${authorName(event.closedBy)}`
-        : causeText(event) + shortSummarySuffix(event),
+        : endCauseText(event) + shortSummarySuffix(event),
     fromTransition: {
       resolved({ kind, ...alert }, { at, index }, { after }) {
         const event = { index, at, what: kind, ...alert };
@@ -242,13 +265,13 @@ export const dropped = defineEvent(
     ...ABOUT_ALERT,
     stage: 'discard',
     label: () => 'given up',
-    text: droppedText,
+    lineKind: 'given up',
+    sentence: ({ receiver }) =>
+      worded(
+        `its resolution is no longer sent to ${receiver}: a channel has not accepted it for a day`,
+      ),
     fromTransition: {
       dropped: ({ kind, ...alert }, { at, index }) => [{ index, at, what: kind, ...alert }],
     },
   },
 );
-
-export function droppedText({ receiver }: { readonly receiver: string }): string {
-  return `its resolution is no longer sent to ${receiver}: a channel has not accepted it for a day`;
-}

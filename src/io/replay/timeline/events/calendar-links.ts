@@ -3,25 +3,10 @@
  */
 
 import { z } from 'zod';
-import type { Actor } from '#commands/actor.ts';
-import { authorName, bySuffix } from '#service/queries/wording/sentences.ts';
+import { authorName, bySuffix, worded } from '#service/queries/wording/sentences.ts';
 import type { CalendarLink } from '#state/tables/on-call/calendar-links.ts';
 import { defineEvent } from '../event-definition.ts';
-import { actorField, actorSuffix } from '../event-fields.ts';
-
-function linkText(
-  event: {
-    readonly what: 'link' | 'revoke';
-    readonly actor: Actor | null;
-    readonly author: string;
-    readonly person: string | null;
-  },
-  by: string,
-): string {
-  if (event.what === 'revoke') return `is revoked${by}`;
-  const shifts = event.person === null ? 'all shifts' : `the shifts of ${event.person}`;
-  return `of ${event.author}${by} shows ${shifts}`;
-}
+import { actorField } from '../event-fields.ts';
 
 export const calendarLink = defineEvent(
   ['link', 'revoke'],
@@ -37,13 +22,15 @@ export const calendarLink = defineEvent(
   {
     stage: 'input',
     subject: ({ id, schedule }) => schedule || id,
-    text: (event) =>
-      `calendar link ${event.id} ${linkText(event, actorSuffix(event.actor ?? undefined))}`,
     label: ({ what }) => (what === 'link' ? 'calendar link' : 'revoked'),
-    shortText: (event) =>
-      event.what === 'link'
-        ? `the link ${linkText({ ...event, author: authorName(event) }, '')}`
-        : `a calendar link ${linkText(event, bySuffix(event.actor))}`,
+    sentence(event) {
+      const { actor, id, person, what } = event;
+      const details = `calendar link ${id}`;
+      if (what === 'revoke')
+        return worded(`a calendar link is revoked${bySuffix(actor)}`, { details });
+      const shifts = person === null ? 'all shifts' : `the shifts of ${person}`;
+      return worded(`the link of ${authorName(event)} shows ${shifts}`, { details });
+    },
     concerns: () => false,
     fromTransition: {
       calendarLinkCreated: ({ actor, id, link }, position) => [

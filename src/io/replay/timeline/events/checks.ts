@@ -49,6 +49,7 @@ export const breach = defineEvent(
   },
   {
     ...ABOUT_BREACH,
+    mergeKey: ({ condition }) => [condition],
     text(event) {
       const { at, firesAt, waitsFor } = event;
       const reading = readingText(event);

@@ -5,12 +5,11 @@ import { counted } from '#base/lib/text/counted.ts';
 import { preciseSpanText, timeText } from '#base/lib/time/time-text.ts';
 import { actorText } from '#commands/actor.ts';
 import { shownDetail } from '#commands/cluster/roles.ts';
-import { actorName } from '#service/queries/wording/sentences.ts';
+import { actorName, worded } from '#service/queries/wording/sentences.ts';
 import { leaderBegan, longGapBefore } from '#state/time/gaps.ts';
 import type { Administered } from '#state/transitions.ts';
 import type { UnknownCause } from '../../recording/unknown.ts';
-import type { LineContent } from '../../story/story-lines.ts';
-import { anySelected, defineEvent, type EventIn } from '../event-definition.ts';
+import { anySelected, defineEvent } from '../event-definition.ts';
 import { actorField, openEnum, timeField } from '../event-fields.ts';
 
 /** A node became the leader. */
@@ -47,6 +46,9 @@ export const leader = defineEvent(
   },
 );
 
+/** After a crash, an outage seems to begin at the last entry of the log. On a quiet node, that entry may be hours old. */
+export const NO_LEADER = 'it was not running, or had no leader, for all or part of that time';
+
 const NOTHING_MISSING = { missingFrom: 0, missingTo: 0, knownFrom: null, knownAt: 0 } as const;
 
 /** A period in which no node listened, or for which the state is unknown. */
@@ -74,7 +76,7 @@ export const gap = defineEvent(
       const until = knownFrom === null ? 'from here on' : `before entry ${knownFrom}`;
       switch (cause) {
         case 'nobody listened':
-          return `nobody listened for ${preciseSpanText(quietMs)}`;
+          return `Tocsin recorded nothing for ${preciseSpanText(quietMs)}: ${NO_LEADER}`;
         case 'before the log':
           if (missingTo === 0 && knownAt > 0)
             return `the history begins at ${timeText(knownAt + 1)}; what happened before is not known`;
@@ -121,12 +123,15 @@ export const lost = defineEvent(
   {
     stage: 'input',
     subject: ({ node }) => node,
-    text: (event): string => lostText(event),
+    sentence({ count, losses, node, withinMs }) {
+      const why = losses.map((each) => `${each.count} ${each.reason}`).join(', ');
+      const loss = `the node ${node} lost ${counted(count, 'reading')} within ${preciseSpanText(withinMs)} (${why})`;
+      return { ...worded(loss), isDetail: true };
+    },
+    mergeKey: ({ node }) => [node],
     concerns: anySelected,
-    storyLine: (event, { needsReadings }): LineContent | null =>
-      needsReadings
-        ? { what: 'lost', text: `the node ${event.node}: ${lostText(event)}`, key: 'lost' }
-        : null,
+    lineKind: 'lost',
+    isAbout: (_, { needsReadings }) => needsReadings,
     fromTransition: {
       lost({ losses, node, withinMs }, position) {
         const count = losses.reduce((sum, each) => sum + each.count, 0);
@@ -136,11 +141,6 @@ export const lost = defineEvent(
     alwaysEmittedBy: { lost: (command) => [command] },
   },
 );
-
-function lostText({ count, losses, withinMs }: EventIn<typeof lost>): string {
-  const why = losses.map((each) => `${each.count} ${each.reason}`).join(', ');
-  return `${counted(count, 'reading')} lost within ${preciseSpanText(withinMs)} (${why})`;
-}
 
 type Action = Administered['action'];
 
@@ -177,11 +177,11 @@ export const admin = defineEvent(
     stage: 'input',
     subject: ({ actor }) => actorText(actor),
     text: adminText,
-    shortText(event) {
+    sentence(event) {
       const name = actorName(event.actor);
       const isOwn =
         event.subject === name && ['redeemInvitation', 'changePassword'].includes(event.action);
-      return `${name} ${isOwn ? ACTIONS[event.action] : adminText(event)}`;
+      return worded(`${name} ${isOwn ? ACTIONS[event.action] : adminText(event)}`);
     },
     concerns: () => false,
     fromTransition: {
@@ -212,7 +212,8 @@ export const ignored = defineEvent(
   {
     stage: 'discard',
     subject: ({ command }) => command,
-    text: ({ why }) => why,
+    text: ({ command, why }) =>
+      command === 'attempt' ? `an attempt was skipped, because it was no longer due · ${why}` : why,
     concerns: () => false,
     fromTransition: {
       ignored: ({ command, subject, why }, position) => [

@@ -5,6 +5,7 @@ import { timeText } from '#base/lib/time/time-text.ts';
 import type { EscalationChange } from '#commands/notifications/decisions.ts';
 import { isPartOfRise } from '#service/queries/why-not/replacement.ts';
 import { groupName, receiverOf, stepName } from '#service/queries/wording/names.ts';
+import { worded } from '#service/queries/wording/sentences.ts';
 import { get } from '#state/store/table.ts';
 import type { Pause } from '#state/tables/groups.ts';
 import type { EscalationEndCause } from '#state/transitions.ts';
@@ -27,18 +28,30 @@ const ESCALATION_FIELDS = {
   alerts: z.array(z.string()).readonly(),
 };
 
-const ABOUT_ESCALATION = {
-  stage: 'decision',
-  subject: ({ escalation }: { readonly escalation: string }) => escalation,
-  concerns: (event: { readonly alerts: readonly string[] }, alerts: SelectedAlerts) =>
-    alerts.hasAny(event.alerts),
-} as const;
+type EscalationFields = z.input<z.ZodObject<typeof ESCALATION_FIELDS>>;
 
 /** Removes the route's position from the start of a group key. The position only serves to make the key unique. */
 const groupText = (key: string): string => key.replace(/^\d+ /, '');
 
-/** Returns words such as ` (DiskFull)`, or the empty string for a group without labels. */
-const groupSuffix = (key: string): string => groupName(key) && ` (${groupName(key)})`;
+/** Returns what all events of an escalation share. `course` returns the words that follow the name of the policy. */
+function aboutEscalation<Event extends EscalationFields>(course: (event: Event) => string) {
+  return {
+    stage: 'decision',
+    lineKind: 'escalation',
+    subject: ({ escalation }: Event) => escalation,
+    concerns: (event: Event, alerts: SelectedAlerts) => alerts.hasAny(event.alerts),
+    sentence: (event: Event) => ({
+      ...worded(`escalation ${event.escalation} ${course(event)}`),
+      isDetail: true,
+    }),
+    text: (event: Event) => `${course(event)}; ${groupText(event.group)}`,
+    shortText(event: Event) {
+      const group = groupName(event.group);
+      return course(event) + (group && ` (${group})`);
+    },
+    mergeKey: ({ group }: Event) => [group],
+  } as const;
+}
 
 interface Reached {
   readonly name: string;
@@ -59,12 +72,17 @@ export const step = defineEvent(
     nextAt: timeField,
   },
   {
-    ...ABOUT_ESCALATION,
+    ...aboutEscalation(stepText),
     label: () => 'escalated',
-    text: (event) =>
-      `${stepText(event)}; next step at ${timeText(event.nextAt)}; ${groupText(event.group)}`,
-    shortText: (event) =>
-      `${groupName(event.group) || 'its alerts'} ${stepSentence(event)}; next step at ${timeText(event.nextAt)}`,
+    sentence(event, { name = 'it' }) {
+      const { escalation, passedOver = [], reached, round, step } = event;
+      const isFirst = round === 1 && step === 1;
+      const taken = `${name} ${isFirst ? 'went' : 'escalated'} to ${reachedText(reached)}`;
+      const sentence = [taken, ...passedOver.map(passedOverText)].join('; ');
+      const details = `${stepName(event)} of the policy ${escalation}`;
+      // The pages that follow the first step say the same.
+      return { ...worded(sentence, { details }), isDetail: isFirst };
+    },
     fromTransition: {
       escalated({ escalation, group, previous }, position, entry) {
         const { alerts, name, nextAt, round, step } = escalation;
@@ -105,25 +123,19 @@ function reachedText(reached: readonly Reached[]): string {
   return names.join(', ') || 'nobody';
 }
 
-export function stepText(event: {
-  readonly round: number;
-  readonly step: number;
-  readonly reached: readonly Reached[];
-  readonly passedOver?: readonly PassedOverStep[] | undefined;
-}): string {
-  const taken = `${stepName(event)} tries ${reachedText(event.reached)}`;
+function stepText(
+  event: EscalationFields & {
+    readonly reached: readonly Reached[];
+    readonly passedOver?: readonly PassedOverStep[] | undefined;
+    readonly nextAt: number;
+  },
+): string {
+  const taken = `${stepName(event)} tries ${reachedText(event.reached)}; next step at ${timeText(event.nextAt)}`;
   return [...(event.passedOver ?? []).map(passedOverText), taken].join('; ');
 }
 
-/** Says where a step has sent an alert. The words follow the name of the alert. */
-export function stepSentence(event: Parameters<typeof stepText>[0]): string {
-  const { passedOver = [], reached, round, step } = event;
-  const taken = `${round === 1 && step === 1 ? 'went' : 'escalated'} to ${reachedText(reached)}`;
-  return [taken, ...passedOver.map(passedOverText)].join('; ');
-}
-
 /** Says how far an escalation had come. `step` is 0 if a person had asked for step 1, and it was not taken yet. */
-function afterStep(event: { readonly round: number; readonly step: number }): string {
+function afterStep(event: EscalationFields): string {
   return event.step === 0 ? 'before step 1' : `after ${stepName(event)}`;
 }
 
@@ -137,10 +149,8 @@ export const paused = defineEvent(
     endsAt: timeField,
   },
   {
-    ...ABOUT_ESCALATION,
+    ...aboutEscalation(pausedText),
     label: () => 'escalation paused',
-    text: (event) => `${pausedText(event)}; ${groupText(event.group)}`,
-    shortText: (event) => `${pausedText(event)}${groupSuffix(event.group)}`,
     fromTransition: {
       escalationPaused({ escalation: { alerts, name, round, step }, group, pause }, position) {
         const fields = { group, escalation: name, round, step, alerts };
@@ -152,12 +162,9 @@ export const paused = defineEvent(
   },
 );
 
-export function pausedText(event: {
-  readonly round: number;
-  readonly step: number;
-  readonly cause: Pause['cause'];
-  readonly endsAt: number;
-}): string {
+function pausedText(
+  event: EscalationFields & { readonly cause: Pause['cause']; readonly endsAt: number },
+): string {
   const why =
     event.cause === 'inhibited' ? 'its alerts are inhibited' : 'its open alerts have ended';
   return `paused ${afterStep(event)}: ${why}; it can resume until ${timeText(event.endsAt)}`;
@@ -168,12 +175,8 @@ export const resumed = defineEvent(
   'resumed',
   { ...ESCALATION_FIELDS, nextAt: timeField },
   {
-    ...ABOUT_ESCALATION,
+    ...aboutEscalation(resumedText),
     label: () => 'escalation resumed',
-    text: (event) =>
-      `${resumedText(event)}; next step at ${timeText(event.nextAt)}; ${groupText(event.group)}`,
-    shortText: (event) =>
-      `${resumedText(event)}; next step at ${timeText(event.nextAt)}${groupSuffix(event.group)}`,
     fromTransition: {
       escalationResumed({ escalation: { alerts, name, nextAt, round, step }, group }, position) {
         const fields = { group, escalation: name, round, step, alerts, nextAt };
@@ -183,8 +186,8 @@ export const resumed = defineEvent(
   },
 );
 
-export function resumedText(event: { readonly round: number; readonly step: number }): string {
-  return `resumed ${afterStep(event)}`;
+function resumedText(event: EscalationFields & { readonly nextAt: number }): string {
+  return `resumed ${afterStep(event)}; next step at ${timeText(event.nextAt)}`;
 }
 
 /** A change of the configuration has moved `alerts` into the group `group`, and their escalation continues there. */
@@ -192,11 +195,8 @@ export const moved = defineEvent(
   'moved',
   { ...ESCALATION_FIELDS, formerGroup: z.string() },
   {
-    ...ABOUT_ESCALATION,
+    ...aboutEscalation(movedText),
     label: () => 'escalation moved',
-    text: (event) => `${movedText(event)}; its former group was ${groupText(event.formerGroup)}`,
-    shortText: (event) =>
-      `moved ${afterStep(event)} to the group ${groupName(event.group)}; its former group was ${groupName(event.formerGroup)}`,
     fromTransition: {
       escalationMoved({ escalation: { alerts, name, round, step }, from, group }, position) {
         // If only the position of the route has changed, users see the same group as before, so there is no event.
@@ -208,12 +208,9 @@ export const moved = defineEvent(
   },
 );
 
-export function movedText(event: {
-  readonly round: number;
-  readonly step: number;
-  readonly group: string;
-}): string {
-  return `moved ${afterStep(event)} to the group ${groupText(event.group)}`;
+function movedText(event: EscalationFields & { readonly formerGroup: string }): string {
+  const nameOf = (key: string): string => groupName(key) || 'without labels';
+  return `moved ${afterStep(event)} from the group ${nameOf(event.formerGroup)} to the group ${nameOf(event.group)}`;
 }
 
 const ESCALATION_ENDS: Readonly<Record<EscalationEndCause, string>> = {
@@ -236,10 +233,8 @@ export const stopped = defineEvent(
     hasRisen: z.literal(true).optional(),
   },
   {
-    ...ABOUT_ESCALATION,
+    ...aboutEscalation(stoppedText),
     label: () => 'escalation ended',
-    text: (event) => `${stoppedText(event)}; ${groupText(event.group)}`,
-    shortText: (event) => `${stoppedText(event)}${groupSuffix(event.group)}`,
     fromTransition: {
       escalationEnded(
         { cause, escalation: { alerts, name, round, step }, group },
@@ -263,13 +258,13 @@ export const stopped = defineEvent(
   },
 );
 
-export function stoppedText(event: {
-  readonly round: number;
-  readonly step: number;
-  readonly cause: EscalationEndCause;
-  readonly hasReplaced?: true | undefined;
-  readonly hasRisen?: true | undefined;
-}): string {
+function stoppedText(
+  event: EscalationFields & {
+    readonly cause: EscalationEndCause;
+    readonly hasReplaced?: true | undefined;
+    readonly hasRisen?: true | undefined;
+  },
+): string {
   if (event.hasRisen) return `ended ${afterStep(event)}: the severity of its alert has risen`;
   const why = event.hasReplaced ? 'an edit has replaced its alerts' : ESCALATION_ENDS[event.cause];
   return `ended ${afterStep(event)}: ${why}`;

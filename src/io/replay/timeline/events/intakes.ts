@@ -1,6 +1,7 @@
 /** The timeline events of intakes: a sender says something about an alert, or a request of the sender is refused. */
 
 import { z } from 'zod';
+import { effectText } from '#base/lib/text/intake-effect.ts';
 import { isWarning, refusalText } from '#base/lib/text/refusal-text.ts';
 import {
   INTAKE_ACTIONS,
@@ -9,7 +10,6 @@ import {
   INTAKE_LABEL,
 } from '#commands/input/intakes.ts';
 import type { Labels } from '#commands/labels.ts';
-import { effectText } from '#service/queries/explain/intakes.ts';
 import { openAlertKey } from '#state/config/intakes.ts';
 import { INTAKE_EFFECTS } from '#state/tables/intakes.ts';
 import { defineEvent } from '../event-definition.ts';
@@ -41,7 +41,9 @@ export const event = defineEvent(
       alerts.selectWithAlias(labels, openAlertKey(intake, id)),
     label: () => 'received',
     text: ({ action, effect, format, id }) =>
-      `${action} for ${JSON.stringify(id)} (${format})${effect === null ? '' : `: ${effectText({ action, effect })}`}`,
+      `${action} for ${JSON.stringify(id)} (${format})${effect === null ? '' : `: it ${effectText({ action, effect })}`}`,
+    shortText: ({ action, effect, id }) =>
+      `${effect ? effectText({ action, effect }) : `sent the event “${action}”`} (ID ${id})`,
     fromTransition: {
       intakeEvent: ({ kind, labels, ...taken }, { at, index }) => [
         { index, at, what: kind, ...taken, labels: labelsOr(labels, taken.intake, taken.id) },

@@ -10,10 +10,11 @@ import {
   failureSentence,
   recipientWords,
   unconfirmedSentence,
+  worded,
 } from '#service/queries/wording/sentences.ts';
 import type { AlertingState } from '#state/state.ts';
 import { lonePagesSent } from '#state/transitions.ts';
-import { ABOUT_LABELS, defineEvent, type EventIn } from '../event-definition.ts';
+import { ABOUT_LABELS, defineEvent, type EventIn, type Sentence } from '../event-definition.ts';
 import { labelsField, openEnum, storedAs, timeField } from '../event-fields.ts';
 
 /** The most of these events that one question holds in memory. It misses any further ones. */
@@ -50,7 +51,7 @@ export const lonePage = defineEvent(
   {
     stage: 'delivery',
     ...ABOUT_LABELS,
-    text: (event): string => lonePageSentence(event, null, true),
+    sentence: (event, { state }): Sentence => worded(lonePageSentence(event, state, true)),
     label: ({ result }) => LABELS[result],
     fromTransition: {
       lonePage: ({ node, page: { alerts, at, moreAlerts, ...attempt } }, position) => {

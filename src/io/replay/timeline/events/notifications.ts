@@ -1,9 +1,9 @@
 /** The timeline events of notifications: the decision, each attempt and its outcome, and giving up. */
 
 import { z } from 'zod';
-import { counted } from '#base/lib/text/counted.ts';
 import { failureReason } from '#base/lib/text/failure-text.ts';
 import { timeText } from '#base/lib/time/time-text.ts';
+import { fingerprint as fingerprintOf } from '#commands/labels.ts';
 import {
   BUNDLE,
   isNotice,
@@ -21,16 +21,26 @@ import { keyOf } from '#fold/alerting/notifications/uncertain-deliveries.ts';
 import { reasonWithoutRecovery, unrecoveredAmong } from '#service/queries/wording/endings.ts';
 import {
   contextText,
-  groupName,
   mutedPhrase,
   readableReason,
   viaText,
 } from '#service/queries/wording/names.ts';
+import { recipientWords, unconfirmedSentence, worded } from '#service/queries/wording/sentences.ts';
 import type { Notification, State } from '#state/state.ts';
 import { get } from '#state/store/table.ts';
 import type { GivenUpCause } from '#state/transitions.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
 import { openEnum, timeField } from '../event-fields.ts';
+import {
+  BUNDLE_WAIT,
+  contentText,
+  GIVEN_UP,
+  nothingSent,
+  outcomeSentence,
+  pendingSentence,
+  withMessageDetails,
+  type Message,
+} from '../message-sentences.ts';
 
 const fingerprints = z.array(z.string()).readonly();
 
@@ -69,6 +79,13 @@ export const decision = defineEvent(
   {
     stage: 'decision',
     subject: ({ integration }) => integration,
+    sentence(event, { state }) {
+      const { integration, reason, waitsUntil, what } = event;
+      if (what === 'withhold')
+        return worded(`${nothingSent(integration, state)}: ${readableReason(reason)}`);
+      const stage = waitsUntil === undefined ? 'is due' : BUNDLE_WAIT;
+      return withMessageDetails(pendingSentence(integration, state, stage), event, state);
+    },
     text(
       { fallbackFor, firing, group, muted, reason, resolved, unrecovered = [], via, waitsUntil },
       causeText,
@@ -220,24 +237,6 @@ function notificationText(event: { notification: string; bundle?: string | undef
   return `notification ${event.notification}${event.bundle ? ` in bundle ${event.bundle}` : ''}`;
 }
 
-/** Describes a notification by the labels of its group, because the event has only the fingerprints of its alerts. */
-function contentText(
-  event: Omit<Content, 'bundle'> & { readonly unrecovered?: readonly string[] | undefined },
-  noun = 'a message',
-): string {
-  const ended = event.unrecovered?.length ?? 0;
-  const counts = Object.entries({
-    firing: event.firing.length,
-    resolved: event.resolved.length - ended,
-    ended,
-  })
-    .filter(([, count]) => count > 0)
-    .map(([state, count]) => counted(count, `${state} alert`));
-  const labels = groupName(event.group);
-  const about = counts.length === 0 ? '' : ` about ${counts.join(' and ')}`;
-  return `${noun}${about}${labels && ` of ${labels}`}`;
-}
-
 const ABOUT_NOTIFICATION = {
   subject: ({
     integration,
@@ -246,6 +245,13 @@ const ABOUT_NOTIFICATION = {
     integration === '' ? notification : integration,
   concerns: ({ firing, resolved }: Pick<Content, 'firing' | 'resolved'>, alerts: SelectedAlerts) =>
     alerts.hasAny(firing) || alerts.hasAny(resolved),
+  // A page and its resolution are no repeats of each other. Neither are the resolutions of two hosts.
+  mergeKey: ({ firing, group, resolved, unrecovered = [] }: Message) => [
+    group,
+    firing.length,
+    fingerprintOf(resolved),
+    unrecovered.length,
+  ],
 };
 
 export const attempt = defineEvent(
@@ -265,6 +271,12 @@ export const attempt = defineEvent(
   {
     ...ABOUT_NOTIFICATION,
     stage: 'delivery',
+    sentence({ integration, notification, possibleDuplicate }, { state }) {
+      const stage = `is being sent${possibleDuplicate ? ', and may be a duplicate' : ''}`;
+      return worded(pendingSentence(integration, state, stage), {
+        details: `notification ${notification}`,
+      });
+    },
     text: (event) => `try ${event.try} by ${event.node}, ${notificationText(event)}`,
     fromTransition: {
       notification({ id, row }, position) {
@@ -309,6 +321,12 @@ export const accepted = defineEvent(
     stage: 'delivery',
     text: (event) =>
       `unconfirmed: ${event.detail} (${event.tookMs} ms, try ${event.try} of ${notificationText(event)})`,
+    sentence: (event, { state }) =>
+      withMessageDetails(
+        unconfirmedSentence(recipientWords(event.integration, state)),
+        event,
+        state,
+      ),
     label: () => 'unconfirmed',
     shortText: (event) =>
       `was sent ${contentText(event)}; the service accepted the message, and had not yet confirmed its delivery`,
@@ -337,7 +355,7 @@ const RESULT_WORDS = {
   unknown: { label: 'uncertain', verb: 'may have got' },
 } as const;
 
-function answerText({
+function resultText({
   detail,
   result,
   status,
@@ -369,12 +387,13 @@ export const outcome = defineEvent(
     text(event) {
       const { nextTryAt, tookMs, try: tries } = event;
       const next = nextTryAt === 0 ? '' : `; next try at ${timeText(nextTryAt)}`;
-      return `${answerText(event)} (${tookMs} ms, try ${tries} of ${notificationText(event)}${next})`;
+      return `${resultText(event)} (${tookMs} ms, try ${tries} of ${notificationText(event)}${next})`;
     },
+    sentence: (event, { state }) => outcomeSentence(event, state),
     label: (event) => (isUnanswered(event) ? 'unanswered' : RESULT_WORDS[event.result].label),
     shortText(event) {
       if (isUnanswered(event)) return `did not answer ${contentText(event, 'a call')}`;
-      const why = event.result === 'delivered' ? '' : ` (${failureReason(answerText(event))})`;
+      const why = event.result === 'delivered' ? '' : ` (${failureReason(resultText(event))})`;
       return `${RESULT_WORDS[event.result].verb} ${contentText(event)}${why}`;
     },
     fromTransition: {
@@ -409,22 +428,6 @@ function outcomeFields(
   return { try: tries, result, status, detail, tookMs, nextTryAt };
 }
 
-/** Says why a notification was given up. */
-export const GIVEN_UP: Readonly<Record<GivenUpCause, string>> = {
-  'newer decision': 'a newer decision about its group replaces it',
-  'integration gone': 'its receiver no longer has this channel',
-  reload: 'the new configuration has no such group for its receiver',
-  'group gone': 'its group no longer existed when the attempt failed',
-  'alerts dropped': 'all its alerts ended over a day ago',
-  'escalation ended': 'its escalation has ended',
-  'escalation paused': 'its escalation has paused',
-  'notice outdated': 'the notice is outdated',
-  'notice merged': 'a newer notice names its alerts too',
-  'off call': 'its person is no longer on call',
-  'alerts changed': 'its alerts were acknowledged or changed while it waited for a bundle',
-  'bundle failed': 'the notifications of this bundle wait for a new bundle',
-};
-
 /** A notification was given up before it was delivered. */
 export const replaced = defineEvent(
   'replaced',
@@ -444,6 +447,10 @@ export const replaced = defineEvent(
     text({ cause, notification, replacedBy }) {
       const newer = replacedBy === null ? '' : `, notification ${replacedBy}`;
       return `notification ${notification} was given up: ${GIVEN_UP[cause]}${newer}`;
+    },
+    sentence({ cause, integration }, { state }) {
+      const { byChannel, name } = recipientWords(integration, state);
+      return worded(`${name} will not get the pending message${byChannel}: ${GIVEN_UP[cause]}`);
     },
     label: () => 'given up',
     shortText(event) {

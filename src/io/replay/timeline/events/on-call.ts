@@ -1,7 +1,7 @@
 /** The timeline events of on-call: acknowledgements, requests for the next step, notes, reassignments, and pages by hand. */
 
 import { z } from 'zod';
-import { channelSuffix, type Actor } from '#commands/actor.ts';
+import { timeText } from '#base/lib/time/time-text.ts';
 import { fingerprint as fingerprintOf, labelValue, type Labels } from '#commands/labels.ts';
 import { noteStatementOf, statementOf } from '#commands/on-call/acks.ts';
 import type { AddLateNote, WithdrawNote } from '#commands/on-call/amendments.ts';
@@ -21,7 +21,7 @@ import {
 import { get } from '#state/store/table.ts';
 import type { AckEndCause, CatchAllCause, ReassignmentEndCause } from '#state/transitions.ts';
 import { defineEvent, type SelectedAlerts } from '../event-definition.ts';
-import { actorField, actorSuffix, labelsField, openEnum, timeField } from '../event-fields.ts';
+import { actorField, labelsField, openEnum, timeField } from '../event-fields.ts';
 
 /** If the state is unknown, `labels` is empty. */
 const ACK_FIELDS = {
@@ -43,11 +43,6 @@ const ABOUT_ACK = {
   concerns: ({ fingerprint, labels }: Acknowledged, alerts: SelectedAlerts) =>
     labels.length === 0 ? alerts.hasAny([fingerprint]) : alerts.select(labels, fingerprint),
 } as const;
-
-/** Names the actor, unless the actor is a person who answered a notification. The event's text names that person. */
-function otherActorSuffix({ actor }: { readonly actor: Actor | null }): string {
-  return actor === null || channelSuffix(actor) !== '' ? '' : actorSuffix(actor);
-}
 
 export const ack = defineEvent(
   'ack',
@@ -72,8 +67,12 @@ export const ack = defineEvent(
       if (isHeld) return 'held';
       return takenFrom === undefined || isRestored ? 'acknowledged' : 'taken over';
     },
-    text: (event) => ackWords(event).text + otherActorSuffix(event),
-    shortText: (event) => ackWords(event).text,
+    lineKind: 'acknowledged',
+    // A hold and a return only repeat the comment of an earlier event.
+    sentence: (event, context) =>
+      worded(ackSentence(event, timeText, context), {
+        note: event.isHeld || event.isRestored ? '' : event.comment,
+      }),
     fromTransition: {
       acknowledged({ ack, actor, fingerprint, isRestored, labels }, position) {
         const { expiresAt, isHeld, takenFrom } = ack;
@@ -101,13 +100,6 @@ export const ack = defineEvent(
   },
 );
 
-/** Words an acknowledgement with its comment. A hold and a return only repeat the comment of an earlier event. */
-export function ackWords(event: Parameters<typeof ackSentence>[0] & { readonly comment: string }) {
-  return worded(ackSentence(event), {
-    note: event.isHeld || event.isRestored ? '' : event.comment,
-  });
-}
-
 export const unack = defineEvent(
   'unack',
   {
@@ -119,8 +111,12 @@ export const unack = defineEvent(
   {
     ...ABOUT_ACK,
     label: ({ isHeld }) => (isHeld ? 'hold ended' : 'unacknowledged'),
-    text: (event) => ackEndSentence(event) + otherActorSuffix(event),
-    shortText: ackEndSentence,
+    lineKind: 'acknowledged',
+    sentence: (event) => ({
+      ...worded(ackEndSentence(event)),
+      // For the other causes, another event says what has happened.
+      isDetail: !['by hand', 'expired', 'hold ended'].includes(event.cause),
+    }),
     fromTransition: {
       unacknowledged: (
         { ack: { author, isHeld }, actor, cause, fingerprint, labels },
@@ -156,8 +152,8 @@ export const unack = defineEvent(
 export const escalate = defineEvent('escalate', ACK_FIELDS, {
   ...ABOUT_ACK,
   label: () => 'next step requested',
-  text: (event) => escalateText(event) + otherActorSuffix(event),
-  shortText: escalateText,
+  lineKind: 'escalation',
+  sentence: (event) => worded(actionSentence(event, 'asked for the next escalation step')),
   fromTransition: {
     stepRequested: ({ actor, author, fingerprint, labels }, position) => [
       { ...position, what: 'escalate', fingerprint, labels, author, actor },
@@ -176,10 +172,6 @@ export const escalate = defineEvent('escalate', ACK_FIELDS, {
   },
 });
 
-export function escalateText(who: Authored): string {
-  return actionSentence(who, 'asked for the next escalation step');
-}
-
 /** A person has written a note on an alert. The comment of an `ack` event is a note too, and has no `noted` event. */
 export const noted = defineEvent(
   'noted',
@@ -195,8 +187,8 @@ export const noted = defineEvent(
   {
     ...ABOUT_ACK,
     label: () => 'note',
-    text: (event) => noteWords(event).text + otherActorSuffix(event),
-    shortText: (event) => noteWords(event).text,
+    lineKind: 'note',
+    sentence: noteWords,
     fromTransition: {
       noted: ({ kind: _kind, ...fields }, position) => [{ ...position, what: 'noted', ...fields }],
       lateNote: (command, position) => [
@@ -229,8 +221,7 @@ export const withdrawn = defineEvent(
   {
     ...ABOUT_ACK,
     label: () => 'note withdrawn',
-    text: (event) => withdrawalSentence(event) + otherActorSuffix(event),
-    shortText: withdrawalSentence,
+    sentence: (event) => worded(actionSentence(event, `withdrew a note of ${event.writtenBy}`)),
     fromTransition: {
       withdrawNote(command, position) {
         const { text, ...fields } = amendmentFields(command);
@@ -240,10 +231,6 @@ export const withdrawn = defineEvent(
     alwaysEmittedBy: { withdrawNote: (command) => [command] },
   },
 );
-
-function withdrawalSentence(event: Authored & { readonly writtenBy: string }): string {
-  return actionSentence(event, `withdrew a note of ${event.writtenBy}`);
-}
 
 function amendmentFields<Amendment extends AddLateNote | WithdrawNote>({
   kind: _kind,
@@ -279,8 +266,8 @@ export const reassigned = defineEvent(
       if (joinsCatchAll(cause)) return 'to the catch-all';
       return what === 'reassigned' ? what : 'back to its routes';
     },
-    text: (event) => reassignmentText(event) + otherActorSuffix(event),
-    shortText: reassignmentText,
+    lineKind: 'escalation',
+    sentence: (event, { name }) => worded(reassignmentText(event, name)),
     fromTransition: {
       reassigned: ({ kind, ...fields }, position) => [{ ...position, what: kind, ...fields }],
       reassignmentEnded: ({ kind: _kind, ...fields }, position) => [
@@ -306,18 +293,18 @@ const REASSIGNMENT_ENDS: Readonly<Record<ReassignmentEndCause, string>> = {
   unanswered: 'got no acknowledgement in its first round',
 };
 
-export function reassignmentText(
+function reassignmentText(
   event: Authored & { readonly policy: string; readonly cause?: RerouteCause | undefined },
+  name = 'it',
 ): string {
   const { cause, policy } = event;
-  if (cause === undefined) return reassignedSentence(event, policy);
+  if (cause === undefined) return reassignedSentence(event, policy, name);
   const catchAll = policy === '' ? 'the catch-all' : `the catch-all's policy ${policy}`;
-  if (cause === 'team-unreachable')
-    return `it went to ${catchAll} too, because its team could not be reached`;
-  if (cause === 'team-unanswered')
-    return `it went to ${catchAll} too, because nobody had acknowledged it in the first round`;
+  const joined = `it went to ${catchAll} too, because`;
+  if (cause === 'team-unreachable') return `${joined} its team could not be reached`;
+  if (cause === 'team-unanswered') return `${joined} nobody had acknowledged it in the first round`;
   if (cause === 'held-with-catch-all')
-    return `it went to ${catchAll} too, because its hold began with an alert that had gone there`;
+    return `${joined} its hold began with an alert that had gone there`;
   if (cause === 'team-reachable')
     return `it left ${catchAll}, because its acknowledgement had run out, and its team could wake somebody`;
   return `it went back to its routes, because the policy ${policy} ${REASSIGNMENT_ENDS[cause]}`;
@@ -338,8 +325,12 @@ export const page = defineEvent(
   {
     ...ABOUT_ACK,
     label: ({ what }) => (what === 'page' ? 'paged' : 'page closed'),
-    shortText: pageText,
-    text: (event) => pageText({ ...event, actor: null }) + actorSuffix(event.actor ?? undefined),
+    lineKind: 'escalation',
+    sentence(event) {
+      if (event.what === 'page') return worded(pageSentence(event));
+      const by = event.actor?.kind === 'address' ? '' : bySuffix(event.actor);
+      return worded(`the page${event.to && ` to ${event.to}`} was closed${by}`);
+    },
     fromTransition: {
       pageOpened({ kind: _kind, ...fields }, position, { after }) {
         const alert = after && get(after.alerts, fields.fingerprint);
@@ -361,9 +352,3 @@ export const page = defineEvent(
     },
   },
 );
-
-export function pageText(event: Authored & Readonly<Record<'to' | 'what', string>>): string {
-  if (event.what === 'page') return pageSentence(event);
-  const by = event.actor?.kind === 'address' ? '' : bySuffix(event.actor);
-  return `the page${event.to && ` to ${event.to}`} was closed${by}`;
-}

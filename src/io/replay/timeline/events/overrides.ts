@@ -4,10 +4,10 @@ import { z } from 'zod';
 import { timeText } from '#base/lib/time/time-text.ts';
 import { ABSENCES, peopleOfOverride } from '#commands/on-call/overrides.ts';
 import { namesText } from '#fold/alerting/on-call/schedules/names-text.ts';
-import { authorName, bySuffix, type Authored } from '#service/queries/wording/sentences.ts';
+import { authorName, bySuffix, worded, type Authored } from '#service/queries/wording/sentences.ts';
 import type { Override } from '#state/tables/on-call/overrides.ts';
 import { anySelected, defineEvent } from '../event-definition.ts';
-import { actorField, actorSuffix, timeField } from '../event-fields.ts';
+import { actorField, timeField } from '../event-fields.ts';
 
 /** An override of a schedule was created, or cancelled. An absence counts as an override with an empty `schedule`. */
 export const override = defineEvent(
@@ -30,24 +30,22 @@ export const override = defineEvent(
   {
     stage: 'input',
     subject: ({ away, schedule }) => away ?? schedule,
-    text({ actor, author, away, comment, endsAt, id, people, startsAt, what }) {
-      const by = actorSuffix(actor ?? undefined);
-      if (what === 'cancel' && away !== undefined) return `the absence ${id} is ended${by}`;
-      if (what === 'cancel')
-        return `override ${id}${people.length === 0 ? '' : ` for ${namesText(people)}`} is cancelled${by}`;
-      const why = comment === '' ? '' : `: ${comment}`;
-      return `${whoText(people, away)} from ${timeText(startsAt)} until ${timeText(endsAt)}, ${away === undefined ? 'override' : 'absence'} ${id} by ${author}${by}${why}`;
-    },
     label({ away, what }) {
       if (away !== undefined) return what === 'cancel' ? 'absence ended' : 'absence';
       return what === 'cancel' ? 'override cancelled' : what;
     },
-    shortText({ actor, author, away, comment, endsAt, people, startsAt, what }) {
-      if (what === 'cancel' && away !== undefined) return `the absence is ended${bySuffix(actor)}`;
-      if (what === 'cancel')
-        return `override${people.length === 0 ? '' : ` for ${namesText(people)}`} is cancelled${bySuffix(actor)}`;
-      const why = comment === '' ? '' : `: ${comment}`;
-      return `${whoText(people, away)} from ${timeText(startsAt)} until ${timeText(endsAt)}, by ${saverText({ author, actor })}${why}`;
+    sentence({ actor, author, away, comment: note, endsAt, id, people, startsAt, what }) {
+      const details = `${away === undefined ? 'override' : 'absence'} ${id}`;
+      const names = namesText(people);
+      if (what === 'cancel') {
+        const cancelled = `override${people.length === 0 ? '' : ` for ${names}`} is cancelled`;
+        return worded((away === undefined ? cancelled : 'the absence is ended') + bySuffix(actor), {
+          details,
+        });
+      }
+      const who = away === undefined ? names : `${names} covers for ${away}`;
+      const period = `from ${timeText(startsAt)} until ${timeText(endsAt)}`;
+      return worded(`${who} ${period}, by ${saverText({ author, actor })}`, { note, details });
     },
     concerns: anySelected,
     fromTransition: {
@@ -76,10 +74,6 @@ function saverText({ actor, author }: Authored): string {
   if (!isOther || (actor?.kind !== 'user' && actor?.kind !== 'token'))
     return authorName({ actor, author });
   return `${authorName({ actor, author: '' })} (its author is ${author})`;
-}
-
-function whoText(people: readonly string[], away: string | undefined): string {
-  return away === undefined ? namesText(people) : `${namesText(people)} covers for ${away}`;
 }
 
 function overrideFields(schedule: string, override: Omit<Override, 'at'>) {

@@ -1,6 +1,7 @@
 /** The timeline event for a Prometheus rule that begins to fail, or that returns a result again. */
 
 import { z } from 'zod';
+import { worded } from '#service/queries/wording/sentences.ts';
 import { defineEvent } from '../event-definition.ts';
 
 const healthText = ({ error }: { readonly error: string | null }): string =>
@@ -20,8 +21,9 @@ export const rule = defineEvent(
     subject: ({ rule: name }) => name,
     text: (event) => `${healthText(event)} (group ${event.ruleGroup} of ${event.monitor})`,
     concerns: ({ rule: name }, alerts) => alerts.hasName(name),
-    storyLine: (event, { check }) =>
-      check === event.rule ? { what: 'rule', text: `its rule ${healthText(event)}` } : null,
+    sentence: (event) => worded(`its rule ${healthText(event)}`),
+    lineKind: 'rule',
+    isAbout: ({ rule: name }, { check }) => check === name,
     fromTransition: {
       ruleHealth: ({ error, group: ruleGroup, monitor, rule: name }, position) => [
         { ...position, what: 'rule', monitor, ruleGroup, rule: name, error },

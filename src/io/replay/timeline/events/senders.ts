@@ -1,8 +1,8 @@
 /** The timeline events of senders, which here are the clusters that forward alerts to this cluster. */
 
 import { z } from 'zod';
-import { sameLabels } from '#commands/labels.ts';
 import { shardDownLabels } from '#fold/sources/senders/senders.ts';
+import { worded } from '#service/queries/wording/sentences.ts';
 import { SENDER_CHANGES, type SenderChange } from '#state/transitions.ts';
 import { ABOUT_LABELS, defineEvent } from '../event-definition.ts';
 import { labelsField, storedAs } from '../event-fields.ts';
@@ -31,16 +31,6 @@ export const sender = defineEvent(
   },
 );
 
-export function heldText(event: {
-  readonly sender: string;
-  readonly isMoving?: true | undefined;
-}): string {
-  if (event.isMoving) {
-    return `does not expire: shard ${event.sender} no longer sends it, and it may be moving to another shard`;
-  }
-  return `does not expire: its sender ${event.sender} could not refresh it`;
-}
-
 export const held = defineEvent(
   'held',
   {
@@ -53,9 +43,13 @@ export const held = defineEvent(
   {
     ...ABOUT_LABELS,
     stage: 'alert',
-    text: heldText,
-    storyLine: (event, { labels }) =>
-      sameLabels(labels, event.labels) ? { what: 'held', text: `it ${heldText(event)}` } : null,
+    lineKind: 'held',
+    sentence({ isMoving, sender: name }) {
+      const why = isMoving
+        ? `shard ${name} no longer sends it, and it may be moving to another shard`
+        : `its sender ${name} could not refresh it`;
+      return worded(`it does not expire: ${why}`);
+    },
     fromTransition: {
       held: ({ isMoving, labels, sender: name }, position) => [
         { ...position, what: 'held', labels, sender: name, ...(isMoving && { isMoving }) },

@@ -1,9 +1,9 @@
 /** The timeline event for series that a person has forgotten. */
 
 import { z } from 'zod';
-import { actionSentence } from '#service/queries/wording/sentences.ts';
+import { actionSentence, worded } from '#service/queries/wording/sentences.ts';
 import { defineEvent } from '../event-definition.ts';
-import { actorField, actorSuffix } from '../event-fields.ts';
+import { actorField } from '../event-fields.ts';
 
 export const forget = defineEvent(
   'forget',
@@ -19,10 +19,8 @@ export const forget = defineEvent(
     subject: ({ series }) => series,
     // The `resolved` event of each alert says who has forgotten its series.
     concerns: () => false,
-    text: ({ actor, author, count }) =>
-      `${author} forgot ${count} series${actorSuffix(actor ?? undefined)}`,
     label: () => 'forgotten',
-    shortText: (event) => actionSentence(event, `forgot ${event.count} series`),
+    sentence: (event) => worded(actionSentence(event, `forgot ${event.count} series`)),
     fromTransition: {
       seriesForgotten: ({ actor, author, count, subject }, position) => [
         { ...position, what: 'forget', series: subject, count, author, actor },

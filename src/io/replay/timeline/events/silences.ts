@@ -2,7 +2,6 @@
 
 import { z } from 'zod';
 import { timeText } from '#base/lib/time/time-text.ts';
-import type { Actor } from '#commands/actor.ts';
 import { matcherText } from '#commands/matchers.ts';
 import { silenceName } from '#service/queries/wording/names.ts';
 import { actorName, silenceSentence, worded } from '#service/queries/wording/sentences.ts';
@@ -35,28 +34,23 @@ function silenceText({ actor, comment, edits, endsAt, id, matchers }: SilenceFie
   return `${what}, silence ${id}${changes}${actorSuffix(actor)}${comment && `: ${comment}`}`;
 }
 
-function sentenceOf(event: SilenceFields & { readonly at: number }, subject: string): string {
-  const { actor, at, createdBy: author, edits, endsAt, startsAt } = event;
-  const plannedAt = startsAt > at ? startsAt : undefined;
-  return silenceSentence({ author, actor, endsAt, plannedAt, isEdit: edits !== null }, subject);
-}
-
 export const silence = defineEvent('silence', SILENCE_FIELDS, {
   stage: 'input',
   subject: ({ createdBy }) => createdBy,
   label: () => 'silenced',
   text: silenceText,
-  shortText(event) {
-    const sentence = sentenceOf(event, event.matchers.map(matcherText).join(', '));
-    return worded(sentence, { note: event.comment }).text;
+  sentence(event, { name = event.matchers.map(matcherText).join(', ') }) {
+    const { actor, at, comment: note, createdBy: author, edits, endsAt, id, startsAt } = event;
+    const plannedAt = startsAt > at ? startsAt : undefined;
+    const sentence = silenceSentence(
+      { author, actor, endsAt, plannedAt, isEdit: edits !== null },
+      name,
+    );
+    return worded(sentence, { note, details: silenceName(id, author) });
   },
   concerns: ({ matchers }, alerts) => alerts.isMatchedBy(matchers),
-  storyLine(event, { labels }) {
-    const { comment: note, createdBy, id, matchers } = event;
-    if (!matchesAll(matchers, labels)) return null;
-    const details = silenceName(id, createdBy);
-    return { what: 'silence', ...worded(sentenceOf(event, 'it'), { note, details }) };
-  },
+  lineKind: 'silence',
+  isAbout: ({ matchers }, { labels }) => matchesAll(matchers, labels),
   fromTransition: {
     silence({ actor, edits, id, silence: row }, position) {
       const { comment, createdBy, endsAt, matchers, startsAt } = row;
@@ -73,17 +67,6 @@ export const silence = defineEvent('silence', SILENCE_FIELDS, {
     },
   },
 });
-
-function endSentence(event: {
-  readonly actor?: Actor | null | undefined;
-  readonly cause: string;
-  readonly createdBy: string;
-}): string {
-  const { actor = null, cause, createdBy } = event;
-  const name = `the silence${createdBy && ` of ${createdBy}`}`;
-  if (cause === 'its time was over') return `${name} ran out`;
-  return `${actorName(actor)} ${cause === 'replaced' ? cause : 'ended'} ${name}`;
-}
 
 /**
  * A silence ended. The fold reports no transition if a silence reaches its scheduled end, so `timeline.ts` creates
@@ -105,16 +88,17 @@ export const expired = defineEvent(
     subject: ({ createdBy }) => createdBy,
     text: ({ actor, cause, id }) => `silence ${id}: ${cause}${actorSuffix(actor)}`,
     label: () => 'silence ended',
-    shortText: endSentence,
+    sentence({ actor = null, cause, createdBy, id }) {
+      const name = `the silence${createdBy && ` of ${createdBy}`}`;
+      const ended = `${actorName(actor)} ${cause === 'replaced' ? cause : 'ended'} ${name}`;
+      const sentence = cause === 'its time was over' ? `${name} ran out` : ended;
+      return worded(sentence, { details: silenceName(id, createdBy) });
+    },
     concerns: ({ matchers }, alerts) => alerts.isMatchedBy(matchers),
+    lineKind: 'silence',
     // A replaced silence gets no line, because it continues under another id.
-    storyLine: (event, { labels }) =>
-      event.cause !== 'replaced' && matchesAll(event.matchers, labels)
-        ? {
-            what: 'silence',
-            ...worded(endSentence(event), { details: silenceName(event.id, event.createdBy) }),
-          }
-        : null,
+    isAbout: ({ cause, matchers }, { labels }) =>
+      cause !== 'replaced' && matchesAll(matchers, labels),
     fromTransition: {
       expired: ({ actor, cause, id, silence: { createdBy, matchers } }, position) => [
         { ...position, what: 'expired', id, matchers, createdBy, cause, actor },

@@ -2,6 +2,7 @@
 
 import { counted } from '#base/lib/text/counted.ts';
 import { nearestName } from '#base/lib/text/edit-distance.ts';
+import { effectText } from '#base/lib/text/intake-effect.ts';
 import { refusalText } from '#base/lib/text/refusal-text.ts';
 import { durationText } from '#base/lib/time/durations.ts';
 import { timeText } from '#base/lib/time/time-text.ts';
@@ -15,33 +16,10 @@ import { get } from '#state/store/table.ts';
 import type { Origin } from '#state/tables/alerts.ts';
 import type { LastEvent } from '#state/tables/intakes.ts';
 import { replacementOf } from '../why-not/replacement.ts';
+import { endCauseText } from '../wording/endings.ts';
 
 /** The most intakes that one answer describes. */
 const INTAKES_SHOWN = 10;
-
-/** Says what an event has done, as a clause that can follow the event's name. */
-export function effectText({ action, effect }: Pick<LastEvent, 'action' | 'effect'>): string {
-  switch (effect) {
-    case 'opened':
-      return 'it opened the alert';
-    case 'updated':
-      if (action === 'close')
-        return 'it reported no recovery, so the unanswered alert stays open for one round';
-      return action === 'trigger'
-        ? 'the alert was open already, so only its texts were updated'
-        : 'it changed the texts of the alert';
-    case 'raised':
-      return "it raised the severity of the alert, or reported a new alert in its sender's group";
-    case 'closed':
-      return 'it closed the alert';
-    case 'answered':
-      return 'it was applied to the alert';
-    case 'not open':
-      return 'it was ignored, because no alert with this id was open';
-    case 'outdated':
-      return "it was ignored, because by the sender's clock it ended before the open alert began";
-  }
-}
 
 const NEVER_CLOSES =
   'The body had no id that Tocsin recognizes, so its sender can never close the alert. Send alert_uid, or give the intake a mapping with id and closed';
@@ -54,11 +32,11 @@ export function withWarning({
   return hasNewId ? { ...event, warning: NEVER_CLOSES } : event;
 }
 
-/** Describes an alert that an intake has opened. `origin` is the intake's origin in that alert; */
+/** Describes an alert that an intake has opened. `origin` is the intake's origin in that alert. */
 export function intakeAlertText(state: State, alert: Alert, origin: Origin): string {
   const { check: name, intakeId = '' } = origin;
   const opened = `The intake ${name} opened this alert for the id ${JSON.stringify(intakeId)}`;
-  if (alert.resolved) return `${opened}. ${endingText(state, alert)}`;
+  if (alert.resolved) return `${opened}. Then ${endingText(state, alert, origin)}`;
   const row = get(state.intakeAlerts, openAlertKey(name, intakeId));
   const intake = intakesOf(state).get(name);
   if (row === undefined || intake === undefined) return opened;
@@ -70,18 +48,12 @@ export function intakeAlertText(state: State, alert: Alert, origin: Origin): str
   );
 }
 
-function endingText(state: State, alert: Alert): string {
-  const { hasRisen, replacedBy } = replacementOf(state, alert);
-  if (hasRisen) return 'Its sender has raised the severity, so a successor has replaced the alert';
-  if (replacedBy !== undefined)
-    return 'The intake was renamed, so a successor has replaced the alert';
-  if (alert.closedBy !== undefined)
-    return `${alert.closedBy.author || 'Somebody'} closed it by hand`;
-  if (alert.unrecovered === 'expired')
-    return 'It expired, because no trigger came for close_after, or its sender closed it without a recovery';
-  return alert.unrecovered === 'edited'
-    ? 'It ended because the intake was removed'
-    : 'Its sender closed it';
+function endingText(state: State, alert: Alert, intake: Origin): string {
+  const { closedBy, replacedBy, unrecovered } = alert;
+  const { hasRisen } = replacementOf(state, alert);
+  const cause =
+    unrecovered === 'edited' ? 'check changed' : unrecovered === 'expired' ? 'expired' : 'pushed';
+  return endCauseText({ cause: replacedBy ? 'replaced' : cause, closedBy, hasRisen, intake });
 }
 
 /** Describes the status of an intake. Returns undefined if no intake has this name. */
@@ -95,7 +67,7 @@ export function intakeText(state: State, name: string): string | undefined {
   const event =
     lastEvent === null
       ? 'It has accepted no event'
-      : `Its last event was "${lastEvent.action}" for the id ${JSON.stringify(lastEvent.id)} at ${timeText(lastEvent.at)}: ${effectText(lastEvent)}`;
+      : `Its last event was "${lastEvent.action}" for the id ${JSON.stringify(lastEvent.id)} at ${timeText(lastEvent.at)}: it ${effectText(lastEvent)}`;
   const warning = lastEvent?.hasNewId ? `. ${NEVER_CLOSES}` : '';
   const refusal =
     lastRefusal === null

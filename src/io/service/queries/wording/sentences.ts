@@ -30,6 +30,13 @@ export interface Worded {
   readonly note?: string;
 }
 
+/** How a sentence calls the alerts that it is about. */
+export interface AlertNaming {
+  /** Words such as `the alert`, `HostDown on web-1` or `60 alerts`. Without a name, a sentence says "it". */
+  readonly name?: string;
+  readonly isPlural?: boolean;
+}
+
 /** Joins a sentence with what a person wrote, and with details such as the reason of a notification. Both may be empty. */
 export function worded(sentence: string, { details = '', note = '' } = {}): Worded {
   const text = `${sentence}${note && `: ${note}`}${details && ` · ${details}`}`;
@@ -69,8 +76,8 @@ export function actionSentence(who: Authored, action: string): string {
   return `${authorName(who)} ${action}${channelSuffix(who.actor)}`;
 }
 
-export function firedSentence(isAgain: boolean): string {
-  return isAgain ? 'it fired again' : 'it fired';
+export function firedSentence(isAgain: boolean, name = 'it'): string {
+  return `${name} fired${isAgain ? ' again' : ''}`;
 }
 
 export function pageSentence(page: Authored & { readonly to: string }): string {
@@ -88,8 +95,8 @@ export function noteWords(note: Note): Worded {
   return worded(`${authorName(note)} wrote${about}`, { note: note.text });
 }
 
-export function reassignedSentence(who: Authored, policy: string): string {
-  return actionSentence(who, `reassigned it to ${policy}`);
+export function reassignedSentence(who: Authored, policy: string, name = 'it'): string {
+  return actionSentence(who, `reassigned ${name} to ${policy}`);
 }
 
 interface Silence extends Authored {
@@ -116,12 +123,19 @@ interface Acknowledgement extends Authored {
 }
 
 /** `time` words the end of the acknowledgement. */
-export function ackSentence(ack: Acknowledgement, time = timeText): string {
+export function ackSentence(
+  ack: Acknowledgement,
+  time = timeText,
+  { isPlural, name = 'it' }: AlertNaming = {},
+): string {
   const { author, expiresAt, isHeld, isRestored, takenFrom } = ack;
   const until = expiresAt === 0 ? '' : ` until ${time(expiresAt)}`;
-  if (isHeld) return `it is held${until}, because ${author} acknowledged a similar alert`;
+  if (isHeld)
+    return `${name} ${isPlural ? 'are' : 'is'} held${until}, because ${author} acknowledged a similar alert`;
   if (isRestored) return `the acknowledgement of ${author} applies again${until}`;
-  const action = takenFrom === undefined ? 'acknowledged' : `took over from ${takenFrom}`;
+  const object = name === 'it' ? '' : ` ${name}`;
+  const action =
+    takenFrom === undefined ? `acknowledged${object}` : `took over${object} from ${takenFrom}`;
   return actionSentence(ack, action) + (until && `,${until}`);
 }
 

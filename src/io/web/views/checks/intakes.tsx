@@ -1,6 +1,7 @@
 /** The list of intakes. It shows what each tool last sent, whom its alerts notify, and how to connect the tool. */
 
 import { useEffect } from 'preact/hooks';
+import { effectText } from '#base/lib/text/intake-effect.ts';
 import type { DefinitionItem } from '#service/api/definitions.ts';
 import { Fact } from '../../components/fact.tsx';
 import { Mark } from '../../components/mark.tsx';
@@ -13,7 +14,6 @@ import { loadSetup, setup } from '../../core/setup.ts';
 import { Connect } from '../definitions/intakes/connect.tsx';
 import { useKeysOnce } from '../definitions/intakes/new-keys.ts';
 import {
-  effectText,
   FORMAT_NAMES,
   intakeAlertsLink,
   isRefusing,

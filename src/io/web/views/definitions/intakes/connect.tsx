@@ -2,6 +2,7 @@
 
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
+import { effectText } from '#base/lib/text/intake-effect.ts';
 import type { DefinitionItem } from '#service/api/definitions.ts';
 import type { Reach } from '#service/api/forms.ts';
 import { Button } from '../../../components/button.tsx';
@@ -21,7 +22,7 @@ import { isLocalUrl, likelyUrl } from '../node-url.ts';
 import './intakes.css';
 import { newKeys, rememberKey } from './new-keys.ts';
 import { likelyTool, toolNamed, TOOLS, type Tool } from './tools.ts';
-import { effectText, intakeAlertsLink, isRefusing, refusalText } from './words.ts';
+import { intakeAlertsLink, isRefusing, refusalText } from './words.ts';
 
 type Intake = DefinitionItem<'intakes'>;
 

@@ -1,4 +1,4 @@
-/** Describes an intake in plain words: what its last event did, and whom its routes notify. */
+/** Describes an intake in plain words: its format, its last refusal, and whom its routes notify. */
 
 import type { IntakeStatus } from '#service/api/definitions.ts';
 import { equalTo } from '../../../components/matchers/equal-to.ts';
@@ -6,29 +6,6 @@ import { filtersText } from '../../../core/filters.ts';
 import { linkTo } from '../../../core/router.ts';
 import { mapsOf } from '../sentences.ts';
 import { textOf, type Definition } from '../words.ts';
-
-type IntakeEvent = Pick<NonNullable<IntakeStatus['lastEvent']>, 'action' | 'effect'>;
-
-/** Says what an event did, such as `opened an alert`. */
-export function effectText({ action, effect }: IntakeEvent): string {
-  switch (effect) {
-    case 'opened':
-      return 'opened an alert';
-    case 'updated':
-      if (action === 'close') return 'stopped reporting an alert, without a recovery';
-      return action === 'trigger' ? 'repeated an open alert' : 'changed the text of an alert';
-    case 'raised':
-      return "raised the severity of an alert, or the size of its sender's group";
-    case 'closed':
-      return 'closed an alert';
-    case 'answered':
-      return action === 'acknowledge' ? 'acknowledged an alert' : 'withdrew an acknowledgement';
-    case 'not open':
-      return `tried to ${action} an alert that was not open`;
-    case 'outdated':
-      return 'tried to close an alert that had opened again since';
-  }
-}
 
 export const FORMAT_NAMES = {
   pagerduty: 'PagerDuty’s format',

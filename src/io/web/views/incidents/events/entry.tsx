@@ -46,42 +46,15 @@ const LOOKS: Readonly<Record<string, readonly [Tone, IconName]>> = {
   'next step requested': ['warn', 'up'],
 };
 
-/** The kinds of events whose text is a whole sentence. The text of any other event continues its name. */
-const SENTENCES = new Set([
-  'ack',
-  'unack',
-  'escalate',
+/** These kinds of events can happen long after their alerts have ended, so their time does not find the incident. */
+const WITHOUT_INCIDENT = new Set([
   'noted',
   'withdrawn',
-  'reassigned',
-  'rerouted',
-  'page',
-  'close',
-  'step',
-  'silence',
-  'expired',
-  'forget',
-  'admin',
-  'link',
-  'revoke',
-  'override',
-  'cancel',
+  'stopped',
+  'replaced',
+  'dropped',
   'lonePage',
-]);
-
-/** The kinds of events that happen while their alerts fire, or soon afterwards, so that their time finds the incident. */
-const OF_FIRING = new Set([
-  'firing',
-  'resolved',
-  'page',
-  'close',
-  'ack',
-  'unack',
-  'escalate',
-  'reassigned',
-  'step',
-  'accepted',
-  'outcome',
+  'intakeEvent',
 ]);
 
 const REPEATS_STEP = 50;
@@ -120,7 +93,7 @@ export function Entry({ isOver, logFrom, repeats }: EntryProps) {
             </>
           )}
           <strong>{link === null || subject === '' ? name : <a href={link}>{name}</a>}</strong>
-          {page?.headline || SENTENCES.has(event.what) ? ': ' : ' '}
+          {page?.headline || event.isSentence ? ': ' : ' '}
           <bdi class="soft">{page?.headline ?? headlineOf(event, isOver)}</bdi>
         </p>
         {page === null && event.labels && event.what !== 'intakeEvent' && (
@@ -140,7 +113,7 @@ export function Entry({ isOver, logFrom, repeats }: EntryProps) {
                   {page !== null && !isOfPage(each) && (
                     <>
                       <bdi>{nameOf(each)}</bdi>
-                      {SENTENCES.has(each.what) ? ': ' : ' '}
+                      {each.isSentence ? ': ' : ' '}
                     </>
                   )}
                   <bdi class="soft">{textOf(each)}</bdi>
@@ -163,7 +136,8 @@ export function Entry({ isOver, logFrom, repeats }: EntryProps) {
 
 function IncidentLink(event: HistoryEvent) {
   const [fingerprint] = alertsOf(event);
-  if (fingerprint === undefined || event.at === null || !OF_FIRING.has(event.what)) return null;
+  if (fingerprint === undefined || event.at === null || WITHOUT_INCIDENT.has(event.what))
+    return null;
   return (
     <a class="to-incident" href={incidentLinkAt(Date.parse(event.at), fingerprint)}>
       Incident

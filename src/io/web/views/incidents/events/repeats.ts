@@ -1,29 +1,21 @@
 /** Collapses the repeated events of a range into one entry each. */
 
 import { AlikeRuns } from '#base/lib/text/alike-runs.ts';
-import type { IntakeStatus } from '#service/api/definitions.ts';
+import type { EventTexts } from '#service/api/history.ts';
 import { alertName, isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { counted } from '../../../core/counted.ts';
 
-type LastEvent = NonNullable<IntakeStatus['lastEvent']>;
-
 /** An event from `GET /history/timeline?texts=true`. Only some kinds of events have the optional fields. */
-export interface HistoryEvent {
+export interface HistoryEvent extends EventTexts {
   readonly what: string;
   readonly index: number;
   readonly at: string | null;
-  readonly subject: string;
-  readonly text: string;
-  /** The word that labels the event, such as `fired`. */
-  readonly label: string;
-  readonly shortText: string;
   readonly fingerprint?: string;
   readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
   /** For a `page` event: the text of the page by hand. */
   readonly summary?: string;
   readonly value?: number | null;
-  readonly group?: string;
   readonly result?: string;
   /** For a `firing` event: the alerts that an edit has replaced with this alert. */
   readonly replaces?: readonly string[];
@@ -43,17 +35,12 @@ export interface HistoryEvent {
   readonly change?: string;
   /** In a rename: the former name if `change` is `created`, and the new name if it is `deleted`. */
   readonly otherName?: string;
-  /** For an `intakeEvent`: what the sender asked for, and what that did. The effect is null if it is not known. */
-  readonly action?: LastEvent['action'];
-  readonly effect?: LastEvent['effect'] | null;
+  /** For an `admin` event: what was done. */
+  readonly action?: string;
   /** The name of the intake; for a `firing` or `resolved` event of an intake's alert, an object with the summary. */
   readonly intake?: string | { readonly summary: string };
-  /** For a `resolved` event: the person who has closed the alert. */
-  readonly closedBy?: { readonly author: string };
   readonly firing?: readonly string[];
   readonly resolved?: readonly string[];
-  /** The alerts in `resolved` that have ended without a recovery. */
-  readonly unrecovered?: readonly string[];
   readonly alerts?: readonly string[];
 }
 
@@ -113,14 +100,13 @@ export function mergeAlike(groups: ReadonlyMap<string, Repeats>): ReadonlyMap<st
   const open = new AlikeRuns<(typeof runs)[number]>();
   for (const entry of groups) {
     const [, repeats] = entry;
-    const [{ at, closedBy, fingerprint, label, labels, shortText, what }] = repeats;
+    const [{ at, fingerprint, labels, mergeKey }] = repeats;
     const isOfAlert =
       labels !== undefined &&
       fingerprint !== undefined &&
       repeats.length <= 2 &&
       !isPageByHand(labels);
-    const detail = what === 'firing' || what === 'resolved' ? (closedBy?.author ?? '') : shortText;
-    const kind = JSON.stringify([label, alertNameOf(repeats[0]), labels?.['severity'], detail]);
+    const kind = JSON.stringify([mergeKey, alertNameOf(repeats[0]), labels?.['severity']]);
     if (!isOfAlert) continue;
     const run = open.runOf(kind, Date.parse(at ?? ''), () => []);
     if (run.push(entry) === 1) runs.push(run);
@@ -137,24 +123,12 @@ export function mergeAlike(groups: ReadonlyMap<string, Repeats>): ReadonlyMap<st
   return merged;
 }
 
-function keyOf({
-  failingSince,
-  fingerprint,
-  firing = [],
-  group,
-  resolved = [],
-  result,
-  subject,
-  text,
-  unrecovered = [],
-  what,
-}: HistoryEvent): readonly unknown[] {
+function keyOf(event: HistoryEvent): readonly unknown[] {
+  const { failingSince, fingerprint, mergeKey, result, subject, what } = event;
   if (what === 'firing' || what === 'resolved') return [fingerprint];
   // All failed attempts of one outage share an entry, whichever alerts they were about.
   if (result === 'retry' && failingSince !== undefined) return [subject, failingSince];
-  // An entry shows only its newest message, so a page and its resolution must not count as repeats of each other.
-  // Neither do the resolutions of two hosts.
-  return [what, subject, result, group ?? text, firing.length, resolved, unrecovered.length];
+  return [subject, mergeKey];
 }
 
 /** Counts the occurrences in words, such as `fired 14 times, resolved 13 times`. */

@@ -4,7 +4,6 @@ import { numberText } from '#base/lib/graph/numbers.ts';
 import { failureReason } from '#base/lib/text/failure-text.ts';
 import { channelName } from '../../../core/integrations.ts';
 import { inPageZone, spanText } from '../../../core/time.ts';
-import { effectText } from '../../definitions/intakes/words.ts';
 import { alertNameOf, isOfPage, ownTimeText, type HistoryEvent, type Repeats } from './repeats.ts';
 
 /** Returns the name that an entry begins with: an alert, a receiver or a definition. */
@@ -21,9 +20,7 @@ export function nameOf(event: HistoryEvent): string {
 
 /** Returns the text that follows the name, for one event. */
 export function textOf(event: HistoryEvent): string {
-  const { action = 'trigger', effect, id, integration = '', shortText, value, what } = event;
-  if (what === 'intakeEvent')
-    return `${effect ? effectText({ action, effect }) : `sent the event “${action}”`} (ID ${id})`;
+  const { integration = '', shortText, value, what } = event;
   if (what === 'firing' && typeof value === 'number' && event.replaces === undefined)
     return `value ${numberText(value)}`;
   if (event.notification === undefined) return inPageZone(shortText);
