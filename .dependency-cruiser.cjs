@@ -48,6 +48,41 @@ const IO = {
   cli: ['storage', 'config', 'service', 'replay', 'daemon', 'tools'],
 };
 
+/** The shared parts of src/io/replay. A part imports only earlier parts. */
+const REPLAY = [
+  '(file-keys|masked-config).ts',
+  'checks/',
+  'recording/',
+  'timeline/',
+  'messages/',
+  'journal/',
+  'reader/',
+  'readings/',
+  'shifts/',
+  'incidents/',
+];
+
+/** The only imports against that order. A data directory and a backup have a journal, which these files list. */
+const REPLAY_EXCEPTIONS = {
+  'recording/(recording|backup).ts': ['journal/(files|stretches).ts'],
+};
+
+/** The history tools. Each may import all shared parts, and only the listed paths of other tools. */
+const REPLAY_TOOLS = {
+  'against/': [],
+  'export/': [],
+  'noise.ts': [],
+  'verify/': [],
+  'what-if/': [],
+  'entries/': ['export/redact/results.ts'],
+  'preview/': ['what-if/(outcome-models|virtual-leader).ts'],
+  'story/': ['entries/', 'preview/'],
+  'table/': ['story/definitions.ts'],
+  'review/': ['noise.ts'],
+  'report/': ['noise.ts', 'story/', 'what-if/'],
+  'incident-document/': ['report/alert-names.ts', 'review/interruptions.ts'],
+};
+
 const PORTS = 'base/(ports|lib)/';
 const PORTS_AND_TEMPLATES = 'base/(ports|lib|template)/';
 
@@ -171,6 +206,10 @@ const UNLISTED = {
   path: '^src/(io|projections)/',
   pathNot: `${below('src/io/', asFolders(Object.keys(IO)))}|${below('src/projections/', PROJECTIONS)}`,
 };
+const UNLISTED_IN_REPLAY = {
+  path: '^src/io/replay/',
+  pathNot: below('src/io/replay/', [...REPLAY, ...Object.keys(REPLAY_TOOLS)]),
+};
 const LIST_IT = 'Move the file to a folder that .dependency-cruiser.cjs lists, or list its folder.';
 
 module.exports = {
@@ -194,6 +233,21 @@ module.exports = {
     ...eachOf(IO, (name, allowed) =>
       only(`io-${name}`, 'src/io/', asFolders([name, 'base', ...allowed])),
     ),
+    ...REPLAY.map((part, i) =>
+      only(
+        `order of replay/${part}`,
+        'src/io/replay/',
+        [part, ...REPLAY.slice(0, i)],
+        Object.keys(REPLAY_EXCEPTIONS),
+      ),
+    ),
+    ...eachOf(REPLAY_EXCEPTIONS, (files, allowed) =>
+      only(`order of replay/${files}`, 'src/io/replay/', [files, 'recording/', ...allowed]),
+    ),
+    ...eachOf(REPLAY_TOOLS, (tool, allowed) =>
+      only(`order of replay/${tool}`, 'src/io/replay/', [tool, ...REPLAY, ...allowed]),
+    ),
+    forbid('every-folder-is-listed', UNLISTED_IN_REPLAY, {}, LIST_IT),
     ...eachOf(STRICTER, (name, paths) => only(name, 'src/io/', paths)),
     ...eachOf(STRICTEST, (name, paths) => only(name, 'src/', paths)),
     ...eachOf(PACKAGE_HOMES, (name, home) =>
