@@ -145,9 +145,16 @@ export class MessageLines {
     );
   }
 
-  /** One line names all who were told of the incident's end. Messages about earlier ends of alerts get no line. */
-  #takeEnding({ at, what }: Delivery, { name }: Recipient): void {
-    if (what === 'accepted' || at < this.#endedAt) return;
+  /** One line names all who were told of the incident's end. For an earlier end of its alerts, each recipient gets a line. */
+  #takeEnding({ at, resolved, what }: Delivery, { name }: Recipient): void {
+    if (what === 'accepted') return;
+    if (at < this.#endedAt) {
+      const members = this.#members.among(resolved, at);
+      const text = (line: Line): string =>
+        `${name} was told that ${this.#members.name(line.members)} had ended`;
+      this.#lines.add({ at, what: 'told' }, { kind: name, merging: 'repeat', members, text });
+      return;
+    }
     const told = this.#toldOfEnd.add(name);
     const text = (): string =>
       `${wordList(told)} ${told.size > 1 ? 'were' : 'was'} told of the end`;

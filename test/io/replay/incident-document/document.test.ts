@@ -95,12 +95,31 @@ it('tells a flap in one line, and merges the pages of each step', async () => {
       "01:00 the alert fired",
       "01:00 ana was paged by webhook and webhook 2, 7 times",
       "05:00 the alert flapped: it ended and fired again 6 times",
+      "07:00 ana was told that the alert had ended",
       "19:00 ben was paged by webhook, 5 times (step 2)",
+      "23:00 ben was told that the alert had ended",
     ]
   `);
   expect(incidentMarkdown(incident, UTC)).toMatch(
     /The alert fired 7 times.* Nobody acknowledged.* it still fired/,
   );
+});
+
+it('tells the messages about an end after which the alert has returned', async () => {
+  const scenario = end(company().at('1:00').push(down('h1')).at('4:00'), down('h1'));
+  end(scenario.at('15:00').push(down('h1')).at('18:00'), down('h1')).wait('1h');
+
+  const lines = linesOf(await documentOf(scenario));
+
+  expect(lines.filter((line) => /resolved|again|told/.test(line))).toMatchInlineSnapshot(`
+    [
+      "04:00 the alert resolved",
+      "07:00 ana was told that the alert had ended",
+      "15:00 the alert fired again",
+      "18:00 the alert resolved",
+      "21:00 ana was told of the end",
+    ]
+  `);
 });
 
 it('lists a responder apart, and changes no figure for the responder', async () => {

@@ -104,7 +104,7 @@ export function Timeline({ incident: { startedAt, timeline } }: SectionProps) {
                   {until !== undefined && (
                     <span class="soft">
                       {' '}
-                      · until <Time at={until} as="second" day={at} />
+                      · last at <Time at={until} as="second" day={at} />
                     </span>
                   )}
                 </p>
