@@ -23,6 +23,7 @@ import { pageKey } from './messages/pages.ts';
 import { sectionsOf, type Question } from './reader/question.ts';
 import type { HistoryReader } from './reader/reader.ts';
 import type { IsOfTeam } from './shifts/past-owners.ts';
+import { continuesFiring } from './timeline/events/alerts.ts';
 import { labelsInKey } from './timeline/recorded-lookup.ts';
 import type { EventOf, TimelineEvent } from './timeline/timeline-event.ts';
 
@@ -215,17 +216,22 @@ export class Noise {
     }
   }
 
-  #onFiring(
-    { at, fingerprint, labels, replaces = [] }: EventOf<'firing'>,
-    state: AlertingState | null,
-  ): void {
-    // If this alert is the successor of a firing alert, the episode continues and no new firing is counted.
-    const continued = replaces
-      .map((key) => this.#episodes.get(key))
-      .find((episode) => episode?.endedAt === 0);
-    if (continued !== undefined) {
+  #onFiring(event: EventOf<'firing'>, state: AlertingState | null): void {
+    const { at, fingerprint, labels, replaces = [] } = event;
+    const isForeign = this.#isForeign(labels, state, at);
+    if (continuesFiring(event)) {
+      // The former alert may have ended already, if the edit had to wait for the first result of a new query.
+      const former = replaces
+        .map((key) => this.#episodes.get(key))
+        .find((each) => each?.endedAt === 0) ?? {
+        firedAt: at,
+        endedAt: 0,
+        isFlap: false,
+        isCarried: true,
+        isForeign,
+      };
       const isAcknowledged = state !== null && get(state.acks, fingerprint) !== undefined;
-      this.#episodes.set(fingerprint, { ...continued, isAcknowledged });
+      this.#episodes.set(fingerprint, { ...former, isAcknowledged });
       return;
     }
     const before = this.#episodes.get(fingerprint);
@@ -236,7 +242,6 @@ export class Noise {
           FLAP_DURATION_FACTOR * (before.endedAt - before.firedAt),
           intervalOf(labels, state),
         );
-    const isForeign = this.#isForeign(labels, state, at);
     const episode = { firedAt: at, endedAt: 0, isFlap, isCarried: false, isForeign };
     this.#episodes.set(fingerprint, episode);
     if (!isForeign) this.#countFiring(episode, labels, state);

@@ -16,6 +16,7 @@ import type { Incident } from '../incidents/incident.ts';
 import type { Member, Members } from '../incidents/members.ts';
 import type { Annex } from '../journal/annexes.ts';
 import { sectionsOf } from '../reader/question.ts';
+import { continuesFiring } from '../timeline/events/alerts.ts';
 import { changesText } from '../timeline/events/config.ts';
 import { passedOverText } from '../timeline/passed-over-steps.ts';
 import {
@@ -183,8 +184,8 @@ export class IncidentTimeline {
   }
 
   #takeFiring(event: EventOf<'firing'>, member: Member): void {
-    const { at, hasRisen, replaces, value } = event;
-    const isEdit = replaces !== undefined && !hasRisen;
+    const { at, value } = event;
+    const isEdit = continuesFiring(event);
     const isAgain = at > member.first.seenAt && !isEdit;
     if (isAgain && member.firings >= FLAP_FIRINGS_MIN) {
       this.#returns++;

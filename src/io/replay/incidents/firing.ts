@@ -1,6 +1,6 @@
 /**
- * Defines a firing: the time from when an alert fires until it ends, dips included, with what people did about it.
- * Times are epoch milliseconds.
+ * Defines the record of a firing, with what people did about it. If the alert returns from a dip, the same record takes
+ * the new firing too, so one record stands for `1 + dips` firings. Times are epoch milliseconds.
  */
 
 import { alertTitle } from '#base/lib/text/alert-title.ts';

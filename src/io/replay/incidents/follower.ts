@@ -13,6 +13,7 @@ import { entries, get } from '#state/store/table.ts';
 import { hasTemplates } from '#state/tables/alerts.ts';
 import type { Annex } from '../journal/annexes.ts';
 import type { AlertFilter } from '../timeline/alert-filter.ts';
+import { continuesFiring } from '../timeline/events/alerts.ts';
 import { joinsCatchAll } from '../timeline/events/on-call.ts';
 import type { EventOf, TimelineEvent } from '../timeline/timeline-event.ts';
 import { isUnknownPart } from '../timeline/unknown-events.ts';
@@ -188,10 +189,9 @@ export class IncidentFollower {
   }
 
   #onFired(event: EventOf<'firing'>, { isAfterDip, policies = [], whenFired }: Annex): void {
-    const { annotations, at, fingerprint, hasRisen, labels, value } = event;
+    const { annotations, at, fingerprint, labels, value } = event;
     const alert = { fingerprint, labels, source: { annotations, value } };
-    // A rise of the severity is a new problem, whereas an edit only gives the same problem other labels.
-    const replaces = hasRisen ? [] : (event.replaces ?? []);
+    const replaces = continuesFiring(event) ? (event.replaces ?? []) : [];
     let followed = this.#followedAmong(replaces).find(
       ({ firing: { end } }) => end === null || end.cause === 'replaced',
     );

@@ -81,7 +81,8 @@ function figuresOf({ report }: SectionContext): readonly Figure[] {
     report.facts.withoutLeaderMs,
   );
   const fired = alerts.all.filter(({ firing }) => firing.length > 0);
-  const firings = fired.reduce((sum, { firing }) => sum + firing.length, 0);
+  const carried = fired.filter(({ isCarried }) => isCarried).length;
+  const firings = report.noise.reduce((sum, row) => sum + row.firings, carried);
   const { delivered, undelivered } = notifications.totals;
   const attempts = [...notifications.byReceiver.values()];
   const failed = attempts.reduce((sum, { failures }) => sum + failures, 0);

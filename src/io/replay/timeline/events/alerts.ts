@@ -148,6 +148,14 @@ export const firing = defineEvent('firing', FIRING_FIELDS, {
   },
 });
 
+/**
+ * Whether an edit has only given a firing alert other labels, so that its firing continues. Any other `firing` event
+ * begins a firing: also the return from a dip, and a rise of the severity. All counts of firings follow this rule.
+ */
+export function continuesFiring({ hasRisen, replaces }: FiringFields): boolean {
+  return replaces !== undefined && !hasRisen;
+}
+
 /** Explains a firing at a value that only `recover` has kept in breach. Returns the empty string for any other firing. */
 function sustainedText({ labels, value }: FiringFields, state: AlertingState | null): string {
   const found = checkOfAlert(state?.config?.command.config, labels);
