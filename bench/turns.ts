@@ -46,6 +46,7 @@ const ALL: AlertQuery = {
   wantsLabels: () => true,
   hasRegexMatchers: false,
   listsOwners: false,
+  listsStanding: false,
   wantsReceivers: () => true,
   wantsStatus: () => true,
   wantsReceiverLabels: () => true,

@@ -27,7 +27,7 @@ export const VIEWS: readonly View[] = [
   {
     name: 'alerts',
     title: 'Alerts',
-    reads: resource('/alerts', { query: { first: 30, owners: true } }),
+    reads: resource('/alerts', { query: { first: 30, owners: true, standing: true } }),
     load: async () => (await import('./views/alerts/alerts.tsx')).Alerts,
   },
   {

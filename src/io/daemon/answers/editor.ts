@@ -18,13 +18,13 @@ import type { NodeHandle } from '#base/ports/node.ts';
 import type { Delivery, DeliveryResult, Notifier } from '#base/ports/notifier.ts';
 import type { Clock, Logger } from '#base/ports/system.ts';
 import { EDITS_PER_COMMAND, type Edited } from '#commands/notifications/delivery.ts';
-import { matchingSilences } from '#decisions/suppressors/silence.ts';
 import {
   integrationOfMessage,
   interactiveIntegrations,
   type InteractiveIntegration,
 } from '#fold/alerting/answers/interactive.ts';
 import { firingInMessage } from '#fold/alerting/answers/messages.ts';
+import type { LocalTimeIn } from '#fold/alerting/muting/muting.ts';
 import { deliveriesInterruptibly } from '#fold/alerting/notifications/deliveries.ts';
 import { ackInForce } from '#service/queries/on-call/acks.ts';
 import { routeLabelsOf } from '#state/match/route-labels.ts';
@@ -33,7 +33,7 @@ import type { Interruptible } from '#state/store/interruptible.ts';
 import { entries, get } from '#state/store/table.ts';
 import type { Message } from '#state/tables/on-call/answers.ts';
 import { EditLane } from './edit-lane.ts';
-import { viewOf, type MessageView } from './message-view.ts';
+import { momentOf, viewOf, type MessageView, type Moment } from './message-view.ts';
 import { reportObstacle } from './obstacle-reports.ts';
 
 export interface EditorModules {
@@ -41,6 +41,7 @@ export interface EditorModules {
   readonly notifiers: ReadonlyMap<string, Notifier>;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly localTimeIn: LocalTimeIn;
   /** Returns the external URL of this cluster, used if the configuration sets none. */
   readonly externalUrl: () => string;
   /** Returns the name of the connection that an integration uses, or undefined if that is not known yet. */
@@ -132,8 +133,8 @@ export class MessageEditor {
     const finished = [] as string[];
     const config = state.config?.command.config;
     if (config === undefined) return { due, finished };
-    const { at: now, offsetMs } = this.#modules.node.time();
-    const moment = { state, now, offsetMs, silences: yield* matchingSilences(state.silences, now) };
+    const time = this.#modules.node.time();
+    let moment: Moment | undefined;
     let awaited: ReadonlySet<string> | undefined;
     for (const [id, message] of entries(state.messages)) {
       yield;
@@ -141,6 +142,7 @@ export class MessageEditor {
       const pace =
         integration && this.#modules.notifiers.get(integration.type)?.interactive?.editPace;
       if (integration === undefined || pace === undefined || busy.has(id)) continue;
+      moment ??= yield* momentOf(state, time, this.#modules.localTimeIn);
       const view = yield* viewOf(moment, id, message);
       const shown = view.status === '' ? '' : nameHash(`${view.actions.join()} ${view.status}`);
       const copy = message.copies.findIndex((each) => each.shown !== shown);
@@ -152,7 +154,7 @@ export class MessageEditor {
       if (this.#refusedUntil.has(integration.destination)) continue;
       if (
         pace.isShared &&
-        (awaited ??= yield* awaitedDestinations(state, now)).has(integration.destination)
+        (awaited ??= yield* awaitedDestinations(state, time.at)).has(integration.destination)
       )
         continue;
       const connection = this.#modules.connectionOf(integration.key);

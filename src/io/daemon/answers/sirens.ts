@@ -17,7 +17,6 @@ import type { Notifier, SirenRequest, SirenResult } from '#base/ports/notifier.t
 import type { Clock, Logger } from '#base/ports/system.ts';
 import { LIMITS } from '#commands/limits.ts';
 import { EDITS_PER_COMMAND } from '#commands/notifications/delivery.ts';
-import { matchingSilences } from '#decisions/suppressors/silence.ts';
 import {
   integrationOfMessage,
   isInteractive,
@@ -31,7 +30,7 @@ import type { Interruptible } from '#state/store/interruptible.ts';
 import { entries, get } from '#state/store/table.ts';
 import type { Message } from '#state/tables/on-call/answers.ts';
 import { takeAnswer, type AnswerModules } from './answer.ts';
-import { viewOf, type Moment } from './message-view.ts';
+import { momentOf, viewOf, type Moment } from './message-view.ts';
 import { verifyToken } from './verify.ts';
 
 export interface SirensModules extends AnswerModules {
@@ -116,7 +115,7 @@ export class Sirens {
         continue;
       }
       if (integration === undefined) continue;
-      moment ??= { state, now, offsetMs, silences: yield* matchingSilences(state.silences, now) };
+      moment ??= yield* momentOf(state, { at: now, offsetMs }, this.#modules.localTimeIn);
       const request = yield* requestFor(moment, id, message, integration);
       // An integration that a reload has removed takes no answers.
       if (request === null || (request.kind === 'read' && configured === undefined)) continue;
@@ -210,7 +209,7 @@ function* requestFor(
   const mustStop =
     isReceiverRemoved ||
     message.isEscalated === true ||
-    !(yield* viewOf(moment, id, message)).hasOpenAlert ||
+    !(yield* viewOf(moment, id, message)).hasUnansweredAlert ||
     (yield* isHandedOver(moment.state, id, message, integration.receiver));
   if (mustStop) return { kind: 'stop', tag: sirenTagOf(id, message) };
   const receipt = message.copies.at(-1)?.receipt;

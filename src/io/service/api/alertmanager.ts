@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import { labels, stringList, time } from './common-schemas.ts';
 import { inQuery, json, type Operations } from './operation.ts';
+import { standingSchema } from './standing.ts';
 
 const names = z.array(z.object({ name: z.string() })).readonly();
 
@@ -27,10 +28,11 @@ export const alertSchema = z.object({
   labels,
 });
 
-/** An alert in the answer to a request with `owners=true`. */
+/** An alert in the answer to a request with `owners=true` or `standing=true`. */
 export const ownedAlertSchema = alertSchema.extend({
   policies: stringList.optional().describe('With `owners`: the policies of the alert.'),
   teams: stringList.optional().describe('With `owners`: the teams that own these policies.'),
+  standing: standingSchema.optional().describe('With `standing`: how the alert stands.'),
 });
 
 export type AlertAnswer = z.infer<typeof ownedAlertSchema>;
@@ -149,6 +151,10 @@ export const ALERT_OPERATIONS = {
       inQuery(
         'owners',
         'If `true`, each alert also has its `policies` and `teams`. `GET /api/v2/alerts` takes this parameter too.',
+      ),
+      inQuery(
+        'standing',
+        'If `true`, each alert also has its `standing`. `GET /api/v2/alerts` takes this parameter too.',
       ),
     ],
     answer: json(z.array(ownedAlertSchema)),

@@ -28,7 +28,16 @@ export const API_V2 = {
     ...ALERTS,
     method: 'GET',
     parameters: (
-      ['filter', 'active', 'silenced', 'inhibited', 'unprocessed', 'receiver', 'owners'] as const
+      [
+        'filter',
+        'active',
+        'silenced',
+        'inhibited',
+        'unprocessed',
+        'receiver',
+        'owners',
+        'standing',
+      ] as const
     ).map((name) => inQuery(name, '')),
     answer: json(z.array(listedAlertSchema)),
   },

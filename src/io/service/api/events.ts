@@ -18,7 +18,9 @@ export const changedSchema = z.lazy(() =>
     silences: changedKeys('Ids of silences'),
     notifications: changedKeys('Ids of notifications'),
     pending: z.boolean().describe('Whether pending or deferred alerts began, ended or changed.'),
-    acks: z.boolean().describe('Whether acknowledgements began, ended or changed.'),
+    acks: z
+      .boolean()
+      .describe('Whether acknowledgements began, ended or changed. `alerts` names their alerts.'),
     escalations: z.boolean().describe('Whether escalations began, ended or took a step.'),
     overrides: z.boolean().describe('Whether overrides of schedules were added or removed.'),
     intakes: trueOrAbsent.describe(

@@ -1,5 +1,5 @@
 /**
- * Loads data from the server for a view, and keeps it up to date: `const acks = useData('/acks', ['acks'])`.
+ * Loads data from the server for a view, and keeps it up to date: `const pages = useData('/pages', ['config'])`.
  *
  * The answer to the newest request wins, and a failed request keeps the previous answer. After a change on the server,
  * the data is loaded again, but at most once a second and never while a request is running.

@@ -42,6 +42,25 @@ describe('a message', () => {
     expect(rig.look(0)[0]).toBe('1 of 3 alerts resolved; 1 of 3 alerts acknowledged by ben');
   });
 
+  it('counts an alert once that is both acknowledged and silenced', async () => {
+    const rig = await paged();
+    await rig.press(0, 'Acknowledge');
+    await rig.press(0, 'Silence 1h');
+    expect(rig.look(0)).toEqual([
+      'Acknowledged by ana (also silenced)',
+      'Take over',
+      'Unacknowledge',
+    ]);
+  });
+
+  it('says that another alert inhibits its alert, and keeps its buttons', async () => {
+    const rule = `{source_matchers: ['alertname="B"'], target_matchers: ['alertname="A"']}`;
+    const rig = await paged(`${CONFIG}inhibit_rules: [${rule}]`);
+    rig.fire('B', 'network');
+    await rig.pass();
+    expect(rig.look(0)).toEqual(AS_SENT.with(0, 'Inhibited by another alert'));
+  });
+
   it('does not say "Resolved" of an alert that has returned', async () => {
     const rig = await paged();
     rig.resolve('A');

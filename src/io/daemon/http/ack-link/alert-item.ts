@@ -12,6 +12,7 @@ import { isPrivateKey } from '#base/template/private-keys.ts';
 import { labelValue } from '#commands/labels.ts';
 import { NOTES_PER_ALERT, notesOf } from '#fold/alerting/on-call/work/notes.ts';
 import { problemOfAlert } from '#service/queries/alerts/alert-details.ts';
+import type { Standing } from '#service/queries/alerts/standing.ts';
 import {
   ackSentence,
   firedSentence,
@@ -22,7 +23,6 @@ import {
 } from '#service/queries/wording/sentences.ts';
 import type { Alert, State } from '#state/state.ts';
 import { existing, get } from '#state/store/table.ts';
-import type { Ack } from '#state/tables/on-call/acks.ts';
 import type { Note } from '#state/tables/on-call/notes.ts';
 import { logTimeOf } from '#state/time/client-time.ts';
 import { labelsObject } from '#views/views.ts';
@@ -46,24 +46,16 @@ interface Moment {
 interface ItemData {
   readonly fingerprint: string;
   readonly summary: string;
-  readonly ack: Ack | undefined;
-  readonly silence: ActiveSilence | undefined;
+  readonly standing: Standing;
   /** The number of alerts on the page. */
   readonly count: number;
   /** Only the first alert links to the incident, because the alerts of a page belong to one group. */
   readonly isFirst: boolean;
 }
 
-export interface ActiveSilence {
-  readonly author: string;
-  /** The log times at which the silence began and ends. */
-  readonly startsAt: number;
-  readonly endsAt: number;
-}
-
 export function alertItem(moment: Moment, item: ItemData): Markup {
   const { now, state } = moment;
-  const { count, fingerprint, summary } = item;
+  const { count, fingerprint, standing, summary } = item;
   const alert = existing(state.alerts, fingerprint);
   const labels = Object.entries(labelsObject(alert.labels))
     .filter(([name]) => !isPrivateKey(name))
@@ -81,6 +73,7 @@ export function alertItem(moment: Moment, item: ItemData): Markup {
     <ol class="story">
       ${storyOf(moment, alert, item)}
     </ol>
+    ${standing.kind === 'inhibited' || standing.kind === 'muted' ? html`<p>It is ${standing.kind} by ${standing.by}.</p>` : ''}
     <p class="links">
       ${count > 1 ? helpLinks(moment, alert) : ''}
       ${tool === null ? '' : link(tool.href, `Open at ${tool.host}`)}
@@ -100,20 +93,23 @@ export function helpLinks({ now, state }: Moment, alert: Alert): readonly (Marku
 function storyOf(
   { clock, now, state }: Moment,
   alert: Alert,
-  { ack, fingerprint, silence }: ItemData,
+  { fingerprint, standing: { ack, kind, silence } }: ItemData,
 ): readonly Markup[] {
   const time = (at: number): string => readerTimeText(at, now, clock);
   const { page, reassigned } = alert;
   const began = page === undefined ? firedSentence(false) : pageSentence(page);
   const steps: [at: number, sentence: string][] = [[logTimeOf(alert.startsAt, alert), began]];
   if (reassigned) steps.push([reassigned.at, reassignedSentence(reassigned, reassigned.to)]);
-  if (silence) steps.push([silence.startsAt, silenceSentence(silence, 'it', time)]);
+  if (silence) {
+    const terms = { author: cut(silence.createdBy), endsAt: logTimeOf(silence.endsAt, silence) };
+    steps.push([logTimeOf(silence.startsAt, silence), silenceSentence(terms, 'it', time)]);
+  }
   if (ack) {
     // The comment is a note too, unless it is older than notes, or the state has dropped that note.
     const isNoted = notesOf(state, fingerprint).some(
       ({ text }) => text.trim() === ack.comment.trim(),
     );
-    const comment = isNoted || ack.isHeld || ack.comment === '' ? '' : `: ${ack.comment}`;
+    const comment = isNoted || kind === 'held' || ack.comment === '' ? '' : `: ${ack.comment}`;
     steps.push([ack.at, ackSentence(ack, time) + comment]);
   }
   return steps

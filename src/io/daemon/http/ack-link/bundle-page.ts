@@ -5,19 +5,27 @@
  */
 
 import { CONTEXT_LABELS } from '#base/lib/text/alert-places.ts';
+import { capitalized } from '#base/lib/text/capitalized.ts';
 import { counted } from '#base/lib/text/counted.ts';
 import { oneLine } from '#base/lib/text/message-words.ts';
 import { html, type Markup } from '#base/template/markup.ts';
 import { isPrivateKey } from '#base/template/private-keys.ts';
 import { labelValue, type Labels } from '#commands/labels.ts';
 import { tellingLabelsOf, valuesText } from '#fold/alerting/bundles/problems.ts';
-import { ackInForce } from '#service/queries/on-call/acks.ts';
+import { OPEN, standingsOf, type Standing } from '#service/queries/alerts/standing.ts';
 import type { Alert } from '#state/state.ts';
 import type { Interruptible } from '#state/store/interruptible.ts';
 import { existing } from '#state/store/table.ts';
 import { ALL_ALERTS, setsAmong } from '../../answers/bundle-parts.ts';
 import { summaryOf } from './alert-item.ts';
-import { newerWarning, outcomeLine, page, type PageData } from './page.ts';
+import {
+  newerWarning,
+  outcomeLine,
+  page,
+  standingText,
+  unansweredHeading,
+  type PageData,
+} from './page.ts';
 import { seenField } from './seen-alerts.ts';
 
 /** The most alerts that the page lists singly, and the most sets. The buttons of a set and of all alerts cover the rest. */
@@ -26,11 +34,11 @@ const LISTED_MAX = { alerts: 2_000, sets: 500 };
 const COMPARED_MAX = 20;
 
 export function* bundlePage(data: PageData): Interruptible<string> {
-  const { alerts, author, newer, now, outcome, state } = data;
-  // The sets with open alerts come first, so that nobody has to scroll past the acknowledged sets.
+  const { alerts, author, newer, outcome, state } = data;
+  const standings = yield* standingsOf(data, alerts);
+  // The sets that can still be acknowledged come first, so that nobody has to scroll past the acknowledged sets.
   const openItems: Markup[] = [];
   const doneItems: Markup[] = [];
-  let open = 0;
   let listed = 0;
   let unlisted = 0;
   const sets = yield* setsAmong(state, alerts);
@@ -47,22 +55,18 @@ export function* bundlePage(data: PageData): Interruptible<string> {
     const compared = members.slice(0, COMPARED_MAX).map((each) => existing(state.alerts, each));
     const isListed = openItems.length + doneItems.length < LISTED_MAX.sets;
     const lines: Markup[] = [];
-    let openInSet = 0;
+    let unacknowledged = 0;
     for (const fingerprint of members) {
       yield;
-      const ack = ackInForce(state, now, fingerprint);
-      const isOpen = ack === undefined || ack.isHeld === true;
-      if (isOpen) openInSet++;
+      const standing = standings.get(fingerprint) ?? OPEN;
+      if (standing.kind !== 'acknowledged') unacknowledged++;
       if (!isListed || (lines.length > 0 && listed >= LISTED_MAX.alerts)) continue;
       listed++;
       const text = textOf(existing(state.alerts, fingerprint), compared);
-      const status = isOpen
-        ? button(fingerprint, 'Acknowledge')
-        : html`<p class="good">Acknowledged by ${oneLine(ack.author)}</p>`;
+      const status = statusOf(fingerprint, standing);
       lines.push(html`<li><a href="?part=${fingerprint}">${text}</a>${status}</li>`);
     }
-    open += openInSet;
-    const items = openInSet > 0 ? openItems : doneItems;
+    const items = unacknowledged > 0 ? openItems : doneItems;
     if (!isListed) unlisted += members.length;
     else if (members.length === 1) items.push(...lines);
     else {
@@ -71,23 +75,21 @@ export function* bundlePage(data: PageData): Interruptible<string> {
         name: setName(first.labels),
         example: textOf(first, compared),
       };
-      items.push(setItem(part, texts, { all: members.length, open: openInSet }, lines));
+      items.push(setItem(part, texts, { all: members.length, unacknowledged }, lines));
     }
   }
-  const done =
-    newer === 0
-      ? 'All alerts are acknowledged'
-      : `${counted(newer, 'newer alert')} not acknowledged`;
-  const heading = open === 0 ? done : `${counted(open, 'alert')} to acknowledge`;
+  const unanswered = unansweredHeading([...standings.values()], newer);
+  const heading = unanswered ?? 'All alerts are acknowledged';
   const all = html`<button class="go" name="part" value="${ALL_ALERTS}">
     Acknowledge all as ${author}
   </button>`;
   return page(
     heading,
-    html`<h1 class="${open + newer === 0 ? 'good' : ''}">${heading}</h1>
+    html`<h1 class="${unanswered === null ? 'good' : ''}">${heading}</h1>
       ${newerWarning(data)} ${outcomeLine(outcome)}
       <form method="post" class="bundle">
-        ${seenField(data)} ${open === 0 ? '' : all}
+        ${seenField(data)}
+        ${standings.values().every(({ kind }) => kind === 'acknowledged') ? '' : all}
         <p><a href="?part=${ALL_ALERTS}">Escalate all, or add a comment or a duration</a></p>
         <ul>
           ${openItems} ${doneItems}
@@ -95,6 +97,14 @@ export function* bundlePage(data: PageData): Interruptible<string> {
         ${unlisted === 0 ? '' : html`<p>and ${unlisted} more</p>`}
       </form>`,
   );
+}
+
+/** Says how an alert stands, unless it is open. A held or muted alert can still be acknowledged, so it keeps its button. */
+function statusOf(fingerprint: string, standing: Standing): Markup {
+  const { kind } = standing;
+  const text = capitalized(standingText([standing]));
+  if (kind === 'acknowledged') return html`<p class="good">${text}</p>`;
+  return html`${kind === 'open' ? '' : html`<p class="dim">${text}</p>`}${button(fingerprint, 'Acknowledge')}`;
 }
 
 /** Names a set by what its alerts share, such as `HostDown (critical, prod)`. */
@@ -108,13 +118,13 @@ function setName(labels: Labels): string {
 function setItem(
   part: string,
   { example, name }: Readonly<Record<'example' | 'name', string>>,
-  { all, open }: Readonly<Record<'all' | 'open', number>>,
+  { all, unacknowledged }: Readonly<Record<'all' | 'unacknowledged', number>>,
   lines: readonly Markup[],
 ): Markup {
   return html`<li>
     <a href="?part=${part}">${all} alerts: ${name}</a>
     <p>For example: ${example}</p>
-    ${open === 0 ? html`<p class="good">Acknowledged</p>` : button(part, `Acknowledge ${counted(open, 'alert')}`)}
+    ${unacknowledged === 0 ? html`<p class="good">Acknowledged</p>` : button(part, `Acknowledge ${counted(unacknowledged, 'alert')}`)}
     <details>
       <summary>Show each alert</summary>
       <ul>

@@ -15,31 +15,21 @@ import { durationText, MINUTE_MS } from '#base/lib/time/durations.ts';
 import { html, Markup } from '#base/template/markup.ts';
 import { labelValue, type Labels } from '#commands/labels.ts';
 import { ACK_COMMENT_MAX } from '#commands/on-call/acks.ts';
-import { matchingSilences } from '#decisions/suppressors/silence.ts';
-import { silenceStatus } from '#fold/alerting/muting/silences.ts';
+import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
 import { DIP_MS_MAX } from '#fold/alerting/on-call/dips.ts';
+import { STANDING_KINDS } from '#service/api/standing.ts';
 import { canClose } from '#service/queries/alerts/closing.ts';
-import { ackInForce } from '#service/queries/on-call/acks.ts';
+import { mostUrgent, standingsOf, type Standing } from '#service/queries/alerts/standing.ts';
 import type { NextSteps } from '#service/queries/on-call/next-steps.ts';
 import { ackSentence } from '#service/queries/wording/sentences.ts';
 import type { State } from '#state/state.ts';
 import { sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
 import { existing } from '#state/store/table.ts';
-import type { Ack } from '#state/tables/on-call/acks.ts';
-import { logTimeOf } from '#state/time/client-time.ts';
 import { byAlertLabels } from '#views/alert-order.ts';
 import type { Coverage } from '../../answers/coverage.ts';
 import { endingText, HELD_RETURN, reassignedText } from '../../answers/wording.ts';
 import { ackFields, chosenEnd, readerTimeText, type ReaderClock } from './ack-form.ts';
-import {
-  alertItem,
-  cut,
-  helpLinks,
-  notesList,
-  summaryOf,
-  webLink,
-  type ActiveSilence,
-} from './alert-item.ts';
+import { alertItem, helpLinks, notesList, summaryOf, webLink } from './alert-item.ts';
 import { graphImage } from './graph-image.ts';
 import { seenField } from './seen-alerts.ts';
 
@@ -86,9 +76,7 @@ export const POLICY = [
  */
 export type Outcome = 'asked' | 'posted' | { readonly done: string } | { readonly problem: string };
 
-export interface PageData extends Coverage {
-  readonly state: State;
-  readonly now: number;
+export interface PageData extends Coverage, StateAtTime {
   readonly clock: ReaderClock;
   readonly outcome: Outcome;
   /** The log index of `state`. A form sends it back, so that a form which is submitted twice takes effect once. */
@@ -106,59 +94,44 @@ export interface PageData extends Coverage {
 export function* ackPage(data: PageData): Interruptible<string> {
   const { alerts, author, clock, hasReplaced, newer, next, now } = data;
   const { othersInBundle, outcome, reached, reassigned, state, tried } = data;
-  const silencedBy = yield* activeSilences(state, alerts, now);
-  const open: string[] = [];
-  const held: string[] = [];
-  const silenced: string[] = [];
-  const taken: string[] = [];
-  const holders = new Set<string>();
-  const others = new Set<string>();
-  let own: Ack | undefined;
-  let closable = 0;
   const labelsOf = (fingerprint: string): Labels => existing(state.alerts, fingerprint).labels;
   const sorted = yield* sortInterruptibly(alerts, (a, b) =>
     byAlertLabels(labelsOf(a), labelsOf(b)),
   );
-  for (const fingerprint of sorted) {
-    yield;
+  const byKind = Map.groupBy(yield* standingsOf(data, sorted), ([, { kind }]) => kind);
+  const listed = STANDING_KINDS.flatMap((kind) => byKind.get(kind) ?? []);
+  const standings = listed.map(([, standing]) => standing);
+  const own = standings.find(({ by, kind }) => kind === 'acknowledged' && by === author)?.ack;
+  const others = new Set(standings.flatMap(({ ack }) => ack?.author ?? []));
+  others.delete(author);
+  let closable = 0;
+  for (const fingerprint of alerts) {
     if (canClose(existing(state.alerts, fingerprint))) closable++;
-    const ack = ackInForce(state, now, fingerprint);
-    if (ack === undefined) {
-      (silencedBy.has(fingerprint) ? silenced : open).push(fingerprint);
-      continue;
-    }
-    (ack.isHeld === true ? held : taken).push(fingerprint);
-    if (ack.author !== author) others.add(ack.author);
-    if (ack.isHeld === true) holders.add(ack.author);
-    else if (ack.author === author) own ??= ack;
+    yield;
   }
-  const shown = [...open, ...held, ...silenced, ...taken].slice(0, ALERTS_SHOWN);
+  const shown = listed.slice(0, ALERTS_SHOWN).map(([fingerprint]) => fingerprint);
   const shownAlerts = shown.map((each) => existing(state.alerts, each));
   const summaries = shownAlerts.map((each) => summaryOf(data, each, shownAlerts));
   // The first line counts only the kind of alerts that the heading counts.
-  const rest = ([open, held, silenced].find(({ length }) => length > 0) ?? taken).length - 1;
+  const rest = mostUrgent(standings).length - 1;
   const names = namesText([...others]);
   // With several alerts, the list gives the end of each acknowledgement.
   const end = alerts.length === 1 ? chosenEnd(own, now, clock) : null;
-  let heading = `Acknowledged by ${author}${end === null ? '' : ` ${end.text}`}`;
-  if (own === undefined) heading = `Already acknowledged by ${names}`;
-  if (open.length > 0) heading = `${counted(open.length, 'alert')} to acknowledge`;
-  else if (newer > 0) heading = `${counted(newer, 'newer alert')} not acknowledged`;
-  else if (held.length > 0)
-    heading = `${counted(held.length, 'alert')} held by ${namesText([...holders])}`;
-  else if (silenced.length > 0)
-    heading = `${counted(silencedBy.size, 'alert')} silenced by ${namesText([...new Set([...silencedBy.values()].map((each) => each.author))])}`;
-  const items = shown.map((fingerprint, i) =>
+  const done =
+    own === undefined
+      ? `Already acknowledged by ${names}`
+      : `Acknowledged by ${author}${end === null ? '' : ` ${end.text}`}`;
+  const heading = unansweredHeading(standings, newer) ?? done;
+  const items = listed.slice(0, ALERTS_SHOWN).map(([fingerprint, standing], i) =>
     alertItem(data, {
       fingerprint,
       summary: summaries[i] ?? '',
-      ack: ackInForce(state, now, fingerprint),
-      silence: silencedBy.get(fingerprint),
+      standing,
       count: shown.length,
       isFirst: i === 0,
     }),
   );
-  const canAcknowledge = open.length + held.length + silenced.length > 0;
+  const canAcknowledge = standings.some(({ kind }) => kind !== 'acknowledged');
   const canTakeOver = others.size > 0;
   const hasForm = canAcknowledge || own !== undefined;
   const lead = `${withSeverity(summaries[0] ?? '', shownAlerts[0]?.labels ?? [])}${rest > 0 ? `, and ${rest} more` : ''}`;
@@ -189,6 +162,26 @@ export function* ackPage(data: PageData): Interruptible<string> {
   return page(heading, answerForm(data, hasForm, body));
 }
 
+/**
+ * Returns the heading of a page, which counts the alerts that need attention most. Returns null if all alerts are
+ * acknowledged, and their group has no `newer` alerts.
+ */
+export function unansweredHeading(standings: readonly Standing[], newer: number): string | null {
+  const urgent = mostUrgent(standings);
+  const kind = urgent[0]?.kind;
+  const count = counted(urgent.length, 'alert');
+  if (kind === 'open') return `${count} to acknowledge`;
+  if (newer > 0) return `${counted(newer, 'newer alert')} not acknowledged`;
+  if (kind === 'acknowledged') return null;
+  return `${count} ${standingText(urgent)}`;
+}
+
+/** Words how some alerts of one kind stand, such as `held by ana and ben`. */
+export function standingText(some: readonly Standing[]): string {
+  const names = namesText([...new Set(some.map(({ by }) => by))].map((name) => oneLine(name)));
+  return `${some[0]?.kind}${names && ` by ${names}`}`;
+}
+
 /** Adds an alert's severity to its summary, unless the alert is from an intake whose headline already names the severity. */
 function withSeverity(summary: string, labels: Labels): string {
   const severity = oneLine(labelValue(labels, 'severity'));
@@ -202,28 +195,6 @@ function replacementLine(state: State, shown: readonly string[]): Markup {
     ? 'The severity has risen since this message.'
     : 'An edit has replaced alerts of this message. This page has their successors.';
   return html`<p class="dim">${text}</p>`;
-}
-
-/** Returns an active silence for each of the `alerts` that is silenced, by the alert's fingerprint. */
-function* activeSilences(
-  state: State,
-  alerts: readonly string[],
-  now: number,
-): Interruptible<ReadonlyMap<string, ActiveSilence>> {
-  const silences = yield* matchingSilences(state.silences, now);
-  const found = new Map<string, ActiveSilence>();
-  for (const fingerprint of alerts) {
-    yield;
-    const { labels } = existing(state.alerts, fingerprint);
-    yield* silences.lookInto(labels);
-    const active = silences.of(labels).find(([, each]) => silenceStatus(each, now) === 'active');
-    if (active === undefined) continue;
-    const [, silence] = active;
-    const startsAt = logTimeOf(silence.startsAt, silence);
-    const endsAt = logTimeOf(silence.endsAt, silence);
-    found.set(fingerprint, { author: cut(silence.createdBy), startsAt, endsAt });
-  }
-  return found;
 }
 
 export function outcomeLine(outcome: Outcome): Markup | string {

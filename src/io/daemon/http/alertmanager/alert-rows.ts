@@ -14,6 +14,7 @@ import { Suppressions } from '#decisions/suppressors/suppressions.ts';
 import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
 import { SEVERITY_RANKS, severityOf } from '#service/api/severity.ts';
 import { policiesOf, teamsOfAlert } from '#service/queries/alerts/alert-teams.ts';
+import { standingJson, standingOf } from '#service/queries/alerts/standing.ts';
 import type { Alert, Group, State } from '#state/state.ts';
 import { firstOf, sortInterruptibly, type Interruptible } from '#state/store/interruptible.ts';
 import { entries, existing, get, pagesOf } from '#state/store/table.ts';
@@ -35,8 +36,8 @@ export interface ListedState extends StateAtTime {
  * Returns the parts of the state that the lists are built from. While these are unchanged, requests can share a list.
  */
 export function sourcesOf({ state }: StateAtTime): readonly unknown[] {
-  const { alerts, config, definitions, groups, reducers, silences, values } = state;
-  return [alerts, values, groups, silences, config, definitions, reducers];
+  const { acks, alerts, config, definitions, groups, reducers, silences, values } = state;
+  return [alerts, acks, values, groups, silences, config, definitions, reducers];
 }
 
 /**
@@ -184,8 +185,7 @@ function byLabels([, a]: AlertEntry, [, b]: AlertEntry): number {
 
 /** Writes alerts as `alertSchema` of `io/service/api` describes them. */
 class AlertWriter {
-  readonly #state: State;
-  readonly #externalUrl: string;
+  readonly #moment: ListedState;
   readonly #suppressions: Suppressions;
   readonly #query: AlertQuery;
   /**
@@ -196,13 +196,9 @@ class AlertWriter {
   /** Caches the receivers by group key, for alerts that are in a single group. That covers most alerts. */
   readonly #receivers = new Map<string, Receivers>();
 
-  constructor(
-    { externalUrl, now, state }: ListedState,
-    suppressions: Suppressions,
-    query: AlertQuery,
-  ) {
-    this.#state = state;
-    this.#externalUrl = externalUrl;
+  constructor(moment: ListedState, suppressions: Suppressions, query: AlertQuery) {
+    const { now, state } = moment;
+    this.#moment = moment;
     this.#suppressions = suppressions;
     this.#query = query;
     this.#endAhead = now + (state.config?.command.config.resolveTimeoutMs ?? 0);
@@ -213,6 +209,7 @@ class AlertWriter {
    * only the time intervals of that group's route count as muting it.
    */
   json(fingerprint: string, alert: Alert, group?: Group): string | null {
+    const { externalUrl, state } = this.#moment;
     const receivers = this.#receiversOf(alert, group !== undefined);
     if (!receivers.isWanted) return null;
     const routes = group === undefined ? receivers.routes : [group.route];
@@ -221,11 +218,14 @@ class AlertWriter {
     if (!this.#query.wantsStatus(status)) return null;
     const hasOwnSource =
       alert.origin?.kind === 'intake' ? alert.generatorUrl !== '' : !hasTemplates(alert.origin);
-    const source = hasOwnSource ? alert.generatorUrl : alertLink(this.#externalUrl, fingerprint);
+    const source = hasOwnSource ? alert.generatorUrl : alertLink(externalUrl, fingerprint);
+    const standing = this.#query.listsStanding
+      ? `"standing":${JSON.stringify(standingJson(standingOf(this.#moment, this.#suppressions, fingerprint)))},`
+      : '';
     return (
-      `{"annotations":${annotationsJson(this.#state, alert)},` +
+      `{"annotations":${annotationsJson(state, alert)},` +
       `"endsAt":"${alertmanagerTime(alert.endsAt === 0 ? this.#endAhead : alert.endsAt)}",` +
-      `"fingerprint":"${fingerprint}","receivers":${receivers.json},${receivers.ownersJson}` +
+      `"fingerprint":"${fingerprint}","receivers":${receivers.json},${receivers.ownersJson}${standing}` +
       `"startsAt":"${alertmanagerTime(alert.startsAt)}","status":${statusJson(status)},` +
       `"updatedAt":"${alertmanagerTime(alert.updatedAt)}",` +
       `"generatorURL":${textJson(source)},"labels":${labelsJson(alert.labels)}}`
@@ -233,11 +233,12 @@ class AlertWriter {
   }
 
   #receiversOf(alert: Alert, isSorted: boolean): Receivers {
+    const { state } = this.#moment;
     const { groups: keys } = alert;
     const [key = ''] = keys;
     const known = keys.length === 1 ? this.#receivers.get(key) : undefined;
     if (known !== undefined) return known;
-    const groups = keys.flatMap((each) => get(this.#state.groups, each) ?? []);
+    const groups = keys.flatMap((each) => get(state.groups, each) ?? []);
     // As in Alertmanager, there is one entry for each route. The list of groups sorts them by name, and the list of
     // alerts keeps the order of the routes.
     const names = groups.map(({ receiver }) => receiver);
@@ -245,7 +246,7 @@ class AlertWriter {
     const receivers: Receivers = {
       json: `[${names.map((name) => `{"name":${textJson(name)}}`).join(',')}]`,
       ownersJson: this.#query.listsOwners
-        ? `"policies":${textsJson(policiesOf(this.#state, alert))},"teams":${textsJson(teamsOfAlert(this.#state, alert))},`
+        ? `"policies":${textsJson(policiesOf(state, alert))},"teams":${textsJson(teamsOfAlert(state, alert))},`
         : '',
       routes: groups.map(({ route }) => route),
       isWanted: this.#query.wantsReceivers(names),

@@ -49,6 +49,8 @@ export interface AlertQuery {
   readonly wantsStatus: (status: AlertStatus) => boolean;
   /** Whether each alert is listed with its policies and teams, which Alertmanager's format lacks. */
   readonly listsOwners: boolean;
+  /** Whether each alert is listed with its standing, which Alertmanager's format lacks too. */
+  readonly listsStanding: boolean;
 }
 
 export function alertQuery(c: Context<HttpEnv>, modules: HttpModules): Query<AlertQuery> {
@@ -84,6 +86,7 @@ export function alertQuery(c: Context<HttpEnv>, modules: HttpModules): Query<Ale
       (active || stateOf(status) !== 'active') &&
       (unprocessed || stateOf(status) !== 'unprocessed'),
     listsOwners: query.last('owners') === 'true',
+    listsStanding: query.last('standing') === 'true',
   });
 }
 

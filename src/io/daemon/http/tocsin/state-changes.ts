@@ -21,8 +21,9 @@ type ChangedRows = Omit<Changed, 'members'>;
 
 export function stateChanges(before: State, after: State): ChangedRows {
   const values = valueChanges(before, after);
+  const edited = bothKeys(changedKeys(before.alerts, after.alerts, isVisible), values.alerts);
   return {
-    alerts: bothKeys(changedKeys(before.alerts, after.alerts, isVisible), values.alerts),
+    alerts: bothKeys(edited, alertsWithChangedAcks(before, after)),
     // The row that counts withheld alerts has the id of its silence, and is shown as a part of that silence.
     silences: bothKeys(
       changedKeys(before.silences, after.silences),
@@ -38,6 +39,12 @@ export function stateChanges(before: State, after: State): ChangedRows {
     config: before.config !== after.config,
     ...(changedDirectories(before.intakes, after.intakes).length > 0 && { intakes: true }),
   };
+}
+
+/** Returns null if an acknowledgement has come and gone between the two states, because a page may have read it. */
+function alertsWithChangedAcks(before: State, after: State): Changed['alerts'] {
+  const keys = changedKeys(before.acks, after.acks);
+  return before.acks !== after.acks && keys?.length === 0 ? null : keys;
 }
 
 function haveEscalationsChanged(before: State, after: State): boolean {

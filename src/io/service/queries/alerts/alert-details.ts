@@ -43,11 +43,11 @@ import type { Escalation } from '#state/tables/groups.ts';
 import { NoDataFinder } from '#views/census/no-data.ts';
 import { isFiring, textsOf } from '#views/views.ts';
 import type { AlertDetails, FailingIntegration } from '../../api/alert-details.ts';
-import { ackInForce } from '../on-call/acks.ts';
 import { pagingPolicyOf } from '../on-call/paging-policy.ts';
 import { policiesOf, teamsOfAlert } from './alert-teams.ts';
 import { canClose } from './closing.ts';
 import { findingJson, ReachFinder } from './reach.ts';
+import { standingOf } from './standing.ts';
 
 type EscalationDetails = NonNullable<AlertDetails['escalation']>;
 
@@ -230,8 +230,7 @@ class DetailsFinder {
 
   /** Returns whether an escalation of the alert pages `name`. Case is ignored, because users type their own names. */
   *isPaging(name: string, fingerprint: string, alert: Alert): Interruptible<boolean> {
-    const { now, state } = this.#at;
-    if (ackInForce(state, now, fingerprint)) return false;
+    const { state } = this.#at;
     for (const key of alert.groups) {
       const group = get(state.groups, key);
       if (group?.escalation === undefined) continue;
@@ -239,6 +238,7 @@ class DetailsFinder {
       const isNamed = escalation?.paging?.some((each) => each.toLowerCase() === name.toLowerCase());
       if (!isNamed || !escalated.has(fingerprint)) continue;
       yield* this.#suppressions.lookInto(alert.labels);
+      if (standingOf(this.#at, this.#suppressions, fingerprint).kind !== 'open') return false;
       const isMuted = this.#suppressions.inRoute(fingerprint, alert.labels, group.route).length > 0;
       if (!isMuted && isOccurrenceBefore(alert, group.escalation.index)) return true;
     }
@@ -249,9 +249,9 @@ class DetailsFinder {
     const { now, state } = this.#at;
     const failing = new Map<string, FailingIntegration>();
     const escalations: EscalationDetails[] = [];
-    const acknowledgedBy = ackInForce(state, now, fingerprint)?.author ?? null;
     let unstaffed: string | null = null;
     yield* this.#suppressions.lookInto(alert.labels);
+    const standing = standingOf(this.#at, this.#suppressions, fingerprint);
     for (const key of alert.groups) {
       const group = get(state.groups, key);
       if (group === undefined) continue;
@@ -259,13 +259,12 @@ class DetailsFinder {
       const details = this.#groups.get(key) ?? (yield* this.#ofGroup(key, group));
       for (const [each, alerts] of details.failing)
         if (alerts?.has(fingerprint) !== false) failing.set(each.integration, each);
-      const isOpen =
+      if (standing.kind !== 'open') continue;
+      if (escalatesIn(alert, group)) unstaffed ??= this.#staffing.unstaffedPolicyOf(group);
+      const isEscalated =
         details.escalated.has(fingerprint) &&
-        isOccurrenceBefore(alert, group.escalation?.index ?? 0) &&
-        acknowledgedBy === null;
-      if (acknowledgedBy === null && escalatesIn(alert, group))
-        unstaffed ??= this.#staffing.unstaffedPolicyOf(group);
-      if (isOpen && details.escalation !== null)
+        isOccurrenceBefore(alert, group.escalation?.index ?? 0);
+      if (isEscalated && details.escalation !== null)
         escalations.push(withinLifetime(details.escalation, alert));
     }
     if (unstaffed !== null && this.#staffing.hasStaffedCatchAll(alert)) unstaffed = null;
@@ -301,7 +300,7 @@ class DetailsFinder {
       ...(alert.isWithCatchAll && { isWithCatchAll: true }),
       ...(receiversWithoutChannel.length > 0 && { receiversWithoutChannel }),
       ...(unreached !== null && { reachesNobody: findingJson(unreached) }),
-      acknowledgedBy,
+      acknowledgedBy: standing.ack?.author ?? null,
       ...(notes.length > 0 && {
         notes: notes.map((note) => ({ at: timeText(note.at), ...noteStatementOf(note) })),
       }),

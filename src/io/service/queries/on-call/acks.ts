@@ -47,9 +47,13 @@ export function suspendedAckRow(state: State, now: number, fingerprint: string):
 }
 
 function rowOf(state: State, fingerprint: string, ack: Ack): AckAnswer {
+  const labels = labelsObject(get(state.alerts, fingerprint)?.labels ?? []);
+  return { fingerprint, labels, ...ackJson(ack) };
+}
+
+/** Returns an acknowledgement as the API shows it, without its alert. */
+export function ackJson(ack: Ack): Omit<AckAnswer, 'fingerprint' | 'labels'> {
   return {
-    fingerprint,
-    labels: labelsObject(get(state.alerts, fingerprint)?.labels ?? []),
     ...statementOf(ack),
     at: new Date(ack.at).toISOString(),
     expiresAt: timeOrNull(ack.expiresAt),

@@ -69,7 +69,9 @@ export async function postAcks(
 }
 
 /** Ends acknowledgements. An alert that somebody else has taken over in the meantime stays acknowledged. */
-export async function unacknowledge(acks: readonly AckAnswer[]): Promise<void> {
+export async function unacknowledge(
+  acks: readonly Pick<AckAnswer, 'author' | 'fingerprint'>[],
+): Promise<void> {
   const ended: AckAnswer[] = [];
   try {
     for (const acknowledgedBy of new Set(acks.map(({ author }) => author))) {

@@ -217,10 +217,8 @@ function subjectsOf(all: readonly AlertAnswer[]): readonly Subject[] {
 }
 
 async function alertGroups(signal: AbortSignal): Promise<readonly Group[]> {
-  const [all, acks] = await Promise.all([
-    read(resource('/api/v2/alerts', { query: { owners: true } }), signal),
-    read('/acks', signal),
-  ]);
+  const query = { owners: true, standing: true };
+  const all = await read(resource('/api/v2/alerts', { query }), signal);
   const subjects = subjectsOf(all);
   const shown = subjects.map(({ alerts, detail, id, labels, title }): Entry => {
     const isOne = alerts.length === 1;
@@ -235,17 +233,22 @@ async function alertGroups(signal: AbortSignal): Promise<readonly Group[]> {
     };
   });
   if (pastPoint !== null) return [{ title: 'Alerts', entries: shown }];
-  const acked = new Set(acks.map(({ fingerprint }) => fingerprint));
+  const isAcked = ({ standing }: AlertAnswer): boolean => standing?.kind === 'acknowledged';
   const toAcknowledge = subjects.flatMap(({ alerts, detail, id, title }): Entry[] => {
-    const open = alerts.map(({ fingerprint }) => fingerprint).filter((each) => !acked.has(each));
-    const does = () => mayChange() && acknowledge(open);
+    const open = alerts.filter((each) => !isAcked(each)).map(({ fingerprint }) => fingerprint);
+    const does = () =>
+      mayChange() &&
+      acknowledge(
+        open,
+        alerts.some(({ standing }) => standing?.kind === 'held') ? 'replace' : 'add',
+      );
     return open.length === 0
       ? []
       : [{ id, title: `Acknowledge ${title}`, detail, icon: 'check', does }];
   });
   // An acknowledged alert stays in the list. Otherwise a second `ack web-1` and Enter would acknowledge web-10.
   const alreadyAcknowledged = shown
-    .filter((_, i) => subjects[i]?.alerts.every(({ fingerprint }) => acked.has(fingerprint)))
+    .filter((_, i) => subjects[i]?.alerts.every(isAcked))
     .map((entry): Entry => ({ ...entry, title: `Already acknowledged: ${entry.title}` }));
   const toSilence = subjects.map(({ alerts, detail, id, title }): Entry => {
     const does = () => go(silenceLink(alerts));

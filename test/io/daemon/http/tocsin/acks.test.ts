@@ -203,7 +203,7 @@ describe('the API', () => {
     );
 
     expect(harness.node.view().state.acks.size).toBe(0);
-    expect(ofUndo).toMatchObject({ acks: true });
+    expect(ofUndo).toMatchObject({ acks: true, alerts: null });
     expect(ofOtherEntry).toMatchObject({ acks: false, overrides: false });
   });
 });

@@ -2,7 +2,6 @@
 
 import { useState } from 'preact/hooks';
 import { MORNING } from '#base/lib/text/morning.ts';
-import type { AckAnswer } from '#service/api/acks.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
 import { Button } from '../../../components/button.tsx';
 import { Dialog } from '../../../components/dialog.tsx';
@@ -19,7 +18,7 @@ import { messageOf } from '../../../core/data.ts';
 import { dayOf, nextTimeOfDay } from '../../../core/days.ts';
 import { author } from '../../../core/settings.ts';
 import { now, zoneName } from '../../../core/time.ts';
-import type { Row } from '../list/rows.ts';
+import type { Ack, Row } from '../list/rows.ts';
 import { actionFor, unacked } from './acks.tsx';
 
 /** Returns the duration from now until the user's clock next shows `time`. */
@@ -29,11 +28,16 @@ function durationUntil(time: string): string {
 }
 
 /** Returns the action that acknowledges alerts until the morning. With `own`, it changes the end of that acknowledgement. */
-export function untilMorning(rows: readonly Row[], own?: AckAnswer) {
+export function untilMorning(rows: readonly Row[], own?: Ack) {
   const isToday = dayOf(nextTimeOfDay(MORNING, now.value)) === dayOf(now.value);
   const run = (): void => {
     const duration = durationUntil(MORNING);
-    if (own) acknowledge([own.fingerprint], 'edit', { comment: own.comment, duration });
+    if (own)
+      acknowledge(
+        rows.map(({ alert }) => alert.fingerprint),
+        'edit',
+        { comment: own.comment, duration },
+      );
     else acknowledge(unacked(rows), actionFor(rows), { duration });
   };
   return { title: `Acknowledge until ${MORNING} ${isToday ? 'today' : 'tomorrow'}`, run };
@@ -43,7 +47,7 @@ interface AckFormProps {
   readonly alerts: readonly string[];
   readonly action: AckAction;
   /** The user's own acknowledgement to edit, or undefined if the form creates a new one. */
-  readonly own: AckAnswer | undefined;
+  readonly own: Ack | undefined;
   readonly onClose: () => void;
 }
 

@@ -24,7 +24,7 @@ export function AckMine({ kind, pagingUser, rows }: AckMineProps) {
   const listed = useMemo(
     () =>
       (pagingUser.size === 0 ? [] : rows)
-        .filter(({ ack, alert }) => ack === null && pagingUser.has(alert.fingerprint))
+        .filter(({ alert, standing }) => standing === 'open' && pagingUser.has(alert.fingerprint))
         .map(({ alert }) => alert.fingerprint),
     [rows, pagingUser],
   );

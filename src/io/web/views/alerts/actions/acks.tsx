@@ -3,7 +3,7 @@
 import type { AckAnswer } from '#service/api/acks.ts';
 import type { AckAction } from '../../../components/notifications/acknowledge.ts';
 import { Time } from '../../../components/time/time.tsx';
-import { isUnacked, type Row } from '../list/rows.ts';
+import { isUnacked, type Ack, type Row } from '../list/rows.ts';
 
 /** Returns the fingerprints of the firing alerts that nobody has acknowledged by hand. They include held alerts. */
 export function unacked(rows: readonly Row[]): readonly string[] {
@@ -12,11 +12,11 @@ export function unacked(rows: readonly Row[]): readonly string[] {
 
 /** Returns what acknowledging the alerts of {@link unacked} does. */
 export function actionFor(rows: readonly Row[]): AckAction {
-  return rows.some(({ ack }) => ack?.held) ? 'replace' : 'add';
+  return rows.some(({ standing }) => standing === 'held') ? 'replace' : 'add';
 }
 
-export function acksOf(rows: readonly Row[]): readonly AckAnswer[] {
-  return rows.flatMap(({ ack }) => ack ?? []);
+export function acksOf(rows: readonly Row[]): readonly (Ack & Pick<AckAnswer, 'fingerprint'>)[] {
+  return rows.flatMap(({ ack, alert }) => (ack ? { ...ack, fingerprint: alert.fingerprint } : []));
 }
 
 /** Renders when an acknowledgement ends, and its comment. The caller renders the author before it. */

@@ -1,10 +1,6 @@
-/**
- * Loads the firing and pending alerts with their acknowledgements, converts them to rows, and keeps the rows up to
- * date.
- */
+/** Loads the firing and pending alerts, converts them to rows, and keeps the rows up to date. */
 
 import { useMemo, useRef, useState } from 'preact/hooks';
-import type { AckAnswer } from '#service/api/acks.ts';
 import type { AlertAnswer } from '#service/api/alertmanager.ts';
 import type { Changed } from '#service/api/events.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
@@ -38,6 +34,9 @@ export interface AlertsData {
 
 type AlertAnswers = AlertAnswer[];
 
+/** The parameters with which a list of alerts has all that a row needs. */
+export const FOR_ROWS = { owners: true, standing: true } as const;
+
 /**
  * Loads the alerts. The server applies the filters with regular expressions; the caller applies the others, with
  * rows.ts.
@@ -46,13 +45,13 @@ export function useAlerts(filters: readonly Filter[]): AlertsData {
   const filter = filters.filter(needsServer).map(filterText);
   const topics = ['alerts', 'silences', 'config'] as const;
   const [firstPath] = useState(() =>
-    resource('/alerts', { query: { first: FIRST, owners: 'true', filter } }),
+    resource('/alerts', { query: { first: FIRST, ...FOR_ROWS, filter } }),
   );
   const hasAll = useRef(false);
   const first = useData(hasAll.current ? null : firstPath);
   const isBegun = first.value !== null || first.problem !== null;
   const { value, malformed, isOld, problem, refresh } = useData(
-    isBegun ? resource('/api/v2/alerts', { query: { owners: 'true', filter } }) : null,
+    isBegun ? resource('/api/v2/alerts', { query: { ...FOR_ROWS, filter } }) : null,
     topics,
     (before, changed) => (before.length < PATCHED_FROM ? null : patchFor(changed, filter)),
   );
@@ -66,15 +65,10 @@ export function useAlerts(filters: readonly Filter[]): AlertsData {
     ['pending', 'config'],
   );
   const pending = useMemo(() => waiting.value?.pending.map(pendingRowOf) ?? [], [waiting.value]);
-  const acked = useData(isBegun ? '/acks' : null, ['acks']);
-  const acks = useMemo(
-    () => new Map(acked.value?.map((ack) => [ack.fingerprint, ack])),
-    [acked.value],
+  const rows = useMemo(
+    () => known && withPending(known.map(knownRow), pending),
+    [known, pending.length > 0 && pending],
   );
-  const rows = useMemo(() => {
-    const firing = known?.map((alert) => knownRow(alert, acks.get(alert.fingerprint) ?? null));
-    return firing === undefined ? null : withPending(firing, pending);
-  }, [known, pending.length > 0 && pending, acks.size > 0 && acks]);
   const user = knownAuthor();
   const paging = useSelectedAlerts(isBegun && user !== '' ? { paging: user } : null, [
     'escalations',
@@ -92,18 +86,19 @@ export function useAlerts(filters: readonly Filter[]): AlertsData {
     'acks',
   ]);
   const dropped = useSelectedAlerts(isShort ? { dropped: 'true' } : null, topics);
+  const answered = useMemo(() => rows?.filter(({ ack }) => ack !== null) ?? [], [rows]);
   const needs = useMemo((): Needs => {
-    const alertsWith = (isWanted: (ack: AckAnswer) => boolean): ReadonlySet<string> =>
-      new Set([...acks.values()].filter(isWanted).map(({ fingerprint }) => fingerprint));
+    const alertsWith = (isWanted: (row: Row) => boolean): ReadonlySet<string> =>
+      new Set(answered.filter(isWanted).map(({ alert }) => alert.fingerprint));
     return {
       pagingUser: paging.fingerprints,
-      ofUser: alertsWith(({ author }) => isSameName(author, user)),
-      acknowledged: alertsWith(({ held }) => !held),
+      ofUser: alertsWith(({ ack }) => isSameName(ack?.author ?? '', user)),
+      acknowledged: alertsWith(({ standing }) => standing === 'acknowledged'),
       dropped: dropped.fingerprints,
       reachingNobody: unreached.fingerprints,
     };
   }, [
-    acks.size > 0 && acks,
+    answered.length > 0 && answered,
     paging.fingerprints,
     unreached.fingerprints,
     dropped.fingerprints,
@@ -119,9 +114,8 @@ export function useAlerts(filters: readonly Filter[]): AlertsData {
     isOld:
       isOld ||
       [paging, unreached, dropped].some((each) => each.isLoading && each.problem === null) ||
-      (waiting.isOld && waiting.problem === null) ||
-      (acked.isOld && acked.problem === null),
-    problem: isRefusal ? null : (problem ?? waiting.problem ?? acked.problem ?? unreached.problem),
+      (waiting.isOld && waiting.problem === null),
+    problem: isRefusal ? null : (problem ?? waiting.problem ?? unreached.problem),
     refusal: isRefusal ? problem : null,
     refusedFilter: malformed?.parts.filter,
     refresh,
@@ -163,7 +157,7 @@ export function patchFor(changed: Changed, filter: readonly string[]): Patch<Ale
   if (silences === null || silences.length > 0 || alerts.length === 0) return null;
   const gone = new Set(alerts);
   return {
-    path: resource('/alerts', { query: { fingerprint: alerts, owners: 'true', filter } }),
+    path: resource('/alerts', { query: { fingerprint: alerts, ...FOR_ROWS, filter } }),
     apply: (before, answer) => [
       ...before.filter(({ fingerprint }) => !gone.has(fingerprint)),
       ...answer,
@@ -171,19 +165,14 @@ export function patchFor(changed: Changed, filter: readonly string[]): Patch<Ale
   };
 }
 
-const ACK_FIELDS = ['at', 'author', 'comment', 'expiresAt', 'held'] as const;
-
 const rows = new WeakMap<AlertAnswer, Row>();
 
 /**
  * Returns the row for an alert. An unchanged alert keeps its row object, so that it is neither recomputed nor rendered
  * again.
  */
-function knownRow(alert: AlertAnswer, ack: AckAnswer | null): Row {
-  const known = rows.get(alert);
-  if (known !== undefined && ACK_FIELDS.every((key) => known.ack?.[key] === ack?.[key]))
-    return known;
-  const row = rowOf(alert, ack);
+function knownRow(alert: AlertAnswer): Row {
+  const row = rows.get(alert) ?? rowOf(alert);
   rows.set(alert, row);
   return row;
 }

@@ -48,8 +48,8 @@ function sampleOf(rows: readonly Row[]): readonly string[] {
   const byKind = new Map<string, string>();
   for (const row of rows) {
     if (byKind.size === SAMPLE_MAX) break;
-    const { ack, alert, pending, severity } = row;
-    const kind = `${severity} ${ack === null} ${ack?.held} ${isMuted(row)} ${alert.receivers.map(({ name }) => name).join()}`;
+    const { alert, pending, severity, standing } = row;
+    const kind = `${severity} ${standing} ${isMuted(row)} ${alert.receivers.map(({ name }) => name).join()}`;
     if (pending === null && !byKind.has(kind)) byKind.set(kind, alert.fingerprint);
   }
   return [...byKind.values()];

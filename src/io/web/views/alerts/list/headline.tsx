@@ -4,7 +4,7 @@ import { useEffect } from 'preact/hooks';
 import { counted } from '../../../core/counted.ts';
 import { linkTo } from '../../../core/router.ts';
 import type { Needs } from './needs.ts';
-import { isMuted, stateCounts, type Row } from './rows.ts';
+import { isMuted, standingCounts, type Row } from './rows.ts';
 
 interface HeadlineProps {
   /** The rows that the filters leave. */
@@ -20,13 +20,11 @@ export function Headline({ rows, total, unlisted, needs, children }: HeadlinePro
   // One pass counts everything, because this runs for all alerts after each change and each typed key.
   let firing = 0;
   let active = 0;
-  let held = 0;
   // Each of the worst severities is counted under its own word, so that an `error` is not called critical.
   const worst = new Map([['critical', 0]]);
   for (const row of rows) {
     if (row.pending !== null) continue;
     firing++;
-    if (row.ack?.held) held++;
     if (isMuted(row)) continue;
     active++;
     if (row.tone === 'bad') worst.set(row.severity, (worst.get(row.severity) ?? 0) + 1);
@@ -37,7 +35,6 @@ export function Headline({ rows, total, unlisted, needs, children }: HeadlinePro
       ? 0
       : rows.filter(({ alert, pending: due }) => !due && some.has(alert.fingerprint)).length;
   const paging = among(needs.pagingUser);
-  const acked = among(needs.acknowledged);
   const unreached = among(needs.reachingNobody);
   // If a filter leaves only pending alerts, count those. "No active alert" would mislead, because the filter may hide
   // active alerts.
@@ -54,11 +51,17 @@ export function Headline({ rows, total, unlisted, needs, children }: HeadlinePro
         {counted(unreached, 'reaches nobody', 'reach nobody')}
       </a>
     ),
-    acked > 0 && `${acked} acknowledged`,
-    held > 0 && <a href={linkTo(['alerts'], { filter: '@acked=held' })}>{held} held</a>,
-    ...stateCounts(rows.filter((row) => row.state !== 'active' && !row.pending)).map(
-      ([state, count]) => `${count} ${state}`,
-    ),
+    ...standingCounts(rows.filter((row) => row.standing !== 'open' && !row.pending))
+      .toSorted(([a], [b]) => a.localeCompare(b))
+      .map(([standing, count]) =>
+        standing === 'held' ? (
+          <a key={standing} href={linkTo(['alerts'], { filter: '@acked=held' })}>
+            {count} held
+          </a>
+        ) : (
+          `${count} ${standing}`
+        ),
+      ),
     pending > 0 && !isOfPending && `${pending} pending`,
     pending > 0 && unlisted > 0 && `${unlisted} more pending are not listed`,
     rows.length < total && `${total} in all`,

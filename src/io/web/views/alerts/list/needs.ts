@@ -49,7 +49,9 @@ export function rankRows(rows: readonly Row[], rankOf: Ranking): readonly Row[] 
 
 /** Returns the fingerprints of the alerts that somebody other than `user` has acknowledged or holds. */
 export function ofColleagues(rows: readonly Row[], user: string): readonly string[] {
-  return rows.flatMap(({ ack }) => (ack && !isSameName(ack.author, user) ? ack.fingerprint : []));
+  return rows.flatMap(({ ack, alert }) =>
+    ack && !isSameName(ack.author, user) ? alert.fingerprint : [],
+  );
 }
 
 /** Compares a name with the user's name. Case is ignored, because the user may have typed the name. */

@@ -1,7 +1,6 @@
 /** The content of the Status cell of an alert or a group: who has it or is paged for it, and what keeps it from reaching people. */
 
 import { unreachedSentence } from '#base/lib/text/failure-text.ts';
-import type { AckAnswer } from '#service/api/acks.ts';
 import type { AlertDetails } from '#service/api/alert-details.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
 import { Button } from '../../../components/button.tsx';
@@ -18,7 +17,7 @@ import { momentText, now } from '../../../core/time.ts';
 import { acksOf, AckTerms } from '../actions/acks.tsx';
 import './progress.css';
 import { isSameName, withUserFirst } from './needs.ts';
-import { isMuted, stateCounts, type Row } from './rows.ts';
+import { isMuted, standingCounts, type Ack, type Row } from './rows.ts';
 
 /** A row has room for this many names. */
 const NAMES_MAX = 2;
@@ -94,7 +93,7 @@ function Owners({ rows }: Pick<ProgressProps, 'rows'>) {
   const acks = acksOf(rows);
   const [first] = acks;
   if (first === undefined) return null;
-  if (acks.some(({ held }) => held)) return <Held acks={acks} total={rows.length} />;
+  if (rows.some(({ standing }) => standing === 'held')) return <Held rows={rows} />;
   const share = rows.length === 1 ? 'it' : acks.length === rows.length ? 'all' : acks.length;
   return (
     <span class="acked" title={first.comment}>
@@ -111,20 +110,21 @@ function Owners({ rows }: Pick<ProgressProps, 'rows'>) {
 }
 
 /** Returns a text such as `ana has` or `ana and ben have`. */
-function ownersText(acks: readonly AckAnswer[]): string {
+function ownersText(acks: readonly Ack[]): string {
   const authors = [...new Set(acks.map(({ author }) => author))];
   return `${namesText(authors, NAMES_MAX)} ${authors.length > 1 ? 'have' : 'has'}`;
 }
 
 /** Counts held alerts apart from acknowledged alerts, because nobody has looked at a held alert. */
-function Held({ acks, total }: { readonly acks: readonly AckAnswer[]; readonly total: number }) {
-  const held = acks.filter((ack) => ack.held);
-  const byHand = acks.filter((ack) => !ack.held);
+function Held({ rows }: Pick<ProgressProps, 'rows'>) {
+  const heldRows = rows.filter(({ standing }) => standing === 'held');
+  const held = acksOf(heldRows);
+  const byHand = acksOf(rows.filter(({ standing }) => standing === 'acknowledged'));
   const [end] = held.flatMap(({ expiresAt }) => expiresAt ?? []).toSorted();
   const authors = namesText([...new Set(held.map(({ author }) => author))], NAMES_MAX);
   const parts = [
     ...(byHand.length > 0 ? [`${ownersText(byHand)} ${byHand.length}`] : []),
-    `${total > 1 ? `${held.length} ` : ''}held${end === undefined ? '' : ` until ${endText(Date.parse(end))}`}`,
+    `${rows.length > 1 ? `${held.length} ` : ''}held${end === undefined ? '' : ` until ${endText(Date.parse(end))}`}`,
   ];
   return (
     <span class="held">
@@ -139,7 +139,7 @@ function Held({ acks, total }: { readonly acks: readonly AckAnswer[]; readonly t
         <Button
           name={`Escalate ${counted(held.length, 'held alert')}`}
           needs="silence"
-          onClick={() => escalate(held.map(({ fingerprint }) => fingerprint))}
+          onClick={() => escalate(heldRows.map(({ alert }) => alert.fingerprint))}
         >
           Escalate
         </Button>
@@ -212,7 +212,7 @@ function Destination({ details, rows }: ProgressProps) {
   const names = [
     ...new Set(rows.flatMap((row) => destinationsOf(row, detailsOf.get(row.alert.fingerprint)))),
   ];
-  const states = stateCounts(rows).filter(([, count]) => count < rows.length);
+  const states = standingCounts(rows).filter(([, count]) => count < rows.length);
   const parts = [
     ...(names.length > 0 ? [`goes to ${namesText(names, NAMES_MAX)}`] : []),
     ...states.map(([state, count]) => `${count} ${state}`),

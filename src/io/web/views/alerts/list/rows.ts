@@ -1,9 +1,9 @@
 /** Converts alerts to the rows of the list, and filters and sorts those rows. */
 
-import type { AckAnswer } from '#service/api/acks.ts';
 import type { AlertAnswer } from '#service/api/alertmanager.ts';
 import type { PendingAlert } from '#service/api/notifications.ts';
 import { SEVERITY_RANKS, severityOf } from '#service/api/severity.ts';
+import type { StandingAnswer } from '#service/api/standing.ts';
 import { alertName, isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { needsServer, selects, type Filter } from '../../../core/filters.ts';
 import { difference } from '../../../core/lists.ts';
@@ -17,6 +17,8 @@ export type AlertState =
   | 'unprocessed'
   | PendingAlert['state'];
 
+export type Ack = NonNullable<StandingAnswer['ack']>;
+
 /** A row has what each pass over all rows needs, because looking up labels in thousands of alerts is slow. */
 export interface Row {
   readonly alert: AlertAnswer;
@@ -27,10 +29,13 @@ export interface Row {
   readonly tone: Tone;
   /** Whether the alert has the labels of an intake or of a page by hand. */
   readonly isClosable: boolean;
+  /** How the alert stands, as the server says. An alert that does not fire yet is `pending` or `deferred`. */
+  readonly standing: StandingAnswer['kind'] | PendingAlert['state'];
+  /** The value for the filter `@state`. Unlike `standing`, it ignores acknowledgements. */
   readonly state: AlertState;
   /** The details of a pending or deferred alert. Null for a firing alert. */
   readonly pending: PendingAlert | null;
-  readonly ack: AckAnswer | null;
+  readonly ack: Ack | null;
   /** When the alert began, in epoch milliseconds. */
   readonly since: number;
   /** The cached text for the full-text search. Null until it is first needed. */
@@ -39,8 +44,8 @@ export interface Row {
   groups: readonly KeptGroup[] | null;
 }
 
-export function rowOf(alert: AlertAnswer, ack: AckAnswer | null = null): Row {
-  const { labels, startsAt } = alert;
+export function rowOf(alert: AlertAnswer): Row {
+  const { labels, standing, startsAt } = alert;
   // A page by hand has no such label. The severity `page` ranks as critical.
   const severity = labels['severity'] ?? (isPageByHand(labels) ? 'page' : '');
   return {
@@ -50,9 +55,10 @@ export function rowOf(alert: AlertAnswer, ack: AckAnswer | null = null): Row {
     severityRank: SEVERITY_RANKS[severityOf(severity)],
     tone: toneOfSeverity(severity),
     isClosable: ('intake_id' in labels && 'intake' in labels) || isPageByHand(labels),
-    state: stateOf(alert),
+    standing: standing?.kind ?? 'open',
+    state: standing?.muting ?? (alert.status.state === 'unprocessed' ? 'unprocessed' : 'active'),
     pending: null,
-    ack,
+    ack: standing?.ack ?? null,
     since: Date.parse(startsAt),
     text: null,
     groups: null,
@@ -76,14 +82,7 @@ export function pendingRowOf(pending: PendingAlert): Row {
     generatorURL: '',
     status: { state: 'unprocessed', silencedBy: [], inhibitedBy: [], mutedBy: [] },
   };
-  return { ...rowOf(alert), state, pending };
-}
-
-function stateOf({ status }: AlertAnswer): AlertState {
-  if (status.silencedBy.length > 0) return 'silenced';
-  if (status.inhibitedBy.length > 0) return 'inhibited';
-  if (status.mutedBy.length > 0) return 'muted';
-  return status.state === 'unprocessed' ? 'unprocessed' : 'active';
+  return { ...rowOf(alert), standing: state, state, pending };
 }
 
 /** Returns whether a silence, an inhibition or a time interval mutes the alert. */
@@ -92,8 +91,8 @@ export function isMuted({ state }: Row): boolean {
 }
 
 /** Returns whether the alert fires, and nobody has acknowledged it by hand. A held alert counts too. */
-export function isUnacked({ ack, pending }: Row): boolean {
-  return pending === null && (ack === null || ack.held === true);
+export function isUnacked({ pending, standing }: Row): boolean {
+  return pending === null && standing !== 'acknowledged';
 }
 
 /** Returns whether the alert fires, and a person can close it. */
@@ -101,11 +100,13 @@ export function canClose({ isClosable, pending }: Row): boolean {
   return pending === null && isClosable;
 }
 
-/** Counts the rows in each state but `active`. */
-export function stateCounts(rows: readonly Row[]): readonly (readonly [AlertState, number])[] {
-  const counts = new Map<AlertState, number>();
-  for (const { state } of rows)
-    if (state !== 'active') counts.set(state, (counts.get(state) ?? 0) + 1);
+/** Counts the rows of each standing but `open`, so that no alert counts twice. */
+export function standingCounts(
+  rows: readonly Row[],
+): readonly (readonly [Row['standing'], number])[] {
+  const counts = new Map<Row['standing'], number>();
+  for (const { standing } of rows)
+    if (standing !== 'open') counts.set(standing, (counts.get(standing) ?? 0) + 1);
   return [...counts];
 }
 

@@ -8,7 +8,7 @@ import { useKeys } from '../../../core/keys.ts';
 import { ActionMenu } from '../../alerts/actions/action-menu.tsx';
 import { NoteForm } from '../../alerts/actions/note-buttons.tsx';
 import { ROW_ACTIONS } from '../../alerts/actions/row-actions.ts';
-import { isMuted, isUnacked, type Row } from '../../alerts/list/rows.ts';
+import { isUnacked, type Row } from '../../alerts/list/rows.ts';
 import { PageDialog } from '../../on-call/pages.tsx';
 import { isUserAsked, type LiveState } from './live-state.ts';
 
@@ -38,7 +38,7 @@ export function Buttons({ address, hasHistory, linked, live, onChange, title }: 
     (row) => row.alert.fingerprint === linked || isUserAsked(row, details),
   );
   const unanswered = [...rows, ...ownPages].filter(isUnacked);
-  const isUrgent = unanswered.some((row) => row.ack === null && !isMuted(row));
+  const isUrgent = unanswered.some(({ standing }) => standing === 'open');
   const acknowledge = (): void => ROW_ACTIONS.acknowledge(unanswered);
   useKeys('Incident', [
     { keys: 'a', does: 'Acknowledge', run: acknowledge },

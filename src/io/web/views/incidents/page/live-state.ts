@@ -3,6 +3,7 @@
 import { useMemo, useRef } from 'preact/hooks';
 import type { IncidentAddress } from '#base/lib/text/incident-id.ts';
 import type { EscalationAnswer } from '#service/api/acks.ts';
+import type { AlertAnswer } from '#service/api/alertmanager.ts';
 import type { IncidentDocument } from '#service/api/incident.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
 import { equalTo } from '../../../components/matchers/equal-to.ts';
@@ -11,7 +12,7 @@ import { resource } from '../../../core/api.ts';
 import { useData, usePolling } from '../../../core/data.ts';
 import { filterText } from '../../../core/filters.ts';
 import { now } from '../../../core/time.ts';
-import { patchFor } from '../../alerts/list/data.ts';
+import { FOR_ROWS, patchFor } from '../../alerts/list/data.ts';
 import { ASKED_MAX, useDetails, type DetailsByAlert } from '../../alerts/list/details.ts';
 import { isSameName } from '../../alerts/list/needs.ts';
 import { rowOf, type Row } from '../../alerts/list/rows.ts';
@@ -50,7 +51,7 @@ export function useLiveState(incident: IncidentDocument | null, link: IncidentAd
         .filter(({ length }) => length <= MATCHER_MAX)
     : [];
   const alerts = useData(
-    isStorm ? resource('/api/v2/alerts', { query: { owners: 'true', filter } }) : pathOf(members),
+    isStorm ? resource('/api/v2/alerts', { query: { ...FOR_ROWS, filter } }) : pathOf(members),
     TOPICS,
     (_, changed) => (isStorm ? patchFor(changed, filter) : null),
   );
@@ -60,16 +61,8 @@ export function useLiveState(incident: IncidentDocument | null, link: IncidentAd
     incident?.responders.flatMap((each) => (each.endedAt === null ? each.fingerprint : [])) ?? [];
   const pages = useData(pathOf(asked.slice(-ASKED_MAX)), TOPICS);
   const isNeeded = members.length + asked.length > 0;
-  const acks = useData(isNeeded ? '/acks' : null, ['acks']);
-  const [rows, responders] = useMemo(() => {
-    const ackOf = new Map(acks.value?.map((ack) => [ack.fingerprint, ack]));
-    // Without the acknowledgements, every alert would look unanswered for a moment.
-    const rowsOf = (answer: typeof pages.value, wanted: ReadonlySet<string>): readonly Row[] =>
-      (acks.value === null && acks.problem === null ? [] : (answer ?? []))
-        .filter((alert) => wanted.has(alert.fingerprint))
-        .map((alert) => rowOf(alert, ackOf.get(alert.fingerprint)));
-    return [rowsOf(alerts.value, new Set(members)), rowsOf(pages.value, new Set(asked))];
-  }, [alerts.value, pages.value, acks.value, acks.problem, members]);
+  const rows = useMemo(() => rowsAmong(alerts.value, members), [alerts.value, members]);
+  const responders = useMemo(() => rowsAmong(pages.value, asked), [pages.value, incident]);
   const details = useDetails(
     useMemo(
       () => [
@@ -83,9 +76,17 @@ export function useLiveState(incident: IncidentDocument | null, link: IncidentAd
     rows,
     responders,
     details,
-    isLoading: !isKnown || (members.length > 0 && (alerts.isOld || acks.isOld)),
-    problem: isNeeded ? (alerts.problem ?? acks.problem ?? pages.problem) : null,
+    isLoading: !isKnown || (members.length > 0 && alerts.isOld),
+    problem: isNeeded ? (alerts.problem ?? pages.problem) : null,
   };
+}
+
+function rowsAmong(
+  alerts: readonly AlertAnswer[] | null,
+  fingerprints: readonly string[],
+): readonly Row[] {
+  const wanted = new Set(fingerprints);
+  return (alerts ?? []).filter((alert) => wanted.has(alert.fingerprint)).map(rowOf);
 }
 
 /** Finds the escalation that has an alert. `isKnown` is false until the node has answered, or the request has failed. */
@@ -118,7 +119,7 @@ const TOPICS = ['alerts', 'silences', 'config'] as const;
 
 function pathOf(fingerprint: readonly string[]) {
   if (fingerprint.length === 0) return null;
-  return resource('/alerts', { query: { fingerprint: fingerprint.toSorted(), owners: 'true' } });
+  return resource('/alerts', { query: { fingerprint: fingerprint.toSorted(), ...FOR_ROWS } });
 }
 
 /** Returns the alerts that belong to the incident if they fire now: its firing alerts, and the alerts that can still return. */

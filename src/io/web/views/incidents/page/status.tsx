@@ -14,7 +14,7 @@ import { namesText } from '../../../core/names.ts';
 import { AckTerms } from '../../alerts/actions/acks.tsx';
 import { withUserFirst } from '../../alerts/list/needs.ts';
 import { troublesOf } from '../../alerts/list/progress.tsx';
-import { isMuted, stateCounts, type Row } from '../../alerts/list/rows.ts';
+import { isMuted, type Row } from '../../alerts/list/rows.ts';
 import { askedIn, type LiveState } from './live-state.ts';
 
 /** A sentence names at most this many people, and counts the others. */
@@ -28,10 +28,12 @@ export function Status({
   readonly live: LiveState;
 }) {
   const { details, isLoading, responders, rows } = live;
-  const open = rows.filter((row) => row.ack === null && !isMuted(row));
-  const held = rows.filter(({ ack }) => ack?.held);
-  const owned = rows.filter(({ ack }) => ack !== null && !ack.held);
-  const waiting = responders.filter((row) => row.ack === null && !isMuted(row));
+  const withStanding = (kind: Row['standing']): readonly Row[] =>
+    rows.filter(({ standing }) => standing === kind);
+  const open = withStanding('open');
+  const held = withStanding('held');
+  const owned = withStanding('acknowledged');
+  const waiting = responders.filter(({ standing }) => standing === 'open');
   const troubles = troublesOf({
     rows,
     details: [...rows, ...responders].flatMap(({ alert }) => details.get(alert.fingerprint) ?? []),
@@ -64,11 +66,7 @@ export function Status({
       {owned.length > 0 && (
         <Owners rows={owned} total={incident && Math.max(incident.alertCount, rows.length)} />
       )}
-      {stateCounts(rows.filter(isMuted)).map(([state, count]) => (
-        <Line key={state} tone="calm" icon="silences">
-          {rows.length === 1 ? 'It is' : counted(count, 'alert is', 'alerts are')} {state}.
-        </Line>
-      ))}
+      <Muted rows={rows} />
       {incident !== null && !isLoading && <StillFiring incident={incident} rows={rows} />}
       {hasEnded && responders.length > 0 && (
         <Line tone="warn" icon="person">
@@ -104,6 +102,24 @@ function Line({ children, icon, tone }: LineProps) {
 
 function peopleText(names: readonly string[]): string {
   return namesText(withUserFirst(names, knownAuthor()), NAMES_MAX);
+}
+
+/** Counts the muted alerts. The lines just above have counted the acknowledged and held alerts, so these are "also" muted, and come first. */
+function Muted({ rows }: { readonly rows: readonly Row[] }): ComponentChildren {
+  const muted = rows.filter(isMuted);
+  const wordsOf = ({ standing, state }: Row): string =>
+    standing === state ? state : `also ${state}`;
+  return [...new Set(muted.map(wordsOf))].sort().map((words) => {
+    const { length } = muted.filter((row) => wordsOf(row) === words);
+    const some = words.startsWith('also')
+      ? counted(length, 'of these alerts is', 'of these alerts are')
+      : counted(length, 'alert is', 'alerts are');
+    return (
+      <Line key={words} tone="calm" icon="silences">
+        {rows.length === 1 ? 'It is' : some} {words}.
+      </Line>
+    );
+  });
 }
 
 /** Says who is paged for the alerts that nobody has acknowledged, and who is next. */
