@@ -157,7 +157,7 @@ const STRICTEST = {
     'io/web/',
     'io/service/api/',
     'io/base/lib/graph/(?!markup.ts)',
-    'io/base/lib/text/(alert-title|alike-runs|author-text|capitalized|channel-names|counted|curl-line|date-text|dead-mans-switch|failure-text|failure-tolerance|form-messages|incident-id|intake-effect|json-values|message-words|morning|password-length|quote-meta|request-path|responder-summary|shared-causes|status-tag|test-page|unknown-consequences|yaml-losses).ts',
+    'io/base/lib/text/(alert-names|alert-title|alike-runs|author-text|capitalized|channel-names|counted|curl-line|date-text|dead-mans-switch|failure-text|failure-tolerance|form-messages|incident-id|intake-effect|json-values|listed-alerts|message-words|morning|password-length|quote-meta|request-path|responder-summary|shared-causes|status-tag|test-page|unknown-consequences|yaml-losses).ts',
     'commands/(labels|limits|config/(channel-traits|kinds)|on-call/shift-notice).ts',
   ],
 };

@@ -2,6 +2,7 @@
 
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Batch } from '../../../src/commands/command.ts';
+import { alertName } from '../../../src/io/base/lib/text/alert-names.ts';
 import { explainCommand } from '../../../src/io/cli/history/explain.ts';
 import { reportCommand } from '../../../src/io/cli/history/report.ts';
 import { eventJson } from '../../../src/io/replay/timeline/event-json.ts';
@@ -10,7 +11,6 @@ import {
   textsOfEvent,
   type TimelineEvent,
 } from '../../../src/io/replay/timeline/timeline-event.ts';
-import { alertName } from '../../../src/io/web/components/notifications/alert-names.ts';
 import { titleOf } from '../../../src/io/web/components/notifications/alert-title.ts';
 import { encodeBatch } from '../../../src/log/codec.ts';
 import { Projection } from '../../../src/projections/fold/projection.ts';

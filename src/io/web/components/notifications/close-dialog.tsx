@@ -1,5 +1,6 @@
 /** The dialog that asks before a person closes alerts of intakes or pages by hand, and the request that closes them. */
 
+import { isPageByHand } from '#base/lib/text/alert-names.ts';
 import type { AlertAnswer } from '#service/api/alertmanager.ts';
 import { counted } from '../../core/counted.ts';
 import { closing } from '../../core/dialogs.ts';
@@ -8,7 +9,6 @@ import { withAuthor } from '../account/author.tsx';
 import { Confirm } from '../confirm.tsx';
 import { showMessage } from '../messages.tsx';
 import { showError } from '../show-error.ts';
-import { isPageByHand } from './alert-names.ts';
 import { titleOf } from './alert-title.ts';
 
 /** The most alerts that the dialog names. More would push its buttons off a phone. */

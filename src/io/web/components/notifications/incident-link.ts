@@ -1,10 +1,10 @@
 /** Builds the links to the page of an incident. Any minute in which one of its alerts fired opens the incident. */
 
+import { isPageByHand } from '#base/lib/text/alert-names.ts';
 import { INCIDENT_LABEL, incidentAddress } from '#base/lib/text/incident-id.ts';
 import type { AlertAnswer } from '#service/api/alertmanager.ts';
 import { linkTo } from '../../core/router.ts';
 import { now } from '../../core/time.ts';
-import { isPageByHand } from './alert-names.ts';
 
 /** Returns the link to the incident in which an alert fired at the time `at`, in epoch milliseconds. */
 export function incidentLinkAt(at: number, fingerprint: string): string {

@@ -1,5 +1,7 @@
 /** Builds the entries of the palette from the views, and from the answers of the server. */
 
+import { alertName } from '#base/lib/text/alert-names.ts';
+import { ownerKey, ownerText } from '#base/lib/text/listed-alerts.ts';
 import type { AlertAnswer } from '#service/api/alertmanager.ts';
 import type { DefinitionKind } from '#service/api/definitions.ts';
 import { waitingForAuthor } from '../../components/account/author.tsx';
@@ -8,8 +10,6 @@ import type { IconName } from '../../components/icon.tsx';
 import { equalTo } from '../../components/matchers/equal-to.ts';
 import { showMessage } from '../../components/messages.tsx';
 import { acknowledge } from '../../components/notifications/acknowledge.ts';
-import { alertName } from '../../components/notifications/alert-names.ts';
-import { ownerKey, ownerText } from '../../components/notifications/alert-owners.ts';
 import { myTeams } from '../../components/teams/my-teams.tsx';
 import { missingScopeMessage } from '../../core/access.ts';
 import { resource } from '../../core/api.ts';

@@ -1,10 +1,10 @@
 /** Reads and shows the result of a person's last test page: what each channel did with the page, and whether it was acknowledged. */
 
+import { isPageByHand } from '#base/lib/text/alert-names.ts';
 import { answerText } from '#base/lib/text/failure-text.ts';
 import type { DefinitionItem } from '#service/api/definitions.ts';
 import type { SetupProgress } from '#service/api/forms.ts';
 import type { NotificationAnswer } from '#service/api/notifications.ts';
-import { isPageByHand } from '../../components/notifications/alert-names.ts';
 import { failureText } from '../../components/notifications/failure-text.ts';
 import { Sign } from '../../components/signs.tsx';
 import { resource } from '../../core/api.ts';

@@ -1,13 +1,13 @@
 /** The menu of an alert, a group or a selection, with every action but the main action. A form takes the place of the menu. */
 
 import { useState } from 'preact/hooks';
+import { isPageByHand } from '#base/lib/text/alert-names.ts';
 import type { AlertDetails } from '#service/api/alert-details.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
 import { Button, ButtonLink } from '../../../components/button.tsx';
 import { copyText } from '../../../components/copy-text.ts';
 import { Dialog } from '../../../components/dialog.tsx';
 import type { IconName } from '../../../components/icon.tsx';
-import { isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { titleOf } from '../../../components/notifications/alert-title.ts';
 import { escalate } from '../../../components/notifications/escalate.ts';
 import { incidentLinkOfAlert } from '../../../components/notifications/incident-link.ts';

@@ -1,7 +1,7 @@
 /** The bar with the actions for the selected alerts. */
 
+import { ownerText } from '#base/lib/text/listed-alerts.ts';
 import { Button } from '../../../components/button.tsx';
-import { ownerText } from '../../../components/notifications/alert-owners.ts';
 import type { Row } from '../list/rows.ts';
 import { ActionButtons } from './action-buttons.tsx';
 import './selection.css';

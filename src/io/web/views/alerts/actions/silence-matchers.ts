@@ -3,10 +3,10 @@
  * that differs becomes a regular expression of its values.
  */
 
+import { isNamedAfterIntake } from '#base/lib/text/alert-names.ts';
 import { quoteMeta } from '#base/lib/text/quote-meta.ts';
 import { LIMITS } from '#commands/limits.ts';
 import type { AlertAnswer } from '#service/api/alertmanager.ts';
-import { isNamedAfterIntake } from '../../../components/notifications/alert-names.ts';
 import type { Filter } from '../../../core/filters.ts';
 
 /**

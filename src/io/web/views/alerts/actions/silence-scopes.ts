@@ -1,8 +1,8 @@
 /** The wider silences that the quick silence offers: everything on the host of an alert, and all alerts with its name. */
 
+import { isNamedAfterIntake, isPageByHand } from '#base/lib/text/alert-names.ts';
 import { quoteMeta } from '#base/lib/text/quote-meta.ts';
 import type { SilencePreview } from '#service/api/silences.ts';
-import { isNamedAfterIntake, isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { resource } from '../../../core/api.ts';
 import { filterText, type Filter } from '../../../core/filters.ts';
 import { read } from '../../../core/request.ts';

@@ -3,10 +3,10 @@
  * incident, and what was noted. If the alert's labels are new, it describes the alike alerts.
  */
 
+import { isPageByHand } from '#base/lib/text/alert-names.ts';
 import type { FoundIncidents } from '#service/api/incidents.ts';
 import { equalTo } from '../../../components/matchers/equal-to.ts';
 import { Problem } from '../../../components/notices.tsx';
-import { isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { PastNotes } from '../../../components/notifications/past-notes.tsx';
 import { Time } from '../../../components/time/time.tsx';
 import { resource, type QueryAt, type Resource } from '../../../core/api.ts';

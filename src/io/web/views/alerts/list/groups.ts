@@ -3,7 +3,7 @@
  * most groups as they were.
  */
 
-import { ownerKey } from '../../../components/notifications/alert-owners.ts';
+import { ownerKey } from '#base/lib/text/listed-alerts.ts';
 import { valuesOf, type Group, type KeptGroup, type Row } from './rows.ts';
 
 /**

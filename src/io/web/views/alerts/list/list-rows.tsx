@@ -1,15 +1,15 @@
 /** A row of the table of alerts. The row of a group has the same parts as the row of one alert. */
 
 import { useMemo, useRef } from 'preact/hooks';
+import { isNamedAfterIntake, isPageByHand } from '#base/lib/text/alert-names.ts';
 import { INCIDENT_LABEL } from '#base/lib/text/incident-id.ts';
+import { ownerText } from '#base/lib/text/listed-alerts.ts';
 import { withoutStatusTag } from '#base/lib/text/status-tag.ts';
 import type { AlertDetails } from '#service/api/alert-details.ts';
 import { InstanceMark } from '../../../components/checks/instance-state.tsx';
 import { Icon } from '../../../components/icon.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import { Mark, SEVERITY_ICONS, type MarkProps, type Tone } from '../../../components/mark.tsx';
-import { isNamedAfterIntake, isPageByHand } from '../../../components/notifications/alert-names.ts';
-import { ownerText } from '../../../components/notifications/alert-owners.ts';
 import { incidentLinkOfAlert } from '../../../components/notifications/incident-link.ts';
 import { Time } from '../../../components/time/time.tsx';
 import { receiverText } from '../../../core/integrations.ts';

@@ -1,10 +1,10 @@
 /** Converts alerts to the rows of the list, and filters and sorts those rows. */
 
+import { alertName, isPageByHand } from '#base/lib/text/alert-names.ts';
 import type { AlertAnswer } from '#service/api/alertmanager.ts';
 import type { PendingAlert } from '#service/api/notifications.ts';
 import { SEVERITY_RANKS, severityOf } from '#service/api/severity.ts';
 import type { StandingAnswer } from '#service/api/standing.ts';
-import { alertName, isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { needsServer, selects, type Filter } from '../../../core/filters.ts';
 import { difference } from '../../../core/lists.ts';
 import { toneOfSeverity, type Tone } from '../../../core/tones.ts';

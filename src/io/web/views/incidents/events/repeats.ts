@@ -1,8 +1,8 @@
 /** Collapses the repeated events of a range into one entry each. */
 
+import { alertName, isPageByHand } from '#base/lib/text/alert-names.ts';
 import { AlikeRuns } from '#base/lib/text/alike-runs.ts';
 import type { EventTexts } from '#service/api/history.ts';
-import { alertName, isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { counted } from '../../../core/counted.ts';
 
 /** An event from `GET /history/timeline?texts=true`. Only some kinds of events have the optional fields. */

@@ -1,6 +1,7 @@
 /** The tab List of Incidents. Its address has the parameters of `GET /history/incidents`, so other views can link to it. */
 
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
+import { isPageByHand } from '#base/lib/text/alert-names.ts';
 import { isTestSummary } from '#base/lib/text/test-page.ts';
 import type { FoundIncidents, IncidentRow } from '#service/api/incidents.ts';
 import { Button } from '../../../components/button.tsx';
@@ -8,7 +9,6 @@ import { DownloadLink } from '../../../components/download.tsx';
 import { Icon } from '../../../components/icon.tsx';
 import { Mark } from '../../../components/mark.tsx';
 import { Empty, Loading, Outages, Problem } from '../../../components/notices.tsx';
-import { isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { afterText, endingText } from '../../../components/notifications/ending-text.ts';
 import { PastNotes } from '../../../components/notifications/past-notes.tsx';
 import { submitWith } from '../../../components/submit.ts';

@@ -2,12 +2,12 @@
 
 import { useMemo, useRef } from 'preact/hooks';
 import type { IncidentAddress } from '#base/lib/text/incident-id.ts';
+import { ownerKey } from '#base/lib/text/listed-alerts.ts';
 import type { EscalationAnswer } from '#service/api/acks.ts';
 import type { AlertAnswer } from '#service/api/alertmanager.ts';
 import type { IncidentDocument } from '#service/api/incident.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
 import { equalTo } from '../../../components/matchers/equal-to.ts';
-import { ownerKey } from '../../../components/notifications/alert-owners.ts';
 import { resource } from '../../../core/api.ts';
 import { useData, usePolling } from '../../../core/data.ts';
 import { filterText } from '../../../core/filters.ts';

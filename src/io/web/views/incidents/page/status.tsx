@@ -1,12 +1,12 @@
 /** The second line of an incident's page. It says who is paged and who has the alerts, the worst part first. */
 
 import type { ComponentChildren } from 'preact';
+import { isPageByHand } from '#base/lib/text/alert-names.ts';
 import { listText, oneLine } from '#base/lib/text/message-words.ts';
 import type { IncidentDocument } from '#service/api/incident.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
 import { Icon, type IconName } from '../../../components/icon.tsx';
 import type { Tone } from '../../../components/mark.tsx';
-import { isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { afterText, endingText } from '../../../components/notifications/ending-text.ts';
 import { Time } from '../../../components/time/time.tsx';
 import { counted } from '../../../core/counted.ts';

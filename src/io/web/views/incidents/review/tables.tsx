@@ -1,6 +1,7 @@
 /** The tables of the review: the summary, the teams, the load of each person, the alerts that woke people most, and availability. */
 
 import type { ComponentChildren } from 'preact';
+import { isPageByHand } from '#base/lib/text/alert-names.ts';
 import type {
   Availability as Times,
   Compared,
@@ -8,7 +9,6 @@ import type {
   Review,
   Totals,
 } from '#service/api/review.ts';
-import { isPageByHand } from '../../../components/notifications/alert-names.ts';
 import { Table, type Column } from '../../../components/table.tsx';
 import { counted } from '../../../core/counted.ts';
 import { linkTo, route } from '../../../core/router.ts';

@@ -1,11 +1,11 @@
 /** Lists the firing alerts of a team, with one row for each name and state. The alerts that page somebody come first. */
 
+import { alertName } from '#base/lib/text/alert-names.ts';
 import type { AlertDetails } from '#service/api/alert-details.ts';
 import type { AlertAnswer } from '#service/api/alertmanager.ts';
 import { Button } from '../../../components/button.tsx';
 import { Loading, Problem } from '../../../components/notices.tsx';
 import { acknowledge } from '../../../components/notifications/acknowledge.ts';
-import { alertName } from '../../../components/notifications/alert-names.ts';
 import { resource } from '../../../core/api.ts';
 import { counted } from '../../../core/counted.ts';
 import { useData } from '../../../core/data.ts';

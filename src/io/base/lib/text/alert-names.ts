@@ -1,6 +1,6 @@
 /** Names an alert for a person. All alerts of one intake may share an `alertname`, which then says nothing. */
 
-import { withoutStatusTag } from '#base/lib/text/status-tag.ts';
+import { withoutStatusTag } from './status-tag.ts';
 
 type Texts = Readonly<Record<string, string>>;
 
