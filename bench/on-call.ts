@@ -5,8 +5,8 @@
  * It measures how late the second step of each group is decided, and how late its message arrives. The run fails if a
  * step is lost, repeated or decided over 1 s late, if a stall exceeds 100 ms, or if there is an election.
  *
- * It then measures one acknowledgement in a small and in a large group: see `on-call/acks.ts`. `--only=steps` or
- * `--only=acks` runs one of the two parts.
+ * It then measures one acknowledgement in a small and in a large group: see `on-call/acks.ts`. Last, it acknowledges a
+ * large incident: see `on-call/incident.ts`. `--only=steps`, `--only=acks` or `--only=incident` runs one of the three parts.
  *
  * `--release=COMMIT` measures that release in place of this checkout.
  *
@@ -29,6 +29,7 @@ import { cpuSeconds, inScratch, percentile, until } from './cluster/process.ts';
 import { programToMeasure } from './cluster/program.ts';
 import { onThisMachine } from './cluster/yardstick.ts';
 import { compareAcks } from './on-call/acks.ts';
+import { measureIncident } from './on-call/incident.ts';
 import { stallsSince } from './storm/stalls.ts';
 
 const { values: flags } = parseArgs({
@@ -202,9 +203,11 @@ async function measureSteps(main: string, folder: string): Promise<void> {
 }
 
 const main = await programToMeasure();
+const runs = (part: string): boolean => (flags.only ?? part) === part;
 try {
-  if (flags.only !== 'acks') await inScratch((folder) => measureSteps(main, folder));
+  if (runs('steps')) await inScratch((folder) => measureSteps(main, folder));
 } finally {
   slack?.stop();
 }
-if (flags.only !== 'steps' && !(await compareAcks(main))) process.exitCode = 1;
+if (runs('acks') && !(await compareAcks(main))) process.exitCode = 1;
+if (runs('incident') && !(await measureIncident(main))) process.exitCode = 1;

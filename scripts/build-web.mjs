@@ -28,12 +28,13 @@ const FIRST_ROWS = /[\\/]web[\\/](?:main|views[\\/]alerts[\\/]alerts)\.tsx$/;
 
 /**
  * Puts the libraries, the frame and the shared modules that every visit loads into one file. The bundler would otherwise split them
- * into several small files, which compress worse. `list/needs.ts` and `list/rows.ts` are shared by the list of alerts and its actions.
+ * into several small files, which compress worse. The list of alerts shares the named files of `list/` with its actions, its
+ * counts by label, and the page of an incident.
  */
 const SHARED_CHUNK = {
   debugName: 'shared',
   name: (id, modules) => (isImportedBy(FIRST_ROWS, id, modules) ? 'shared' : null),
-  test: /node_modules|[\\/]web[\\/](?:core|components)[\\/]|[\\/](?:list[\\/](?:needs|rows)\.ts|web[\\/]app\.tsx)$/,
+  test: /node_modules|[\\/]web[\\/](?:core|components)[\\/]|[\\/](?:list[\\/](?:data|details|facets|needs|rows)\.ts|web[\\/]app\.tsx)$/,
 };
 
 /**

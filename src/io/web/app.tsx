@@ -72,7 +72,7 @@ export function App() {
       {openDialog.value === 'keys' && <KeysSheet onClose={opener(null)} />}
       {openDialog.value === 'past' && <TravelDialog onClose={opener(null)} />}
       {openDialog.value === 'palette' && <Palette onClose={opener(null)} />}
-      {closing.value !== null && <CloseDialog alerts={closing.value} />}
+      {closing.value !== null && <CloseDialog {...closing.value} />}
     </>
   );
 }

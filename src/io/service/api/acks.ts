@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { labels, optionalTime, stringList, time, trueOrAbsent } from './common-schemas.ts';
 import { inPath, inQuery, json, type Operations } from './operation.ts';
+import { selectionSchema } from './selection.ts';
 
 /** The maximum number of alerts that one request may acknowledge. */
 export const ACKS_PER_REQUEST = 100_000;
@@ -30,14 +31,7 @@ export const ackSchema = z.object({
 
 export type AckAnswer = z.infer<typeof ackSchema>;
 
-export const ackRequestSchema = z.object({
-  alerts: stringList
-    .optional()
-    .describe('The fingerprints of the alerts to acknowledge. Give either this or `filter`.'),
-  filter: z
-    .string()
-    .optional()
-    .describe('Matchers such as {a="b"}. They select among the alerts that fire now.'),
+export const ackRequestSchema = selectionSchema.extend({
   author: z
     .string()
     .optional()
@@ -59,15 +53,11 @@ export const ackRequestSchema = z.object({
 
 export type AckRequest = z.infer<typeof ackRequestSchema>;
 
-export const unackRequestSchema = z.object({
-  alerts: stringList.describe('The fingerprints of the alerts.'),
+export const unackRequestSchema = selectionSchema.extend({
   acknowledgedBy: z.string().describe('Only the acknowledgements of this author end.'),
 });
 
-export const escalateRequestSchema = z.object({
-  alerts: stringList
-    .optional()
-    .describe('The fingerprints of the alerts to escalate. Give either this or `filter`.'),
+export const escalateRequestSchema = selectionSchema.extend({
   filter: z
     .string()
     .optional()
@@ -80,13 +70,6 @@ export const escalateRequestSchema = z.object({
 
 export const noteSchema = z.object({ at: time, ...NOTE_STATEMENT });
 
-const SELECTION = {
-  alerts: stringList
-    .optional()
-    .describe('The fingerprints of the alerts. Give either this or `filter`.'),
-  author: ackRequestSchema.shape.author,
-};
-
 const TIME_HINT = 'write a time such as 2026-01-05T03:00:00Z';
 const givenTime = z.iso.datetime({ offset: true, error: TIME_HINT });
 const INCIDENT_ERROR = { error: `${TIME_HINT}, or the id of an incident` };
@@ -94,8 +77,8 @@ const incidentId = z
   .string()
   .regex(/^\d{8}-\d{4}-[\da-f]{16}$/, { ...INCIDENT_ERROR, abort: true });
 
-export const noteRequestSchema = z.object({
-  ...SELECTION,
+export const noteRequestSchema = selectionSchema.extend({
+  author: ackRequestSchema.shape.author,
   filter: z
     .string()
     .optional()
@@ -150,9 +133,8 @@ export const withdrawalAnswerSchema = z.object({
   titles,
 });
 
-export const reassignRequestSchema = z.object({
-  ...SELECTION,
-  filter: ackRequestSchema.shape.filter,
+export const reassignRequestSchema = selectionSchema.extend({
+  author: ackRequestSchema.shape.author,
   to: z.string().describe('The name of a policy.'),
   comment: ackRequestSchema.shape.comment,
 });
@@ -193,7 +175,7 @@ export const escalationSchema = z.lazy(() =>
     alerts: stringList
       .optional()
       .describe(
-        'The fingerprints of the alerts that are being escalated. Present only if the request has `group` or `alerts`.',
+        'The fingerprints of the alerts that are being escalated. Present only if the query has `group` or `alerts`, or the body has `group` or `incident`.',
       ),
   }),
 );
@@ -236,7 +218,7 @@ export const ACK_OPERATIONS = {
     method: 'POST',
     path: '/acks/withdraw',
     scope: 'silence',
-    summary: "Ends one author's acknowledgements of up to 10,000 alerts, and returns them.",
+    summary: "Ends one author's acknowledgements of the selected alerts, and returns them.",
     body: json(unackRequestSchema),
     answer: json(z.array(ackSchema)),
   },

@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import { labels, stringList, time } from './common-schemas.ts';
 import { inQuery, json, type Operations } from './operation.ts';
+import { selectionSchema } from './selection.ts';
 import { standingSchema } from './standing.ts';
 
 const names = z.array(z.object({ name: z.string() })).readonly();
@@ -131,7 +132,7 @@ export type PostedSilence = Pick<
 /** The maximum number of fingerprints in one request, which makes a URL of 4 kB. */
 export const ALERTS_ASKED_MAX = 200;
 
-/** The operation of Tocsin's own API that returns alerts in the format of API v2. */
+/** The operations of Tocsin's own API that return alerts in the format of API v2. */
 export const ALERT_OPERATIONS = {
   list: {
     method: 'GET',
@@ -157,6 +158,15 @@ export const ALERT_OPERATIONS = {
         'If `true`, each alert also has its `standing`. `GET /api/v2/alerts` takes this parameter too.',
       ),
     ],
+    answer: json(z.array(ownedAlertSchema)),
+  },
+  preview: {
+    method: 'POST',
+    path: '/alerts/preview',
+    scope: 'read',
+    summary:
+      'Lists the firing alerts that an action with this body would select now. It changes nothing.',
+    body: json(selectionSchema),
     answer: json(z.array(ownedAlertSchema)),
   },
 } as const satisfies Operations;

@@ -136,6 +136,9 @@ export const HISTORY_PATHS = {
 /** The internal path with which the node asks its history thread for one incident. The parameter `id` names it. */
 export const INCIDENT_PATH = '/incident';
 
+/** The query that returns the fingerprints of an incident's firing alerts. No HTTP route leads to it. */
+export const INCIDENT_ALERTS_PATH = '/incident-alerts';
+
 /**
  * The internal path with which the node asks its history thread for recent readings. It is not an HTTP route. The
  * parameter `query` holds a {@link RecentQuery}.

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { ackRequestSchema } from './acks.ts';
 import { labels, owningTeam, stringList, time } from './common-schemas.ts';
 import { inPath, inQuery, json, type Operations } from './operation.ts';
+import { selectionSchema } from './selection.ts';
 
 /**
  * The most pages by hand that the state holds, including recently closed pages. `max_alerts` does not apply to pages,
@@ -86,11 +87,7 @@ const pageListSchema = z.lazy(() =>
 
 export type PageList = z.infer<typeof pageListSchema>;
 
-export const closeRequestSchema = z.object({
-  alerts: stringList
-    .optional()
-    .describe('The fingerprints of the alerts to close. Give either this or `filter`.'),
-  filter: ackRequestSchema.shape.filter,
+export const closeRequestSchema = selectionSchema.extend({
   author: ackRequestSchema.shape.author,
   comment: ackRequestSchema.shape.comment,
 });

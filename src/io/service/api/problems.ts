@@ -27,6 +27,8 @@ export type ProblemCode =
   | 'incident-unknown'
   /** The minute of the id is older than the member's history, or lies in a hole of it. */
   | 'incident-not-recorded'
+  /** The history has not said in time which alerts an incident has, so the action on the incident has changed nothing. */
+  | 'incident-not-read'
   /** The server has no such path, or does not allow the method there. */
   | 'unknown-route'
   /** A reload has refused one of its two files, but the other file is applied or may still be applied. */

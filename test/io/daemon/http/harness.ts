@@ -50,6 +50,7 @@ import { createMetrics, type Metrics } from '../../../../src/io/daemon/metrics/m
 import { createStatusPage } from '../../../../src/io/daemon/ui/status/page.ts';
 import { readWebApp } from '../../../../src/io/daemon/ui/web-files.ts';
 import { BACKUP_KEY_HEADER } from '../../../../src/io/service/api/backup-key.ts';
+import { INCIDENT_ALERTS_PATH } from '../../../../src/io/service/api/history.ts';
 import { backupOf } from '../../../../src/io/storage/disk/backup-format.ts';
 import { REDUCERS_MAX } from '../../../../src/projections/fold/state/reducers.ts';
 import { HandClock } from '../../../support/hand-clock.ts';
@@ -204,7 +205,7 @@ export async function openHarness(
     sendsTests: false,
     monitors: [],
     askHistory: async ({ url: asked }) =>
-      asked.startsWith(NOTED_FIRINGS_PATH)
+      [NOTED_FIRINGS_PATH, INCIDENT_ALERTS_PATH].some((each) => asked.startsWith(each))
         ? (await import('./noted-firings.ts')).askNotedFirings(node, asked)
         : NO_HISTORY,
     fetchFromProvider: providerFetch(realClock),

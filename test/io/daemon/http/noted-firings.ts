@@ -1,8 +1,10 @@
-/** Answers the one history query that a request for a note needs, from what an `InstantNode` has folded. */
+/** Answers the history queries that a note and an action on an incident need, from what an `InstantNode` has folded. */
 
 import type { Work } from '../../../../src/io/daemon/app/history/event-queries.ts';
+import { incidentAlerts } from '../../../../src/io/daemon/app/history/incident.ts';
 import { notedFirings } from '../../../../src/io/daemon/app/history/noted-firings.ts';
 import type { HistoryAnswer } from '../../../../src/io/daemon/http/history-port.ts';
+import { INCIDENT_ALERTS_PATH } from '../../../../src/io/service/api/history.ts';
 import { encodeBatch } from '../../../../src/log/codec.ts';
 import type { InstantNode } from '../../../support/instant-node.ts';
 import { ALL, recordingOf } from '../../replay/journal/journals.ts';
@@ -21,6 +23,7 @@ export function logOf(node: InstantNode): readonly Uint8Array[] {
 export async function askNotedFirings(node: InstantNode, url: string): Promise<HistoryAnswer> {
   const asked = { onProgress: () => undefined, present: { appliedAt: node.view().at } };
   const work = { asked, query: new URL(url, 'http://past').searchParams, range: ALL };
-  const { body, status } = await notedFirings(recordingOf(logOf(node)), work as unknown as Work);
+  const answer = url.startsWith(INCIDENT_ALERTS_PATH) ? incidentAlerts : notedFirings;
+  const { body, status } = await answer(recordingOf(logOf(node)), work as unknown as Work);
   return { ok: true, status, headers: {}, body: body! };
 }

@@ -3,7 +3,7 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { KeptGroups } from '../../../../src/io/web/views/alerts/list/groups.ts';
-import { rowOf, valuesOf, type Row } from '../../../../src/io/web/views/alerts/list/rows.ts';
+import { rowOf, valuesOfRow, type Row } from '../../../../src/io/web/views/alerts/list/rows.ts';
 
 function rowNumber(n: number, change: Partial<Row['alert']> = {}): Row {
   const at = new Date(((n * 7) % 12) * 1_000).toISOString();
@@ -23,7 +23,7 @@ function rowNumber(n: number, change: Partial<Row['alert']> = {}): Row {
 }
 
 function groupValuesOf(row: Row, by: string): readonly string[] {
-  const values = valuesOf(row, by);
+  const values = valuesOfRow(row, by);
   return values.length > 0 ? values : [''];
 }
 

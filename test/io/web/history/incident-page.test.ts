@@ -208,7 +208,7 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
       await open(`incidents/${addressOf(first)}`);
       await textOf(page.locator('h1')).toBe('Surge on web-0 and 249 other alerts');
       await textOf(section('Incident')).toContain('The rest of the incident is still loading');
-      await button('Acknowledge 250 alerts').click();
+      await button('Acknowledge').click();
       await standing().toMatch(/^You have 250 alerts\. The acknowledgement ends in [\dhm ]+\.$/);
     } finally {
       release();
@@ -355,7 +355,7 @@ describe.skipIf(CHROMIUM === '')('the page of an incident', () => {
       await textOf(page.locator('h1')).toContain(`${name} on web-1`);
       await textOf(page.locator('.caveat')).toContain(caveat);
       await standing().toMatch(/^Paging you, then ben/);
-      await button('Acknowledge 1 alert').click();
+      await button('Acknowledge').click();
       await expect.poll(() => ackedBy(labels)).toBe('ana');
       await button('Note').click();
       await page.getByRole('dialog').getByLabel('Note').fill('Looking');

@@ -4,7 +4,12 @@
  */
 
 import { NOTED_FIRINGS_PATH } from '#base/ports/noted-firings.ts';
-import { HISTORY_PATHS, INCIDENT_PATH, RECENT_READINGS_PATH } from '#service/api/history.ts';
+import {
+  HISTORY_PATHS,
+  INCIDENT_ALERTS_PATH,
+  INCIDENT_PATH,
+  RECENT_READINGS_PATH,
+} from '#service/api/history.ts';
 import type { HistoryQuery } from '../../http/history-port.ts';
 
 /** How many queries of each lane run at once. Each fold holds a whole state in memory, so few folds may run. */
@@ -49,6 +54,7 @@ export function laneOf({ isBackground, preview, url }: HistoryQuery): Lane {
       return 'plot';
     case HISTORY_PATHS.incidents:
     case INCIDENT_PATH:
+    case INCIDENT_ALERTS_PATH:
     case NOTED_FIRINGS_PATH:
     case HISTORY_PATHS.shifts:
     case HISTORY_PATHS.pages:

@@ -23,6 +23,7 @@ import { touches } from '#replay/recording/unknown.ts';
 import { unknownText } from '#replay/timeline/unknown-events.ts';
 import {
   HISTORY_PATHS,
+  INCIDENT_ALERTS_PATH,
   INCIDENT_PATH,
   RECENT_READINGS_PATH,
   type ReadingsAnswer,
@@ -30,7 +31,7 @@ import {
 } from '#service/api/history.ts';
 import type { HistoryQuery } from '../../http/history-port.ts';
 import { story, timeline, type Work } from './event-queries.ts';
-import { incident } from './incident.ts';
+import { incident, incidentAlerts } from './incident.ts';
 import { incidents } from './incidents.ts';
 import { notedFirings } from './noted-firings.ts';
 import { pages } from './pages.ts';
@@ -60,6 +61,7 @@ export class HistoryQueries {
     [HISTORY_PATHS.timeline, timeline],
     [HISTORY_PATHS.incidents, incidents],
     [INCIDENT_PATH, incident],
+    [INCIDENT_ALERTS_PATH, incidentAlerts],
     [NOTED_FIRINGS_PATH, notedFirings],
     [HISTORY_PATHS.explain, story],
     [HISTORY_PATHS.pages, pages],

@@ -12,6 +12,7 @@ import { labelValue } from '#commands/labels.ts';
 import { causesByField } from '#commands/notifications/causes.ts';
 import { Suppressions } from '#decisions/suppressors/suppressions.ts';
 import type { StateAtTime } from '#decisions/suppressors/suppressor.ts';
+import type { AlertAnswer } from '#service/api/alertmanager.ts';
 import { SEVERITY_RANKS, severityOf } from '#service/api/severity.ts';
 import { policiesOf, teamsOfAlert } from '#service/queries/alerts/alert-teams.ts';
 import { standingJson, standingOf } from '#service/queries/alerts/standing.ts';
@@ -73,6 +74,26 @@ export function* alertList(
     if (json !== null) before = ',';
   }
   yield ']';
+}
+
+/** Returns the fingerprints of the alerts for which `isWanted` holds. `isWanted` sees each alert as {@link alertList} lists it. */
+export function* listedWhere(
+  moment: ListedState,
+  query: AlertQuery,
+  fingerprints: readonly string[] | null,
+  isWanted: (alert: AlertAnswer) => boolean,
+): Interruptible<readonly string[]> {
+  const found: string[] = [];
+  for (const part of alertList(moment, query, fingerprints)) {
+    // Each part but the brackets of the list is one alert, which may follow a comma.
+    const alert =
+      typeof part === 'string' &&
+      part.endsWith('}') &&
+      (JSON.parse(part.replace(/^,/, '')) as AlertAnswer);
+    if (alert && isWanted(alert)) found.push(alert.fingerprint);
+    yield;
+  }
+  return found;
 }
 
 /**

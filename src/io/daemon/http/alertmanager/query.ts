@@ -53,6 +53,19 @@ export interface AlertQuery {
   readonly listsStanding: boolean;
 }
 
+/** Returns the query that lists the alerts which match, with all that the list of alerts in the browser knows about them. */
+export function fullQuery(matchers: readonly Matcher[]): AlertQuery {
+  return {
+    wantsLabels: (labels) => matchesAll(matchers, labels),
+    hasRegexMatchers: matchers.some(({ op }) => op.endsWith('~')),
+    wantsReceivers: () => true,
+    wantsReceiverLabels: () => true,
+    wantsStatus: () => true,
+    listsOwners: true,
+    listsStanding: true,
+  };
+}
+
 export function alertQuery(c: Context<HttpEnv>, modules: HttpModules): Query<AlertQuery> {
   const query = new QueryText(c.req.url);
   const matchers = filtersOf(query, modules);
@@ -75,8 +88,7 @@ export function alertQuery(c: Context<HttpEnv>, modules: HttpModules): Query<Ale
     interval: muted,
   };
   return good({
-    wantsLabels: (labels) => matchesAll(matchers.value, labels),
-    hasRegexMatchers: matchers.value.some(({ op }) => op.endsWith('~')),
+    ...fullQuery(matchers.value),
     wantsReceivers: (receivers) =>
       (receiver.value === null || receivers.some(receiver.value)) &&
       (wantsReceiverLabels === null || receivers.some(wantsReceiverLabels)),

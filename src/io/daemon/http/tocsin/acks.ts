@@ -7,64 +7,45 @@
 
 import type { Context } from 'hono';
 import type { ZodType } from 'zod';
-import { bad } from '#base/lib/parsed.ts';
+import { bad, good } from '#base/lib/parsed.ts';
 import { proposeInTurn } from '#base/lib/proposals.ts';
-import { isObject } from '#base/lib/text/json-values.ts';
 import { parseDuration, SECOND_MS } from '#base/lib/time/durations.ts';
 import type { Principal } from '#base/ports/principal.ts';
 import { LIMITS } from '#commands/limits.ts';
-import type { Matcher } from '#commands/matchers.ts';
 import { ACK_COMMENT_MAX } from '#commands/on-call/acks.ts';
 import { acknowledge, type AckTerms } from '#service/actions/acknowledge.ts';
 import type { SelectedAlerts } from '#service/actions/action.ts';
 import { unacknowledge } from '#service/actions/unacknowledge.ts';
 import {
   ackRequestSchema,
-  ACKS_PER_REQUEST,
   unackRequestSchema,
   type AckAnswer,
   type AckRequest,
 } from '#service/api/acks.ts';
 import { API } from '#service/api/operations.ts';
+import type { AlertSelection } from '#service/api/selection.ts';
 import {
   ackRow,
   ackRows,
   escalationRows,
   firingAmong,
-  matchingAlerts,
   suspendedAckRow,
 } from '#service/queries/on-call/acks.ts';
 import { ackRefusal } from '#service/queries/shards/shard-writes.ts';
 import type { Alert, State } from '#state/state.ts';
 import { isFiring } from '#views/views.ts';
-import { matchersOf, type Query } from '../alertmanager/query.ts';
+import type { Query } from '../alertmanager/query.ts';
 import { stateAtTime } from '../alertmanager/routes.ts';
 import { jsonList, problem, refusalResponse, refusedAction } from '../body/responses.ts';
 import type { HttpEnv } from '../env.ts';
 import { logTimeNow, type HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
-import { compileRegexesInTurn } from '../server/work-middleware.ts';
 import { principalOf, withSignedInAuthor } from './identity.ts';
+import { readSelecting, selectAlerts, selectNow, type Selection } from './selection.ts';
 
-/** The maximum number of fingerprints in one request. A filter can select more alerts. */
-const NAMED_MAX = 10_000;
-
-const FINGERPRINT = /^[0-9a-f]{16}$/;
-
-interface Asked<Body> {
-  readonly body: Body;
-  readonly author: string;
-  readonly terms: AckTerms;
-  readonly selected:
-    | { readonly fingerprints: readonly string[] }
-    | { readonly matchers: readonly Matcher[] };
-}
-
-export interface AlertRequest<Body> {
+export interface AlertRequest<Body> extends Selection {
   readonly body: Body;
   readonly principal: Principal;
-  readonly selected: Asked<Body>['selected'];
-  readonly target: SelectedAlerts;
   readonly terms: AckTerms;
 }
 
@@ -106,43 +87,22 @@ async function postAcks(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
 }
 
 /**
- * Reads a request that names alerts by their fingerprints or by a filter. A filter selects only among the alerts for
- * which `isEligible` holds.
+ * Reads a request for an action on alerts, and selects these alerts. A filter selects only among the alerts for which
+ * `isEligible` holds. `selectionIn` returns the fields of the body that select.
  */
 export async function readAlertRequest<Body extends AckRequest>(
   c: Context<HttpEnv>,
   modules: HttpModules,
   schema: ZodType<Body>,
   isEligible: (alert: Alert, now: number) => boolean,
+  selectionIn = (body: Body): AlertSelection => body,
 ): Promise<AlertRequest<Body> | Response> {
-  const asked = await compileRegexesInTurn(c, () =>
-    readBody(schema, withSignedInAuthor(c, modules, c.get('body')), modules),
-  );
+  const asked = readBody(schema, withSignedInAuthor(c, modules, c.get('body')));
   if (!asked.ok) return problem(c, 400, asked.message);
-  const { author, body, selected, terms } = asked.value;
-  const target = selectNow(modules, []);
-  const alerts =
-    'fingerprints' in selected
-      ? selected.fingerprints
-      : await c
-          .get('work')
-          .steps(matchingAlerts(target.state, target.now, selected.matchers, isEligible));
-  if (alerts.length > ACKS_PER_REQUEST) {
-    const message = `filter: ${alerts.length} alerts match, and the limit is ${ACKS_PER_REQUEST}: add a matcher`;
-    return problem(c, 400, message);
-  }
-  return {
-    principal: principalOf(c, modules, author),
-    target: { ...target, alerts },
-    terms,
-    body,
-    selected,
-  };
-}
-
-/** Selects these alerts in the current state. */
-export function selectNow(modules: HttpModules, alerts: readonly string[]): SelectedAlerts {
-  return { ...stateAtTime(modules), alerts, before: modules.node.view().index + 1 };
+  const { body, terms } = asked.value;
+  const selection = await selectAlerts(c, modules, selectionIn(body), isEligible);
+  if (selection instanceof Response) return selection;
+  return { ...selection, body, terms, principal: principalOf(c, modules, body.author) };
 }
 
 function* rowsOf(
@@ -165,12 +125,13 @@ async function deleteAck(c: Context<HttpEnv>, modules: HttpModules): Promise<Res
 }
 
 async function withdrawAcks(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
-  const { data } = unackRequestSchema.safeParse(c.get('body'));
-  if (data === undefined || !readSelection(data.alerts, undefined, modules).ok)
-    return problem(c, 400, `give "acknowledgedBy", and 1 to ${NAMED_MAX} fingerprints as "alerts"`);
-  const target = selectNow(modules, data.alerts);
+  const body = readSelecting(unackRequestSchema, c.get('body'));
+  if (!body.ok) return problem(c, 400, body.message);
+  const selection = await selectAlerts(c, modules, body.value);
+  if (selection instanceof Response) return selection;
+  const { target } = selection;
   const work = c.get('work');
-  const acks = await work.steps(acksBy(data.acknowledgedBy, target));
+  const acks = await work.steps(acksBy(body.value.acknowledgedBy, target));
   const alerts = acks.map(({ fingerprint }) => fingerprint);
   const planned = await work.steps(unacknowledge(principalOf(c, modules), { ...target, alerts }));
   if (!planned.ok) return planned.code === 'not-found' ? c.json([]) : refusedAction(c, planned);
@@ -189,61 +150,20 @@ function* acksBy(author: string, { alerts, now, state }: SelectedAlerts) {
   return acks;
 }
 
-const SHAPE = 'write {"alerts": [FINGERPRINT…]} or {"filter": "{a=\\"b\\"}"}, with "author"';
-
 function readBody<Body extends AckRequest>(
   schema: ZodType<Body>,
-  body: unknown,
-  modules: HttpModules,
-): Query<Asked<Body>> {
-  if (!isObject(body)) return bad(`the body is not an object: ${SHAPE}`);
-  // Drop null values, which clients in Go and Python write for an absent field.
-  const given = Object.fromEntries(Object.entries(body).filter(([, value]) => value !== null));
-  const parsed = schema.safeParse(given);
-  if (!parsed.success) {
-    const [issue] = parsed.error.issues;
-    return bad(`${issue?.path.join('.') ?? ''}: ${issue?.message ?? ''}`);
-  }
-  const { alerts, author = '', comment = '', duration, filter, take } = parsed.data;
+  given: unknown,
+): Query<Pick<AlertRequest<Body>, 'body' | 'terms'>> {
+  const parsed = readSelecting(schema, given);
+  if (!parsed.ok) return parsed;
+  const { author = '', comment = '', duration, take } = parsed.value;
   if (author.trim() === '') return bad('author is required: say who makes this request');
   if (author.length > LIMITS.name) return bad(`author is longer than ${LIMITS.name} characters`);
   // An acknowledgement stores its comment whole. Any other comment is only a note, which may be cut.
   const isAck = Object.is(schema, ackRequestSchema);
   const terms = readTerms(isAck ? comment : comment.slice(0, ACK_COMMENT_MAX), duration);
   if (!terms.ok) return terms;
-  const selected = readSelection(alerts, filter, modules);
-  if (!selected.ok) return selected;
-  return {
-    ok: true,
-    value: {
-      body: parsed.data,
-      author,
-      selected: selected.value,
-      terms: { ...terms.value, ...(take === true && { take }) },
-    },
-  };
-}
-
-function readSelection(
-  alerts: readonly string[] | undefined,
-  filter: string | undefined,
-  modules: HttpModules,
-): Query<Asked<unknown>['selected']> {
-  if ((alerts === undefined) === (filter === undefined)) {
-    return bad(`give exactly one of alerts and filter: ${SHAPE}`);
-  }
-  if (alerts === undefined) {
-    const matchers = matchersOf(filter ?? '', modules);
-    if (!matchers.ok) return bad(`filter: ${matchers.message}`);
-    if (matchers.value.length === 0) return bad('filter has no matcher: write {a="b"}');
-    return { ok: true, value: { matchers: matchers.value } };
-  }
-  if (alerts.length === 0 || alerts.length > NAMED_MAX) {
-    return bad(`alerts must have 1 to ${NAMED_MAX} fingerprints; a filter selects more`);
-  }
-  const wrong = alerts.findIndex((each) => !FINGERPRINT.test(each));
-  if (wrong >= 0) return bad(`alerts[${wrong}] is not a fingerprint of 16 hexadecimal digits`);
-  return { ok: true, value: { fingerprints: alerts } };
+  return good({ body: parsed.value, terms: { ...terms.value, ...(take === true && { take }) } });
 }
 
 export function readTerms(comment: string, duration: string | undefined): Query<AckTerms> {

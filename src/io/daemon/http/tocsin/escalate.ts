@@ -29,7 +29,9 @@ export async function postEscalate(c: Context<HttpEnv>, modules: HttpModules): P
   if (proposed?.ok === false) return refusalResponse(c, proposed);
   const groups = planned.steps.map(({ group }) => group);
   await stepsTaken(modules, groups);
-  return jsonList(c, escalationRows(stateAtTime(modules), undefined, new Set(groups)));
+  // A client that has named a group or an incident does not know which alerts that is.
+  const listsAlerts = (request.body.group ?? request.body.incident) !== undefined;
+  return jsonList(c, escalationRows(stateAtTime(modules), undefined, new Set(groups), listsAlerts));
 }
 
 /** Resolves when the leader has taken the requested step of each group, or after {@link STEP_WAIT_MS}. */

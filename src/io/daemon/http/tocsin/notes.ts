@@ -65,20 +65,23 @@ async function readNoteRequest<Body extends NoteRequest>(
 ): Promise<AlertRequest<Body> | Response> {
   const body: Partial<Record<keyof NoteRequest, unknown>> = c.get('body') ?? {};
   if (typeof body.incident === 'string' && beginsLikeIncidentId(body.incident)) {
-    const address = parseIncidentAddress(body.incident);
-    if (address === null) return problem(c, 400, `incident: ${INCIDENT_ID_HINT}`);
+    if (parseIncidentAddress(body.incident) === null)
+      return problem(c, 400, `incident: ${INCIDENT_ID_HINT}`);
     if ((body.alerts ?? body.filter ?? null) !== null)
       return problem(c, 400, 'incident is an id, which selects the alerts: omit alerts and filter');
-    c.set('body', { ...body, alerts: [address.fingerprint] });
   }
-  return readAlertRequest(c, modules, schema, isEligible);
+  // A note can go to an incident that has ended, so `findFirings` resolves `incident` later.
+  return readAlertRequest(c, modules, schema, isEligible, ({ incident = '', ...selection }) => {
+    const address = parseIncidentAddress(incident);
+    return address === null ? selection : { ...selection, alerts: [address.fingerprint] };
+  });
 }
 
 async function postNote(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   // The state keeps a resolved alert for at least a quarter of an hour. After that, only the history has its firing.
   const request = await readNoteRequest(c, modules, noteRequestSchema, () => true);
   if (request instanceof Response) return request;
-  const { body, principal, selected, target } = request;
+  const { body, matchers, principal, target } = request;
   if (body.text.trim() === '') return problem(c, 400, 'text is empty: write the note there');
   const text = readText('text', body.text, ACK_COMMENT_MAX);
   if (!text.ok) return badRequest(c, text);
@@ -87,7 +90,7 @@ async function postNote(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
   const present = target.alerts.filter(isInState);
   const gone = [...new Set(target.alerts)].filter((key) => !isInState(key));
   const needsHistory = present.length === 0 || gone.length > 0;
-  const alerts = 'matchers' in selected ? selected : { fingerprints: gone };
+  const alerts = matchers ? { matchers } : { fingerprints: gone };
   const found = needsHistory
     ? await findFirings(c, modules, body, { alerts, text: text.value })
     : [];
@@ -115,12 +118,12 @@ async function postNote(c: Context<HttpEnv>, modules: HttpModules): Promise<Resp
 async function postWithdrawal(c: Context<HttpEnv>, modules: HttpModules): Promise<Response> {
   const request = await readNoteRequest(c, modules, withdrawalRequestSchema, () => false);
   if (request instanceof Response) return request;
-  const { body, principal, selected, target } = request;
+  const { body, matchers, principal, target } = request;
   const denied = forbidden(c, modules, 'withdrawNote');
   if (denied !== null) return denied;
   const withdrawal = { writtenAt: body.at === undefined ? undefined : Date.parse(body.at) };
   const found = await findFirings(c, modules, body, {
-    alerts: selected,
+    alerts: matchers ? { matchers } : { fingerprints: target.alerts },
     text: body.text,
     withdrawal,
   });

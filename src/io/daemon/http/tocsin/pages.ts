@@ -40,8 +40,9 @@ import { badRequest, problem, refusalResponse, refusedAction } from '../body/res
 import type { HttpEnv } from '../env.ts';
 import type { HttpModules } from '../modules.ts';
 import type { Serve } from '../serve.ts';
-import { readAlertRequest, selectNow } from './acks.ts';
+import { readAlertRequest } from './acks.ts';
 import { forbidden, principalOf, withSignedInAuthor } from './identity.ts';
+import { selectNow } from './selection.ts';
 
 const FORM = 'write {"to": NAME, "summary": TEXT, "author": TEXT}';
 
@@ -126,7 +127,8 @@ async function postClose(c: Context<HttpEnv>, modules: HttpModules): Promise<Res
   const { principal, target } = request;
   const work = c.get('work');
   const alerts = await work.steps(firingAmong(target.state, target.now, target.alerts));
-  if (alerts.length === 0) return problem(c, 404, 'none of these alerts is firing');
+  if (alerts.length === 0)
+    return problem(c, 404, 'none of these alerts is firing', { code: 'not-firing' });
   const planned = await work.steps(close(principal, { ...target, alerts }, request.terms.comment));
   if (!planned.ok) return refusedAction(c, planned);
   const { answer, commands } = planned;

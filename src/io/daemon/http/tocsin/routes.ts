@@ -88,6 +88,7 @@ import { ReceiverTests } from './receivers.ts';
 import { routingRoutes } from './routing.ts';
 import { getRuleMetrics, getRules } from './rules.ts';
 import { scheduleRoutes } from './schedules.ts';
+import { postAlertsPreview } from './selection.ts';
 import { senderRoutes } from './senders.ts';
 import { silenceRoutes } from './silences.ts';
 import { watchedRoutes } from './watched.ts';
@@ -178,6 +179,7 @@ export function tocsinRoutes(
     jsonList(c, integrationRows(modules.node.view().state)),
   );
   serve(API.alerts.list, getAlerts);
+  serve(API.alerts.preview, postAlertsPreview);
   serve(API.notifications.explain, (c) => getExplanation(c, options, modules));
   serve(API.rules.list, getRules);
   serve(API.rules.metrics, getRuleMetrics);

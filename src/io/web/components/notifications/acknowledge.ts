@@ -1,17 +1,16 @@
 /** Adds and removes acknowledgements through the API, and shows the user the result. */
 
 import type { AckAnswer, AckRequest } from '#service/api/acks.ts';
+import type { AlertSelection } from '#service/api/selection.ts';
 import { namesText } from '../../core/names.ts';
-import { call, RequestError } from '../../core/request.ts';
+import { call } from '../../core/request.ts';
 import { withAuthor } from '../account/author.tsx';
 import { showMessage } from '../messages.tsx';
 import { showError } from '../show-error.ts';
 import { readTitle } from './read-title.ts';
+import { narrowed, sendFor, type Scope, type Target } from './selection.ts';
 
-/** The maximum number of fingerprints that the server accepts in one request. */
-const NAMED_MAX = 10_000;
-
-type Terms = Omit<AckRequest, 'alerts' | 'filter' | 'take'>;
+type Terms = Omit<AckRequest, keyof AlertSelection | 'take'>;
 
 /**
  * What a request does: it adds new acknowledgements, edits the user's own acknowledgement, replaces held
@@ -21,34 +20,28 @@ type Terms = Omit<AckRequest, 'alerts' | 'filter' | 'take'>;
 export type AckAction = 'add' | 'edit' | 'replace' | 'take';
 
 /** Acknowledges alerts in the user's name. Without a duration in `terms`, the server's default applies. */
-export function acknowledge(
-  alerts: readonly string[],
-  action: AckAction = 'add',
-  terms: Terms = {},
-): void {
-  withAuthor((author) => postAcks(alerts, { ...terms, author }, action).catch(showError));
+export function acknowledge(target: Target, action: AckAction = 'add', terms: Terms = {}): void {
+  withAuthor((author) => postAcks(target, { ...terms, author }, action).catch(showError));
 }
 
 /** Acknowledges alerts and shows the result. Rejects with a `RequestError`. */
 export async function postAcks(
-  alerts: readonly string[],
+  { alerts, scope }: Target,
   terms: Terms,
   action: AckAction,
 ): Promise<void> {
-  const acks: AckAnswer[] = [];
-  for (let at = 0; at < alerts.length; at += NAMED_MAX) {
-    const body = {
-      ...terms,
-      ...(action === 'take' && { take: true }),
-      alerts: alerts.slice(at, at + NAMED_MAX),
-    };
-    const answer = await call('POST /acks', { body }).catch(ignoreIfGone);
-    acks.push(...(answer ?? []));
-  }
+  // The user's earlier acknowledgements keep their comments and their ends.
+  const rest = narrowed(scope, { name: '@acked', operator: '!=', value: terms.author ?? '' });
+  const take = action === 'take' || undefined;
+  const answers = await sendFor({ alerts, scope: rest }, (selection) =>
+    call('POST /acks', { body: { ...terms, ...selection, take } }),
+  );
+  const acks = answers.flat();
   const own = acks.filter(({ author }) => author === terms.author);
   const others = acks.filter(({ author }) => author !== terms.author);
   if (acks.length === 0) {
-    showMessage(`Nothing to acknowledge: ${alerts.length === 1 ? 'it has' : 'they have'} ended.`);
+    const why = alerts.length === 1 ? 'it has ended' : 'they have ended';
+    showMessage(`Nothing to acknowledge: ${scope ? 'none of these alerts is still open' : why}.`);
   }
   if (others.length > 0) {
     const names = [...new Set(others.map(({ author }) => author))];
@@ -71,15 +64,16 @@ export async function postAcks(
 /** Ends acknowledgements. An alert that somebody else has taken over in the meantime stays acknowledged. */
 export async function unacknowledge(
   acks: readonly Pick<AckAnswer, 'author' | 'fingerprint'>[],
+  scope?: Scope,
 ): Promise<void> {
-  const ended: AckAnswer[] = [];
+  let ended: AckAnswer[] = [];
   try {
     for (const acknowledgedBy of new Set(acks.map(({ author }) => author))) {
-      const left = acks.flatMap((ack) => (ack.author === acknowledgedBy ? ack.fingerprint : []));
-      while (left.length > 0) {
-        const body = { acknowledgedBy, alerts: left.splice(0, NAMED_MAX) };
-        ended.push(...(await call('POST /acks/withdraw', { body })));
-      }
+      const alerts = acks.flatMap((ack) => (ack.author === acknowledgedBy ? ack.fingerprint : []));
+      const answers = await sendFor({ alerts, scope }, (selection) =>
+        call('POST /acks/withdraw', { body: { ...selection, acknowledgedBy } }),
+      );
+      ended = ended.concat(...answers);
     }
     if (ended.length > 0) showMessage(`No longer acknowledged: ${await titleOfAcks(ended)}.`);
     else showMessage('The acknowledgement has already ended, or somebody has taken over.');
@@ -90,10 +84,4 @@ export async function unacknowledge(
 
 function titleOfAcks(acks: readonly AckAnswer[]): Promise<string> {
   return readTitle(acks.map(({ fingerprint }) => fingerprint));
-}
-
-/** Ignores the 404 for an alert that has resolved while the user was looking at it. */
-function ignoreIfGone(error: unknown): null {
-  if (error instanceof RequestError && error.parts.code === 'not-firing') return null;
-  throw error;
 }

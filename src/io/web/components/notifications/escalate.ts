@@ -7,25 +7,28 @@ import { withAuthor } from '../account/author.tsx';
 import { showMessage } from '../messages.tsx';
 import { showError } from '../show-error.ts';
 import { readTitle } from './read-title.ts';
-
-/** The maximum number of fingerprints that the server accepts in one request. */
-const NAMED_MAX = 10_000;
+import { sendFor, type Target } from './selection.ts';
 
 /** True while a request is under way. Each request takes a step, so a double click must not send two. */
 let isEscalating = false;
 
 /** Takes the next escalation step of alerts, in the user's name. */
-export function escalate(alerts: readonly string[]): void {
+export function escalate(target: Target): void {
   withAuthor(async (author) => {
     if (isEscalating) return;
     isEscalating = true;
     try {
-      const body = {
-        alerts: alerts.slice(0, NAMED_MAX),
-        author,
-      };
-      const rows = await call('POST /escalations/next', { body });
-      showMessage(escalatedText(await readTitle(alerts), rows));
+      const answers = await sendFor(target, (selection) =>
+        call('POST /escalations/next', { body: { ...selection, author } }),
+      );
+      const rows = answers.flat();
+      const covered = [...new Set(rows.flatMap(({ alerts = [] }) => alerts))];
+      if (answers.length === 0)
+        showMessage('Nothing to escalate: these alerts have changed or ended.');
+      else
+        showMessage(
+          escalatedText(await readTitle(covered.length > 0 ? covered : target.alerts), rows),
+        );
     } catch (error) {
       showError(error);
     } finally {

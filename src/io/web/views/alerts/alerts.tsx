@@ -115,7 +115,7 @@ export function Alerts({ path, query }: Route) {
   // The alert that a link has opened is shown, whichever team it belongs to.
   const ofMyTeams = useMemo(
     () =>
-      hidden === null
+      !hidden?.fingerprints.size
         ? sorted
         : sorted.filter(
             ({ alert: { fingerprint } }) =>
@@ -257,7 +257,7 @@ export function Alerts({ path, query }: Route) {
           <AlertList
             rows={shown}
             isWhole={isWhole}
-            isSearching={text !== ''}
+            narrowing={{ filters, search: text, hidesSomeOf: hidden?.isOfOthers ?? (() => false) }}
             by={by}
             areGroupsOpen={!isMany}
             isShort={isShort}

@@ -1,6 +1,7 @@
 /** The switch "My teams" of the Alerts view. It is loaded only for a user who has a team. */
 
 import { useLayoutEffect } from 'preact/hooks';
+import type { AlertDetails } from '#service/api/alert-details.ts';
 import { knownAuthor } from '../../components/account/author.tsx';
 import {
   myTeams,
@@ -15,7 +16,13 @@ import './my-teams.css';
 /** The alerts that the switch hides. */
 export interface Hidden {
   readonly fingerprints: ReadonlySet<string>;
+  /** Whether the alert belongs only to other teams. Such an alert is visible only if it concerns the user. */
+  readonly isOfOthers: (alert: Pick<AlertDetails, 'teams'>) => boolean;
   readonly showAll: () => void;
+}
+
+function isOfOthers({ teams = [] }: Pick<AlertDetails, 'teams'>): boolean {
+  return teams.length > 0 && teams.every((team) => !myTeams().includes(team));
 }
 
 /**
@@ -29,14 +36,13 @@ export function MyTeams({ onHide }: { readonly onHide: (hidden: Hidden | null) =
     ['alerts', 'escalations', 'acks', 'silences', 'config'],
     ({ acknowledgedBy, escalation, teams }) => {
       const concerned = [escalation?.paging, escalation?.notifying, acknowledgedBy].flat();
-      const isOfOthers = teams?.every((team) => !myTeams().includes(team)) === true;
-      return isOfOthers && !concerned.some((name) => name && isSameName(name, user));
+      return isOfOthers({ teams }) && !concerned.some((name) => name && isSameName(name, user));
     },
   );
   // After a failed request, the last answer may hide an alert that has begun to page the user.
-  const isHiding = fingerprints.size > 0 && problem === null;
+  const isHiding = showsOnlyMyTeams() && problem === null;
   useLayoutEffect(() => {
-    onHide(isHiding ? { fingerprints, showAll: showAllTeams } : null);
+    onHide(isHiding ? { fingerprints, isOfOthers, showAll: showAllTeams } : null);
     return () => onHide(null);
   }, [fingerprints, isHiding]);
   return (

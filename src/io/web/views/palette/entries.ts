@@ -5,11 +5,10 @@ import { ownerKey, ownerText } from '#base/lib/text/listed-alerts.ts';
 import type { AlertAnswer } from '#service/api/alertmanager.ts';
 import type { DefinitionKind } from '#service/api/definitions.ts';
 import { waitingForAuthor } from '../../components/account/author.tsx';
-import { mayChange } from '../../components/account/may-change.ts';
 import type { IconName } from '../../components/icon.tsx';
 import { equalTo } from '../../components/matchers/equal-to.ts';
 import { showMessage } from '../../components/messages.tsx';
-import { acknowledge } from '../../components/notifications/acknowledge.ts';
+import { namesakesOf, type Scope } from '../../components/notifications/selection.ts';
 import { myTeams } from '../../components/teams/my-teams.tsx';
 import { missingScopeMessage } from '../../core/access.ts';
 import { resource } from '../../core/api.ts';
@@ -20,11 +19,12 @@ import { filtersText } from '../../core/filters.ts';
 import { pastPoint } from '../../core/past.ts';
 import { ALL_KINDS, viewOfTab } from '../../core/places.ts';
 import { read } from '../../core/request.ts';
-import { go, linkTo } from '../../core/router.ts';
+import { linkTo } from '../../core/router.ts';
 import { theme, zone } from '../../core/settings.ts';
 import { localZone } from '../../core/time.ts';
 import { VIEWS } from '../../views.ts';
-import { silenceLink } from '../alerts/actions/silence-link.ts';
+import { ROW_ACTIONS } from '../alerts/actions/row-actions.ts';
+import { rowOf } from '../alerts/list/rows.ts';
 import { editLink, KINDS } from '../definitions/kinds.ts';
 import { TABS } from '../definitions/tabs.ts';
 import type { Entry, Group } from './search.ts';
@@ -154,6 +154,8 @@ function filterOf(labels: Readonly<Record<string, string>>): string {
 interface Subject extends Required<Pick<Entry, 'detail' | 'id' | 'title'>> {
   readonly alerts: readonly AlertAnswer[];
   readonly labels: Readonly<Record<string, string>>;
+  /** Absent for one alert. */
+  readonly scope?: Scope;
 }
 
 /**
@@ -208,7 +210,16 @@ function subjectsOf(all: readonly AlertAnswer[]): readonly Subject[] {
           ? name === 'alertname'
           : alerts.every(({ labels }) => labels[name] === value),
       );
-      return [{ id, title, detail, alerts, labels: Object.fromEntries(common) }];
+      return [
+        {
+          id,
+          title,
+          detail,
+          alerts,
+          labels: Object.fromEntries(common),
+          scope: namesakesOf(first, title),
+        },
+      ];
     });
   });
   const isOwn = ({ alerts }: Subject): number =>
@@ -234,15 +245,9 @@ async function alertGroups(signal: AbortSignal): Promise<readonly Group[]> {
   });
   if (pastPoint !== null) return [{ title: 'Alerts', entries: shown }];
   const isAcked = ({ standing }: AlertAnswer): boolean => standing?.kind === 'acknowledged';
-  const toAcknowledge = subjects.flatMap(({ alerts, detail, id, title }): Entry[] => {
-    const open = alerts.filter((each) => !isAcked(each)).map(({ fingerprint }) => fingerprint);
-    const does = () =>
-      mayChange() &&
-      acknowledge(
-        open,
-        alerts.some(({ standing }) => standing?.kind === 'held') ? 'replace' : 'add',
-      );
-    return open.length === 0
+  const toAcknowledge = subjects.flatMap(({ alerts, detail, id, scope, title }): Entry[] => {
+    const does = () => ROW_ACTIONS.acknowledge(alerts.map(rowOf), scope);
+    return alerts.every(isAcked)
       ? []
       : [{ id, title: `Acknowledge ${title}`, detail, icon: 'check', does }];
   });
@@ -250,15 +255,15 @@ async function alertGroups(signal: AbortSignal): Promise<readonly Group[]> {
   const alreadyAcknowledged = shown
     .filter((_, i) => subjects[i]?.alerts.every(isAcked))
     .map((entry): Entry => ({ ...entry, title: `Already acknowledged: ${entry.title}` }));
-  const toSilence = subjects.map(({ alerts, detail, id, title }): Entry => {
-    const does = () => go(silenceLink(alerts));
+  const toSilence = subjects.map(({ alerts, detail, id, scope, title }): Entry => {
+    const does = () => ROW_ACTIONS.silence(alerts.map(rowOf), scope);
     return { id, title: `Silence ${title}`, detail, icon: 'silences', does };
   });
-  const toClose = subjects.flatMap(({ alerts, detail, id, title }): Entry[] => {
+  const toClose = subjects.flatMap(({ alerts, detail, id, scope, title }): Entry[] => {
     const ofIntakes = alerts.filter(({ labels }) => 'intake' in labels && 'intake_id' in labels);
     const does = (): void => {
       const refusal = missingScopeMessage('silence');
-      if (refusal === null) closing.value = ofIntakes;
+      if (refusal === null) closing.value = { alerts: ofIntakes, scope };
       else showMessage(refusal, { isProblem: true });
     };
     return ofIntakes.length < alerts.length

@@ -159,6 +159,7 @@ const REQUESTS: Readonly<Record<string, { readonly path: string; readonly body?:
     path: '/alerts/notes/withdraw',
     body: { alerts: [LOUD], author: 'ann', text: 'looking' },
   },
+  'POST /alerts/preview': { path: '/alerts/preview', body: { alerts: [LOUD] } },
   'POST /alerts/reassign': {
     path: '/alerts/reassign',
     body: { alerts: [fingerprint(PAGE)], author: 'ann', to: 'ops' },

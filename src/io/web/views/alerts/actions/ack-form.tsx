@@ -11,6 +11,7 @@ import {
   postAcks,
   type AckAction,
 } from '../../../components/notifications/acknowledge.ts';
+import type { Scope, Target } from '../../../components/notifications/selection.ts';
 import { submitWith } from '../../../components/submit.ts';
 import { signedInName } from '../../../core/access.ts';
 import { counted } from '../../../core/counted.ts';
@@ -19,7 +20,7 @@ import { dayOf, nextTimeOfDay } from '../../../core/days.ts';
 import { author } from '../../../core/settings.ts';
 import { now, zoneName } from '../../../core/time.ts';
 import type { Ack, Row } from '../list/rows.ts';
-import { actionFor, unacked } from './acks.tsx';
+import { actionFor, targetOf, unacked } from './acks.tsx';
 
 /** Returns the duration from now until the user's clock next shows `time`. */
 function durationUntil(time: string): string {
@@ -28,30 +29,25 @@ function durationUntil(time: string): string {
 }
 
 /** Returns the action that acknowledges alerts until the morning. With `own`, it changes the end of that acknowledgement. */
-export function untilMorning(rows: readonly Row[], own?: Ack) {
+export function untilMorning(rows: readonly Row[], own?: Ack, scope?: Scope) {
   const isToday = dayOf(nextTimeOfDay(MORNING, now.value)) === dayOf(now.value);
   const run = (): void => {
     const duration = durationUntil(MORNING);
-    if (own)
-      acknowledge(
-        rows.map(({ alert }) => alert.fingerprint),
-        'edit',
-        { comment: own.comment, duration },
-      );
-    else acknowledge(unacked(rows), actionFor(rows), { duration });
+    if (own) acknowledge(targetOf(rows), 'edit', { comment: own.comment, duration });
+    else acknowledge(unacked(rows, scope), actionFor(rows), { duration });
   };
   return { title: `Acknowledge until ${MORNING} ${isToday ? 'today' : 'tomorrow'}`, run };
 }
 
 interface AckFormProps {
-  readonly alerts: readonly string[];
+  readonly target: Target;
   readonly action: AckAction;
   /** The user's own acknowledgement to edit, or undefined if the form creates a new one. */
   readonly own: Ack | undefined;
   readonly onClose: () => void;
 }
 
-export function AckForm({ action, alerts, onClose, own }: AckFormProps) {
+export function AckForm({ action, onClose, own, target }: AckFormProps) {
   const [problem, setProblem] = useState<string | null>(null);
   const [terms, setTerms] = useState({
     author: knownAuthor(),
@@ -78,7 +74,7 @@ export function AckForm({ action, alerts, onClose, own }: AckFormProps) {
       terms.until === '' ? terms.duration.replaceAll(' ', '') : durationUntil(terms.until);
     try {
       const given = { author: name, comment: terms.comment, ...(duration && { duration }) };
-      await postAcks(alerts, given, action);
+      await postAcks(target, given, action);
       if (name !== knownAuthor()) author.value = name;
       onClose();
     } catch (error) {
@@ -87,7 +83,7 @@ export function AckForm({ action, alerts, onClose, own }: AckFormProps) {
   };
   return (
     <Dialog
-      title={own ? 'Your acknowledgement' : `Acknowledge ${counted(alerts.length, 'alert')}`}
+      title={own ? 'Your acknowledgement' : `Acknowledge ${counted(target.alerts.length, 'alert')}`}
       onClose={onClose}
     >
       <form class="travel" onSubmit={submitWith(submit)}>

@@ -34,7 +34,11 @@ export function AckMine({ kind, pagingUser, rows }: AckMineProps) {
   const alerts = listed.filter((each) => seen.has(each));
   if (alerts.length === 0 || pastPoint !== null || missingScopeMessage('silence')) return null;
   return (
-    <Button kind={kind} icon="check" onClick={({ detail }) => detail < 2 && acknowledge(alerts)}>
+    <Button
+      kind={kind}
+      icon="check"
+      onClick={({ detail }) => detail < 2 && acknowledge({ alerts })}
+    >
       Acknowledge {counted(alerts.length, 'alert')} paging you
     </Button>
   );

@@ -2,12 +2,30 @@
 
 import type { AckAnswer } from '#service/api/acks.ts';
 import type { AckAction } from '../../../components/notifications/acknowledge.ts';
+import { narrowed, type Scope, type Target } from '../../../components/notifications/selection.ts';
 import { Time } from '../../../components/time/time.tsx';
+import type { Filter } from '../../../core/filters.ts';
 import { isUnacked, type Ack, type Row } from '../list/rows.ts';
 
-/** Returns the fingerprints of the firing alerts that nobody has acknowledged by hand. They include held alerts. */
-export function unacked(rows: readonly Row[]): readonly string[] {
-  return rows.filter(isUnacked).map(({ alert }) => alert.fingerprint);
+/** Returns the target of an action on these rows, which may stand for a group or an incident. */
+export function targetOf(rows: readonly Row[], scope?: Scope): Target {
+  return { alerts: rows.map(({ alert }) => alert.fingerprint), scope };
+}
+
+/**
+ * Returns the alerts to acknowledge, including held alerts. It leaves out the acknowledgements that the user sees. So if
+ * the answer names a colleague, that colleague has just been quicker.
+ */
+export function unacked(rows: readonly Row[], scope?: Scope): Target {
+  const authors = new Set(
+    rows.flatMap(({ ack, standing }) => (ack && standing !== 'held' ? ack.author : [])),
+  );
+  const conditions = [...authors].map((value): Filter => ({
+    name: '@acked',
+    operator: '!=',
+    value,
+  }));
+  return targetOf(rows.filter(isUnacked), narrowed(scope, ...conditions));
 }
 
 /** Returns what acknowledging the alerts of {@link unacked} does. */

@@ -7,10 +7,11 @@ import { knownAuthor } from '../../../components/account/author.tsx';
 import { Button } from '../../../components/button.tsx';
 import { lazy } from '../../../components/lazy.tsx';
 import { showMessage } from '../../../components/messages.tsx';
+import type { Scope } from '../../../components/notifications/selection.ts';
 import { counted } from '../../../core/counted.ts';
 import { closing } from '../../../core/dialogs.ts';
 import { pastPoint } from '../../../core/past.ts';
-import { ofColleagues } from '../list/needs.ts';
+import { isOfColleague } from '../list/needs.ts';
 import { canClose, isUnacked, type Row } from '../list/rows.ts';
 import type { MainAction, OpenMenu } from './action-menu.tsx';
 import type { ROW_ACTIONS } from './row-actions.ts';
@@ -30,8 +31,15 @@ export function ActionDialogs() {
 }
 
 /** Runs an action on rows. The view loads the code of the actions right after its first rows, so nobody waits for it. */
-export function runAction(action: keyof typeof ROW_ACTIONS, rows: readonly Row[]): void {
-  import('../after-rows.ts').then((loaded) => loaded.ROW_ACTIONS[action](rows), showNotLoaded);
+export function runAction(
+  action: keyof typeof ROW_ACTIONS,
+  rows: readonly Row[],
+  scope?: Scope,
+): void {
+  import('../after-rows.ts').then(
+    (loaded) => loaded.ROW_ACTIONS[action](rows, scope),
+    showNotLoaded,
+  );
 }
 
 const VERBS: Readonly<Record<MainAction, string>> = {
@@ -45,7 +53,7 @@ const VERBS: Readonly<Record<MainAction, string>> = {
 function mainActionOf(rows: readonly Row[]): MainAction | null {
   if (pastPoint !== null || rows.every(({ state }) => state === 'silenced')) return null;
   if (rows.some(isUnacked)) return 'acknowledge';
-  if (ofColleagues(rows, knownAuthor()).length === rows.length) return 'takeOver';
+  if (rows.every((row) => isOfColleague(row, knownAuthor()))) return 'takeOver';
   return rows.every(canClose) ? 'close' : 'silence';
 }
 
@@ -67,6 +75,8 @@ function looksOf(
 }
 
 interface ActionButtonsProps extends Pick<OpenMenu, 'details' | 'rows'> {
+  /** Names the group that `rows` stand for, if they do. */
+  readonly findScope?: () => Scope | undefined;
   /** Whether the buttons must fit into a row of the list. */
   readonly isShort?: boolean;
   /** A button that replaces the main action. The menu then has all actions. */
@@ -74,19 +84,20 @@ interface ActionButtonsProps extends Pick<OpenMenu, 'details' | 'rows'> {
 }
 
 export function ActionButtons(props: ActionButtonsProps) {
-  const { children, details, isShort, rows } = props;
+  const { children, details, findScope, isShort, rows } = props;
   const main = children ? null : mainActionOf(rows);
   const open = ({ currentTarget }: MouseEvent, form: OpenMenu['form']): void => {
     const anchor = (currentTarget as Element).getBoundingClientRect();
-    const menu = { anchor, details, form, main, rows };
+    const menu = { anchor, details, form, main, rows, scope: findScope?.() };
     loadMenu().then(() => (openMenu.value = menu), showNotLoaded);
   };
   const runMain = (event: MouseEvent): void => {
     // The first click of a double click may have changed the main action already.
     if (event.detail > 1 || main === null) return;
+    const scope = findScope?.();
     if (main === 'silence') open(event, 'silence');
-    else if (main === 'close') closing.value = rows.map(({ alert }) => alert);
-    else runAction(main, rows);
+    else if (main === 'close') closing.value = { alerts: rows.map(({ alert }) => alert), scope };
+    else runAction(main, rows, scope);
   };
   // In the past, the menu can only copy or send the link of a single alert.
   const hasMenu = pastPoint === null || rows.length === 1;

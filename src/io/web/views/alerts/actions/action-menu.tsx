@@ -11,18 +11,19 @@ import type { IconName } from '../../../components/icon.tsx';
 import { titleOf } from '../../../components/notifications/alert-title.ts';
 import { escalate } from '../../../components/notifications/escalate.ts';
 import { incidentLinkOfAlert } from '../../../components/notifications/incident-link.ts';
+import { narrowed, type Scope } from '../../../components/notifications/selection.ts';
 import { counted } from '../../../core/counted.ts';
 import { closing } from '../../../core/dialogs.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { linkTo } from '../../../core/router.ts';
-import { isSameName, ofColleagues } from '../list/needs.ts';
-import { canClose, mostUrgent, type Row } from '../list/rows.ts';
+import { isOfColleague, isSameName, notAckedBy } from '../list/needs.ts';
+import { canClose, isUnacked, mostUrgent, type Row } from '../list/rows.ts';
 import { AckForm, untilMorning } from './ack-form.tsx';
-import { acksOf, actionFor, unacked } from './acks.tsx';
+import { acksOf, actionFor, targetOf, unacked } from './acks.tsx';
 import './action-menu.css';
 import { ForgetDialog } from './forget-dialog.tsx';
 import { NoteForm, ReassignForm } from './note-buttons.tsx';
-import { Durations } from './quick-silence.tsx';
+import { QuickSilence } from './quick-silence.tsx';
 import { ROW_ACTIONS } from './row-actions.ts';
 import { SendTo } from './send-to.tsx';
 
@@ -30,8 +31,10 @@ import { SendTo } from './send-to.tsx';
 export type MainAction = 'acknowledge' | 'takeOver' | 'close' | 'silence';
 
 export interface OpenMenu {
-  /** The alerts as they were when the menu opened. No action takes an alert that joins their group later. */
+  /** The alerts as they were when the menu opened. */
   readonly rows: readonly Row[];
+  /** The group or the incident that `rows` stand for. An action covers the alerts that it has when the user chooses the action. */
+  readonly scope?: Scope | undefined;
   /** The details of the alert. They are used only if `rows` has a single alert. */
   readonly details?: AlertDetails | undefined;
   readonly main: MainAction | null;
@@ -47,30 +50,31 @@ interface ActionMenuProps extends OpenMenu {
 }
 
 export function ActionMenu(props: ActionMenuProps) {
-  const { anchor, details, isOfIncident, main, onClose, rows } = props;
+  const { anchor, details, isOfIncident, main, onClose, rows, scope } = props;
   const [form, setForm] = useState(props.form);
   const only = rows.length === 1 ? rows[0]?.alert : undefined;
-  const open = unacked(rows);
+  const open = rows.filter(isUnacked);
   const acks = acksOf(rows);
   const user = knownAuthor();
   const own = only && acks.find((ack) => isSameName(ack.author, user) && !ack.held);
-  const firing = rows.flatMap(({ alert, pending }) => (pending ? [] : alert.fingerprint));
+  const firing = rows.filter(({ pending }) => pending === null);
   const policies = [...new Set(rows.flatMap(({ alert }) => alert.policies ?? []))];
   const ackable = own ? firing : open;
   if (form === 'ack')
     return (
       <AckForm
-        alerts={ackable}
+        target={own ? targetOf(rows) : unacked(rows, scope)}
         action={own ? 'edit' : actionFor(rows)}
         own={own}
         onClose={onClose}
       />
     );
   if (form === 'forget' && only) return <ForgetDialog alert={only} onClose={onClose} />;
-  if (form === 'note') return <NoteForm alerts={firing} policies={null} onClose={onClose} />;
+  if (form === 'note')
+    return <NoteForm {...targetOf(firing, scope)} policies={null} onClose={onClose} />;
   if (form === 'reassign')
-    return <ReassignForm alerts={firing} present={policies} onClose={onClose} />;
-  if (form === 'silence') return <Durations {...props} />;
+    return <ReassignForm {...targetOf(firing, scope)} present={policies} onClose={onClose} />;
+  if (form === 'silence') return <QuickSilence {...props} />;
 
   /** Renders an action if it applies to some alerts. If it applies to only a part of `rows`, it says to how many. */
   const item = (
@@ -93,11 +97,13 @@ export function ActionMenu(props: ActionMenuProps) {
       </Button>
     );
   };
-  const morning = untilMorning(rows, own);
+  const morning = untilMorning(rows, own, scope);
   const closable = rows.filter(canClose).map(({ alert }) => alert);
   // Escalating ends acknowledgements. So if some of the alerts are unanswered, only these alerts are escalated.
   const escalated = policies.length === 0 ? [] : open.length > 0 ? open : firing;
-  const [first, ...others] = rows.filter(({ pending }) => pending === null);
+  const unansweredOnly = narrowed(scope, { name: '@acked', operator: '=', value: 'false' });
+  const takeable = rows.some((row) => isOfColleague(row, user)) ? notAckedBy(rows, user) : [];
+  const [first, ...others] = firing;
   // Alerts with different names seldom share an incident.
   const lead =
     first && others.every(({ name }) => name === first.name) && mostUrgent([first, ...others]);
@@ -105,7 +111,7 @@ export function ActionMenu(props: ActionMenuProps) {
   return (
     <Dialog title={heading} isMenu anchor={anchor} onClose={onClose}>
       {main !== 'acknowledge' &&
-        item('Acknowledge', 'check', open, () => ROW_ACTIONS.acknowledge(rows))}
+        item('Acknowledge', 'check', open, () => ROW_ACTIONS.acknowledge(rows, scope))}
       {main !== 'silence' && item('Silence', 'silences', rows, 'silence')}
       {item(morning.title, 'moon', ackable, morning.run)}
       {item(
@@ -115,9 +121,11 @@ export function ActionMenu(props: ActionMenuProps) {
         'ack',
       )}
       {main !== 'takeOver' &&
-        item('Take over', 'person', ofColleagues(rows, user), () => ROW_ACTIONS.takeOver(rows))}
-      {item('Unacknowledge', 'refresh', acks, () => ROW_ACTIONS.unacknowledge(rows))}
-      {item('Escalate', 'up', escalated, () => escalate(escalated))}
+        item('Take over', 'person', takeable, () => ROW_ACTIONS.takeOver(rows, scope))}
+      {item('Unacknowledge', 'refresh', acks, () => ROW_ACTIONS.unacknowledge(rows, scope))}
+      {item('Escalate', 'up', escalated, () =>
+        escalate(targetOf(escalated, open.length > 0 ? unansweredOnly : scope)),
+      )}
       {item('Reassign', 'routing', firing, 'reassign')}
       {!isOfIncident && item('Add note', 'edit', firing, 'note')}
       {main !== 'close' &&
@@ -125,7 +133,7 @@ export function ActionMenu(props: ActionMenuProps) {
           only ? 'Close alert' : 'Close alerts',
           'cross',
           closable,
-          () => (closing.value = closable),
+          () => (closing.value = { alerts: closable, scope }),
         )}
       {only && details?.noDataSince && item('Forget series', 'cross', firing, 'forget')}
       {lead && !isOfIncident && (

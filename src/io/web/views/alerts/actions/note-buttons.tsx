@@ -2,16 +2,19 @@
 
 import { useState } from 'preact/hooks';
 import type { PageList } from '#service/api/pages.ts';
+import type { AlertSelection } from '#service/api/selection.ts';
 import { knownAuthor } from '../../../components/account/author.tsx';
 import { Button } from '../../../components/button.tsx';
 import { Dialog } from '../../../components/dialog.tsx';
 import { showMessage } from '../../../components/messages.tsx';
 import { Problem } from '../../../components/notices.tsx';
+import { sendFor, type Scope } from '../../../components/notifications/selection.ts';
 import { submitWith } from '../../../components/submit.ts';
 import { TeamOptions } from '../../../components/teams/by-team.tsx';
+import { InputError, useAction } from '../../../components/use-action.ts';
 import { signedInName } from '../../../core/access.ts';
 import { counted } from '../../../core/counted.ts';
-import { messageOf, useData } from '../../../core/data.ts';
+import { useData } from '../../../core/data.ts';
 import { namesText } from '../../../core/names.ts';
 import { pastPoint } from '../../../core/past.ts';
 import { call } from '../../../core/request.ts';
@@ -23,6 +26,7 @@ const NOTE_MAX = 1_024;
 type Policy = PageList['targets'][number];
 
 interface ReassignFormProps extends Required<Pick<NoteFormProps, 'alerts' | 'onClose'>> {
+  readonly scope?: Scope | undefined;
   /** The present policies of the alerts. The form offers neither their only policy nor a policy of lower urgency. */
   readonly present: readonly string[];
 }
@@ -67,6 +71,8 @@ export function NoteButton(props: Pick<NoteFormProps, 'alerts' | 'incident' | 'o
 interface NoteFormProps {
   /** Absent if `incident` is an address, which selects the alerts itself. */
   readonly alerts?: readonly string[];
+  /** The group or the incident that `alerts` stand for. */
+  readonly scope?: Scope | undefined;
   /** The address of an incident. With `alerts`, it is a time at which they fired, and the note is about that past firing. */
   readonly incident?: string | undefined;
   /** The policies to choose from, or null if the form only writes a note. */
@@ -76,9 +82,9 @@ interface NoteFormProps {
 }
 
 export function NoteForm(props: NoteFormProps) {
-  // Keep the alerts that the user saw when the form opened.
-  const [{ alerts, incident, policies }] = useState(props);
-  const [problem, setProblem] = useState<string | null>(null);
+  // Keep what the user saw when the form opened.
+  const [{ alerts, incident, policies, scope }] = useState(props);
+  const { problem, run } = useAction();
   const [text, setText] = useState('');
   const [to, setTo] = useState('');
   const [name, setName] = useState(knownAuthor());
@@ -86,27 +92,46 @@ export function NoteForm(props: NoteFormProps) {
     alerts === undefined || alerts.length === 1
       ? `this ${incident ? 'incident' : 'alert'}`
       : counted(alerts.length, 'alert');
+  /** Writes the note, and returns the message for the user. */
+  const note = async (body: {
+    readonly author: string;
+    readonly text: string;
+  }): Promise<string> => {
+    const send = (selection: AlertSelection) =>
+      call('POST /alerts/notes', { body: { incident, ...selection, ...body } });
+    const answers =
+      alerts === undefined ? [await send({})] : await sendFor({ alerts, scope }, send);
+    const { length } = answers.flatMap(({ noted }) => noted);
+    if (length === 0)
+      throw new InputError('The note is not saved, because these alerts have ended.');
+    return length === 1 || incident
+      ? 'The note is saved.'
+      : `The note is saved on ${counted(length, 'alert')}.`;
+  };
+  const reassign = async (body: {
+    readonly author: string;
+    readonly comment: string;
+  }): Promise<string> => {
+    const answers = await sendFor({ alerts: alerts ?? [], scope }, (selection) =>
+      call('POST /alerts/reassign', { body: { ...selection, ...body, to } }),
+    );
+    const { length } = answers.flatMap(({ reassigned }) => reassigned);
+    if (answers[0] === undefined) return 'Nothing to reassign: these alerts have ended.';
+    const count = length > 1 ? ` ${counted(length, 'alert')}` : '';
+    return `Reassigned${count} to ${to}. It now notifies ${namesText(answers[0].notifies)}.`;
+  };
   const submit = async (): Promise<void> => {
-    const given = { alerts, author: name.trim() };
-    try {
-      if (policies === null) {
-        await call('POST /alerts/notes', { body: { ...given, incident, text } });
-        showMessage('The note is saved.');
-      } else {
-        const body = { ...given, to, comment: text };
-        const answer = await call('POST /alerts/reassign', { body });
-        showMessage(`Reassigned to ${to}. It now notifies ${namesText(answer.notifies)}.`);
-      }
-      if (given.author !== knownAuthor()) author.value = given.author;
-      props.onSaved?.();
-      props.onClose();
-    } catch (error) {
-      setProblem(messageOf(error));
-    }
+    const given = name.trim();
+    showMessage(
+      await (policies ? reassign({ author: given, comment: text }) : note({ author: given, text })),
+    );
+    if (given !== knownAuthor()) author.value = given;
+    props.onSaved?.();
+    props.onClose();
   };
   return (
     <Dialog title={policies ? `Reassign ${what}` : `Note on ${what}`} onClose={props.onClose}>
-      <form class="travel" onSubmit={submitWith(submit)}>
+      <form class="travel" onSubmit={submitWith(() => run(submit))}>
         {policies && (
           <label class="field">
             <span>To the policy</span>

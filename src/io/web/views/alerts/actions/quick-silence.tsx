@@ -8,8 +8,9 @@ import { Dialog } from '../../../components/dialog.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import { equalTo } from '../../../components/matchers/equal-to.ts';
 import { showMessage } from '../../../components/messages.tsx';
-import { Problem } from '../../../components/notices.tsx';
+import { Loading, Problem } from '../../../components/notices.tsx';
 import { titleOf } from '../../../components/notifications/alert-title.ts';
+import type { Scope as AlertScope } from '../../../components/notifications/selection.ts';
 import { showError } from '../../../components/show-error.ts';
 import { OtherTeams } from '../../../components/teams/other-teams.tsx';
 import { useAction } from '../../../components/use-action.ts';
@@ -23,6 +24,7 @@ import { author } from '../../../core/settings.ts';
 import { spanText } from '../../../core/time.ts';
 import { sentence } from '../../definitions/editor/problems.ts';
 import { commonLabels, type Row } from '../list/rows.ts';
+import { withNewcomers } from './silence-link.ts';
 import './quick-silence.css';
 import { narrowMatchers } from './silence-matchers.ts';
 import { scopesOf, withCount, type Scope } from './silence-scopes.ts';
@@ -43,7 +45,28 @@ interface DurationsProps {
   readonly onClose: () => void;
 }
 
-export function Durations({ rows, onClose }: DurationsProps) {
+/** Shows the dialog once the server has said which alerts the group or the incident has now. */
+export function QuickSilence({
+  rows,
+  scope,
+  onClose,
+}: DurationsProps & { readonly scope?: AlertScope | undefined }) {
+  const [all, setAll] = useState(scope === undefined ? rows : null);
+  useEffect(() => {
+    withNewcomers(rows, scope).then(setAll, (error: unknown) => {
+      showError(error);
+      onClose();
+    });
+  }, []);
+  if (all !== null) return <Durations rows={all} onClose={onClose} />;
+  return (
+    <Dialog title="Silence" onClose={onClose}>
+      <Loading />
+    </Dialog>
+  );
+}
+
+function Durations({ rows, onClose }: DurationsProps) {
   const labels = useMemo(() => commonLabels(rows), [rows]);
   const isGroup = rows.length > 1;
   const [cover, setCover] = useState<Cover | null>(null);

@@ -1,30 +1,30 @@
-/** What the keys and the main buttons of the list do with some rows. */
+/** What the keys and the main buttons of the list do with some rows. `scope` is the group or the incident that the rows stand for. */
 
 import { knownAuthor } from '../../../components/account/author.tsx';
 import { mayChange } from '../../../components/account/may-change.ts';
 import { showMessage } from '../../../components/messages.tsx';
 import { acknowledge, unacknowledge } from '../../../components/notifications/acknowledge.ts';
-import { go } from '../../../core/router.ts';
-import { ofColleagues } from '../list/needs.ts';
+import type { Scope } from '../../../components/notifications/selection.ts';
+import { notAckedBy } from '../list/needs.ts';
 import type { Row } from '../list/rows.ts';
-import { acksOf, actionFor, unacked } from './acks.tsx';
-import { silenceLink } from './silence-link.ts';
+import { acksOf, actionFor, targetOf, unacked } from './acks.tsx';
+import { openSilenceForm } from './silence-link.ts';
 
 export const ROW_ACTIONS = {
-  acknowledge(rows: readonly Row[]): void {
+  acknowledge(rows: readonly Row[], scope?: Scope): void {
     if (!mayChange()) return;
-    const alerts = unacked(rows);
-    if (alerts.length > 0) acknowledge(alerts, actionFor(rows));
+    const target = unacked(rows, scope);
+    if (target.alerts.length > 0 || scope) acknowledge(target, actionFor(rows));
     else showMessage('Choose a firing alert that nobody has acknowledged.', { isProblem: true });
   },
-  takeOver(rows: readonly Row[]): void {
-    acknowledge(ofColleagues(rows, knownAuthor()), 'take');
+  takeOver(rows: readonly Row[], scope?: Scope): void {
+    acknowledge(targetOf(notAckedBy(rows, knownAuthor()), scope), 'take');
   },
-  unacknowledge(rows: readonly Row[]): void {
+  unacknowledge(rows: readonly Row[], scope?: Scope): void {
     const acks = acksOf(rows);
-    if (acks.length > 0 && mayChange()) void unacknowledge(acks);
+    if (acks.length > 0 && mayChange()) void unacknowledge(acks, scope);
   },
-  silence(rows: readonly Row[]): void {
-    if (rows.length > 0) go(silenceLink(rows.map(({ alert }) => alert)));
+  silence(rows: readonly Row[], scope?: Scope): void {
+    if (rows.length > 0) openSilenceForm(rows, scope);
   },
 };

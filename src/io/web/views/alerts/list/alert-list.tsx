@@ -11,7 +11,7 @@ import { rowAt, useVisibleRows, type RowRange } from '../../../core/windowed.ts'
 import { runAction } from '../actions/action-buttons.tsx';
 import { LazyDetail } from '../lazy.tsx';
 import { useDetails } from './details.ts';
-import { groupKeyOf, KeptGroups } from './groups.ts';
+import { groupKeyOf, KeptGroups, scopeOfGroup, type Narrowing } from './groups.ts';
 import { flatItems, groupedItems, rowsOf, sortedGroups, type Item } from './items.ts';
 import { ListRow } from './list-rows.tsx';
 import type { Ranking } from './needs.ts';
@@ -22,8 +22,7 @@ interface AlertListProps {
   readonly rows: readonly Row[];
   /** Whether `rows` is complete. It is false while only the most urgent alerts have been loaded. */
   readonly isWhole: boolean;
-  /** Whether the user has searched for words. */
-  readonly isSearching: boolean;
+  readonly narrowing: Narrowing;
   /** The label by which rows are grouped, or '' for a flat list. */
   readonly by: string;
   /** Whether groups are open until the user closes them. */
@@ -58,7 +57,7 @@ const MARGIN = 140;
 export function AlertList(props: AlertListProps) {
   const { rows, by, columns, labelOrder, sort, open, selected, onSelect, onSort, onOpen, onPick } =
     props;
-  const { areGroupsOpen, isPhone, isShort, rankOf } = props;
+  const { areGroupsOpen, isPhone, isShort, isWhole, narrowing, rankOf } = props;
   const [toggled, setToggled] = useState<Toggled>(new Map());
   const [openHeight, setOpenHeight] = useState(0);
   // The keyboard cursor is stored as a key, because indexes shift whenever an alert fires or resolves.
@@ -89,7 +88,7 @@ export function AlertList(props: AlertListProps) {
     open: openIndex,
     openHeight: openIndex < 0 ? 0 : openHeight,
   };
-  const visibleRows = useVisibleRows(body, list, props.isSearching);
+  const visibleRows = useVisibleRows(body, list, narrowing.search !== '');
   const visible = indexesIn(visibleRows).flatMap((index) => items.at(index) ?? []);
   const details = useDetails(isShort ? null : visible.map(rowsOf));
 
@@ -101,7 +100,7 @@ export function AlertList(props: AlertListProps) {
     const row = rows.find(({ alert }) => alert.fingerprint === open);
     const key = row && groupKeyOf(row, by);
     if (key !== undefined && toggled.get(key) !== true) toggle(key, true);
-  }, [open, by, props.isWhole, openIndex < 0 && rows]);
+  }, [open, by, isWhole, openIndex < 0 && rows]);
   // After a link has opened an alert, the keys act on that alert, and not on the row where the cursor was before.
   useEffect(() => {
     if (open !== null && cursor !== openIndex) setCursorKey(null);
@@ -116,7 +115,12 @@ export function AlertList(props: AlertListProps) {
       onOpen(fingerprint === open ? null : fingerprint);
     }
   };
-  const select = (fingerprints: readonly string[]): void => {
+  const scopeOf = (item: Item | undefined) =>
+    item?.kind === 'group' ? scopeOfGroup(item, by, narrowing) : undefined;
+  const select = (item: Item | undefined): void => {
+    // A selection is a list of alerts, so a group can be selected only once all its alerts are known.
+    if (item?.kind === 'group' && !isWhole) return;
+    const fingerprints = rowsOf(item).map(({ alert }) => alert.fingerprint);
     const next = new Set(selected);
     const isAll = fingerprints.every((each) => next.has(each));
     for (const each of fingerprints)
@@ -137,36 +141,21 @@ export function AlertList(props: AlertListProps) {
     setCursorKey(items.at(next)?.key ?? null);
     reveal(body.current, spaceAbove(next));
   };
-  const targets = (): readonly Row[] => {
+  const run = (action: Parameters<typeof runAction>[0]): void => {
     const chosen = rows.filter(({ alert }) => selected.has(alert.fingerprint));
-    if (chosen.length > 0) return chosen;
     // If the row under the cursor has gone, no other row takes its place.
-    return rowsOf(cursorKey === null ? items.at(openIndex) : current);
+    const item = cursorKey === null ? items.at(openIndex) : current;
+    if (chosen.length > 0) runAction(action, chosen);
+    else runAction(action, rowsOf(item), scopeOf(item));
   };
   useKeys('Alerts', [
     { keys: 'j', does: 'Next', run: () => move(1) },
     { keys: 'k', does: 'Previous', run: () => move(-1) },
     { keys: 'o', does: 'Show or hide the details', run: () => act(current) },
-    {
-      keys: 'x',
-      does: 'Select',
-      run: () => select(rowsOf(current).map(({ alert }) => alert.fingerprint)),
-    },
-    {
-      keys: 's',
-      does: 'Silence',
-      run: () => runAction('silence', targets()),
-    },
-    {
-      keys: 'a',
-      does: 'Acknowledge',
-      run: () => runAction('acknowledge', targets()),
-    },
-    {
-      keys: 'u',
-      does: 'Unacknowledge',
-      run: () => runAction('unacknowledge', targets()),
-    },
+    { keys: 'x', does: 'Select', run: () => select(current) },
+    { keys: 's', does: 'Silence', run: () => run('silence') },
+    { keys: 'a', does: 'Acknowledge', run: () => run('acknowledge') },
+    { keys: 'u', does: 'Unacknowledge', run: () => run('unacknowledge') },
     { keys: 'Escape', does: 'Hide the details', run: () => onOpen(null) },
   ]);
   useEffect(() => {
@@ -182,7 +171,7 @@ export function AlertList(props: AlertListProps) {
     // On a phone, the main action is visible only if the alert begins near the top.
     if (isPhone && y > MARGIN) scrollBy({ top: y - MARGIN / 2 });
     else if (y < 0 || y > lowest) scrollBy({ top: y - MARGIN });
-  }, [open, openIndex >= 0, props.isWhole]);
+  }, [open, openIndex >= 0, isWhole]);
   useScrollAnchor(body, open, openIndex, rowHeight);
 
   const above = spaceAbove(visibleRows.from);
@@ -231,6 +220,8 @@ export function AlertList(props: AlertListProps) {
               item={item}
               index={index}
               by={by}
+              isPartial={item.kind === 'group' && !isWhole}
+              findScope={() => scopeOf(item)}
               details={members.flatMap(({ alert }) => details.get(alert.fingerprint) ?? [])}
               columns={columns}
               labelOrder={labelOrder}
@@ -239,7 +230,7 @@ export function AlertList(props: AlertListProps) {
               isOpen={item.kind === 'group' ? item.isOpen : index === openIndex}
               isSelected={members.every(({ alert }) => selected.has(alert.fingerprint))}
               onToggle={() => act(item)}
-              onSelect={() => select(members.map(({ alert }) => alert.fingerprint))}
+              onSelect={() => select(item)}
               onPick={onPick}
             />
           );

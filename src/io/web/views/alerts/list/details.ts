@@ -56,7 +56,7 @@ function sampleOf(rows: readonly Row[]): readonly string[] {
 }
 
 /**
- * Returns, by fingerprint, the names of an alert's policies and of the people whom they notify, in lower case. The names are
+ * Returns, by fingerprint, the names of the people whom an alert's policies notify, in lower case. The names are
  * loaded only while the user searches.
  */
 export function useOnCallNames(isSearching: boolean): ReadonlyMap<string, string> {
@@ -65,9 +65,9 @@ export function useOnCallNames(isSearching: boolean): ReadonlyMap<string, string
   return useMemo(
     () =>
       new Map(
-        value?.map(({ escalation, fingerprint, policies }) => [
+        value?.map(({ escalation, fingerprint }) => [
           fingerprint,
-          [policies, escalation?.paging, escalation?.notifying].join().toLowerCase(),
+          [escalation?.paging, escalation?.notifying].join().toLowerCase(),
         ]),
       ),
     // An empty answer must not make the list search all rows again.

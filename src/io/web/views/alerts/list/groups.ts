@@ -3,8 +3,10 @@
  * most groups as they were.
  */
 
-import { ownerKey } from '#base/lib/text/listed-alerts.ts';
-import { valuesOf, type Group, type KeptGroup, type Row } from './rows.ts';
+import { groupValuesOf, ownerKey, searchedWords } from '#base/lib/text/listed-alerts.ts';
+import type { Scope } from '../../../components/notifications/selection.ts';
+import type { Filter } from '../../../core/filters.ts';
+import { textOf, type Group, type KeptGroup, type Row } from './rows.ts';
 
 /**
  * Empty groups are kept too, because the next typed key may fill them again. All groups are forgotten when there are
@@ -12,12 +14,39 @@ import { valuesOf, type Group, type KeptGroup, type Row } from './rows.ts';
  */
 const GROUPS_MAX = 20_000;
 
-/** Returns the values of the groups that a row belongs to. Only `@receiver` can give several. */
-function groupValuesOf(row: Row, by: string): readonly string[] {
-  // The `alertname` of an intake would put all its unrelated problems behind one row.
-  if (by === 'alertname') return [row.name];
-  const values = valuesOf(row, by);
-  return by === '@receiver' && values.length > 0 ? values : [values[0] ?? ''];
+function groupValuesOfRow({ alert, pending }: Row, by: string): readonly string[] {
+  return pending !== null && by === '@state' ? [pending.state] : groupValuesOf(alert, by);
+}
+
+/** What narrows the list, as the user sees it. */
+export interface Narrowing {
+  readonly filters: readonly Filter[];
+  readonly search: string;
+  /** Whether the switch "My teams" may hide other alerts of this alert's owner. */
+  readonly hidesSomeOf: (alert: Row['alert']) => boolean;
+}
+
+/**
+ * Names a group, so that the server can find its present alerts. Returns undefined if the list is narrowed in a way that
+ * the server cannot repeat: by `@reaches`, by "My teams", or by the name of a paged person. An action then covers exactly
+ * the rows of the group.
+ */
+export function scopeOfGroup(
+  { rows, value }: Group,
+  by: string,
+  narrowing: Narrowing,
+): Scope | undefined {
+  const { filters, hidesSomeOf, search } = narrowing;
+  const [{ alert }] = rows;
+  // A pending alert has no owner yet, so its group says nothing about the alerts that fire.
+  const canRepeat =
+    rows[0].pending === null &&
+    !hidesSomeOf(alert) &&
+    filters.every(({ name }) => name !== '@reaches') &&
+    searchedWords(search).every((word) => rows.every((row) => textOf(row).includes(word)));
+  return canRepeat
+    ? { group: { by, value, owner: ownerKey(alert), search }, where: filters }
+    : undefined;
 }
 
 function keyOf(row: Row, value: string): string {
@@ -26,7 +55,7 @@ function keyOf(row: Row, value: string): string {
 
 /** Returns the key of the first group that a row belongs to. */
 export function groupKeyOf(row: Row, by: string): string {
-  return keyOf(row, groupValuesOf(row, by)[0] ?? '');
+  return keyOf(row, groupValuesOfRow(row, by)[0] ?? '');
 }
 
 /** Groups successive lists by one label and by owner. A group whose rows have not changed stays the same object. */
@@ -45,7 +74,7 @@ export class KeptGroups {
     for (const row of rows) {
       // A row remembers its groups, because looking them up for thousands of rows is slow.
       if (row.groups?.[0]?.grouping !== this.#byKey)
-        row.groups = groupValuesOf(row, this.#by).map((value) =>
+        row.groups = groupValuesOfRow(row, this.#by).map((value) =>
           this.#keptFor(keyOf(row, value), value),
         );
       for (const kept of row.groups) {

@@ -11,6 +11,7 @@ import { Icon } from '../../../components/icon.tsx';
 import { Labels } from '../../../components/labels.tsx';
 import { Mark, SEVERITY_ICONS, type MarkProps, type Tone } from '../../../components/mark.tsx';
 import { incidentLinkOfAlert } from '../../../components/notifications/incident-link.ts';
+import type { Scope } from '../../../components/notifications/selection.ts';
 import { Time } from '../../../components/time/time.tsx';
 import { receiverText } from '../../../core/integrations.ts';
 import { ActionButtons } from '../actions/action-buttons.tsx';
@@ -24,6 +25,10 @@ interface ListRowProps {
   readonly index: number;
   /** The label by which the list is grouped. */
   readonly by: string;
+  /** Whether the row is a group that may have more alerts than have been loaded so far. */
+  readonly isPartial: boolean;
+  /** Names the group of the row for an action. It is a function, so that a typed key need not render each row again. */
+  readonly findScope: () => Scope | undefined;
   /** The details that are loaded for the alerts of this row. */
   readonly details: readonly AlertDetails[];
   readonly columns: readonly string[];
@@ -52,6 +57,7 @@ export function ListRow(props: ListRowProps) {
     () => (
       <RowContent
         {...props}
+        findScope={() => newest.current.findScope()}
         onToggle={() => newest.current.onToggle()}
         onSelect={() => newest.current.onSelect()}
         onPick={(name, value) => newest.current.onPick(name, value)}
@@ -67,6 +73,7 @@ export function ListRow(props: ListRowProps) {
       isOpen,
       isPhone,
       isSelected,
+      props.isPartial,
       item.isSplit,
       labelOrder,
       rows.current,
@@ -76,7 +83,7 @@ export function ListRow(props: ListRowProps) {
 
 function RowContent(props: ListRowProps) {
   const { by, columns, details, index, isCurrent, isOpen, isPhone, isSelected, item } = props;
-  const { labelOrder, onToggle, onSelect, onPick } = props;
+  const { findScope, isPartial, labelOrder, onToggle, onSelect, onPick } = props;
   const isGroup = item.kind === 'group';
   // The panel below an open alert has its summary and its buttons, so the row does not repeat them.
   const hasPanel = isOpen && !isGroup;
@@ -129,7 +136,12 @@ function RowContent(props: ListRowProps) {
         if (!isText && !(event.target as Element).closest('button, a, input, label')) onToggle();
       }}
     >
-      <Select name={`${name} ${labels['instance'] ?? ''}`} isOn={isSelected} onChange={onSelect} />
+      <Select
+        name={`${name} ${labels['instance'] ?? ''}`}
+        isOn={isSelected}
+        isDisabled={isPartial}
+        onChange={onSelect}
+      />
       <td class="severity">
         <Severity tone={lead.tone} name={lead.severity} />
       </td>
@@ -148,6 +160,7 @@ function RowContent(props: ListRowProps) {
             {isGroup && (
               <span class="count">
                 {rows.length.toLocaleString('en')}
+                {isPartial && '+'}
                 <span class="hidden-text"> alerts</span>
                 <Icon name={isOpen ? 'down' : 'right'} />
               </span>
@@ -180,7 +193,7 @@ function RowContent(props: ListRowProps) {
         </td>
       ))}
       <td class="progress">
-        <LazyProgress rows={rows} details={details} />
+        <LazyProgress rows={rows} findScope={findScope} details={details} />
       </td>
       <td class="since">
         {/* A phone has no space for this link, and has it in the menu of the row. */}
@@ -194,7 +207,9 @@ function RowContent(props: ListRowProps) {
         )}
       </td>
       <td class="take">
-        {!hasPanel && <ActionButtons rows={rows} details={details[0]} isShort />}
+        {!hasPanel && (
+          <ActionButtons rows={rows} findScope={findScope} details={details[0]} isShort />
+        )}
       </td>
     </tr>
   );
@@ -274,14 +289,21 @@ function State({ state }: Pick<Row, 'state'>) {
 interface SelectProps {
   readonly name: string;
   readonly isOn: boolean;
+  readonly isDisabled: boolean;
   readonly onChange: () => void;
 }
 
-function Select({ name, isOn, onChange }: SelectProps) {
+function Select({ name, isOn, isDisabled, onChange }: SelectProps) {
   return (
     <td class="select">
       <label>
-        <input type="checkbox" checked={isOn} aria-label={`Select ${name}`} onChange={onChange} />
+        <input
+          type="checkbox"
+          checked={isOn}
+          disabled={isDisabled}
+          aria-label={`Select ${name}`}
+          onChange={onChange}
+        />
       </label>
     </td>
   );

@@ -1,7 +1,7 @@
 /** Orders alerts by how much they need the user. */
 
 import { SEVERITY_RANKS } from '#service/api/severity.ts';
-import { partOf, type Row } from './rows.ts';
+import { isUnacked, partOf, type Row } from './rows.ts';
 
 /** What the order depends on, apart from the alerts themselves. Each set has fingerprints. */
 export interface Needs {
@@ -47,11 +47,14 @@ export function rankRows(rows: readonly Row[], rankOf: Ranking): readonly Row[] 
   return ([] as Row[]).concat(...Object.values(byRank));
 }
 
-/** Returns the fingerprints of the alerts that somebody other than `user` has acknowledged or holds. */
-export function ofColleagues(rows: readonly Row[], user: string): readonly string[] {
-  return rows.flatMap(({ ack, alert }) =>
-    ack && !isSameName(ack.author, user) ? alert.fingerprint : [],
-  );
+/** Returns whether somebody other than `user` has acknowledged the alert, or holds it. */
+export function isOfColleague({ ack }: Row, user: string): boolean {
+  return ack !== null && !isSameName(ack.author, user);
+}
+
+/** Returns the rows that Take over covers: all firing alerts that `user` has not acknowledged by hand. */
+export function notAckedBy(rows: readonly Row[], user: string): readonly Row[] {
+  return rows.filter((row) => isUnacked(row) || isOfColleague(row, user));
 }
 
 /** Compares a name with the user's name. Case is ignored, because the user may have typed the name. */

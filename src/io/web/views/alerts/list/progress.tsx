@@ -8,13 +8,14 @@ import { Fires } from '../../../components/checks/fires.tsx';
 import { Icon } from '../../../components/icon.tsx';
 import { Mark } from '../../../components/mark.tsx';
 import { escalate } from '../../../components/notifications/escalate.ts';
+import { narrowed, type Scope } from '../../../components/notifications/selection.ts';
 import { Time } from '../../../components/time/time.tsx';
 import { counted } from '../../../core/counted.ts';
 import { hourText } from '../../../core/days.ts';
 import { channelName, receiverText } from '../../../core/integrations.ts';
 import { namesText } from '../../../core/names.ts';
 import { momentText, now } from '../../../core/time.ts';
-import { acksOf, AckTerms } from '../actions/acks.tsx';
+import { acksOf, AckTerms, targetOf } from '../actions/acks.tsx';
 import './progress.css';
 import { isSameName, withUserFirst } from './needs.ts';
 import { isMuted, standingCounts, type Ack, type Row } from './rows.ts';
@@ -28,13 +29,18 @@ interface ProgressProps {
   readonly details: readonly AlertDetails[];
 }
 
+interface OwnersProps extends Pick<ProgressProps, 'rows'> {
+  /** Names the group that `rows` stand for, if they do. */
+  readonly findScope: () => Scope | undefined;
+}
+
 /** The cell has room for two lines. The first line says who acts, and the second line says what is wrong. */
-export function Progress({ details, rows }: ProgressProps) {
+export function Progress({ details, findScope, rows }: ProgressProps & OwnersProps) {
   const acks = acksOf(rows);
   const escalations = details.flatMap(({ escalation }) => escalation ?? []);
   const troubles = troublesOf({ details, rows });
   const lines = [
-    acks.length > 0 && <Owners key="owners" rows={rows} />,
+    acks.length > 0 && <Owners key="owners" rows={rows} findScope={findScope} />,
     escalations.length > 0 && <Paging key="paging" escalations={escalations} />,
   ].filter(Boolean);
   // The end of a line may be cut, so a page for the user comes first.
@@ -89,11 +95,12 @@ function BriefTroubles({ troubles }: { readonly troubles: readonly Trouble[] }) 
   );
 }
 
-function Owners({ rows }: Pick<ProgressProps, 'rows'>) {
+function Owners({ findScope, rows }: OwnersProps) {
   const acks = acksOf(rows);
   const [first] = acks;
   if (first === undefined) return null;
-  if (rows.some(({ standing }) => standing === 'held')) return <Held rows={rows} />;
+  if (rows.some(({ standing }) => standing === 'held'))
+    return <Held rows={rows} findScope={findScope} />;
   const share = rows.length === 1 ? 'it' : acks.length === rows.length ? 'all' : acks.length;
   return (
     <span class="acked" title={first.comment}>
@@ -116,7 +123,7 @@ function ownersText(acks: readonly Ack[]): string {
 }
 
 /** Counts held alerts apart from acknowledged alerts, because nobody has looked at a held alert. */
-function Held({ rows }: Pick<ProgressProps, 'rows'>) {
+function Held({ findScope, rows }: OwnersProps) {
   const heldRows = rows.filter(({ standing }) => standing === 'held');
   const held = acksOf(heldRows);
   const byHand = acksOf(rows.filter(({ standing }) => standing === 'acknowledged'));
@@ -139,7 +146,14 @@ function Held({ rows }: Pick<ProgressProps, 'rows'>) {
         <Button
           name={`Escalate ${counted(held.length, 'held alert')}`}
           needs="silence"
-          onClick={() => escalate(heldRows.map(({ alert }) => alert.fingerprint))}
+          onClick={() =>
+            escalate(
+              targetOf(
+                heldRows,
+                narrowed(findScope(), { name: '@acked', operator: '=', value: 'held' }),
+              ),
+            )
+          }
         >
           Escalate
         </Button>

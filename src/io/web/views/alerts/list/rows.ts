@@ -1,6 +1,12 @@
 /** Converts alerts to the rows of the list, and filters and sorts those rows. */
 
-import { alertName, isPageByHand } from '#base/lib/text/alert-names.ts';
+import { isPageByHand } from '#base/lib/text/alert-names.ts';
+import {
+  nameInList,
+  searchedTextOf,
+  searchedWords,
+  valuesOf,
+} from '#base/lib/text/listed-alerts.ts';
 import type { AlertAnswer } from '#service/api/alertmanager.ts';
 import type { PendingAlert } from '#service/api/notifications.ts';
 import { SEVERITY_RANKS, severityOf } from '#service/api/severity.ts';
@@ -50,7 +56,7 @@ export function rowOf(alert: AlertAnswer): Row {
   const severity = labels['severity'] ?? (isPageByHand(labels) ? 'page' : '');
   return {
     alert,
-    name: alertName(labels, alert.annotations) ?? 'without a name',
+    name: nameInList(alert),
     severity,
     severityRank: SEVERITY_RANKS[severityOf(severity)],
     tone: toneOfSeverity(severity),
@@ -123,19 +129,15 @@ export function filterRows(
   onCallNames: ReadonlyMap<string, string>,
 ): readonly Row[] {
   const exact = filters.filter((filter) => !needsServer(filter));
-  const words = text
-    .toLowerCase()
-    .split(/\s+/)
-    .filter((word) => word !== '');
   let found = rows;
   const reachOf = ({ alert }: Row) => (reachingNobody.has(alert.fingerprint) ? ['nobody'] : []);
   for (const each of exact) {
     const isOfReach = each.name === '@reaches';
     found = found.filter((row) =>
-      selects(each, isOfReach ? reachOf(row) : valuesOf(row, each.name)),
+      selects(each, isOfReach ? reachOf(row) : valuesOfRow(row, each.name)),
     );
   }
-  for (const word of words)
+  for (const word of searchedWords(text))
     found = found.filter(
       (row) =>
         textOf(row).includes(word) ||
@@ -145,19 +147,9 @@ export function filterRows(
   return found.length === rows.length ? rows : found;
 }
 
-/**
- * Returns the values that a filter on `name` is compared with. A label has one value, and `@receiver` may have several.
- * For an acknowledged alert, `@acked` has both `true` and the author. For a held alert, it has `held` and `false`.
- */
-export function valuesOf({ ack, alert, pending, state }: Row, name: string): readonly string[] {
-  if (name === '@acked')
-    return ack === null ? ['false'] : ack.held ? ['held', 'false'] : ['true', ack.author];
-  if (name === '@receiver') return alert.receivers.map((receiver) => receiver.name);
-  if (name === '@state') {
-    const wider = pending === null ? alert.status.state : 'pending';
-    return state === wider ? [state] : [state, wider];
-  }
-  return [alert.labels[name] ?? ''];
+/** Returns the values that a filter on `name` is compared with, also for a pending alert. */
+export function valuesOfRow({ alert, pending }: Row, name: string): readonly string[] {
+  return pending !== null && name === '@state' ? [pending.state, 'pending'] : valuesOf(alert, name);
 }
 
 /** The number of search texts that are built in one batch. A batch takes less than a millisecond. */
@@ -183,14 +175,8 @@ export function prepareSearch(all: readonly Row[]): () => void {
 }
 
 /** Returns the text that the full-text search looks in, in lower case. */
-function textOf(row: Row): string {
-  if (row.text !== null) return row.text;
-  const { annotations, labels, receivers } = row.alert;
-  const names = receivers.map(({ name }) => name);
-  const all = [...Object.values(labels), ...Object.values(annotations), ...names];
-  if (row.ack !== null) all.push(row.ack.author, row.ack.comment);
-  row.text = all.join('\n').toLowerCase();
-  return row.text;
+export function textOf(row: Row): string {
+  return (row.text ??= searchedTextOf(row.alert));
 }
 
 /**

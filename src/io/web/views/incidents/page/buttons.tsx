@@ -1,10 +1,11 @@
-/** The buttons of an incident's page that change something. They act on the alerts that fire now. */
+/** The buttons of an incident's page that change something. Each action names the incident, and the server finds its alerts. */
 
 import { useState } from 'preact/hooks';
+import { withAuthor } from '../../../components/account/author.tsx';
 import { Button } from '../../../components/button.tsx';
 import { missingScopeMessage } from '../../../core/access.ts';
-import { counted } from '../../../core/counted.ts';
 import { useKeys } from '../../../core/keys.ts';
+import { targetOf } from '../../alerts/actions/acks.tsx';
 import { ActionMenu } from '../../alerts/actions/action-menu.tsx';
 import { NoteForm } from '../../alerts/actions/note-buttons.tsx';
 import { ROW_ACTIONS } from '../../alerts/actions/row-actions.ts';
@@ -23,7 +24,7 @@ interface ButtonsProps {
   readonly title: string;
   /** The alert in the link that has opened the page. */
   readonly linked: string;
-  /** Whether the history has answered. If not, Acknowledge counts its alerts, and a note names the firing alerts. */
+  /** Whether the history has answered. If not, a note goes to the alerts that the page shows. */
   readonly hasHistory: boolean;
   readonly live: LiveState;
   readonly onChange: () => void;
@@ -32,14 +33,20 @@ interface ButtonsProps {
 export function Buttons({ address, hasHistory, linked, live, onChange, title }: ButtonsProps) {
   const { details, responders, rows } = live;
   const [dialog, setDialog] = useState<'note' | 'responder' | null>(null);
-  // The menu keeps the alerts that the user saw when it opened.
   const [menu, setMenu] = useState<{ anchor: DOMRect; rows: readonly Row[] } | null>(null);
   const ownPages = responders.filter(
     (row) => row.alert.fingerprint === linked || isUserAsked(row, details),
   );
   const unanswered = [...rows, ...ownPages].filter(isUnacked);
   const isUrgent = unanswered.some(({ standing }) => standing === 'open');
-  const acknowledge = (): void => ROW_ACTIONS.acknowledge(unanswered);
+  const scope = { incident: address };
+  // The user's own request for help is no alert of the incident, so it needs a request of its own.
+  const acknowledge = (): void =>
+    withAuthor(() => {
+      const isAsked = ownPages.some(isUnacked);
+      if (isAsked) ROW_ACTIONS.acknowledge(ownPages);
+      if (!isAsked || rows.some(isUnacked)) ROW_ACTIONS.acknowledge(rows, scope);
+    });
   useKeys('Incident', [
     { keys: 'a', does: 'Acknowledge', run: acknowledge },
     { keys: 'n', does: 'Add a note', run: () => setDialog('note') },
@@ -50,9 +57,7 @@ export function Buttons({ address, hasHistory, linked, live, onChange, title }: 
       {unanswered.length > 0 && (
         <span class="answer">
           <Button kind={isUrgent ? 'primary' : 'plain'} icon="check" onClick={acknowledge}>
-            {hasHistory && !live.isLoading
-              ? 'Acknowledge'
-              : `Acknowledge ${counted(unanswered.length, 'alert')}`}
+            Acknowledge
           </Button>
         </span>
       )}
@@ -79,6 +84,7 @@ export function Buttons({ address, hasHistory, linked, live, onChange, title }: 
       {menu !== null && (
         <ActionMenu
           {...menu}
+          scope={scope}
           details={details.get(menu.rows[0]?.alert.fingerprint ?? '')}
           main="acknowledge"
           form={null}
@@ -91,9 +97,7 @@ export function Buttons({ address, hasHistory, linked, live, onChange, title }: 
       )}
       {dialog === 'note' && (
         <NoteForm
-          {...(hasHistory || rows.length === 0
-            ? { incident: address }
-            : { alerts: rows.map(({ alert }) => alert.fingerprint) })}
+          {...(hasHistory || rows.length === 0 ? { incident: address } : targetOf(rows))}
           policies={null}
           onSaved={onChange}
           onClose={close}

@@ -151,7 +151,7 @@ function Responder(props: ResponderProps) {
           {isUnacked(row) && isUserAsked(row, live.details) && (
             <Button
               name={`Ack: acknowledge the page to ${to}`}
-              onClick={() => acknowledge([fingerprint])}
+              onClick={() => acknowledge({ alerts: [fingerprint] })}
             >
               Ack
             </Button>

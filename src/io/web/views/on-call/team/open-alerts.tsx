@@ -1,11 +1,13 @@
 /** Lists the firing alerts of a team, with one row for each name and state. The alerts that page somebody come first. */
 
 import { alertName } from '#base/lib/text/alert-names.ts';
+import { nameInList, ownerKey } from '#base/lib/text/listed-alerts.ts';
 import type { AlertDetails } from '#service/api/alert-details.ts';
 import type { AlertAnswer } from '#service/api/alertmanager.ts';
 import { Button } from '../../../components/button.tsx';
 import { Loading, Problem } from '../../../components/notices.tsx';
 import { acknowledge } from '../../../components/notifications/acknowledge.ts';
+import { namesakesOf, narrowed, type Scope } from '../../../components/notifications/selection.ts';
 import { resource } from '../../../core/api.ts';
 import { counted } from '../../../core/counted.ts';
 import { useData } from '../../../core/data.ts';
@@ -31,8 +33,10 @@ function useAlerts(team: string, filter: readonly string[] | null) {
     filter && resource('/alerts/details', { query: { team, filter, limit: `${LISTED_MAX}` } });
   const { problem, value } = useData(path, TOPICS);
   const details = (filter && value) ?? [];
-  const query = { fingerprint: details.map((each) => each.fingerprint) };
+  const fingerprint = details.map((each) => each.fingerprint);
+  const query = { fingerprint, owners: true, standing: true };
   const answers = useData(details.length === 0 ? null : resource('/alerts', { query }), [
+    'alerts',
     'silences',
   ]);
   const alerts = details.flatMap((each): OpenAlert[] => {
@@ -62,8 +66,9 @@ export function OpenAlerts({ team }: { readonly team: string }) {
   const [shown, more] = useShowMore(rows, 5, 'row');
   const failure = problem ?? (isCut ? others.problem : null);
   // The list sorts again after the first click of a double click, so the second click would take another alert.
-  const ackOnce = (group: readonly OpenAlert[]) => (event: MouseEvent) =>
-    event.detail < 2 && acknowledge(group.map((each) => each.fingerprint));
+  const ackOnce = (group: readonly [OpenAlert, ...OpenAlert[]]) => (event: MouseEvent) =>
+    event.detail < 2 &&
+    acknowledge({ alerts: group.map((each) => each.fingerprint), scope: scopeOf(group, all) });
   return (
     <Section title={all.length === 0 || isCut ? 'Open alerts' : counted(all.length, 'open alert')}>
       {isLoading && failure === null ? <Loading /> : <Problem message={failure} />}
@@ -116,13 +121,44 @@ function grouped(alerts: readonly OpenAlert[], keyOf: (alert: OpenAlert) => stri
 
 const nameOf = ({ annotations, labels }: OpenAlert) => alertName(labels, annotations) ?? 'Alert';
 
+/**
+ * Names a row of several alerts for the server, by the name and the owner of its alerts. Returns undefined if `all` has
+ * unacknowledged alerts with that name in another row, or of another owner. The button then covers exactly the row.
+ */
+function scopeOf(
+  row: readonly [OpenAlert, ...OpenAlert[]],
+  all: readonly OpenAlert[],
+): Scope | undefined {
+  const [first] = row;
+  const namesakes = all.filter(
+    (each) => each.acknowledgedBy === null && nameOf(each) === nameOf(first),
+  );
+  const isWhole = namesakes.every(
+    (each) => row.includes(each) && ownerKey(each) === ownerKey(first),
+  );
+  if (row.length === 1 || !isWhole) return undefined;
+  return narrowed(namesakesOf(first, nameInList(first)), {
+    name: '@acked',
+    operator: '!~',
+    value: 'true|held',
+  });
+}
+
 function isUrgent({ acknowledgedBy, escalation, unstaffed }: AlertDetails): boolean {
   return acknowledgedBy === null && (unstaffed !== null || Boolean(escalation?.paging?.length));
 }
 
-function stateText({ acknowledgedBy, escalation, failing, status, unstaffed }: OpenAlert): string {
+function stateText({
+  acknowledgedBy,
+  escalation,
+  failing,
+  standing,
+  status,
+  unstaffed,
+}: OpenAlert): string {
   const { notifying = [], paging = [] } = escalation ?? {};
   const failure = failing.length > 0 ? ', but a channel fails' : '';
+  if (standing?.kind === 'held') return `held by ${acknowledgedBy}`;
   if (acknowledgedBy !== null) return `${acknowledgedBy} has it`;
   if (paging.length > 0) return `paging ${namesText(paging)}${failure}`;
   if (status.state === 'suppressed') return 'muted';
